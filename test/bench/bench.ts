@@ -11,13 +11,13 @@ import {measureBackfill} from './measure-backfill.ts';
 import {measureClusters} from './measure-clusters.ts';
 import {measureFastLog} from './measure-fast-log.ts';
 import {measureFlow} from './measure-flow.ts';
-import {type IdleCost, measureIdle} from './measure-idle.ts';
+import {type IdleCost, measureIdle, measureIdleCpu} from './measure-idle.ts';
 import {measureKeys} from './measure-keys.ts';
 import {measureNotification} from './measure-notification.ts';
 import {measureSavedLog} from './measure-saved-log.ts';
 import {measureScale} from './measure-scale.ts';
 import {measureStall} from './measure-stall.ts';
-import {measureStart} from './measure-start.ts';
+import {measureStarts} from './measure-start.ts';
 import {type Measure, markdown} from './report.ts';
 import {logTitleWords, newestFloodLine, selectionMark, showsWholeTable} from './screen-marks.ts';
 import {consoleSubject, type Subject, watchSubject, whileOpen} from './subject.ts';
@@ -33,6 +33,8 @@ docker writes the lines, and a real sshd sends them.`;
 
 const linesPerSecond = 10_000;
 const idleSeconds = 20;
+/** Long enough for what the console does only twice a minute, or once. */
+const idleCpuSeconds = 120;
 const stallSeconds = 10;
 const onCluster = {start, notification, idle, keys, logs, flow, backfill};
 
@@ -113,16 +115,22 @@ function begin(name: string, section: () => Promise<Measure[]>): Promise<Measure
 }
 
 async function start({cluster, consoleProgram, watch, nodeNames}: Stage): Promise<Measure[]> {
-  const ours = await measureStart(consoleProgram, nodeNames, 5);
-  const theirs = await measureStart(watch, nodeNames, 3);
+  const [ours, theirs] = await measureStarts([consoleProgram, watch], nodeNames, 15);
   return [
-    {what: 'first frame', unit: 'ms', budget: 200, console: ours.firstFrame, watch: theirs.firstFrame},
-    {what: 'first full table', unit: 'ms', budget: 600, console: ours.firstTable, watch: theirs.firstTable},
+    {what: 'first frame', unit: 'ms', budget: 200, console: ours?.firstFrame, watch: theirs?.firstFrame},
+    {
+      what: 'first full table',
+      unit: 'ms',
+      budget: Math.min(600, 1.2 * (theirs?.firstTable ?? 0)),
+      console: ours?.firstTable,
+      watch: theirs?.firstTable,
+      note: 'at most 1.2 times watch, and 600 ms',
+    },
     {
       what: 'first full table, one host black-holed',
       unit: 'ms',
       budget: 1000,
-      console: (await startWithBlackHole(cluster, nodeNames)).firstTable,
+      console: await startWithBlackHole(cluster, nodeNames),
       note: 'a standby’s host swallows packets',
     },
   ];
@@ -131,7 +139,7 @@ async function start({cluster, consoleProgram, watch, nodeNames}: Stage): Promis
 async function startWithBlackHole(
   cluster: ClusterUnderTest,
   nodeNames: readonly string[],
-): Promise<{firstTable: number}> {
+): Promise<number | undefined> {
   const victim = cluster.hosts.find(host => host.monitor === undefined) ?? cluster.monitorHost;
   const hole = await openBlackHole();
   const configuration = changedConfiguration(cluster.configurationFile, 'black-holed', victim.name, entry => {
@@ -140,7 +148,8 @@ async function startWithBlackHole(
   });
   const subject = consoleSubject(configuration);
   try {
-    return await measureStart(subject, nodeNames, 3);
+    const [times] = await measureStarts([subject], nodeNames, 3);
+    return times?.firstTable;
   } finally {
     subject.close();
     rmSync(configuration, {force: true});
@@ -149,12 +158,12 @@ async function startWithBlackHole(
 }
 
 async function notification({cluster, consoleProgram, watch, nodeNames}: Stage): Promise<Measure[]> {
-  const times = await measureNotification(cluster, {console: consoleProgram, watch}, nodeNames, 12);
+  const times = await measureNotification(cluster, {console: consoleProgram, watch}, nodeNames, 41);
   return [
     {
       what: 'notification to pixels, median',
       unit: 'ms',
-      budget: 50,
+      budget: 15,
       console: times.console.median,
       watch: times.watch.median,
     },
@@ -165,10 +174,18 @@ async function notification({cluster, consoleProgram, watch, nodeNames}: Stage):
 async function idle({cluster, consoleProgram, watch, nodeNames}: Stage): Promise<Measure[]> {
   const ours = await measureIdle(cluster, consoleProgram, nodeNames, idleSeconds);
   const theirs = await measureIdle(cluster, watch, nodeNames, idleSeconds);
+  const [ourCpu, theirCpu] = await measureIdleCpu([consoleProgram, watch], nodeNames, idleCpuSeconds);
   const both = (pick: (cost: IdleCost) => number) => ({console: pick(ours), watch: pick(theirs)});
   const over = `over ${idleSeconds} s`;
   return [
-    {what: 'idle CPU, of one core', unit: '%', budget: 2, ...both(cost => cost.cpuPercent), note: over},
+    {
+      what: 'idle CPU, of one core',
+      unit: '%',
+      budget: Math.min(2, theirCpu),
+      console: ourCpu,
+      watch: theirCpu,
+      note: `no more than watch in the same ${idleCpuSeconds} s`,
+    },
     {
       what: 'idle bytes to the terminal, 120x35',
       unit: 'B/s',

@@ -4,7 +4,6 @@ import {type Subject, whileOpen} from './subject.ts';
 
 /** What a program costs while nothing happens. */
 export type IdleCost = {
-  cpuPercent: number;
   bytesPerSecond: number;
   residentMegabytes: number;
   proportionalMegabytes: number;
@@ -43,6 +42,25 @@ export async function measureIdle(
   };
 }
 
+/** Percent of a core that each of two programs uses while both are open, so that the machine is equally fast for both. */
+export function measureIdleCpu(
+  [one, other]: readonly [Subject, Subject],
+  nodeNames: readonly string[],
+  seconds: number,
+): Promise<readonly [number, number]> {
+  const percentOf = (subject: Subject) =>
+    whileOpen(subject, 120, 35, async robot => {
+      await robot.waitFor(showsWholeTable(nodeNames), 20_000);
+      await pause(settleSeconds);
+      const before = await subject.cpuSeconds(robot);
+      const start = performance.now();
+      await pause(seconds);
+      const used = (await subject.cpuSeconds(robot)) - before;
+      return (used / ((performance.now() - start) / 1000)) * 100;
+    });
+  return Promise.all([percentOf(one), percentOf(other)]);
+}
+
 function costOf(
   cluster: ClusterUnderTest,
   subject: Subject,
@@ -53,17 +71,14 @@ function costOf(
     await robot.waitFor(showsWholeTable(nodeNames), 20_000);
     // What a start costs is not what idling costs.
     await pause(settleSeconds);
-    const cpu = await subject.cpuSeconds(robot);
     const bytes = robot.rawBytes();
     const start = performance.now();
     const load = await measureMonitorLoad(cluster, seconds);
     const elapsed = (performance.now() - start) / 1000;
     const written = robot.rawBytes() - bytes;
-    const used = (await subject.cpuSeconds(robot)) - cpu;
     const {resident, proportional} = await subject.memory(robot);
     return {
       ...load,
-      cpuPercent: (used / elapsed) * 100,
       bytesPerSecond: written / elapsed,
       residentMegabytes: resident / 1e6,
       proportionalMegabytes: proportional / 1e6,

@@ -75,16 +75,17 @@ async function withChangingPriority(
   }
 }
 
-/** A priority whose number stands on none of the screens; no minute, second or hour of a clock is as large. */
+/** A priority that no event on the screens names. */
 function unseenNumber(robots: readonly Robot[]): number {
-  for (let number = 61; number < 100; number += 1) {
+  for (let number = 51; number < 100; number += 1) {
     if (!robots.some(robot => numberPattern(number).test(robot.screen()))) return number;
   }
-  throw new Error('every number from 61 to 99 is on a screen');
+  throw new Error('every priority from 51 to 99 is on a screen');
 }
 
+/** The words of the event: the number alone can also be the id of an event. */
 function numberPattern(number: number): RegExp {
-  return new RegExp(`(?<![\\w.:/])${number}(?![\\w.:/])`);
+  return new RegExp(`priority to ${number}\\b`);
 }
 
 function nextNotification(cluster: ClusterUnderTest): Promise<number> {

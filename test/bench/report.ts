@@ -4,8 +4,8 @@ export type Measure = {
   unit: 'ms' | '%' | 'B/s' | 'MB' | '/s' | '';
   /** The most that design allows, in the same unit. */
   budget?: number;
-  console?: number;
-  watch?: number;
+  console?: number | undefined;
+  watch?: number | undefined;
   /** Few words: what exactly, or why a value is missing. */
   note?: string;
 };
