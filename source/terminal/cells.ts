@@ -64,11 +64,20 @@ export function createGrid(columns: number, rows: number, clusters = new Cluster
   };
 }
 
-/** Copies every cell of one grid into another of the same size. */
-export function copyGrid(from: Grid, to: Grid): void {
-  to.glyphs.set(from.glyphs);
-  to.foregrounds.set(from.foregrounds);
-  to.backgrounds.set(from.backgrounds);
+/** The numbers of all rows of a grid. */
+export function allRows({rows}: Grid): readonly number[] {
+  return Array.from({length: rows}, (_, row) => row);
+}
+
+/** Copies rows of one grid into another of the same size. */
+export function copyRows(from: Grid, to: Grid, rows = allRows(from)): void {
+  for (const row of rows) {
+    const start = row * from.columns;
+    const end = start + from.columns;
+    to.glyphs.set(from.glyphs.subarray(start, end), start);
+    to.foregrounds.set(from.foregrounds.subarray(start, end), start);
+    to.backgrounds.set(from.backgrounds.subarray(start, end), start);
+  }
 }
 
 /** Paints a line of text with SGR sequences over one row of a rectangle; the rest of that row becomes blank. Other control sequences are dropped. */
@@ -82,11 +91,6 @@ export function paintLine(grid: Grid, line: string, rectangle: Rectangle, row: n
   if (complexPattern.test(line)) paintComplex(painter, line);
   else paintSimple(painter, line);
   blank(grid, painter.start + painter.x, painter.start + right);
-}
-
-/** Paints lines into a rectangle, blanking the rows that have none. */
-export function paintLines(grid: Grid, lines: readonly string[], rectangle: Rectangle): void {
-  for (let row = 0; row < rectangle.rows; row++) paintLine(grid, lines[row] ?? '', rectangle, row);
 }
 
 /** Whether every terminal advances by exactly one cell for this code point and never joins it with its neighbours. */

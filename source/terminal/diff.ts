@@ -1,8 +1,12 @@
-import {BLANK, CLUSTER, CODE_POINT, type Grid, isSimple, RIGHT_HALF, WIDE} from './cells.ts';
+import {allRows, BLANK, CLUSTER, CODE_POINT, type Grid, isSimple, RIGHT_HALF, WIDE} from './cells.ts';
 import {BOLD, COLOUR, DIM, INVERSE, ITALIC, PALETTE, STRIKE, UNDERLINE} from './pen.ts';
 
-/** What a terminal needs: `ascii` replaces every character beyond ASCII, for a locale or a font that has no others. */
-type DiffOptions = {readonly ascii?: boolean};
+type DiffOptions = {
+  /** Replaces every character beyond ASCII, for a locale or a font that has no others. */
+  readonly ascii?: boolean;
+  /** The only rows that can differ. Default: all. */
+  readonly rows?: readonly number[] | undefined;
+};
 
 /**
  * The control sequences that turn a terminal showing `previous` into one showing `next`; empty when nothing differs.
@@ -14,7 +18,7 @@ export function diffGrids(previous: Grid | undefined, next: Grid, options: DiffO
     previous !== undefined && previous.columns === next.columns && previous.rows === next.rows ? previous : undefined;
   const writer = new Writer(next, options.ascii === true);
   const changed = new Uint8Array(next.columns);
-  for (let y = 0; y < next.rows; y++) {
+  for (const y of options.rows ?? allRows(next)) {
     if (markChanges(comparable, next, y, changed)) writer.row(y, changed);
   }
   return writer.finish();

@@ -1,7 +1,8 @@
 import {safeLine} from '../text/safe-line.ts';
-import {ClusterTable, copyGrid, createGrid, type Grid, paintLine, paintLines, type Rectangle} from './cells.ts';
+import {copyRows, createGrid, type Grid, type Rectangle} from './cells.ts';
 import {diffGrids} from './diff.ts';
 import {inkStream} from './ink-stream.ts';
+import {Layers} from './layers.ts';
 import {scrollPane} from './scroll.ts';
 import type {Sink} from './sink.ts';
 
@@ -37,16 +38,11 @@ export class Screen {
   readonly #enterSequence: string;
   readonly #soon: (run: () => void) => void;
   readonly #resizeListeners = new Set<() => void>();
-  readonly #panes = new Map<string, Pane>();
-  #clusters = new ClusterTable();
+  readonly #layers: Layers;
   #columns: number;
   #rows: number;
-  /** Ink's frame, in cells and as the lines it came in. */
-  #frame: Grid;
-  #frameLines: string[] = [];
   /** What the terminal shows; undefined when nobody knows. */
   #shown: Grid | undefined;
-  #spare: Grid;
   #owned: boolean = false;
   #scheduled: boolean = false;
   #dirty: boolean = false;
@@ -64,8 +60,7 @@ export class Screen {
     this.#ascii = options.ascii === true;
     this.#enterSequence = enterSequence + (options.mouse === true ? mouseOn : '');
     this.#soon = options.soon ?? setImmediate;
-    this.#frame = this.#createGrid();
-    this.#spare = this.#createGrid();
+    this.#layers = new Layers(this.#columns, this.#rows);
     this.stdout = inkStream({
       size: () => ({columns: this.#columns, rows: this.#rows}),
       frame: frame => this.#setFrame(frame),
@@ -129,12 +124,7 @@ export class Screen {
     if (columns === this.#columns && rows === this.#rows) return;
     this.#columns = Math.max(1, columns);
     this.#rows = Math.max(1, rows);
-    this.#clusters = new ClusterTable();
-    this.#frame = this.#createGrid();
-    this.#spare = this.#createGrid();
-    const lines = this.#frameLines;
-    this.#frameLines = [];
-    this.#paintFrame(lines);
+    this.#layers.reset(this.#columns, this.#rows);
     this.repaint();
     for (const listener of [...this.#resizeListeners]) listener();
   }
@@ -144,13 +134,13 @@ export class Screen {
    * what it showed before; later ids lie above earlier ones. For what moves too fast for Ink: the log pane.
    */
   setPane(id: string, rectangle: Rectangle, lines: readonly StyledLine[]): void {
-    this.#panes.set(id, {rectangle, lines});
+    this.#layers.setPane(id, rectangle, lines);
     this.#changed();
   }
 
   /** Takes a pane away; what Ink has drawn there shows again. */
   removePane(id: string): void {
-    if (this.#panes.delete(id)) this.#changed();
+    if (this.#layers.removePane(id)) this.#changed();
   }
 
   /** Sends the terminal a sequence that changes nothing on the screen, with the next frame. */
@@ -188,23 +178,9 @@ export class Screen {
     this.#changed();
   }
 
-  #createGrid(): Grid {
-    return createGrid(this.#columns, this.#rows, this.#clusters);
-  }
-
   #setFrame(frame: string): void {
-    this.#paintFrame(frame.split('\n'));
+    this.#layers.setFrame(frame.split('\n'));
     this.#changed();
-  }
-
-  /** Most rows of most frames are those of the frame before: only the others are read again. */
-  #paintFrame(lines: string[]): void {
-    const whole = {left: 0, top: 0, columns: this.#columns, rows: this.#rows};
-    for (let row = 0; row < this.#rows; row++) {
-      const line = lines[row] ?? '';
-      if (line !== (this.#frameLines[row] ?? '')) paintLine(this.#frame, line, whole, row);
-    }
-    this.#frameLines = lines;
   }
 
   #changed(): void {
@@ -224,12 +200,9 @@ export class Screen {
       return;
     }
     this.#dirty = false;
-    if (this.#clusters.size > maximumClusters) this.#forgetClusters();
-    const next = this.#compose();
-    const body = this.#bodyFor(next);
+    if (this.#layers.grid.clusters.size > maximumClusters) this.#forgetClusters();
+    const body = this.#body();
     const cursor = this.#cursorSequence(body !== '');
-    this.#spare = this.#shown ?? this.#createGrid();
-    this.#shown = next;
     const aside = this.#aside + this.#titleSequence();
     this.#aside = '';
     if (body === '' && cursor === '' && aside === '') return;
@@ -244,21 +217,25 @@ export class Screen {
     return `${kept}\u001B]2;${this.#title}\u0007`;
   }
 
-  #compose(): Grid {
-    const next = this.#spare;
-    copyGrid(this.#frame, next);
-    for (const {rectangle, lines} of this.#panes.values()) paintLines(next, lines, rectangle);
-    return next;
-  }
-
-  #bodyFor(next: Grid): string {
-    if (this.#shown === undefined) {
+  /** What brings the terminal up to date. From here on, it counts as shown. */
+  #body(): string {
+    const painted = this.#layers.paint();
+    const {grid} = this.#layers;
+    const shown = this.#shown;
+    const ascii = this.#ascii;
+    if (shown === undefined) {
       this.#shownCursor = undefined;
-      return this.#enterSequence + diffGrids(undefined, next, {ascii: this.#ascii});
+      this.#shown = createGrid(grid.columns, grid.rows, grid.clusters);
+      copyRows(grid, this.#shown);
+      return this.#enterSequence + diffGrids(undefined, grid, {ascii});
     }
-    let scrolled = '';
-    for (const {rectangle} of this.#panes.values()) scrolled += scrollPane(this.#shown, next, rectangle);
-    return scrolled + diffGrids(this.#shown, next, {ascii: this.#ascii});
+    const scrolled =
+      painted.length < 2 ? '' : this.#layers.rectangles.map(each => scrollPane(shown, grid, each)).join('');
+    // Scrolling also moves rows that were not painted.
+    const rows = scrolled === '' ? painted : undefined;
+    const body = scrolled + diffGrids(shown, grid, {ascii, rows});
+    copyRows(grid, shown, rows);
+    return body;
   }
 
   #cursorSequence(moved: boolean): string {
@@ -276,17 +253,10 @@ export class Screen {
   }
 
   #forgetClusters(): void {
-    const lines = this.#frameLines;
-    this.#clusters = new ClusterTable();
-    this.#frame = this.#createGrid();
-    this.#spare = this.#createGrid();
-    this.#frameLines = [];
-    this.#paintFrame(lines);
+    this.#layers.reset(this.#columns, this.#rows);
     this.#shown = undefined;
   }
 }
-
-type Pane = {readonly rectangle: Rectangle; readonly lines: readonly StyledLine[]};
 
 const maximumClusters = 10_000;
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
-import {ClusterTable, copyGrid, createGrid, type Grid, paintLine, paintLines} from '../../source/terminal/cells.ts';
+import {ClusterTable, copyRows, createGrid, type Grid, paintLine, type Rectangle} from '../../source/terminal/cells.ts';
 import {diffGrids} from '../../source/terminal/diff.ts';
 import {scrollPane} from '../../source/terminal/scroll.ts';
 import {describeGrid, Emulator} from './emulator.ts';
@@ -84,7 +84,7 @@ describe('diffGrids', () => {
         const emulator = new Emulator(columns, rows);
         const shown = gridOf(first, new ClusterTable());
         const next = createGrid(columns, rows, shown.clusters);
-        copyGrid(shown, next);
+        copyRows(shown, next);
         for (const {row, left, width, text} of changes) {
           paintLine(next, text, {left, top: 0, columns: width, rows}, row);
         }
@@ -193,3 +193,7 @@ describe('scrollPane', () => {
     expect(output).toBe('\u001B[6;25r\u001B[6H\u001B[1M\u001B[r\u001B[25Hline number 23');
   });
 });
+
+function paintLines(grid: Grid, lines: readonly string[], rectangle: Rectangle) {
+  for (let row = 0; row < rectangle.rows; row++) paintLine(grid, lines[row] ?? '', rectangle, row);
+}
