@@ -1,4 +1,5 @@
 import {backOffMs} from '../cluster/back-off.ts';
+import {type Beat, untilBeat} from '../cluster/beat.ts';
 import {good, type Outcome, type Problem} from '../cluster/problem.ts';
 import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {ClusterEvent, MonitorMessage, MonitorReading} from '../cluster/snapshot.ts';
@@ -41,7 +42,7 @@ const statementTimeoutMs = 2000;
  * connection is lost, it reports why and reconnects with back-off.
  */
 export function watchMonitor(
-  options: MonitorOptions,
+  options: MonitorOptions & {beat?: Beat},
   listener: (update: MonitorUpdate) => void,
   periodMs = usualPeriodMs,
 ): MonitorWatch {
@@ -129,7 +130,8 @@ export function watchMonitor(
         } else {
           fail(outcome.problem);
         }
-        const rang = await wake.wait(periodMs - (clock.now() - startedAt));
+        const tookMs = clock.now() - startedAt;
+        const rang = await wake.wait(untilBeat(options.beat, clock.now(), tookMs) ?? periodMs - tookMs);
         const rest = Math.max(burstMs, workMs * (1 + restAfterRead)) - (clock.now() - startedAt);
         if (rang && lostCause === undefined && rest > 0) await pause(rest);
       }

@@ -1,5 +1,6 @@
 import {withRhythm} from '../cluster/answer-rhythm.ts';
 import type {EdgeClock} from '../cluster/back-off.ts';
+import {type Beat, untilBeat} from '../cluster/beat.ts';
 import {withCommitStall} from '../cluster/commit-stall.ts';
 import {good, type Problem} from '../cluster/problem.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
@@ -29,6 +30,7 @@ export type PostgresOptions = {
   /** PGDATA, where the configuration has it. */
   pgdata?: string | undefined;
   clock: EdgeClock;
+  beat?: Beat;
 };
 
 export type PostgresWatch = {
@@ -88,7 +90,9 @@ export function watchPostgres(
     asked = request;
     askedAt = clock.now();
     timer = setTimeout(giveUp, deadlineMs);
-    process?.write(executeStatement(request));
+    // A command of psql's own. It runs when psql has printed the answer.
+    const space = request % answersPerSpace === 0 ? `\\! ${spaceLine}\n` : '';
+    process?.write(executeStatement(request) + space);
   };
 
   const giveUp = () => {
@@ -102,7 +106,7 @@ export function watchPostgres(
     kept.restart();
   };
 
-  const onLine = (line: string) => {
+  const onOtherLine = (line: string) => {
     const other = parseOwner(line);
     if (other !== undefined && other.user !== owner?.user) {
       owner = other;
@@ -112,15 +116,17 @@ export function watchPostgres(
     if (identity !== undefined && !closed) aside.identity?.(identity);
     const space = parseSpace(line);
     if (space !== undefined && !closed) aside.space?.(space);
+  };
+
+  const onLine = (line: string) => {
     const answer = parseAnswer(line);
-    if (answer === undefined || answer.request !== asked) return;
+    if (answer === undefined) return onOtherLine(line);
+    if (answer.request !== asked) return;
     asked = undefined;
     clearTimeout(timer);
-    timer = setTimeout(() => ask(answerMs), periodMs);
     const at = clock.now();
+    timer = setTimeout(() => ask(answerMs), untilBeat(options.beat, at, at - askedAt) ?? periodMs);
     deliver({value: answer.reading, at, source, tookMs: at - askedAt});
-    // A command of psql's own. It runs while nothing is asked.
-    if (request % answersPerSpace === 0) process?.write(`\\! ${spaceLine}\n`);
   };
 
   const kept = keepRunning({

@@ -1,3 +1,4 @@
+import {beatOf} from '../cluster/beat.ts';
 import type {ProblemKind} from '../cluster/problem.ts';
 import {current, latest, problemOf, type Sample} from '../cluster/sample.ts';
 import type {HostSnapshot, MonitorReading, Snapshot} from '../cluster/snapshot.ts';
@@ -42,10 +43,11 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
       for (const listener of listeners) listener(urgentNow);
     });
   };
-  const changeHost = (name: string, more: Partial<HostSnapshot>) => {
-    const before = snapshot.hosts.find(host => host.name === name);
-    const urgent = hasTurned(before?.postgres, more.postgres) || hasTurned(before?.containers, more.containers);
-    change({hosts: snapshot.hosts.map(host => (host.name === name ? {...host, ...more} : host))}, urgent);
+  const changeHost = (place: number, more: Partial<HostSnapshot>) => {
+    const before = snapshot.hosts[place];
+    if (before === undefined) return;
+    const urgent = hasTurned(before.postgres, more.postgres) || hasTurned(before.containers, more.containers);
+    change({hosts: snapshot.hosts.with(place, {...before, ...more})}, urgent);
   };
 
   const withTime = () => {
@@ -57,15 +59,17 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   const monitorFirst = new HeadStart();
   if (environment.once === true) monitorFirst.monitorSpoke();
   const turns = environment.turns ?? connectionTurns();
-  const hosts = cluster.hosts.map(configuration =>
-    watchHost(configuration, {...environment, turns}, monitorFirst, more => changeHost(configuration.name, more)),
+  const hosts = cluster.hosts.map((configuration, place) =>
+    watchHost(configuration, {...environment, turns, beat: beatOf(place)}, monitorFirst, more =>
+      changeHost(place, more),
+    ),
   );
   const monitorHost = hosts.find(host => host.configuration.monitor !== undefined);
   const options = monitorHost && monitorOptions(monitorHost, hosts, cluster, environment);
   const refusals = options && watchRefusals(options, found => change({refusals: found}));
   const monitor =
     options &&
-    watchMonitor(options, ({reading, newEvents, newMessages: messages, isAnother}) => {
+    watchMonitor({...options, beat: beatOf(0)}, ({reading, newEvents, newMessages: messages, isAnother}) => {
       monitorFirst.monitorSpoke();
       refusals?.see(reading);
       const {events, monitorMessages} = isAnother ? {events: [], monitorMessages: []} : snapshot;

@@ -1,3 +1,4 @@
+import type {Beat} from '../cluster/beat.ts';
 import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {Container, HostSnapshot, NodeIdentity, PostgresReading} from '../cluster/snapshot.ts';
 import type {HostConfiguration} from '../config/configuration.ts';
@@ -27,7 +28,7 @@ type WatchedHost = {
 /** Connects to a host and watches its containers and its node, as soon as the monitor has had its head start. */
 export function watchHost(
   configuration: HostConfiguration,
-  environment: CollectorEnvironment & {turns: Turns},
+  environment: CollectorEnvironment & {turns: Turns; beat: Beat},
   monitorFirst: HeadStart,
   change: (more: Partial<HostSnapshot>) => void,
 ): WatchedHost {
@@ -124,7 +125,7 @@ export function watchHost(
       nodeDisk = onDisk(container, each => change({nodeDisk: each}));
       watchMonitorDisk();
     };
-    const postgres = watchPostgres(options, onPostgres, {
+    const postgres = watchPostgres({...options, beat: environment.beat}, onPostgres, {
       identity: onOwnIdentity,
       space: space => nodeDisk?.see(space),
     });
