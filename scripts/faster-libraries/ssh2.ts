@@ -39,4 +39,15 @@ const sessions: LibraryPatch = {
   places: [{from: "channel.constructor.name === 'Session'", to: 'channel.incoming === undefined'}],
 };
 
-export const ssh2: readonly LibraryPatch[] = [packets, sessions];
+/**
+ * ssh2 loads Node's HTTP client and server for two classes that pgaf does not use.
+ * Measured on two cores: 6 ms less processor time before the first connection.
+ * Delete it when ssh2 loads its HTTP agents on demand.
+ */
+const httpAgents: LibraryPatch = {
+  file: 'ssh2/lib/index.js',
+  writtenIn,
+  places: [{from: "require('./http-agents.js')", to: '{}'}],
+};
+
+export const ssh2: readonly LibraryPatch[] = [packets, sessions, httpAgents];

@@ -11,9 +11,13 @@ import {dockerExec} from './docker.ts';
 import {dockerProblem} from './docker-problem.ts';
 import {hasMoved, type Space} from './free-space.ts';
 
-/** Needs no PostgreSQL: on a full disk none runs. A copy that pg_basebackup left beside PGDATA has a PG_VERSION as PGDATA has. It only reads. */
+/**
+ * Needs no PostgreSQL: on a full disk none runs. A copy that pg_basebackup left beside PGDATA has a PG_VERSION as PGDATA has. It only reads.
+ * The last sed collects the lines, which would otherwise travel in a packet each.
+ */
 export const diskScript = `
 ${dataScript}
+{
 df -Pk "$data" "$data/pg_wal/"
 df -Pi "$data" "$data/pg_wal/" 2>/dev/null | sed -n 's/^/inodes /p'
 du -sk "$data/pg_wal/" "$data/log/"
@@ -21,6 +25,7 @@ for copy in "\${data%/*}"/backup/*/PG_VERSION; do [ -e "$copy" ] && echo "leftov
 {
 ${checksScript}
 } 2>/dev/null
+} | sed -n p
 true`;
 
 const calmMs = 30_000;

@@ -18,6 +18,7 @@ import {preferredAlgorithms, verifyHostKey} from './host-key.ts';
 import {type ConnectionTiming, defaultTiming, type HostSettings} from './host-settings.ts';
 import {watchLife} from './keepalive.ts';
 import {openSocket} from './open-socket.ts';
+import {acknowledgePromptly} from './prompt-acknowledgements.ts';
 import {openProxy, proxyDeadlineMs} from './proxy-command.ts';
 import type {Questions} from './questions.ts';
 import {readInTurns} from './read-in-turns.ts';
@@ -222,6 +223,7 @@ function startSession(
       deadline.cancel();
       socket.removeListener('data', heard);
       readInTurns(socket);
+      acknowledgePromptly(client, socket);
       signal.removeEventListener('abort', abort);
       const remarks = authentication.remarks();
       const base = {client, settings, remarks, closed: closed.promise, lost: () => reason};

@@ -70,22 +70,22 @@ export function keepConnected(settings: HostSettings, environment: HostEnvironme
     retryNow: () => reconnecting.retryNow(),
 
     async run(argv: readonly string[], options: RunOptions): Promise<Outcome<CommandResult>> {
-      const command = shownCommand(argv, 100);
+      const command = () => shownCommand(argv, 100);
       const limit = new Limit(options.deadlineMs, [over.signal, options.signal]);
       const input: LifelineInput =
         options.stdin === undefined ? {kind: 'nothing'} : {kind: 'bytes', count: Buffer.byteLength(options.stdin)};
       try {
         const process = await start(withLifeline(argv, input), limit.signal);
-        if (!process.ok) return limit.cancelled() ? cancelled(command, settings.name) : process;
+        if (!process.ok) return limit.cancelled() ? cancelled(command(), settings.name) : process;
         limit.signal.addEventListener('abort', () => process.value.close());
         if (limit.signal.aborted) process.value.close();
         if (options.stdin !== undefined) process.value.write(options.stdin);
         const result = await collectOutput(process.value, {...options, command, host: settings.name});
-        if (limit.cancelled()) return cancelled(command, settings.name);
+        if (limit.cancelled()) return cancelled(command(), settings.name);
         if (!limit.signal.aborted) return result;
         return bad(
           'timeout',
-          `\`${command}\` on ${settings.name} did not end within ${exactDuration(options.deadlineMs / 1000)}`,
+          `\`${command()}\` on ${settings.name} did not end within ${exactDuration(options.deadlineMs / 1000)}`,
           {
             remedy: 'check that host: an overloaded machine or a frozen Docker daemon can cause this',
           },

@@ -11,6 +11,9 @@ type Life = {
   stop(): void;
 };
 
+/** A part of the interval. */
+const nearlyDue = 0.82;
+
 /**
  * Sends a request every interval and measures how long the answer takes. Calls `dead` when no byte came for several intervals. Every byte from
  * the server counts: an answer can wait behind a flood of log lines.
@@ -26,13 +29,18 @@ export function watchLife(
   let roundTripMs: number | undefined;
   let silentIntervals = 0;
   let waiting = false;
+  let sentAt = 0;
 
   const heard = () => {
     silentIntervals = 0;
+    // A request that is nearly due is sent now, so that the program need not wake for it alone.
+    if (waiting || performance.now() - sentAt < keepaliveMs * nearlyDue) return;
+    timer.refresh();
+    ask();
   };
   const ask = () => {
     if (waiting) return;
-    const sentAt = performance.now();
+    sentAt = performance.now();
     waiting = true;
     try {
       // ssh2's own keepalive does not tell when the answer comes. Taking back a forwarding that was never asked for is a global request

@@ -58,10 +58,16 @@ function opening(terminal: boolean): string {
 
 const partPattern = new RegExp(`(?:\\\\0[0-7]{3}|[^\\\\]){1,${longestPart}}`, 'g');
 
+/** A script has hundreds of the four ASCII characters, and seldom any other. */
 function escaped(text: string): string {
-  return text.replaceAll(/[^ -~]+|['!\\]/g, characters =>
-    [...Buffer.from(characters)].map(byte => `\\0${byte.toString(8).padStart(3, '0')}`).join(''),
-  );
+  return text
+    .replaceAll('\\', '\\0134')
+    .replaceAll("'", '\\0047')
+    .replaceAll('!', '\\0041')
+    .replaceAll('\n', '\\0012')
+    .replaceAll(/[^ -~]+/g, characters =>
+      [...Buffer.from(characters)].map(byte => `\\0${byte.toString(8).padStart(3, '0')}`).join(''),
+    );
 }
 
 function unescaped(text: string): string {

@@ -7,7 +7,7 @@ const defaultMaxBytes = 4 * 1024 * 1024;
 /** Reads a started process to its end. `command` and `host` are for the text of a problem. */
 export async function collectOutput(
   process: RemoteProcess,
-  options: Pick<RunOptions, 'maxBytes'> & {command: string; host: string},
+  options: Pick<RunOptions, 'maxBytes'> & {command(): string; host: string},
 ): Promise<Outcome<CommandResult>> {
   const maxBytes = options.maxBytes ?? defaultMaxBytes;
   let overflow = false;
@@ -19,7 +19,7 @@ export async function collectOutput(
   const stderr = gather(process.stderr, maxBytes, giveUp);
   const end = await process.ended;
   if (overflow) {
-    return bad('command-failed', `the output of \`${options.command}\` on ${options.host} exceeds ${maxBytes} bytes`);
+    return bad('command-failed', `the output of \`${options.command()}\` on ${options.host} exceeds ${maxBytes} bytes`);
   }
   if (end.problem !== undefined) return {ok: false, problem: end.problem};
   return good({exitCode: end.exitCode, signal: end.signal, stdout: stdout(), stderr: stderr()});

@@ -180,7 +180,7 @@ test('a connection does not keep the output of commands that have ended', async 
   for (let count = 0; count < 20; count++) {
     const started = await pool.start('true', new AbortController().signal);
     if (!started.ok) throw new Error(started.problem.message);
-    const result = await collectOutput(started.value, {command: 'true', host: 'vm1'});
+    const result = await collectOutput(started.value, {command: () => 'true', host: 'vm1'});
     expect(result).toMatchObject({ok: true, value: {exitCode: 0, stdout: 'done'}});
   }
   await setImmediate();
