@@ -9,6 +9,7 @@ import {problemOf} from './sample.ts';
 import {withSilentHosts} from './silent-part.ts';
 import {type Situation, situationsOf} from './situation.ts';
 import type {Snapshot} from './snapshot.ts';
+import {resultOf, type Steps} from './steps.ts';
 import {typableRemedy} from './typable-names.ts';
 import {withTypedDocker} from './typed-docker.ts';
 import {verdictOf} from './verdict.ts';
@@ -20,15 +21,25 @@ import {writeProof} from './writable.ts';
  * Pure; never throws. Ages are carried forward from the moment of each sample and never taken across two machines' clocks.
  */
 export function assess(snapshot: Snapshot, now: number): Assessment {
+  return resultOf(assessInSteps(snapshot, now));
+}
+
+/** The same in steps, so that a key need not wait for the assessment of hundreds of nodes. */
+export function* assessInSteps(snapshot: Snapshot, now: number): Steps<Assessment> {
   const evidence = gatherEvidence(withMonitorBehindItsHost(withSilentHosts(snapshot, now)), now);
+  yield;
   const situations = situationsOf(evidence);
+  yield;
   const situationOf = new Map(situations.flatMap(each => each.group.nodes.map(node => [node.name, each])));
   const nodes = byGroup(evidence.nodes, situations).map(node => assessNode(situationOf.get(node.name), node));
+  yield;
+  const found = yield* findingsOf(evidence, situations);
+  yield;
   const typable = typableRemedy(nodes, snapshot.hosts);
   const typed = withTypedDocker(snapshot.hosts);
-  const findings = findingsOf(evidence, situations).map(found =>
-    written({...found, remedy: typed(typable(withoutGoneMachine(found.remedy, evidence)))}),
-  );
+  const reachable = withoutGoneMachine(evidence);
+  const findings = found.map(each => written({...each, remedy: typed(typable(reachable(each.remedy)))}));
+  yield;
   return orNothingCreated(snapshot, {
     verdict: plainVerdict(verdictOf(evidence, situations, findings)),
     nodes,
@@ -54,7 +65,10 @@ function withMonitorBehindItsHost(snapshot: Snapshot): Snapshot {
 
 function assessNode(situation: Situation | undefined, evidence: NodeEvidence): NodeAssessment {
   const primary = situation?.group.primary?.name === evidence.name ? undefined : situation?.group.primary;
-  const node = {...evidence, proof: writeProof(evidence)};
+  const node = situation?.group.nodes.find(({name}) => name === evidence.name) ?? {
+    ...evidence,
+    proof: writeProof(evidence),
+  };
   const lag = replicationLag(node, primary);
   const remark = situation === undefined ? undefined : remarkOf(node, situation);
   const {row, postgres} = node;

@@ -18,34 +18,39 @@ import {settingsFindings} from './settings-findings.ts';
 import type {Situation} from './situation.ts';
 import {slotFindings} from './slot-findings.ts';
 import {standingFindings} from './standing-findings.ts';
+import type {Steps} from './steps.ts';
 
 const rank: Record<Severity, number> = {critical: 0, warning: 1, info: 2};
 
-/** All that is wrong or worth knowing, worst first; among equals in this order: data path, elections, nodes, hosts. */
-export function findingsOf(evidence: Evidence, situations: readonly Situation[]): readonly Found[] {
-  const ofGroups = (rule: (evidence: Evidence, situation: Situation) => readonly Found[]) =>
-    situations.flatMap(situation => {
-      const found = rule(evidence, situation);
-      return situations.length > 1 ? found.map(finding => ofGroup(finding, situation.group.number)) : found;
-    });
-  const found = [
-    ...ofGroups(replicationFindings),
-    ...ofGroups(electionFindings),
-    ...monitorFindings(evidence, situations),
-    ...ofNodes(diskFindings(evidence, situations), situations),
-    ...ofNodes(machineFindings(evidence), situations),
-    ...ofNodes(slotFindings(evidence), situations),
-    ...ofNodes(serverFindings(evidence), situations),
-    ...ofNodes(reachFindings(evidence, situations), situations),
-    ...ofNodes(hostFindings(evidence, situations), situations),
-    ...ofNodes(wrongClusterFindings(evidence), situations),
-    ...ofNodes(identityFindings(evidence), situations),
-    ...ofGroups(nodeFindings),
-    ...ofGroups(pastFindings),
-    ...ofGroups(settingsFindings),
-  ];
+type Rule = (evidence: Evidence, situations: readonly Situation[]) => readonly Found[];
+
+/** In the order of their findings among equals: data path, elections, hosts, nodes. */
+const rules: readonly Rule[] = [
+  ofGroups(replicationFindings),
+  ofGroups(electionFindings),
+  monitorFindings,
+  ofNodes(diskFindings),
+  ofNodes(machineFindings),
+  ofNodes(slotFindings),
+  ofNodes(serverFindings),
+  ofNodes(reachFindings),
+  ofNodes(hostFindings),
+  ofNodes(wrongClusterFindings),
+  ofNodes(identityFindings),
+  ofGroups(nodeFindings),
+  ofGroups(pastFindings),
+  ofGroups(settingsFindings),
+];
+
+/** All that is wrong or worth knowing, worst first. */
+export function* findingsOf(evidence: Evidence, situations: readonly Situation[]): Steps<readonly Found[]> {
+  const found: Found[] = [];
+  for (const rule of rules) {
+    found.push(...rule(evidence, situations));
+    yield;
+  }
   const isCalm = found.every(({severity}) => severity === 'info');
-  const standing = [...ofNodes(standingFindings(evidence, isCalm), situations), ...backupFindings(evidence)];
+  const standing = [...withGroups(standingFindings(evidence, isCalm), situations), ...backupFindings(evidence)];
   const later = consequences(evidence);
   const place = ({severity, code}: Found) => rank[severity] + (later.includes(code) ? 0.5 : 0);
   return withReasons(evidence, situations, [...found, ...standing]).toSorted((a, b) => place(a) - place(b));
@@ -65,13 +70,25 @@ function consequences({snapshot, nodes, nodeOn}: Evidence): readonly FindingCode
   return isGone ? [...always, 'monitor-unseen', 'R18'] : always;
 }
 
+function ofGroups(rule: (evidence: Evidence, situation: Situation) => readonly Found[]): Rule {
+  return (evidence, situations) =>
+    situations.flatMap(situation => {
+      const found = rule(evidence, situation);
+      return situations.length > 1 ? found.map(finding => ofGroup(finding, situation.group.number)) : found;
+    });
+}
+
+function ofNodes(rule: Rule): Rule {
+  return (evidence, situations) => withGroups(rule(evidence, situations), situations);
+}
+
 /** A finding that names no node would not say where to look. */
 function ofGroup(finding: Found, group: number): Found {
   return {...finding, group, title: finding.node === null ? `group ${group}: ${finding.title}` : finding.title};
 }
 
 /** Findings of hosts belong to the group of the node there, if one is there. */
-function ofNodes(findings: readonly Found[], situations: readonly Situation[]): readonly Found[] {
+function withGroups(findings: readonly Found[], situations: readonly Situation[]): readonly Found[] {
   if (situations.length < 2 || findings.length === 0) return findings;
   const groupOf = new Map(situations.flatMap(({group}) => group.nodes.map(node => [node.name, group.number])));
   return findings.map(finding => {

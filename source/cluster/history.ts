@@ -1,3 +1,4 @@
+import {memoize} from './memoize.ts';
 import {canTakeWrites, type ReplicationState} from './replication-state.ts';
 import type {ClusterEvent} from './snapshot.ts';
 
@@ -27,18 +28,11 @@ type NodeStates = {name: string; reported: ReplicationState; assigned: Replicati
 /** How many of the newest events are replayed: far more than any change has. */
 const replayedEvents = 500;
 
-/** The events change seldom and are looked at many times a second. */
-const replayed = new WeakMap<readonly ClusterEvent[], ReadonlyMap<number, History>>();
-
-/** The history of every group that has events; the same list of events (never mutated) is replayed once. */
-export function historiesOf(events: readonly ClusterEvent[]): ReadonlyMap<number, History> {
-  const known = replayed.get(events);
-  if (known !== undefined) return known;
+/** The history of every group that has events. The events change seldom and are looked at many times a second. */
+export const historiesOf = memoize((events: readonly ClusterEvent[]): ReadonlyMap<number, History> => {
   const groups = Map.groupBy(events.slice(-replayedEvents), event => event.group);
-  const histories = new Map([...groups].map(([group, own]) => [group, replayHistory(own, group)]));
-  replayed.set(events, histories);
-  return histories;
-}
+  return new Map([...groups].map(([group, own]) => [group, replayHistory(own, group)]));
+});
 
 export function replayHistory(events: readonly ClusterEvent[], group: number): History {
   const {outage, ended} = outagesOf(events, group);

@@ -45,8 +45,9 @@ function nodeContainer(evidence: Evidence, situations: readonly Situation[], hos
   const node = evidence.nodeOn(host);
   if (node === undefined || node.configured === false) return [];
   const {problem} = node;
-  const situation = situations.find(({group}) => group.nodes.some(each => each.name === node.name));
   const loop = node.containerCurrent ? restartLoop(evidence, node.container, node.postgres !== undefined) : undefined;
+  if (loop === undefined && problem === undefined) return [];
+  const situation = situations.find(({group}) => group.nodes.some(each => each.name === node.name));
   if (loop !== undefined) {
     const isPrimary = situation?.group.primary?.name === node.name;
     const severity =

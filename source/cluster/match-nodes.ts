@@ -78,10 +78,11 @@ function matchIdentities(
 ): ReadonlyMap<HostSnapshot, MonitorNode | undefined> {
   const found = new Map<HostSnapshot, MonitorNode | undefined>();
   const claims = new Map<MonitorNode, HostSnapshot[]>();
+  const byId = Map.groupBy(rows, row => row.id);
   for (const host of hosts) {
     const identity = latest(host.identity)?.value;
     if (identity?.nodeId === undefined) continue;
-    const row = rows.find(each => isNode(identity, each));
+    const row = byId.get(identity.nodeId)?.find(each => isNode(identity, each));
     if (row === undefined) found.set(host, undefined);
     else claims.set(row, [...(claims.get(row) ?? []), host]);
   }
@@ -101,8 +102,9 @@ function propose(
 ): ReadonlyMap<HostSnapshot, MonitorNode> {
   const rowOf = new Map<HostSnapshot, MonitorNode>();
   for (const [host, row] of identified) if (row !== undefined) rowOf.set(host, row);
-  const taken = new Set(rowOf.values());
   const open = hosts.filter(host => !identified.has(host));
+  if (open.length === 0) return rowOf;
+  const taken = new Set(rowOf.values());
   for (const fit of [byEndpoint, byMachineAndPort, byName, byAddress]) {
     const known = hostsByKey(open, fit.ofHost);
     for (const row of rows) {

@@ -2,6 +2,7 @@ import type {Found} from './assessment.ts';
 import {duration} from './duration.ts';
 import {type Evidence, isStoppedByHand} from './evidence.ts';
 import type {GroupNode} from './group.ts';
+import {memoize} from './memoize.ts';
 import {readLog} from './read-log.ts';
 import {advice} from './remedy.ts';
 import type {Situation} from './situation.ts';
@@ -13,15 +14,21 @@ export function pastFindings(evidence: Evidence, {group}: Situation): readonly F
   const {monitor, snapshot} = evidence;
   if (monitor?.current !== true) return [];
   const {time} = monitor;
-  const lately = snapshot.events.filter(
-    event => event.group === group.number && time - event.at < rememberedMs && event.at <= time,
-  );
+  const all = troubledGroups(snapshot.events).get(group.number);
+  if (all === undefined) return [];
+  const lately = all.filter(event => time - event.at < rememberedMs && event.at <= time);
   const actions = timesOf(lately, 'user-initiated');
   return group.nodes.flatMap(node => {
     const events = lately.filter(event => event.nodeId === node.row?.id);
     return [...unsteady(node, events, actions, time), ...wasCutOff(node, events, time)];
   });
 }
+
+/** The events of each group in which the monitor has given up a node. Both findings need such an event. */
+const troubledGroups = memoize((events: readonly ClusterEvent[]): ReadonlyMap<number, readonly ClusterEvent[]> => {
+  const groups = [...Map.groupBy(events, event => event.group)];
+  return new Map(groups.filter(([, own]) => own.some(({description}) => description.includes('became unhealthy'))));
+});
 
 const rememberedMs = 1_800_000;
 

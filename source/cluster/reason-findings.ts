@@ -41,8 +41,9 @@ export function withReasons(
   findings: readonly Found[],
 ): readonly Found[] {
   const explained = new Map<Found, readonly Found[]>();
+  const byNode = Map.groupBy(findings, finding => finding.node);
   for (const node of evidence.nodes) {
-    const own = findings.filter(finding => finding.node === node.name);
+    const own = byNode.get(node.name) ?? [];
     const [first, ...others] = own.filter(finding => vague.includes(finding.code) && !isOver(finding));
     const errors = first === undefined ? undefined : errorsOf(evidence, node);
     if (first === undefined || errors === undefined) continue;
@@ -67,8 +68,9 @@ export function withReasons(
     for (const other of others) explained.set(other, []);
   }
   const replaced = findings.flatMap(finding => explained.get(finding) ?? [finding]);
+  const causes = Map.groupBy(replaced, finding => finding.node);
   return replaced.filter(
-    ({code, node}) => !replaced.some(cause => cause.node === node && consequences[cause.code]?.includes(code) === true),
+    ({code, node}) => !causes.get(node)?.some(cause => consequences[cause.code]?.includes(code) === true),
   );
 }
 

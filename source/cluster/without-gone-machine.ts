@@ -1,9 +1,11 @@
 import type {Evidence} from './evidence.ts';
 import {movesOf, type Remedy} from './remedy.ts';
 
-/** The remedy, unless it tells to type something on a machine that is gone: then that machine comes first. */
-export function withoutGoneMachine(remedy: Remedy, {snapshot, nodeOn}: Evidence): Remedy {
-  const typedOn = movesOf(remedy).flatMap(move => (move.kind === 'command' ? [move.host] : []));
-  const gone = snapshot.hosts.find(host => (nodeOn(host)?.gone ?? null) !== null && typedOn.includes(host.name));
-  return gone === undefined ? remedy : `First bring the machine ${gone.name} back: nothing can be typed there now`;
+/** Leaves a remedy as it is, unless it tells to type something on a machine that is gone: then that machine comes first. */
+export function withoutGoneMachine({snapshot, nodeOn}: Evidence): (remedy: Remedy) => Remedy {
+  const machines = snapshot.hosts.filter(host => (nodeOn(host)?.gone ?? null) !== null);
+  return remedy => {
+    const gone = machines.find(({name}) => movesOf(remedy).some(move => move.kind === 'command' && move.host === name));
+    return gone === undefined ? remedy : `First bring the machine ${gone.name} back: nothing can be typed there now`;
+  };
 }

@@ -1,6 +1,6 @@
 import {closeSync, mkdirSync, openSync, writeSync} from 'node:fs';
 import path from 'node:path';
-import {problemOf} from '../cluster/sample.ts';
+import {problemOf, type Sample} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {stateFolder} from '../config/state-folder.ts';
 import type {ConsoleStore} from '../console/store.ts';
@@ -54,20 +54,19 @@ function openForAppending(target: string): number | undefined {
   }
 }
 
+/** The hosts of a console keep their places. */
 function logProblems(write: LogFile['write'], before: Snapshot, after: Snapshot): void {
-  const old = new Map(problemsOf(before));
-  for (const [source, message] of problemsOf(after)) {
-    if (old.get(source) !== message) write(message === undefined ? 'info' : 'warning', source, message ?? 'answers');
+  const compare = (source: string, old: Sample<unknown> | undefined, now: Sample<unknown> | undefined) => {
+    const message = problemOf(now)?.message;
+    if (message !== problemOf(old)?.message)
+      write(message === undefined ? 'info' : 'warning', source, message ?? 'answers');
+  };
+  compare('monitor', before.monitor, after.monitor);
+  for (const [place, host] of after.hosts.entries()) {
+    const old = before.hosts[place];
+    if (old === host) continue;
+    compare(`ssh ${host.name}`, old?.link, host.link);
+    compare(`docker ${host.name}`, old?.containers, host.containers);
+    compare(`psql ${host.name}`, old?.postgres, host.postgres);
   }
-}
-
-function problemsOf(snapshot: Snapshot): readonly (readonly [string, string | undefined])[] {
-  return [
-    ['monitor', problemOf(snapshot.monitor)?.message] as const,
-    ...snapshot.hosts.flatMap(host => [
-      [`ssh ${host.name}`, problemOf(host.link)?.message] as const,
-      [`docker ${host.name}`, problemOf(host.containers)?.message] as const,
-      [`psql ${host.name}`, problemOf(host.postgres)?.message] as const,
-    ]),
-  ];
 }

@@ -1,17 +1,19 @@
 import {checksOf} from '../actions/action-run.ts';
-import {assess} from '../cluster/assess.ts';
 import {createSchedule} from '../terminal/schedule.ts';
 import {isSettled} from '../watch/settled.ts';
+import {type Assessed, assessing} from './assessing.ts';
 import {noteChanges} from './changes.ts';
 import type {ConsoleContext} from './console-context.ts';
 import {addLag} from './lag-history.ts';
 import {quitAgainMs} from './leaving.ts';
 
-/** Longer than a second: what is calm comes with the clock, which moves anyway. */
-const calmMs = 1100;
+/** A timer can end up to a millisecond early, and the clock would then show the same second again. */
+const pastSecondMs = 2;
+/** The clock of a replay can stand still right before a full second. */
+const shortestTickMs = 100;
 const noticeMs = 6000;
 
-/** Brings what the watchers see into the store: what is urgent at once, the rest calmly, and once a second what only time changes. */
+/** Brings what the watchers see into the store: what is urgent at once, and the rest once a second. */
 export function observing({
   collector,
   store,
@@ -22,11 +24,10 @@ export function observing({
   ConsoleContext,
   'observe' | 'stop'
 > {
-  function observe(urgent: boolean): void {
-    const at = now();
-    const snapshot = collector.snapshot();
+  const looks = assessing(() => ({now: now(), snapshot: collector.snapshot()}), show);
+
+  function show({snapshot, assessment, now: at}: Assessed, urgent: boolean): void {
     const before = store.getState();
-    const assessment = assess(snapshot, at);
     const changes = noteChanges(before.changes, before.assessment, assessment, at);
     const moved = before.assessment.verdict.level !== assessment.verdict.level;
     // The first table is wanted whole as soon as it can be.
@@ -42,27 +43,25 @@ export function observing({
   }
 
   // Ages, countdowns and the clock move once a second, on the second.
-  let clock: NodeJS.Timeout;
+  const nextTick = () => setTimeout(tick, Math.max(shortestTickMs, 1000 - (now() % 1000) + pastSecondMs));
+  let clock = nextTick();
   function tick(): void {
-    calmly.now();
+    void looks.betweenKeys(true);
     const state = store.getState();
     const isOver = state.notice?.stays !== true && state.now - (state.notice?.at ?? 0) > noticeMs;
     const notice = isOver ? undefined : state.notice;
     const lagHistory = addLag(state.lagHistory, state.assessment.nodes, state.now);
     const quitAskedAt =
       state.quitAskedAt !== undefined && state.now - state.quitAskedAt > quitAgainMs ? undefined : state.quitAskedAt;
-    set({lagHistory, notice, quitAskedAt}, false);
-    clock = setTimeout(tick, 1000 - (now() % 1000));
+    set({lagHistory, notice, quitAskedAt}, true);
+    clock = nextTick();
   }
-  clock = setTimeout(tick, 1000 - (now() % 1000));
-  // The nodes' samples come one by one; nothing but an action under way needs each by itself.
-  const calmly = createSchedule(() => observe(false), {intervalMs: calmMs});
   // A look at many nodes takes its time, and keys are not to wait behind a queue of such looks.
   const promptly = createSchedule(
     () => {
       const urgent = isUrgent;
       isUrgent = false;
-      observe(urgent);
+      return looks.betweenKeys(urgent);
     },
     {intervalMs: 0, rest: 3},
   );
@@ -71,16 +70,16 @@ export function observing({
     const {snapshot, action} = store.getState();
     const inAction = action !== undefined && action.phase !== 'ended';
     isUrgent ||= urgent;
+    // The samples of the nodes wait for the next second, unless an action needs each of them.
     if (urgent || inAction || !isSettled(snapshot)) promptly.request();
-    else calmly.request();
   });
 
   return {
-    observe,
+    observe: looks.atOnce,
     stop() {
       clearTimeout(clock);
       unsubscribe();
-      calmly.stop();
+      looks.stop();
       promptly.stop();
     },
   };

@@ -23,19 +23,33 @@ type ScheduleOptions = {
   readonly clock?: ScheduleClock;
 };
 
-/** Paces `run`: the first change after quiet shows at once, a flood at the given interval, and nothing runs while nothing changes. */
-export function createSchedule(run: () => void, options: ScheduleOptions): Schedule {
+/**
+ * Paces `run`: the first change after quiet shows at once, a flood at the given interval, and nothing runs while nothing changes. A run that
+ * returns a promise lasts until that is settled.
+ */
+export function createSchedule(run: () => unknown, options: ScheduleOptions): Schedule {
   const {intervalMs, rest = 0, busy = () => false, clock = realClock} = options;
   let lastRun = Number.NEGATIVE_INFINITY;
   let lastTook = 0;
   let cancel: (() => void) | undefined;
+  /** A run that has not ended, and whether the next one was requested during it. */
+  let lasting: {isRequested: boolean} | undefined;
 
   const runNow = () => {
     cancel?.();
     cancel = undefined;
     lastRun = clock.now();
-    run();
+    const result = run();
     lastTook = clock.now() - lastRun;
+    if (!(result instanceof Promise)) return;
+    const own: {isRequested: boolean} = {isRequested: false};
+    lasting = own;
+    void result.finally(() => {
+      if (lasting !== own) return;
+      lasting = undefined;
+      lastTook = clock.now() - lastRun;
+      if (own.isRequested) request();
+    });
   };
   const wait = (milliseconds: number) => {
     cancel = clock.after(milliseconds, () => {
@@ -44,15 +58,18 @@ export function createSchedule(run: () => void, options: ScheduleOptions): Sched
       else runNow();
     });
   };
+  const request = () => {
+    if (lasting !== undefined) lasting.isRequested = true;
+    if (lasting !== undefined || cancel !== undefined) return;
+    const due = lastRun + Math.max(intervalMs, lastTook * (1 + rest)) - clock.now();
+    if (due > 0 || busy()) wait(Math.max(due, busy() ? intervalMs : 0));
+    else runNow();
+  };
   return {
-    request() {
-      if (cancel !== undefined) return;
-      const due = lastRun + Math.max(intervalMs, lastTook * (1 + rest)) - clock.now();
-      if (due > 0 || busy()) wait(Math.max(due, busy() ? intervalMs : 0));
-      else runNow();
-    },
+    request,
     now: runNow,
     stop() {
+      lasting = undefined;
       cancel?.();
       cancel = undefined;
     },
