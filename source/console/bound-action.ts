@@ -1,6 +1,7 @@
 import type {Action, ActionKind, Situation} from '../actions/action.ts';
 import {situationOf} from '../actions/situation.ts';
 import {readUsage, standsForNode} from '../actions/usage.ts';
+import {memoize} from '../cluster/memoize.ts';
 import type {Binding} from './binding.ts';
 import type {ConsoleState} from './store.ts';
 
@@ -15,6 +16,7 @@ export function actionOf(
     const request = onSelected(kind, selectedNode);
     return kind.of(kind.byKey?.(situation, request) ?? request);
   });
+  if (possible.length === 1) return possible[0];
   return possible.find(action => action.available(situation).available) ?? possible[0];
 }
 
@@ -24,6 +26,7 @@ export function unavailable(
   state: Pick<ConsoleState, 'snapshot' | 'assessment' | 'now' | 'selectedNode' | 'kinds'>,
 ): string | undefined {
   if (binding.id === 'shell' && state.snapshot.cluster.readOnly) return 'pgaf is in read-only mode';
+  if (!binding.id.startsWith('action:')) return undefined;
   const situation = situationOf(state);
   const available = actionOf(binding, state.kinds, state.selectedNode, situation)?.available(situation);
   return available === undefined || available.available ? undefined : available.reason;
@@ -31,11 +34,12 @@ export function unavailable(
 
 /** The request of a kind, with the selected node where the kind needs one. */
 export function onSelected(kind: ActionKind, selectedNode: string | undefined): {node?: string} {
-  const needsNode = readUsage(kind.usage).parts.some(
-    part => part.part === 'placeholder' && standsForNode(part.placeholder),
-  );
-  return needsNode && selectedNode !== undefined ? {node: selectedNode} : {};
+  return needsNode(kind) && selectedNode !== undefined ? {node: selectedNode} : {};
 }
+
+const needsNode = memoize(({usage}: ActionKind) =>
+  readUsage(usage).parts.some(part => part.part === 'placeholder' && standsForNode(part.placeholder)),
+);
 
 function kindsBehind(binding: Binding, kinds: readonly ActionKind[]): readonly ActionKind[] {
   return kinds.filter(kind => kind.key !== undefined && binding.id === `action:${kind.key}`);

@@ -23,7 +23,7 @@ export type ConsoleState = {
   assessment: Assessment;
   /** This machine's clock in ms when the assessment was made; moves once a second at least. */
   now: number;
-  /** Newest last, one sample a second, by node name. */
+  /** The worst lag of every few seconds, newest last, by node name. */
   lagHistory: ReadonlyMap<string, readonly LagPoint[]>;
   /** Names of nodes and fields that changed lately, with the time of the change: `pg_node1.reportedState`. */
   changes: ReadonlyMap<string, number>;

@@ -1,4 +1,5 @@
 import {clusterClock} from '../cluster/cluster-time.ts';
+import {memoizeLast} from '../cluster/memoize.ts';
 import {chosenIndex} from '../console/chosen-finding.ts';
 import type {ConsoleState} from '../console/store.ts';
 import type {Appearance} from './appearance.ts';
@@ -17,6 +18,7 @@ type ClusterView = Pick<
 const roomyHeight = 24;
 const leastFindings = 3;
 const leastEvents = 3;
+const comparedFindings = 20;
 
 /**
  * Nodes, findings, lag history, events: at most `height` rows. The nodes and the findings hang from the top, the others stand on the bottom, so that
@@ -55,7 +57,13 @@ export function clusterRows(
 }
 
 /** As much of the findings as leaves some events. */
-function findings(view: ClusterView, columns: number, room: number, heading: number): readonly Row[] {
+const findings = memoizeLast((view, ...room) => {
+  const {findings: all, verdict} = view.assessment;
+  // Each assessment has new findings, mostly with the same words. Comparing hundreds would take longer than drawing the first few.
+  return [all.length > comparedFindings ? all : JSON.stringify(all), verdict.level, chosenIndex(view), ...room];
+}, layOutFindings);
+
+function layOutFindings(view: ClusterView, columns: number, room: number, heading: number): readonly Row[] {
   const chosen = chosenIndex(view);
   if (chosen !== undefined)
     return chosenFindingRows(view.assessment.findings, chosen, columns, Math.max(1, room - heading));

@@ -1,3 +1,4 @@
+import {memoize, memoizeLast} from '../cluster/memoize.ts';
 import type {ClusterEvent} from '../cluster/snapshot.ts';
 import {displayWidth} from '../terminal/width.ts';
 import {safeLine} from '../text/safe-line.ts';
@@ -15,7 +16,16 @@ const dayMs = 86_400_000;
  * The monitor's events, oldest first, one row each: when, which node, its states, why. An event that is older than a day has its date in place
  * of the time, or with `isDated`, which all events then have, beside it.
  */
-export function eventRows(
+export const eventRows = memoizeLast(
+  (events, {now, isDated}, columns, appearance) => [
+    ...events,
+    ...[recentMs, dayMs].map(age => events.filter(({at}) => now - at < age).length),
+    ...[isDated, columns, appearance],
+  ],
+  layOutEvents,
+);
+
+function layOutEvents(
   events: readonly ClusterEvent[],
   {now, isDated = false}: {now: number; isDated?: boolean},
   columns: number,
@@ -48,12 +58,12 @@ export function eventText(event: ClusterEvent, {day, timeOfDay}: Appearance): st
 }
 
 /** The monitor's sentences repeat node, address and states, which stand beside them; what says why is what remains. */
-function reasonOf(event: ClusterEvent): string {
-  return event.description
+const reasonOf = memoize((event: ClusterEvent): string =>
+  event.description
     .replace(/^New state is reported by node \d+ "[^"]*" \([^)]*\)[^:]*: .*$/, '')
     .replace(/^Setting goal state of node \d+ "[^"]*" \([^)]*\).*? to "?\w+"?[ .]*/, '')
     .replace(/^and node \d+ "[^"]*" \([^)]*\) to "?\w+"? /, '')
     .replace(/^(?:Node )?node \d+ "[^"]*" \([^)]*\) is (marked as \w+) by the monitor/i, '$1')
     .replace(/node \d+ "([^"]*)" \([^)]*\)/g, '$1')
-    .replace(/\.$/, '');
-}
+    .replace(/\.$/, ''),
+);

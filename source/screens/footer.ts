@@ -1,3 +1,4 @@
+import {situationOf} from '../actions/situation.ts';
 import {problemOf} from '../cluster/sample.ts';
 import {canStop, undoOf} from '../console/action-keys.ts';
 import type {Command} from '../console/binding.ts';
@@ -5,6 +6,7 @@ import {unavailable} from '../console/bound-action.ts';
 import {chosenIndex} from '../console/chosen-finding.ts';
 import {remedyHere} from '../console/remedy-here.ts';
 import type {ConsoleState, Screen} from '../console/store.ts';
+import {remedyOffer} from '../triage/remedy-action.ts';
 import {type KeyHint, keyBar} from '../widgets/key-bar.ts';
 import type {Appearance} from './appearance.ts';
 import {bootstrapHints} from './bootstrap-screen.ts';
@@ -120,12 +122,10 @@ function screenHints(view: FooterView, screen: Screen): readonly KeyHint[] {
 
 /** Whether `!` starts something worth a place here. On the first screen that is what the worst finding says. */
 function hasRemedy(view: FooterView, {name}: Screen): boolean {
-  if (name !== 'cluster' && name !== 'finding' && name !== 'triage') return false;
-  const {finding} = remedyHere(view);
-  return (
-    finding !== undefined &&
-    (name !== 'cluster' || (finding === view.assessment.findings[0] && finding.severity !== 'info'))
-  );
+  if (name === 'finding' || name === 'triage') return remedyHere(view).finding !== undefined;
+  const [worst] = view.assessment.findings;
+  if (name !== 'cluster' || worst === undefined || worst.severity === 'info') return false;
+  return remedyOffer(situationOf(view), view.kinds, [worst]).finding !== undefined;
 }
 
 /** Whether a host or the monitor does not answer. */

@@ -1,3 +1,4 @@
+import {memoize} from '../cluster/memoize.ts';
 import type {LagPoint} from '../console/store.ts';
 import {marksFor} from '../terminal/marks.ts';
 import {sparkline} from '../widgets/sparkline.ts';
@@ -8,7 +9,7 @@ const {levels} = marksFor(true);
 
 /** The lag of the last `spanMs` in `columns` marks, the newest at the right: each shows the worst lag of its part, blank is not known. */
 export function lagMarks(points: readonly LagPoint[], columns: number, now: number, spanMs: number): string {
-  const worst = Array.from({length: columns}, (): number | null => null);
+  const worst = new Array<number | null>(columns).fill(null);
   for (const {at, bytes} of points) {
     const part = columns - 1 - Math.floor((Math.max(0, now - at) / spanMs) * columns);
     if (part >= 0 && bytes !== null) worst[part] = Math.max(worst[part] ?? 0, bytes);
@@ -18,12 +19,9 @@ export function lagMarks(points: readonly LagPoint[], columns: number, now: numb
 }
 
 /** The worst lag of the points; null when it was never known. */
-export function worstLag(points: readonly LagPoint[]): number | null {
-  return points.reduce<number | null>(
-    (worst, {bytes}) => (bytes === null ? worst : worst === null ? bytes : Math.max(worst, bytes)),
-    null,
-  );
-}
+export const worstLag = memoize((points: readonly LagPoint[]): number | null =>
+  points.reduce<number | null>((worst, {bytes}) => (bytes === null ? worst : Math.max(worst ?? bytes, bytes)), null),
+);
 
 function levelOf(bytes: number): number {
   const level = steps.findIndex(step => bytes <= step);

@@ -1,4 +1,5 @@
 import type {NodeAssessment} from '../cluster/assessment.ts';
+import {memoize} from '../cluster/memoize.ts';
 import {fittingNodes, shownNodes} from '../console/node-filter.ts';
 import type {ConsoleState} from '../console/store.ts';
 import type {Span} from '../terminal/span.ts';
@@ -80,7 +81,7 @@ function nodeRows(
 const nothing: ReadonlySet<string> = new Set();
 
 /** `pg_node1.reportedState` and the like, by node. */
-function changedFields(changes: NodeTableView['changes']): ReadonlyMap<string, ReadonlySet<string>> {
+const changedFields = memoize((changes: NodeTableView['changes']): ReadonlyMap<string, ReadonlySet<string>> => {
   const fields = new Map<string, Set<string>>();
   for (const key of changes.keys()) {
     const dot = key.lastIndexOf('.');
@@ -90,7 +91,7 @@ function changedFields(changes: NodeTableView['changes']): ReadonlyMap<string, R
     else known.add(key.slice(dot + 1));
   }
   return fields;
-}
+});
 
 const {node, group, role, timeline, lsn, lagBytes, lagSeconds, seen, connection} = nodeColumns;
 const {sync, priority, quorum, host, container, address, id} = nodeColumns;

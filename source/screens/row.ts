@@ -1,6 +1,6 @@
 import type {Span} from '../terminal/span.ts';
 import type {Tone} from '../terminal/style.ts';
-import {displayWidth, fitTo, truncate, wrapText} from '../terminal/width.ts';
+import {displayWidth, fitTo, singleWidth, truncate, wrapText} from '../terminal/width.ts';
 import {safeLine} from '../text/safe-line.ts';
 import type {Appearance} from './appearance.ts';
 import {toAscii} from './ascii.ts';
@@ -20,6 +20,10 @@ export function also(span: Span, ...tones: readonly Tone[]): Span {
 
 /** The row as a string of at most `columns`: cleaned, cut with an ellipsis, coloured. `cut`: where, for texts whose every character counts. */
 export function rowText(row: Row, columns: number, appearance: Appearance, cut = cutAtWord): string {
+  // Most rows are harmless and fit.
+  const plain = row.reduce((text, span) => text + span.text, '');
+  if (appearance.unicode && plain.length <= columns && singleWidth.test(plain))
+    return row.reduce((text, span) => text + paint(span, appearance), '');
   const clean = row.map(span => ({...span, text: safeLine(span.text)}));
   const shown = appearance.unicode ? clean : clean.map(span => ({...span, text: toAscii(span.text)}));
   return cutRow(shown, columns, appearance.unicode ? '…' : '~', cut)
@@ -29,7 +33,7 @@ export function rowText(row: Row, columns: number, appearance: Appearance, cut =
 
 /** Columns that a row takes when nothing is cut. */
 export function rowWidth(row: Row): number {
-  return row.reduce((sum, span) => sum + displayWidth(safeLine(span.text)), 0);
+  return row.reduce((sum, {text}) => sum + (singleWidth.test(text) ? text.length : displayWidth(safeLine(text))), 0);
 }
 
 function paint({text, tone}: Span, {style}: Appearance): string {

@@ -12,7 +12,7 @@ export function displayWidth(text: string): number {
  */
 export function truncate(text: string, columns: number, ellipsis = '…'): string {
   if (columns <= 0) return '';
-  if (plainAscii.test(text)) {
+  if (singleWidth.test(text)) {
     if (text.length <= columns) return text;
     return displayWidth(ellipsis) > columns
       ? text.slice(0, columns)

@@ -16,17 +16,17 @@ export function remedyOffer(
   kinds: readonly ActionKind[],
   findings: readonly Finding[] = situation.assessment.findings,
 ): Offer {
-  const named = findings.flatMap(finding =>
-    (finding.moves ?? [])
-      .filter(({use}) => use === 'now')
-      .flatMap(move => actionOf(move, finding, situation, kinds) ?? [])
-      .map(action => ({action, finding, available: action.available(situation)})),
-  );
-  const possible = named.find(({available}) => available.available);
-  if (possible !== undefined) return {action: possible.action, finding: possible.finding};
-  const [first] = named;
-  if (first?.available.available === false)
-    return {reason: `${first.action.title} is not possible: ${first.available.reason}`};
+  let refusal: string | undefined;
+  for (const finding of findings) {
+    for (const move of finding.moves ?? []) {
+      const action = move.use === 'now' ? actionOf(move, finding, situation, kinds) : undefined;
+      if (action === undefined) continue;
+      const available = action.available(situation);
+      if (available.available) return {action, finding};
+      refusal ??= `${action.title} is not possible: ${available.reason}`;
+    }
+  }
+  if (refusal !== undefined) return {reason: refusal};
   const isOne = findings.length === 1;
   if (findings.some(({moves = []}) => moves.some(({use}) => use === 'case'))) {
     const says = isOne ? 'the finding says' : 'the findings say';

@@ -13,16 +13,20 @@ export type KeyHint = {
 
 /** The keys that work here as one row, at most `width` wide. What does not fit goes, the last first, never half of one. */
 export function keyBar(hints: readonly KeyHint[], width: number, style: Style): string {
-  let shown = [...hints];
-  while (barWidth(shown) > width && shown.length > 0) {
-    const dropped = shown.findLast(hint => hint.keep !== true) ?? shown.at(-1);
-    shown = shown.filter(hint => hint !== dropped);
+  const shown = [...hints];
+  let needed = shown.reduce((sum, hint) => sum + hintWidth(hint), -gap.length);
+  while (needed > width && shown.length > 0) {
+    // -1, where all are to be kept, is the last one.
+    const index = shown.findLastIndex(hint => hint.keep !== true);
+    for (const dropped of shown.splice(index, 1)) needed -= hintWidth(dropped);
   }
   return shown
     .map(({key, label, disabled}) => (disabled === true ? style.dim(`${key} ${label}`) : `${style.bold(key)} ${label}`))
-    .join('  ');
+    .join(gap);
 }
 
-function barWidth(hints: readonly KeyHint[]): number {
-  return hints.reduce((sum, {key, label}) => sum + displayWidth(key) + 1 + displayWidth(label), 2 * (hints.length - 1));
+const gap = '  ';
+
+function hintWidth({key, label}: KeyHint): number {
+  return displayWidth(`${key} ${label}${gap}`);
 }
