@@ -121,7 +121,8 @@ function withMergedImports(text: string, mergedAs: ReadonlyMap<string, string>, 
       isElsewhere(part) ? `import"./${mergedAs.get(part)}"` : whole,
     )
     .replaceAll(/import\("\.\/(part-\w+\.js)"\)/g, (whole, part: string) =>
-      isElsewhere(part) ? `import("./${mergedAs.get(part)}").then(found=>found.${prefixOf(part)})` : whole,
+      // Also from its own file: esbuild would wrap the part in a function, and the compile cache does not keep the code of that.
+      mergedAs.has(part) ? `import("./${mergedAs.get(part)}").then(found=>found.${prefixOf(part)})` : whole,
     );
 }
 

@@ -2,7 +2,7 @@ import {readdir} from 'node:fs/promises';
 import {join} from 'node:path';
 import {errorText, isMissing} from '../cluster/problem.ts';
 import {partialSuffix} from './backups-folder.ts';
-import {readBackup, type StoredBackup} from './stored-backup.ts';
+import type {StoredBackup} from './stored-backup.ts';
 
 /** The backups in a folder, the newest first. `unread`: folders that cannot be read or understood, each with the reason. */
 export async function listBackups(
@@ -18,6 +18,8 @@ export async function listBackups(
   const unread: string[] = [];
   for (const name of names.filter(each => !each.endsWith(partialSuffix))) {
     const folder = join(parent, name);
+    // Not before there is a backup: loading its schema holds up a console for 50 ms.
+    const {readBackup} = await import('./stored-backup.ts');
     const found = await readBackup(folder);
     if (found?.ok === true) backups.push(found.value);
     else if (found !== undefined) unread.push(`${folder}: ${found.problem.message}`);

@@ -153,11 +153,13 @@ export function unknownCommand(words: readonly string[]): Problem {
   const having = first.length < 3 ? [] : names.filter(name => name.split(' ').some(word => word.startsWith(first)));
   const meant = close === undefined ? having : [close];
   return bad('configuration', `there is no command "${words.join(' ')}"`, {
-    remedy: meant.length === 0 ? seeHelp : `did you mean ${eitherOf.format(meant.map(name => `pgaf ${name}`))}?`,
+    remedy: meant.length === 0 ? seeHelp : `did you mean ${eitherOf(meant.map(name => `pgaf ${name}`))}?`,
   }).problem;
 }
 
-const eitherOf = new Intl.ListFormat('en', {type: 'disjunction'});
+function eitherOf(words: readonly string[]): string {
+  return new Intl.ListFormat('en', {type: 'disjunction'}).format(words);
+}
 
 function unknownOption(typed: string) {
   const known = [...Object.keys(options).map(typedAs), ...[...actionOptions().values()].map(({name}) => `--${name}`)];

@@ -1,5 +1,3 @@
-import {backupsFolder} from '../backup/backups-folder.ts';
-import {listBackups, newestBackup} from '../backup/list-backups.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {findConnection} from '../connect/find-connection.ts';
 import {type Handover, handoverOf} from '../connect/handover.ts';
@@ -12,6 +10,7 @@ import type {Collector} from '../watch/collector.ts';
 import {answerMs} from '../watch/settled.ts';
 import type {CommandIo} from './command-io.ts';
 import {unreachableStatus} from './exit-status.ts';
+import {newestKnown} from './newest-backup.ts';
 
 /** `pgaf connect`: what an application needs to reach the cluster. 69 when no host is reachable. */
 export async function connect(
@@ -45,13 +44,6 @@ export async function connectLines(
 
 async function currentHandover(configuration: ClusterConfiguration, collector: Collector) {
   return handoverOf(configuration, await findConnection(configuration, collector.snapshot(), collector.host));
-}
-
-/** The newest backup in the default folder. */
-export async function newestKnown({name}: ClusterConfiguration): Promise<KnownBackup | undefined> {
-  const {backups} = await listBackups(backupsFolder(name, process.env));
-  const newest = newestBackup(backups, name);
-  return newest && {at: Date.parse(newest.description.startedAt), place: newest.folder};
 }
 
 /** Hosts and the monitor are the source of most of it, so no line may control the terminal. */

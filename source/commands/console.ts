@@ -111,7 +111,7 @@ export async function openConsole(
     copy: text => terminal.screen.copy(text),
     // Nobody needs a backup of a simulated cluster.
     ...(options.time === undefined
-      ? {lastBackup: async () => (await import('./connect.ts')).newestKnown(cluster)}
+      ? {lastBackup: async () => (await import('./newest-backup.ts')).newestKnown(cluster)}
       : {time: options.time}),
     ...(options.savedLogs === undefined ? {} : {savedLogs: options.savedLogs}),
     ...(options.clusters === undefined ? {} : {clusters: options.clusters}),

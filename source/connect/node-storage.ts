@@ -1,4 +1,4 @@
-import {madeOfLabel} from '../bootstrap/files/compose-file.ts';
+import {madeOfLabel} from '../bootstrap/files/compose-project.ts';
 
 /** Prints the PGDATA of a container, a line if a bootstrap created it, and one for each of its folders that is kept on the host. */
 export const storageFormat = [

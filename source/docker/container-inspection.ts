@@ -28,9 +28,11 @@ export function parseInspection(output: string): Container[] {
   return containers.sort(byName);
 }
 
-const names = new Intl.Collator('en', {numeric: true});
+/** Created when it is needed: the first object of Intl takes 15 ms. */
+let names: Intl.Collator | undefined;
 
 export function byName(left: Container, right: Container): number {
+  names ??= new Intl.Collator('en', {numeric: true});
   return names.compare(left.name, right.name);
 }
 

@@ -3,16 +3,13 @@ import {parse, Scalar, stringify} from 'yaml';
 import {gatePath} from '../../docker/container-inspection.ts';
 import {uriHost} from '../../monitor/connection-string.ts';
 import {certificateMounts, sslOptions, sslParameters} from './certificates.ts';
-import {projectName} from './compose-project.ts';
+import {madeOfLabel, projectName} from './compose-project.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from './desired-cluster.ts';
 import {passwordMount} from './password-file.ts';
 import {secretsFileName} from './secrets.ts';
 
 /** The words by which a later bootstrap knows that it may write a file again. */
 export const signature = 'written by `pgaf bootstrap`';
-
-/** The label with a hash of the service that a container was made from. */
-export const madeOfLabel = 'pgaf.made-of';
 
 /** A monitor that lets nodes in is complete, and no later start may take it for half made: see `made_here` of the gate. */
 const monitorHealth =

@@ -1,5 +1,8 @@
 import type {DesiredCluster} from './desired-cluster.ts';
 
+/** The label with a hash of the service that a container was made from. */
+export const madeOfLabel = 'pgaf.made-of';
+
 /** What Compose accepts as the name of a project, in words. */
 export const projectNameRule = 'lower-case letters, digits, `-` and `_`, and a letter or digit at the beginning';
 

@@ -1,7 +1,7 @@
 import {primaryOf} from '../../actions/cluster-facts.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
-import {composeFile, madeOfLabel, registrationOnly} from '../files/compose-file.ts';
-import {isOwn} from '../files/compose-project.ts';
+import {composeFile, registrationOnly} from '../files/compose-file.ts';
+import {isOwn, madeOfLabel} from '../files/compose-project.ts';
 import {recordOf, type Service, serviceIn} from '../files/compose-services.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {passwordMount} from '../files/password-file.ts';

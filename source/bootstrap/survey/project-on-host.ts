@@ -1,5 +1,4 @@
-import {madeOfLabel} from '../files/compose-file.ts';
-import {projectNames} from '../files/compose-project.ts';
+import {madeOfLabel, projectNames} from '../files/compose-project.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {Run} from './survey-host.ts';
 

@@ -1,4 +1,4 @@
-import {madeOfLabel} from '../../bootstrap/files/compose-file.ts';
+import {madeOfLabel} from '../../bootstrap/files/compose-project.ts';
 import {firstBranch} from './history.ts';
 import {newPostgres} from './postgres.ts';
 import type {ContainerState, DataNode, Host, ReplicationGroup, Simulation} from './simulation.ts';

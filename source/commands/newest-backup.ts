@@ -1,0 +1,11 @@
+import {backupsFolder} from '../backup/backups-folder.ts';
+import {listBackups, newestBackup} from '../backup/list-backups.ts';
+import type {ClusterConfiguration} from '../config/configuration.ts';
+import type {KnownBackup} from '../connect/last-backup.ts';
+
+/** The newest backup in the default folder. */
+export async function newestKnown({name}: ClusterConfiguration): Promise<KnownBackup | undefined> {
+  const {backups} = await listBackups(backupsFolder(name, process.env));
+  const newest = newestBackup(backups, name);
+  return newest && {at: Date.parse(newest.description.startedAt), place: newest.folder};
+}
