@@ -9,6 +9,7 @@ import {connectUnproven, type MonitorOptions, type WayMemory} from './connect.ts
 import {EventCursor} from './event-cursor.ts';
 import {monitorProblem} from './monitor-problem.ts';
 import {hasOwnReports} from './own-reports.ts';
+import {shortestGapMs} from './read-pace.ts';
 import {type ParsedReading, parseReading} from './reading.ts';
 import {eventPage} from './reading-query.ts';
 import {monitorStatements} from './statements.ts';
@@ -31,10 +32,6 @@ export type MonitorWatch = {
 };
 
 const usualPeriodMs = 1000;
-/** Notifications come in bursts, one a node: one read answers them all. */
-const burstMs = 20;
-/** Between two reads it idles for this many times as long as a read took, so that reading many nodes is no load. */
-const restAfterRead = 3;
 const statementTimeoutMs = 2000;
 
 /**
@@ -100,6 +97,8 @@ export function watchMonitor(
   const runSession = async (session: MonitorConnection): Promise<{reads: number; problem: Problem}> => {
     const target = {...session, host: host.name, container: options.container};
     let reads = 0;
+    /** Since the last rest. */
+    let newEvents = 0;
     session.client.on('notification', message => {
       if (message.channel === 'log' && message.payload !== undefined)
         messages.push({at: clock.now(), text: message.payload});
@@ -126,13 +125,16 @@ export function watchMonitor(
           const {reading, events, full} = outcome.value;
           const at = clock.now();
           deliver({value: reading, at, source: `monitor ${where}`, tookMs: at - startedAt}, events);
+          // The first read brings the past.
+          if (reads > 1) newEvents += events.length;
           if (full) continue;
         } else {
           fail(outcome.problem);
         }
         const tookMs = clock.now() - startedAt;
         const rang = await wake.wait(untilBeat(options.beat, clock.now(), tookMs) ?? periodMs - tookMs);
-        const rest = Math.max(burstMs, workMs * (1 + restAfterRead)) - (clock.now() - startedAt);
+        const rest = shortestGapMs({workMs, events: newEvents}) - (clock.now() - startedAt);
+        newEvents = 0;
         if (rang && lostCause === undefined && rest > 0) await pause(rest);
       }
     } catch (error) {
