@@ -4,7 +4,7 @@ import {createSchedule} from '../terminal/schedule.ts';
 type DrawPace = {
   /** A key was pressed: before anything else is read that has come meanwhile. */
   key(): void;
-  /** The monitor spoke: with the other changes of this turn of the event loop, at most 50 times a second. */
+  /** The monitor spoke: also before anything else is read, but at most 50 times a second. */
   soon(): void;
   /** Something was sampled: at once after quiet, else once a second; ten times while log lines flood. */
   calm(): void;
@@ -21,35 +21,32 @@ export function paceDrawing(
   situation: () => {busy: boolean; flooding: boolean},
 ): DrawPace {
   const busy = () => situation().busy;
-  const soon = createSchedule(() => draw(true), {intervalMs: soonMs, rest: 2});
+  // A notification is drawn, and a moment later the read that it has caused.
+  const soon = createSchedule(() => draw(true), {intervalMs: soonMs, rest: 2, inPairs: true});
   const calm = createSchedule(() => draw(false), {intervalMs: calmMs, busy});
   const flood = createSchedule(() => draw(false), {intervalMs: floodMs, busy});
-  let gathering: NodeJS.Immediate | undefined;
-  let pressed = false;
   let stopped = false;
-  return {
-    key() {
-      if (pressed) return;
-      pressed = true;
-      // Keys come in one piece when they are held or pasted: they are drawn together.
+  /** One drawing for all that the current work changes, such as the keys of a paste. */
+  const afterWork = (run: () => void) => {
+    let isAsked = false;
+    return () => {
+      if (isAsked) return;
+      isAsked = true;
       process.nextTick(() => {
-        pressed = false;
-        if (!stopped) soon.now();
+        isAsked = false;
+        if (!stopped) run();
       });
-    },
-    soon() {
-      gathering ??= setImmediate(() => {
-        gathering = undefined;
-        soon.request();
-      });
-    },
+    };
+  };
+  return {
+    key: afterWork(soon.now),
+    soon: afterWork(soon.request),
     calm() {
       if (situation().flooding) flood.request();
       else calm.request();
     },
     stop() {
       stopped = true;
-      if (gathering !== undefined) clearImmediate(gathering);
       for (const schedule of [soon, calm, flood]) schedule.stop();
     },
   };

@@ -18,6 +18,8 @@ type ScheduleOptions = {
   readonly intervalMs: number;
   /** After each run at least so many times as long as it took, so that what is slow does not take all the time. Default 0. */
   readonly rest?: number;
+  /** After quiet, the second run may follow the first at once. The third then waits for both. Default false. */
+  readonly inPairs?: boolean;
   /** While true, runs wait: the terminal is still taking the last frame. */
   readonly busy?: () => boolean;
   readonly clock?: ScheduleClock;
@@ -28,16 +30,20 @@ type ScheduleOptions = {
  * returns a promise lasts until that is settled.
  */
 export function createSchedule(run: () => unknown, options: ScheduleOptions): Schedule {
-  const {intervalMs, rest = 0, busy = () => false, clock = realClock} = options;
+  const {intervalMs, rest = 0, inPairs = false, busy = () => false, clock = realClock} = options;
   let lastRun = Number.NEGATIVE_INFINITY;
   let lastTook = 0;
+  /** When the rest after the run before the last one ends. */
+  let earlierRestEnd = Number.NEGATIVE_INFINITY;
   let cancel: (() => void) | undefined;
   /** A run that has not ended, and whether the next one was requested during it. */
   let lasting: {isRequested: boolean} | undefined;
 
-  const runNow = () => {
+  const restEnd = () => Math.max(lastRun, earlierRestEnd) + Math.max(intervalMs, lastTook * (1 + rest));
+  const runNow = (restBefore = Number.NEGATIVE_INFINITY) => {
     cancel?.();
     cancel = undefined;
+    earlierRestEnd = restBefore;
     lastRun = clock.now();
     const result = run();
     lastTook = clock.now() - lastRun;
@@ -51,23 +57,24 @@ export function createSchedule(run: () => unknown, options: ScheduleOptions): Sc
       if (own.isRequested) request();
     });
   };
+  const runInTurn = () => runNow(inPairs ? restEnd() : undefined);
   const wait = (milliseconds: number) => {
     cancel = clock.after(milliseconds, () => {
       cancel = undefined;
       if (busy()) wait(intervalMs);
-      else runNow();
+      else runInTurn();
     });
   };
   const request = () => {
     if (lasting !== undefined) lasting.isRequested = true;
     if (lasting !== undefined || cancel !== undefined) return;
-    const due = lastRun + Math.max(intervalMs, lastTook * (1 + rest)) - clock.now();
+    const due = (inPairs ? earlierRestEnd : restEnd()) - clock.now();
     if (due > 0 || busy()) wait(Math.max(due, busy() ? intervalMs : 0));
-    else runNow();
+    else runInTurn();
   };
   return {
     request,
-    now: runNow,
+    now: () => runNow(),
     stop() {
       lasting = undefined;
       cancel?.();

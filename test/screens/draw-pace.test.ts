@@ -24,20 +24,31 @@ function start(situation = {busy: false, flooding: false}) {
   return {pace, drawn, situation};
 }
 
-it('draws all changes of one turn once, at once', () => {
+it('draws all changes of one piece of work once, before anything else is read', async () => {
   const {pace, drawn} = start();
   pace.soon();
   pace.soon();
   pace.soon();
   expect(drawn).toEqual([]);
-  vi.advanceTimersByTime(1);
-  expect(drawn).toHaveLength(1);
+  await nextTick();
+  expect(drawn).toEqual([0]);
 });
 
-it('draws what is urgent at most fifty times a second, the last one included', () => {
+it('draws the read of the monitor at once after its notification', async () => {
+  const {pace, drawn} = start();
+  pace.soon();
+  await nextTick();
+  vi.advanceTimersByTime(3);
+  pace.soon();
+  await nextTick();
+  expect(drawn).toEqual([0, 3]);
+});
+
+it('draws what is urgent at most fifty times a second, the last one included', async () => {
   const {pace, drawn} = start();
   for (let millisecond = 0; millisecond < 100; millisecond += 1) {
     pace.soon();
+    await nextTick();
     vi.advanceTimersByTime(1);
   }
   vi.advanceTimersByTime(50);
@@ -48,7 +59,7 @@ it('draws what is urgent at most fifty times a second, the last one included', (
 it('draws a key before anything that waits in the event loop, whenever the last drawing was', async () => {
   const {pace, drawn} = start();
   pace.soon();
-  vi.advanceTimersByTime(1);
+  await nextTick();
   pace.key();
   pace.key();
   await nextTick();
@@ -93,12 +104,13 @@ it('prepares no frame while the terminal is busy', () => {
   expect(drawn).toHaveLength(1);
 });
 
-it('draws nothing after it was stopped, and nothing unasked', () => {
+it('draws nothing after it was stopped, and nothing unasked', async () => {
   const {pace, drawn} = start();
   vi.advanceTimersByTime(10_000);
   pace.soon();
   pace.calm();
   pace.stop();
+  await nextTick();
   vi.advanceTimersByTime(10_000);
   expect(drawn).toHaveLength(1);
 });
