@@ -32,14 +32,16 @@ export function assessing(
   const inSteps = async ({snapshot, now}: Omit<Assessed, 'assessment'>, urgent: boolean) => {
     const own = ++started;
     const steps = assessInSteps(snapshot, now);
-    let step = steps.next();
-    while (step.done !== true) {
+    let assessment: Assessment | undefined;
+    for (;;) {
       await new Promise(resolve => setImmediate(resolve));
       if (isStopped || shown > own) return;
-      step = steps.next();
+      if (assessment !== undefined) break;
+      const step = steps.next();
+      if (step.done === true) assessment = step.value;
     }
     shown = own;
-    show({snapshot, now, assessment: step.value}, urgent);
+    show({snapshot, now, assessment}, urgent);
   };
   return {
     atOnce: urgent => atOnce(newest(), urgent),
@@ -53,6 +55,6 @@ export function assessing(
   };
 }
 
-function isLarge({hosts, monitor}: Snapshot): boolean {
+export function isLarge({hosts, monitor}: Snapshot): boolean {
   return Math.max(hosts.length, latest(monitor)?.value.nodes.length ?? 0) > fewNodes;
 }

@@ -1,7 +1,9 @@
 import {checksOf} from '../actions/action-run.ts';
+import {notYetRead} from '../cluster/notified-event.ts';
+import type {Snapshot} from '../cluster/snapshot.ts';
 import {createSchedule} from '../terminal/schedule.ts';
 import {isSettled} from '../watch/settled.ts';
-import {type Assessed, assessing} from './assessing.ts';
+import {type Assessed, assessing, isLarge} from './assessing.ts';
 import {noteChanges} from './changes.ts';
 import type {ConsoleContext} from './console-context.ts';
 import {addLag} from './lag-history.ts';
@@ -25,6 +27,8 @@ export function observing({
   'observe' | 'stop'
 > {
   const looks = assessing(() => ({now: now(), snapshot: collector.snapshot()}), show);
+  /** Any other answer of the monitor replaces what was notified. */
+  let readBeforeNotified: Snapshot['monitor'];
 
   function show({snapshot, assessment, now: at}: Assessed, urgent: boolean): void {
     const before = store.getState();
@@ -36,7 +40,11 @@ export function observing({
     // Whoever was among the findings is back at the nodes when there are none.
     const chosenFinding = assessment.findings.length === 0 ? undefined : before.chosenFinding;
     const timeline = collector.timeline?.();
-    set({snapshot, assessment, now: at, changes, selectedNode, chosenFinding, timeline}, urgent || moved || starting);
+    const notified = snapshot.monitor === readBeforeNotified ? notYetRead(before.notified, snapshot.events) : [];
+    set(
+      {snapshot, assessment, notified, now: at, changes, selectedNode, chosenFinding, timeline},
+      urgent || moved || starting,
+    );
     const run = store.getState().action;
     // What a person reads before confirming is as fresh as the table behind it.
     if (run?.phase === 'confirm') set({action: {...run, checks: checksOf(run.action, run.plan, situation())}}, false);
@@ -73,12 +81,20 @@ export function observing({
     // The samples of the nodes wait for the next second, unless an action needs each of them.
     if (urgent || inAction || !isSettled(snapshot)) promptly.request();
   });
+  const unnotify = collector.onNotified?.(events => {
+    const snapshot = collector.snapshot();
+    // A large cluster is assessed in steps, so an older read could still replace them.
+    if (isLarge(snapshot)) return;
+    readBeforeNotified = snapshot.monitor;
+    set({notified: [...store.getState().notified, ...notYetRead(events, snapshot.events)]}, true);
+  });
 
   return {
     observe: looks.atOnce,
     stop() {
       clearTimeout(clock);
       unsubscribe();
+      unnotify?.();
       looks.stop();
       promptly.stop();
     },

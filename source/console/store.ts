@@ -2,6 +2,7 @@ import {createStore, type StoreApi} from 'zustand/vanilla';
 import type {ActionKind} from '../actions/action.ts';
 import type {ActionRun} from '../actions/action-run.ts';
 import type {Assessment, Finding} from '../cluster/assessment.ts';
+import type {NotifiedEvent} from '../cluster/notified-event.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {Timeline} from '../triage/player.ts';
 import type {Anchor} from './anchor.ts';
@@ -21,6 +22,8 @@ import type {Question} from './question.ts';
 export type ConsoleState = {
   snapshot: Snapshot;
   assessment: Assessment;
+  /** What the monitor has notified since it was last read. Only the cluster screen shows it; no key, hook or alarm goes by it. */
+  notified: readonly NotifiedEvent[];
   /** This machine's clock in ms when the assessment was made; moves once a second at least. */
   now: number;
   /** The worst lag of every few seconds, newest last, by node name. */
@@ -89,6 +92,8 @@ export type Notice = {text: string; tone: 'info' | 'warning' | 'danger'; at: num
 
 export type ConsoleStore = StoreApi<ConsoleState>;
 
+export type StateChanges = Pick<ConsoleStore, 'subscribe'>;
+
 export function createConsoleStore(
   snapshot: Snapshot,
   assessment: Assessment,
@@ -99,6 +104,7 @@ export function createConsoleStore(
   return createStore<ConsoleState>(() => ({
     snapshot,
     assessment,
+    notified: [],
     now,
     lagHistory: new Map(),
     changes: new Map(),

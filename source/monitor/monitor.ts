@@ -1,5 +1,6 @@
 import {backOffMs} from '../cluster/back-off.ts';
 import {type Beat, untilBeat} from '../cluster/beat.ts';
+import type {NotifiedEvent} from '../cluster/notified-event.ts';
 import {good, type Outcome, type Problem} from '../cluster/problem.ts';
 import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {ClusterEvent, MonitorMessage, MonitorReading} from '../cluster/snapshot.ts';
@@ -8,6 +9,7 @@ import type {MonitorConnection} from './attempt.ts';
 import {connectUnproven, type MonitorOptions, type WayMemory} from './connect.ts';
 import {EventCursor} from './event-cursor.ts';
 import {monitorProblem} from './monitor-problem.ts';
+import {type Notification, notifiedEvents} from './notifications.ts';
 import {hasOwnReports} from './own-reports.ts';
 import {shortestGapMs} from './read-pace.ts';
 import {type ParsedReading, parseReading} from './reading.ts';
@@ -25,6 +27,12 @@ export type MonitorUpdate = {
   isAnother: boolean;
 };
 
+type WatchOptions = MonitorOptions & {
+  beat?: Beat;
+  /** Hears what the notifications say, as soon as the read that they cause is on its way. The next update replaces it. */
+  onNotified?(events: readonly NotifiedEvent[]): void;
+};
+
 export type MonitorWatch = {
   close(): Promise<void>;
   /** Reads at once; when there is no connection, tries at once. */
@@ -33,13 +41,15 @@ export type MonitorWatch = {
 
 const usualPeriodMs = 1000;
 const statementTimeoutMs = 2000;
+/** More notifications at once are a flood, of which only the read is shown. */
+const mostNotifications = 50;
 
 /**
  * Watches the monitor: reads once a second, or once a period, and at each notification, one read at a time, on a read-only connection of its own. When the
  * connection is lost, it reports why and reconnects with back-off.
  */
 export function watchMonitor(
-  options: MonitorOptions & {beat?: Beat},
+  options: WatchOptions,
   listener: (update: MonitorUpdate) => void,
   periodMs = usualPeriodMs,
 ): MonitorWatch {
@@ -65,6 +75,12 @@ export function watchMonitor(
     isAnother = false;
   };
   const fail = (problem: Problem) => deliver(failed(sample, problem, clock.now(), `monitor ${where}`), []);
+  const tellNotified = (notifications: readonly Notification[]) => {
+    if (options.onNotified === undefined || !isOurs || sample === undefined || 'error' in sample) return;
+    if (notifications.length > mostNotifications) return;
+    const events = notifiedEvents(notifications, options.formation, sample.value.serverTime + clock.now() - sample.at);
+    if (events.length > 0) options.onNotified(events);
+  };
 
   const watch = async () => {
     let failures = 0;
@@ -99,7 +115,10 @@ export function watchMonitor(
     let reads = 0;
     /** Since the last rest. */
     let newEvents = 0;
+    /** Since the last read ended. Those that came during a read may be older than its answer. */
+    let notifications: Notification[] = [];
     session.client.on('notification', message => {
+      notifications.push(message);
       if (message.channel === 'log' && message.payload !== undefined)
         messages.push({at: clock.now(), text: message.payload});
       wake.ring();
@@ -115,7 +134,10 @@ export function watchMonitor(
       while (!closed && lostCause === undefined) {
         const startedAt = clock.now();
         wake.forget();
-        const outcome = await read(session);
+        const answer = read(session);
+        tellNotified(notifications);
+        const outcome = await answer;
+        notifications = [];
         if (outcome === undefined) break;
         // What the way there and back takes is work for nobody.
         const workMs = Math.max(0, clock.now() - startedAt - (current(host.link())?.roundTripMs ?? 0));

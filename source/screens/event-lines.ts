@@ -1,10 +1,13 @@
 import {memoize, memoizeLast} from '../cluster/memoize.ts';
+import type {NotifiedEvent} from '../cluster/notified-event.ts';
 import type {ClusterEvent} from '../cluster/snapshot.ts';
 import {displayWidth} from '../terminal/width.ts';
 import {safeLine} from '../text/safe-line.ts';
 import type {Appearance} from './appearance.ts';
 import {fittingStates, isMoving, statesText, widestStates} from './node-states.ts';
 import {cell, painted, type Row} from './row.ts';
+
+export type ShownEvent = ClusterEvent | NotifiedEvent;
 
 /** A change that is older is history, and stays calm. */
 const recentMs = 60_000;
@@ -26,7 +29,7 @@ export const eventRows = memoizeLast(
 );
 
 function layOutEvents(
-  events: readonly ClusterEvent[],
+  events: readonly ShownEvent[],
   {now, isDated = false}: {now: number; isDated?: boolean},
   columns: number,
   appearance: Appearance,
@@ -58,7 +61,7 @@ export function eventText(event: ClusterEvent, {day, timeOfDay}: Appearance): st
 }
 
 /** The monitor's sentences repeat node, address and states, which stand beside them; what says why is what remains. */
-const reasonOf = memoize((event: ClusterEvent): string =>
+const reasonOf = memoize((event: ShownEvent): string =>
   event.description
     .replace(/^New state is reported by node \d+ "[^"]*" \([^)]*\)[^:]*: .*$/, '')
     .replace(/^Setting goal state of node \d+ "[^"]*" \([^)]*\).*? to "?\w+"?[ .]*/, '')

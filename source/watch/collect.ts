@@ -1,4 +1,5 @@
 import {beatOf} from '../cluster/beat.ts';
+import type {NotifiedEvent} from '../cluster/notified-event.ts';
 import type {ProblemKind} from '../cluster/problem.ts';
 import {current, latest, problemOf, type Sample} from '../cluster/sample.ts';
 import type {HostSnapshot, MonitorReading, Snapshot} from '../cluster/snapshot.ts';
@@ -25,23 +26,25 @@ export const needsAnswer: readonly ProblemKind[] = ['authentication', 'key-file'
 /** Starts all watchers of a cluster. */
 export function collect(cluster: ClusterConfiguration, environment: CollectorEnvironment): Collector {
   const listeners = new Set<(urgent: boolean) => void>();
+  const notifiedListeners = new Set<(events: readonly NotifiedEvent[]) => void>();
   /** Nothing is waited for any more. */
   const over = Promise.withResolvers<void>();
   let snapshot = firstSnapshot(cluster, environment.readOnly);
-  let scheduled = false;
+  let telling: NodeJS.Immediate | undefined;
   let urgency = false;
 
+  const tell = () => {
+    if (telling === undefined) return;
+    clearImmediate(telling);
+    telling = undefined;
+    const urgentNow = urgency;
+    urgency = false;
+    for (const listener of listeners) listener(urgentNow);
+  };
   const change = (more: Partial<Snapshot>, urgent = false) => {
     snapshot = {...snapshot, ...more};
     urgency ||= urgent;
-    if (scheduled) return;
-    scheduled = true;
-    setImmediate(() => {
-      scheduled = false;
-      const urgentNow = urgency;
-      urgency = false;
-      for (const listener of listeners) listener(urgentNow);
-    });
+    telling ??= setImmediate(tell);
   };
   const changeHost = (place: number, more: Partial<HostSnapshot>) => {
     const before = snapshot.hosts[place];
@@ -67,25 +70,35 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   const monitorHost = hosts.find(host => host.configuration.monitor !== undefined);
   const options = monitorHost && monitorOptions(monitorHost, hosts, cluster, environment);
   const refusals = options && watchRefusals(options, found => change({refusals: found}));
+  const onNotified = (events: readonly NotifiedEvent[]) => {
+    for (const listener of notifiedListeners) listener(events);
+  };
   const monitor =
     options &&
-    watchMonitor({...options, beat: beatOf(0)}, ({reading, newEvents, newMessages: messages, isAnother}) => {
-      monitorFirst.monitorSpoke();
-      refusals?.see(reading);
-      const {events, monitorMessages} = isAnother ? {events: [], monitorMessages: []} : snapshot;
-      if (namesOtherNodes(snapshot.monitor, reading)) for (const host of hosts) host.identifyAgain();
-      const urgent =
-        newEvents.length > 0 || messages.length > 0 || 'error' in reading !== 'error' in (snapshot.monitor ?? reading);
-      change(
-        {
-          monitor: reading,
-          events: newEvents.length === 0 ? events : [...events, ...newEvents].slice(-maximumEvents),
-          monitorMessages:
-            messages.length === 0 ? monitorMessages : [...monitorMessages, ...messages].slice(-maximumMessages),
-        },
-        urgent,
-      );
-    });
+    watchMonitor(
+      {...options, beat: beatOf(0), onNotified},
+      ({reading, newEvents, newMessages: messages, isAnother}) => {
+        monitorFirst.monitorSpoke();
+        refusals?.see(reading);
+        const {events, monitorMessages} = isAnother ? {events: [], monitorMessages: []} : snapshot;
+        if (namesOtherNodes(snapshot.monitor, reading)) for (const host of hosts) host.identifyAgain();
+        const urgent =
+          newEvents.length > 0 ||
+          messages.length > 0 ||
+          'error' in reading !== 'error' in (snapshot.monitor ?? reading);
+        change(
+          {
+            monitor: reading,
+            events: newEvents.length === 0 ? events : [...events, ...newEvents].slice(-maximumEvents),
+            monitorMessages:
+              messages.length === 0 ? monitorMessages : [...monitorMessages, ...messages].slice(-maximumMessages),
+          },
+          urgent,
+        );
+        // News of the monitor does not wait for the other connections.
+        if (urgent) queueMicrotask(tell);
+      },
+    );
   if (monitorHost === undefined) {
     monitorFirst.monitorSpoke();
     change({monitor: withoutMonitor(environment.now())});
@@ -120,6 +133,10 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
     subscribe(listener) {
       listeners.add(listener);
       return () => listeners.delete(listener);
+    },
+    onNotified(listener) {
+      notifiedListeners.add(listener);
+      return () => notifiedListeners.delete(listener);
     },
     settled: deadlineMs => until(() => isSettled(snapshot), deadlineMs, listeners, over.promise),
     identified: deadlineMs =>

@@ -1,5 +1,6 @@
 import type {EdgeClock} from '../cluster/back-off.ts';
 import type {ClusterTime} from '../cluster/cluster-time.ts';
+import type {NotifiedEvent} from '../cluster/notified-event.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {KeptLock} from '../monitor/kept-lock.ts';
 import type {Ask} from '../ssh/ask.ts';
@@ -12,10 +13,12 @@ export type Collector = {
   snapshot(): Snapshot;
   host(name: string): HostConnection | undefined;
   /**
-   * Called after every change, `urgent` when the monitor said something, or something on a host has failed or works again. Coalesced within one turn
-   * of the event loop.
+   * Called after every change, `urgent` when the monitor said something, or something on a host has failed or works again. Changes within one turn
+   * of the event loop make one call, but news of the monitor comes at once.
    */
   subscribe(listener: (urgent: boolean) => void): () => void;
+  /** Called with what the monitor's notifications say, one round trip before the snapshot has it. A recording has none. */
+  onNotified?(listener: (events: readonly NotifiedEvent[]) => void): () => void;
   /** Resolves when every source has answered or failed once, or when the deadline is over. */
   settled(deadlineMs: number): Promise<void>;
   /** The same, and each container of a node has said which node it is: nothing is changed before. */

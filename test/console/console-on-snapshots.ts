@@ -2,6 +2,7 @@ import {PassThrough} from 'node:stream';
 import {expect, onTestFinished, vi} from 'vitest';
 import type {ActionKind} from '../../source/actions/action.ts';
 import type {ActionRun} from '../../source/actions/action-run.ts';
+import type {NotifiedEvent} from '../../source/cluster/notified-event.ts';
 import {bad, good} from '../../source/cluster/problem.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';
@@ -37,6 +38,7 @@ export function consoleOnSnapshots(
   const recorded: ActionRun[] = [];
   const outputs: PassThrough[] = [];
   const listeners = new Set<(urgent: boolean) => void>();
+  const notifiedListeners = new Set<(events: readonly NotifiedEvent[]) => void>();
   const cluster: ClusterConfiguration = {
     name: 'orders',
     ...(options.environment === undefined ? {} : {environment: options.environment}),
@@ -58,6 +60,10 @@ export function consoleOnSnapshots(
     subscribe(listener) {
       listeners.add(listener);
       return () => listeners.delete(listener);
+    },
+    onNotified(listener) {
+      notifiedListeners.add(listener);
+      return () => notifiedListeners.delete(listener);
     },
     settled: () => Promise.resolve(),
     identified: () => Promise.resolve(),
@@ -119,6 +125,9 @@ export function consoleOnSnapshots(
     paste(text: string) {
       now += 500;
       running.press({kind: 'paste', text});
+    },
+    notified(events: readonly NotifiedEvent[]) {
+      for (const listener of notifiedListeners) listener(events);
     },
     see(next: Snapshot) {
       seen = asConfigured(next);

@@ -2,7 +2,6 @@ import {readFileSync} from 'node:fs';
 import {inspect} from 'node:util';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {current, problemOf} from '../../source/cluster/sample.ts';
-import type {MonitorOptions} from '../../source/monitor/connect.ts';
 import {type MonitorUpdate, type MonitorWatch, watchMonitor} from '../../source/monitor/monitor.ts';
 import {hasOwnReports} from '../../source/monitor/own-reports.ts';
 import {parseReading} from '../../source/monitor/reading.ts';
@@ -37,7 +36,7 @@ const ranInContainer = () => host.ran.filter(argv => argv.includes('exec'));
 const events = () => updates.flatMap(update => update.newEvents.map(event => event.id));
 const messages = () => updates.flatMap(update => update.newMessages.map(message => message.text));
 
-function start(more: Partial<MonitorOptions> = {}): void {
+function start(more: Partial<Parameters<typeof watchMonitor>[0]> = {}, periodMs?: number): void {
   watch = watchMonitor(
     {
       host,
@@ -50,6 +49,7 @@ function start(more: Partial<MonitorOptions> = {}): void {
       ...more,
     },
     update => updates.push(update),
+    periodMs,
   );
 }
 
@@ -104,6 +104,26 @@ describe('the reading', () => {
     expect(messages()).toContain('reason 49');
     expect(messages()).toContain('WARNING: will block writes');
     expect(server.readings).toBeLessThanOrEqual(4);
+  });
+
+  test('is preceded by what a notification says, but not by one that came during the read before', async () => {
+    const told: string[] = [];
+    const notify = (goalState: string) =>
+      server.notify(
+        'state',
+        JSON.stringify({formation: 'default', nodeId: 1, name: 'pg_node1', reportedState: 'primary', goalState}),
+      );
+    // No read comes unasked, so none is under way at the first notification.
+    start({onNotified: events => told.push(...events.map(event => event.assignedState))}, 600_000);
+    await vi.waitFor(() => expect(updates).toHaveLength(1), soon);
+    server.hold = true;
+    notify('draining');
+    await vi.waitFor(() => expect(told).toEqual(['draining']), soon);
+    expect(updates).toHaveLength(1);
+    notify('report_lsn');
+    server.release();
+    await vi.waitFor(() => expect(updates).toHaveLength(3), soon);
+    expect(told).toEqual(['draining']);
   });
 
   test('brings each event once, page by page', async () => {
