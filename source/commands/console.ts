@@ -10,6 +10,7 @@ import type {ClusterConfiguration, ConsoleSettings} from '../config/configuratio
 import type {SavedLogs} from '../console/log/saved-logs.ts';
 import type {PromptCommand} from '../console/prompt.ts';
 import type {ConsoleEnvironment, OtherClusters, RunningConsole} from '../console/running-console.ts';
+import type {StateChanges} from '../console/store.ts';
 import {ownDocker} from '../docker/own-docker.ts';
 import type {RecordSession} from '../session/session-record.ts';
 import {terminalType} from '../session/terminal-type.ts';
@@ -18,6 +19,7 @@ import type {ReadAudit} from '../triage/read-past.ts';
 import {recordedSince} from '../triage/recording-files.ts';
 import type {collect} from '../watch/collect.ts';
 import {keepLastReading, readLastReading} from '../watch/last-reading.ts';
+import {afterFrames} from './after-frames.ts';
 import {boundHeap} from './bound-heap.ts';
 import {type ConsoleSeat, takeSeat} from './console-seat.ts';
 import {usageStatus} from './exit-status.ts';
@@ -148,17 +150,17 @@ export async function openConsole(
   const {windowLines, nodeInLine} = await import('../screens/window-text.ts');
   const lines = () => windowLines(running.store.getState(), running.logPane(), terminal);
   running.pointWhen(row => nodeInLine(lines()[row] ?? '', running.store.getState().assessment.nodes));
-  const unhook = callOnChange(cluster, running.store, ({message}) => {
+  const drawn = afterFrames(running.store);
+  const unhook = callOnChange(cluster, drawn, ({message}) => {
     log.write('warning', 'onChange', message);
     running.notify(message, 'warning');
   });
   const {recordConsole} = await import('./recorder.ts');
-  const unrecord =
-    recordings === undefined ? () => undefined : recordConsole(running.store, recordings, Date.now, process.pid);
+  const unrecord = recordings === undefined ? () => undefined : recordConsole(drawn, recordings, Date.now, process.pid);
   const remembered = recordings === undefined ? undefined : readLastReading(recordings);
   const kept = recordings === undefined ? undefined : keepLastReading(recordings);
-  const unkeep = running.store.subscribe(({snapshot}) => kept?.see(snapshot));
-  const unlog = log.follow(running.store);
+  const unkeep = drawn.subscribe(({snapshot}) => kept?.see(snapshot));
+  const unlog = log.follow(drawn);
   let unbound = () => {};
   return {
     running,
@@ -181,6 +183,7 @@ export async function openConsole(
       };
     },
     async close() {
+      drawn.end();
       unlog();
       unrecord();
       unkeep();
@@ -210,7 +213,7 @@ export function copyCommand(lines: () => readonly string[], copy: (text: string)
 /** Tells the configured receiver whenever the verdict changes; returns what ends it. */
 function callOnChange(
   {onChange}: ClusterConfiguration,
-  store: RunningConsole['store'],
+  store: StateChanges,
   tell: (problem: Problem) => void,
 ): () => void {
   if (onChange === undefined) return () => undefined;

@@ -3,13 +3,13 @@ import path from 'node:path';
 import {problemOf, type Sample} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {stateFolder} from '../config/state-folder.ts';
-import type {ConsoleStore} from '../console/store.ts';
+import type {StateChanges} from '../console/store.ts';
 
 /** The console's own log: JSON lines in a file, because the screen belongs to the console. */
 export type LogFile = {
   write(level: 'info' | 'warning' | 'error', event: string, text: string): void;
   /** Writes each change of the verdict and of what is wrong with a connection; returns what stops it. */
-  follow(store: ConsoleStore): () => void;
+  follow(store: StateChanges): () => void;
   close(): void;
 };
 

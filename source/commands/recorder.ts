@@ -1,4 +1,4 @@
-import type {ConsoleStore} from '../console/store.ts';
+import type {StateChanges} from '../console/store.ts';
 import {encodeSight, isWorthRecording, type Recorded, type Sight} from '../triage/recording.ts';
 import {appendRecording, appendRecordingSoon, pruneRecordings} from '../triage/recording-files.ts';
 
@@ -6,7 +6,7 @@ import {appendRecording, appendRecordingSoon, pruneRecordings} from '../triage/r
 const writeMs = 60_000;
 
 /** Keeps what a console sees in a folder, for `pgaf replay`; returns what ends it. A full disk ends it too, and never the console. */
-export function recordConsole(store: ConsoleStore, folder: string, now: () => number, owner: number): () => void {
+export function recordConsole(store: StateChanges, folder: string, now: () => number, owner: number): () => void {
   let lines: string[] = [];
   let before: Sight | undefined;
   let last: Recorded | undefined;
