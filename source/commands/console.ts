@@ -20,11 +20,11 @@ import {recordedSince} from '../triage/recording-files.ts';
 import type {collect} from '../watch/collect.ts';
 import {keepLastReading, readLastReading} from '../watch/last-reading.ts';
 import {afterFrames} from './after-frames.ts';
-import {boundHeap} from './bound-heap.ts';
 import {type ConsoleSeat, takeSeat} from './console-seat.ts';
 import {usageStatus} from './exit-status.ts';
 import {changeHook} from './on-change.ts';
 import {openPager} from './open-pager.ts';
+import {afterStartMs, tuneEngine} from './tune-engine.ts';
 
 export type ConsoleOptions = {
   readOnly: boolean;
@@ -161,7 +161,7 @@ export async function openConsole(
   const kept = recordings === undefined ? undefined : keepLastReading(recordings);
   const unkeep = drawn.subscribe(({snapshot}) => kept?.see(snapshot));
   const unlog = log.follow(drawn);
-  let unbound = () => {};
+  let untune = () => {};
   return {
     running,
     show() {
@@ -172,8 +172,8 @@ export async function openConsole(
         bell: cluster.bell,
         windowTitle: cluster.windowTitle === true && hasWindowTitle(process.env),
       });
-      unbound();
-      unbound = boundHeap();
+      untune();
+      untune = tuneEngine(options.savedLogs === undefined ? afterStartMs : 0);
       return () => {
         // What is typed until another one is on the screen is for neither.
         hear(() => undefined);
@@ -189,7 +189,7 @@ export async function openConsole(
       unkeep();
       kept?.end();
       unhook();
-      unbound();
+      untune();
       // A host that does not answer must not hold the person who wants to leave.
       await Promise.race([running.close(), new Promise(resolve => setTimeout(resolve, 500).unref())]);
       log.write('info', 'end', '');
