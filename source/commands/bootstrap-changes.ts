@@ -12,7 +12,7 @@ import {isFinishing, rotation} from '../bootstrap/changes/rotation.ts';
 import {asEncryptedNow} from '../bootstrap/survey/encryption.ts';
 import type {HostSurvey} from '../bootstrap/survey/host-survey.ts';
 import {lostNodes} from '../bootstrap/survey/lost-nodes.ts';
-import {loweredParameters} from '../bootstrap/survey/required-parameters.ts';
+import {loweredParameters} from '../bootstrap/survey/lowered-parameters.ts';
 import {current} from '../cluster/sample.ts';
 import {situationsOf} from '../watch/situation.ts';
 import {actionStatus} from './act.ts';

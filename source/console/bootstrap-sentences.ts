@@ -1,4 +1,5 @@
-import type {BootstrapPlan, BootstrapStep} from '../bootstrap/plan/plan.ts';
+import type {BootstrapPlan} from '../bootstrap/plan/plan.ts';
+import type {BootstrapStep} from '../bootstrap/plan/step.ts';
 import {fewNames} from '../cluster/few-names.ts';
 
 /** The steps of a plan in about ten sentences, for somebody who has to decide. Files and commands are in `planLines`. */

@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest';
 import {planBootstrap} from '../../source/bootstrap/plan/plan.ts';
-import {titleOf} from '../../source/bootstrap/plan/title-of-step.ts';
+import {titleOf} from '../../source/bootstrap/plan/step.ts';
 import {type ContainerSurvey, type HostSurvey, parseRegistration} from '../../source/bootstrap/survey/host-survey.ts';
 import {monitorNode, monitorReading} from '../snapshots/snapshot.ts';
 import {bareServer, hosts, madeHost, orders} from './fixtures.ts';

@@ -3,7 +3,7 @@ import {labelsOf} from '../../source/bootstrap/files/compose-file.ts';
 import type {DesiredCluster} from '../../source/bootstrap/files/desired-cluster.ts';
 import {hbaBlock, hbaLines} from '../../source/bootstrap/files/host-based-access.ts';
 import {planBootstrap} from '../../source/bootstrap/plan/plan.ts';
-import {titleOf} from '../../source/bootstrap/plan/title-of-step.ts';
+import {titleOf} from '../../source/bootstrap/plan/step.ts';
 import {isMadeOf} from '../../source/bootstrap/survey/made-of.ts';
 import type {ServerSurvey} from '../../source/bootstrap/survey/server-survey.ts';
 import {monitorReading} from '../snapshots/snapshot.ts';

@@ -6,7 +6,7 @@ import {afterEach, beforeEach, describe, expect, test} from 'vitest';
 import {hostChecks} from '../../source/bootstrap/checks/preflight.ts';
 import {noWishes} from '../../source/bootstrap/files/wishes.ts';
 import {planBootstrap} from '../../source/bootstrap/plan/plan.ts';
-import {titleOf} from '../../source/bootstrap/plan/title-of-step.ts';
+import {titleOf} from '../../source/bootstrap/plan/step.ts';
 import {encryptionScript, parseEncryption, sslOf} from '../../source/bootstrap/survey/encryption.ts';
 import type {BootstrapSettings} from '../../source/config/configuration.ts';
 import {monitorReading} from '../snapshots/snapshot.ts';

@@ -2,7 +2,7 @@ import {describe, expect, test} from 'vitest';
 import {nodesWithoutMonitor} from '../../source/bootstrap/plan/monitor-rebuild.ts';
 import {planBootstrap} from '../../source/bootstrap/plan/plan.ts';
 import {downNodeChecks, rebuildChecks} from '../../source/bootstrap/plan/rebuild-checks.ts';
-import {titleOf} from '../../source/bootstrap/plan/title-of-step.ts';
+import {titleOf} from '../../source/bootstrap/plan/step.ts';
 import type {HostSurvey} from '../../source/bootstrap/survey/host-survey.ts';
 import type {HostSnapshot, MonitorReading, PostgresReading} from '../../source/cluster/snapshot.ts';
 import {at, host as hostSnapshot, monitorNode, monitorReading, postgresReading} from '../snapshots/snapshot.ts';

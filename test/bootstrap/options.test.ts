@@ -3,7 +3,7 @@ import type {DesiredCluster} from '../../source/bootstrap/files/desired-cluster.
 import {hbaBlock, hbaLines} from '../../source/bootstrap/files/host-based-access.ts';
 import {planBootstrap} from '../../source/bootstrap/plan/plan.ts';
 import {nothingToDo, planLines} from '../../source/bootstrap/plan/plan-text.ts';
-import {titleOf} from '../../source/bootstrap/plan/title-of-step.ts';
+import {titleOf} from '../../source/bootstrap/plan/step.ts';
 import type {HostSurvey} from '../../source/bootstrap/survey/host-survey.ts';
 import {parseNoted} from '../../source/bootstrap/survey/noted-parameters.ts';
 import type {ServerSurvey} from '../../source/bootstrap/survey/server-survey.ts';

@@ -6,7 +6,7 @@ import {scramVerifier} from '../../source/bootstrap/files/secrets.ts';
 import {planBootstrap} from '../../source/bootstrap/plan/plan.ts';
 import {nothingToDo, planLines} from '../../source/bootstrap/plan/plan-text.ts';
 import type {Renewal} from '../../source/bootstrap/plan/renewals.ts';
-import {titleOf} from '../../source/bootstrap/plan/title-of-step.ts';
+import {titleOf} from '../../source/bootstrap/plan/step.ts';
 import type {ContainerSurvey, HostSurvey} from '../../source/bootstrap/survey/host-survey.ts';
 import type {RegistryAnswer} from '../../source/bootstrap/survey/registry-answer.ts';
 import type {MonitorReading} from '../../source/cluster/snapshot.ts';

@@ -1,6 +1,7 @@
 import {expect, onTestFinished, test} from 'vitest';
-import {type ApplyEdges, applyPlan} from '../../source/bootstrap/apply/apply.ts';
-import type {BootstrapStep} from '../../source/bootstrap/plan/plan.ts';
+import {applyPlan} from '../../source/bootstrap/apply/apply.ts';
+import type {ApplyEdges} from '../../source/bootstrap/apply/edges.ts';
+import type {BootstrapStep} from '../../source/bootstrap/plan/step.ts';
 import {monitorProof, standbyProof} from '../../source/bootstrap/plan/step-proof.ts';
 import type {Proof} from '../../source/docker/proven-command.ts';
 import {fakeDocker} from '../docker/fake-docker.ts';

@@ -2,7 +2,7 @@ import {describe, expect, test} from 'vitest';
 import {auditEntries, parseAuditLine} from '../../source/actions/audit-entries.ts';
 import {type BootstrapRecord, recordSteps} from '../../source/bootstrap/apply/bootstrap-record.ts';
 import {passed} from '../../source/bootstrap/checks/host-check.ts';
-import type {BootstrapStep} from '../../source/bootstrap/plan/plan.ts';
+import type {BootstrapStep} from '../../source/bootstrap/plan/step.ts';
 import {bad, good, type Outcome} from '../../source/cluster/problem.ts';
 import {auditText} from '../../source/commands/audit-text.ts';
 import {bootstrapLine} from '../../source/commands/bootstrap-line.ts';

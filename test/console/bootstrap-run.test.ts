@@ -1,6 +1,6 @@
 import {randomBytes} from 'node:crypto';
 import {expect, test} from 'vitest';
-import type {BootstrapStep} from '../../source/bootstrap/plan/plan.ts';
+import type {BootstrapStep} from '../../source/bootstrap/plan/step.ts';
 import {bad, good} from '../../source/cluster/problem.ts';
 import {openBootstrap, unseenSteps, withOutput} from '../../source/console/bootstrap-run.ts';
 import type {BootstrapSurroundings} from '../../source/console/bootstrap-state.ts';

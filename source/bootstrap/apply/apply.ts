@@ -2,7 +2,6 @@ import {duration} from '../../cluster/duration.ts';
 import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {problemOf} from '../../cluster/sample.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
-import type {OwnDocker} from '../../docker/own-docker.ts';
 import {type Proof, provenCommand, refusalIn} from '../../docker/proven-command.ts';
 import {couldNotReadConfiguration, readingTries} from '../../docker/unread-configuration.ts';
 import type {CommandResult, HostConnection} from '../../ssh/host-connection.ts';
@@ -11,38 +10,18 @@ import {databaseScript} from '../files/application.ts';
 import {type DesiredCluster, hostsOf} from '../files/desired-cluster.ts';
 import {passwordFile} from '../files/password-file.ts';
 import {scramVerifier, secretsFile} from '../files/secrets.ts';
-import type {BootstrapPlan, BootstrapStep} from '../plan/plan.ts';
+import type {BootstrapPlan} from '../plan/plan.ts';
+import type {BootstrapStep} from '../plan/step.ts';
+import {titleOf} from '../plan/step.ts';
 import {argvOf} from '../plan/step-argv.ts';
-import {titleOf} from '../plan/title-of-step.ts';
 import {nodeOf, notServing, serves} from '../survey/membership.ts';
-import {type Progress, progressWords} from './base-backups.ts';
+import {progressWords} from './base-backups.ts';
+import type {ApplyEdges} from './edges.ts';
 import {type Copies, followCopies} from './follow-copies.ts';
 import {handImageOn, imageOn} from './hand-image-on.ts';
 import {resumes} from './how-to-resume.ts';
 import {pullImage} from './pull-image.ts';
 import {restoreBackup} from './restore-edges.ts';
-
-/** What applying a plan needs of the outside. */
-export type ApplyEdges = {
-  host(name: string): HostConnection | undefined;
-  /** The argv that stands for docker on a host. */
-  docker(host: string): readonly string[];
-  /** What the monitor says now; undefined while it does not answer. */
-  monitor(): MonitorReading | undefined;
-  /** Calls the listener whenever that may have changed; returns the unsubscriber. */
-  subscribe(listener: () => void): () => void;
-  /** A step begins, waits for something, or is over; or how far it is. */
-  say(line: string, progress?: Progress): void;
-  /** A step has begun, or come to its end. */
-  note(step: BootstrapStep, state: 'running' | 'succeeded' | 'failed'): void;
-  /** Milliseconds, of a clock that nobody sets. */
-  now(): number;
-  /** So many random bytes. */
-  random(bytes: number): Buffer;
-  /** Of the machine that pgaf runs on. */
-  ownDocker: Pick<OwnDocker, 'save'>;
-  signal: AbortSignal;
-};
 
 const fileDeadlineMs = 30_000;
 const startDeadlineMs = 300_000;

@@ -1,7 +1,7 @@
 import type {Check, StepResult} from '../../actions/action.ts';
 import {good, type Outcome} from '../../cluster/problem.ts';
-import type {BootstrapStep} from '../plan/plan.ts';
-import {titleOf} from '../plan/title-of-step.ts';
+import type {BootstrapStep} from '../plan/step.ts';
+import {titleOf} from '../plan/step.ts';
 
 /** A bootstrap that is made, was made or was refused, as it is written down. Times are in ms. */
 export type BootstrapRecord = {

@@ -3,12 +3,12 @@ import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {scramVerifier} from '../files/secrets.ts';
-import type {BootstrapStep} from '../plan/plan.ts';
 import {applicationPasswordStatement, firstFileBytes, restoringContainer} from '../plan/restore.ts';
 import {restoredFromFile} from '../plan/restore-script.ts';
+import type {BootstrapStep} from '../plan/step.ts';
 import {lookInto} from '../survey/survey-storage.ts';
-import type {ApplyEdges} from './apply.ts';
 import {progressWords} from './base-backups.ts';
+import type {ApplyEdges} from './edges.ts';
 
 const deadlineMs = 60_000;
 const sayEveryMs = 5000;

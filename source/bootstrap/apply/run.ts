@@ -10,11 +10,13 @@ import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
 import {type BootstrapWishes, noWishes} from '../files/wishes.ts';
 import {checksAndPlan, type Look} from '../plan/look.ts';
-import type {BootstrapPlan, BootstrapStep} from '../plan/plan.ts';
+import type {BootstrapPlan} from '../plan/plan.ts';
+import type {BootstrapStep} from '../plan/step.ts';
 import type {HostSurvey} from '../survey/host-survey.ts';
 import {surveyAll} from '../survey/survey-all.ts';
-import {type ApplyEdges, applyPlan} from './apply.ts';
+import {applyPlan} from './apply.ts';
 import {type BootstrapRecord, recordSteps} from './bootstrap-record.ts';
+import type {ApplyEdges} from './edges.ts';
 import {resumes} from './how-to-resume.ts';
 
 /** What a bootstrap works with, whether a command or the console started it. */

@@ -5,7 +5,7 @@ import {setPriority} from '../../actions/set-priority.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {parameterSteps} from '../plan/server-steps.ts';
 import type {HostSurvey} from '../survey/host-survey.ts';
-import {loweredParameters} from '../survey/required-parameters.ts';
+import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {allReported, atRest, keeperChange} from './every-keeper.ts';
 
 /**

@@ -1,11 +1,13 @@
 import {bad, type Outcome} from '../../cluster/problem.ts';
-import type {DesiredCluster} from './desired-cluster.ts';
+
+type Place = {host: string; address: string};
+type Carried = {formation: string; monitor: Place; nodes: readonly Place[]};
 
 /**
  * Refuses what would arrive changed at its end of Compose, the shell, pg_autoctl and libpq. pg_autoctl keeps a formation in 64 bytes, in a file that
  * drops blanks at both ends of a value.
  */
-export function carriedValues(cluster: DesiredCluster): Outcome<DesiredCluster> {
+export function carriedValues<Cluster extends Carried>(cluster: Cluster): Outcome<Cluster> {
   const {formation, monitor, nodes} = cluster;
   const refuse = (message: string, remedy: string) => bad('configuration', message, {remedy});
   if (/[\u0000-\u001f\u007f]/.test(formation) || !formation.isWellFormed())

@@ -5,7 +5,7 @@ import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {withMask} from '../files/host-based-access.ts';
 import type {HostSurvey, Registration} from '../survey/host-survey.ts';
 import {nodeOf} from '../survey/membership.ts';
-import type {BootstrapStep} from './plan.ts';
+import type {BootstrapStep} from './step.ts';
 import {standbyProof} from './step-proof.ts';
 
 /** What is changed without recreating a container. */

@@ -2,10 +2,10 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {isOwn} from '../files/compose-project.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {HostSurvey, Stray} from '../survey/host-survey.ts';
+import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {nodeOf} from '../survey/membership.ts';
-import {loweredParameters} from '../survey/required-parameters.ts';
-import type {BootstrapStep} from './plan.ts';
 import {abandonedParameters} from './server-parameters.ts';
+import type {BootstrapStep} from './step.ts';
 
 /** Differences between the configuration and what exists that a bootstrap leaves alone: a line each, with its fix. */
 export function driftOf(

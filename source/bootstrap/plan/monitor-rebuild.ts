@@ -7,7 +7,7 @@ import {withMask} from '../files/host-based-access.ts';
 import type {HostSurvey, Registration} from '../survey/host-survey.ts';
 import {nodeOf} from '../survey/membership.ts';
 import {letMonitorIn} from './changes-in-place.ts';
-import type {BootstrapStep} from './plan.ts';
+import type {BootstrapStep} from './step.ts';
 import {monitorProof} from './step-proof.ts';
 
 /** A node that runs and is completely made, and what PostgreSQL there says, with or without a monitor. */

@@ -1,8 +1,9 @@
 import {checkSentence} from '../../actions/check.ts';
 import {shownCommand} from '../../ssh/quote.ts';
 import type {HostCheck} from '../checks/host-check.ts';
-import type {BootstrapPlan, BootstrapStep} from './plan.ts';
-import {titleOf} from './title-of-step.ts';
+import type {BootstrapPlan} from './plan.ts';
+import type {BootstrapStep} from './step.ts';
+import {titleOf} from './step.ts';
 
 const marks = {pass: '✔', warn: '!', fail: '✖'} as const;
 

@@ -1,22 +1,12 @@
 import {primaryOf} from '../../actions/cluster-facts.ts';
 import {literal} from '../../actions/commands.ts';
-import type {StoredBackup} from '../../backup/stored-backup.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
-import type {ApplicationDatabase} from '../../config/configuration.ts';
-import type {Proof} from '../../docker/proven-command.ts';
 import {composeCommand, composeFile, home} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import {hostsOf} from '../files/desired-cluster.ts';
 import {gateScript} from '../files/gate-script.ts';
 import {mountedPasswordsCommand, passwordFileCommand} from '../files/password-file.ts';
-import {
-  type FreshSecrets,
-  keptSecrets,
-  type Passwords,
-  type Secrets,
-  sameSecrets,
-  secretsFileName,
-} from '../files/secrets.ts';
+import {type FreshSecrets, keptSecrets, type Secrets, sameSecrets, secretsFileName} from '../files/secrets.ts';
 import {asEncryptedNow} from '../survey/encryption.ts';
 import type {HostSurvey} from '../survey/host-survey.ts';
 import {isMember, nodeOf} from '../survey/membership.ts';
@@ -26,55 +16,7 @@ import {imageSteps} from './image-steps.ts';
 import {leavingSteps, type MadeNode, registeringSteps} from './monitor-rebuild.ts';
 import {type Renewal, renewalsOf} from './renewals.ts';
 import {databaseSteps, folderSteps, formationSteps, hbaSteps, type Part, parameterSteps} from './server-steps.ts';
-
-/** One thing that a bootstrap makes or changes. */
-export type BootstrapStep =
-  | {kind: 'file'; host: string; path: string; content: string; before: string | undefined}
-  | {kind: 'pull'; host: string; image: string; argv: readonly string[]}
-  /** An image that another host has. */
-  | {kind: 'image'; host: string; from: string; image: string}
-  /** An image that the machine pgaf runs on has. */
-  | {kind: 'own-image'; host: string; image: string}
-  /** The passwords: their content is never shown. */
-  | {kind: 'secrets'; host: string; path: string; secrets: Secrets}
-  /** A role's password; only its verifier leaves this machine. */
-  | {kind: 'password'; host: string; role: string; argv: readonly string[]; password: string}
-  /** The passwords by which a container connects, on the standard input of its command; without `container` all those of the host. */
-  | {kind: 'pgpass'; host: string; container?: string; argv: readonly string[]; passwords: Passwords}
-  | {kind: 'container'; host: string; container: string; argv: readonly string[]; waitsFor: Awaited}
-  /** A folder for data becomes the image's user's. */
-  | {kind: 'folder'; host: string; path: string; argv: readonly string[]}
-  /** The data of a backup, for a node that has none; the password is that of the application's user from then on. */
-  | {
-      kind: 'restore';
-      host: string;
-      container: string;
-      backup: StoredBackup;
-      docker: readonly string[];
-      argv: readonly string[];
-      application?: {user: string; password: string};
-    }
-  /** Something that PostgreSQL of a container gets; what it reads is shown. */
-  | {kind: 'server'; host: string; what: string; argv: readonly string[]; input: string}
-  /** The application's database and user; `later`: in a cluster that runs already. */
-  | {
-      kind: 'database';
-      host: string;
-      argv: readonly string[];
-      database: ApplicationDatabase;
-      password: string;
-      later?: boolean;
-    }
-  /** How the application connects, its password among it: never shown. `keepsPassword`: the file is there, and its password stays. */
-  | {kind: 'application'; host: string; path: string; content: string; keepsPassword?: boolean}
-  /**
-   * Something that running containers are made to do; `serves`: the node that has to serve before the next step; `proof`: what the host checks
-   * right before it.
-   */
-  | {kind: 'command'; host: string; title: string; argv: readonly string[]; serves?: string; proof?: Proof}
-  | {kind: 'setting'; host: string; what: string; from: string; to: string; argv: readonly string[]};
-
-type Awaited = 'monitor' | 'primary' | 'node' | 'nothing';
+import type {BootstrapStep, WaitsFor} from './step.ts';
 
 /** What is there already, and what has to be done, in its order. Nothing to do: the cluster is as it is described. */
 export type BootstrapPlan = {
@@ -133,7 +75,7 @@ export function planBootstrap(
     exists.push(...part.exists);
     steps.push(...part.steps);
   };
-  const start = (container: DesiredContainer, waitsFor: Awaited) => {
+  const start = (container: DesiredContainer, waitsFor: WaitsFor) => {
     const survey = surveyOf(container.host);
     const state = survey?.containers.get(container.container)?.state;
     const isNode = waitsFor === 'node' || waitsFor === 'primary';

@@ -6,7 +6,7 @@ import {recordOf, type Service, serviceIn} from '../files/compose-services.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {passwordMount} from '../files/password-file.ts';
 import type {ContainerSurvey, HostSurvey} from '../survey/host-survey.ts';
-import {loweredParameters} from '../survey/required-parameters.ts';
+import {loweredParameters} from '../survey/lowered-parameters.ts';
 
 /** A container that has to be recreated to match the configuration, and why; `id` is that of the present one. */
 export type Renewal = {host: string; container: string; id: string; reason: string};

@@ -10,8 +10,9 @@ import {projectName} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host-survey.ts';
 import {isMember} from '../survey/membership.ts';
-import type {BootstrapPlan, BootstrapStep} from './plan.ts';
+import type {BootstrapPlan} from './plan.ts';
 import {restoreScript} from './restore-script.ts';
+import type {BootstrapStep} from './step.ts';
 
 /** What is looked at before a cluster is made of a backup. */
 type RestoreFacts = {

@@ -5,12 +5,12 @@ import {home} from '../files/compose-file.ts';
 import {type DesiredCluster, type DesiredContainer, type DesiredNode, hostsOf} from '../files/desired-cluster.ts';
 import {hbaLines, linesIn, writeHba} from '../files/host-based-access.ts';
 import type {HostSurvey} from '../survey/host-survey.ts';
+import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {notedText, notesFor, setParametersScript} from '../survey/noted-parameters.ts';
-import {loweredParameters} from '../survey/required-parameters.ts';
 import type {ServerSurvey} from '../survey/server-survey.ts';
 import {configurationLines} from '../survey/try-parameters.ts';
-import type {BootstrapStep} from './plan.ts';
 import {abandonedParameters, alterSystem, changedParameters, restartForParametersScript} from './server-parameters.ts';
+import type {BootstrapStep} from './step.ts';
 
 /** What is already so, and what is to be done for the rest. */
 export type Part = {exists: readonly string[]; steps: readonly BootstrapStep[]};

@@ -1,4 +1,4 @@
-import type {BootstrapStep} from './plan.ts';
+import type {BootstrapStep} from './step.ts';
 
 /** A step as it is printed: without any password, and without what only its host checks. */
 export function withoutSecrets(step: BootstrapStep): object {

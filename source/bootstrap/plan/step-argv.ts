@@ -1,6 +1,6 @@
 import {secretsFile} from '../files/secrets.ts';
 import {writeCommand} from '../files/write-file.ts';
-import type {BootstrapStep} from './plan.ts';
+import type {BootstrapStep} from './step.ts';
 
 /** What a step runs on its host; what is secret is on its standard input. */
 export function argvOf(step: BootstrapStep, docker: (host: string) => readonly string[]): readonly string[] {

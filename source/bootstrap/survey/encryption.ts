@@ -1,23 +1,10 @@
 import type {BootstrapSettings} from '../../config/configuration.ts';
 import {certificateInside, sslMode} from '../files/certificates.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
-import {findConfiguration, type HostSurvey} from './host-survey.ts';
+import {findConfiguration} from './autoctl-configuration.ts';
+import type {Encryption, HostSurvey} from './host-survey.ts';
 
 type Ssl = BootstrapSettings['ssl'];
-
-/** How a container encrypts, as its PostgreSQL and its pg_autoctl say. */
-export type Encryption = {
-  /** Its PostgreSQL takes connections with TLS. */
-  isOn: boolean;
-  /** The file of the certificate of its PostgreSQL. */
-  certificate: string;
-  /** libpq's sslmode of the connections that pg_autoctl and a standby's PostgreSQL make. */
-  mode: string;
-  /** The certificates of the host are mounted. */
-  hasCertificates: boolean;
-  /** Lines that pg_auto_failover wrote into pg_hba.conf let nodes or clients in without TLS. */
-  letsPlainIn: boolean;
-};
 
 /** Run in a container, with the port of its PostgreSQL as its only argument: a fact a line. */
 export const encryptionScript = [

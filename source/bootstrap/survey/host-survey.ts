@@ -1,11 +1,25 @@
 import type {Problem} from '../../cluster/problem.ts';
 import type {CertificateSurvey} from '../files/certificates.ts';
 import type {Secrets} from '../files/secrets.ts';
-import type {Encryption} from './encryption.ts';
+import {findConfiguration} from './autoctl-configuration.ts';
 import type {HiddenFile} from './read-host-file.ts';
 import type {RegistryAnswer} from './registry-answer.ts';
 import type {ServerSurvey} from './server-survey.ts';
 import {isLoopback, type PeerSight} from './survey-peers.ts';
+
+/** How a container encrypts, as its PostgreSQL and its pg_autoctl say. */
+export type Encryption = {
+  /** Its PostgreSQL takes connections with TLS. */
+  isOn: boolean;
+  /** The file of the certificate of its PostgreSQL. */
+  certificate: string;
+  /** libpq's sslmode of the connections that pg_autoctl and a standby's PostgreSQL make. */
+  mode: string;
+  /** The certificates of the host are mounted. */
+  hasCertificates: boolean;
+  /** Lines that pg_auto_failover wrote into pg_hba.conf let nodes or clients in without TLS. */
+  letsPlainIn: boolean;
+};
 
 /** What a host has before, and after, a bootstrap: facts only. Each part that could not be learnt is a problem instead. */
 export type HostSurvey = {
@@ -143,10 +157,6 @@ export function parseHostFacts(
     listeningPorts: [...new Set(ports)].sort((a, b) => a - b),
   };
 }
-
-/** A line of a script in a container: where pg_autoctl keeps its configuration. It is empty for a moment while it is written anew (2.0 to 2.2). */
-export const findConfiguration =
-  'configuration="$HOME/.config/pg_autoctl$PGDATA/pg_autoctl.cfg"; if [ -f "$configuration" ] && [ ! -s "$configuration" ]; then sleep 1; fi';
 
 /** Run in a container; says nothing in the monitor's. A password that the configuration may have is not printed; ~/.pgpass has the one that counts. */
 export const registrationScript = [

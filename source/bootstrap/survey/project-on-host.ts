@@ -1,6 +1,6 @@
 import {madeOfLabel, projectNames} from '../files/compose-project.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
-import type {Run} from './survey-host.ts';
+import type {Run} from './run-on-host.ts';
 
 /** `status` as docker ps shows it. `isOwn`: a bootstrap created it; otherwise somebody gave a project the cluster's name. */
 type ProjectContainer = {container: string; status: string; isOwn: boolean};

@@ -1,4 +1,4 @@
-import type {Run} from './survey-host.ts';
+import type {Run} from './run-on-host.ts';
 
 /** A file, or a folder above it, that exists and that the SSH user may not read. */
 export type HiddenFile = {path: string; owner: string; user: string};

@@ -9,7 +9,7 @@ import {passwordFileName} from '../files/password-file.ts';
 import {secretsFileName} from '../files/secrets.ts';
 import {projectOn} from './project-on-host.ts';
 import {readHostFile} from './read-host-file.ts';
-import type {Run} from './survey-host.ts';
+import type {Run} from './run-on-host.ts';
 
 /** What a host has of a cluster: only what carries a mark of pgaf, and volumes and networks that nobody else uses. */
 export type Remains = {

@@ -5,7 +5,7 @@ import {
   parseCertificateFacts,
 } from '../files/certificates.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
-import type {Run} from './survey-host.ts';
+import type {Run} from './run-on-host.ts';
 import {isMissingSource} from './survey-storage.ts';
 
 const deadlineMs = 60_000;

@@ -1,9 +1,15 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {home, labelsOf} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
-import {type Encryption, encryptionScript, parseEncryption} from './encryption.ts';
-import {type ContainerSurvey, parseRegistration, type Registration, registrationScript} from './host-survey.ts';
-import type {Run} from './survey-host.ts';
+import {encryptionScript, parseEncryption} from './encryption.ts';
+import {
+  type ContainerSurvey,
+  type Encryption,
+  parseRegistration,
+  type Registration,
+  registrationScript,
+} from './host-survey.ts';
+import type {Run} from './run-on-host.ts';
 
 /** What Docker says of a container. undefined: there is none. A problem: Docker did not say. */
 export async function containerOf(

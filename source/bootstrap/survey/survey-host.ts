@@ -18,6 +18,7 @@ import {
 } from './host-survey.ts';
 import {projectOn} from './project-on-host.ts';
 import {type HiddenFile, readHostFile} from './read-host-file.ts';
+import type {Run} from './run-on-host.ts';
 import type {ServerSurvey} from './server-survey.ts';
 import {surveyCertificates} from './survey-certificates.ts';
 import {containerOf, encryptionOf, registrationOf} from './survey-container.ts';
@@ -123,9 +124,6 @@ export async function surveyHost(
     hasPasswordFile,
   };
 }
-
-/** Runs a command on the host that is looked at. */
-export type Run = (argv: readonly string[], milliseconds?: number) => Promise<Outcome<CommandResult>>;
 
 /** Those of the host that data is to go to, and what is above of them where they are not there yet. */
 function storageFolders(here: readonly DesiredContainer[]): readonly string[] {

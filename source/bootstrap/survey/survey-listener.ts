@@ -1,4 +1,4 @@
-import type {Run} from './survey-host.ts';
+import type {Run} from './run-on-host.ts';
 
 /**
  * Prints which process listens on port $1: its number and name, and on the next line the id of its container. Only root sees the processes of

@@ -1,6 +1,6 @@
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import type {HostSurvey} from './host-survey.ts';
-import type {Run} from './survey-host.ts';
+import type {Run} from './run-on-host.ts';
 import {surveyPeers} from './survey-peers.ts';
 
 /**

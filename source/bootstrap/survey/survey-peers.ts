@@ -1,4 +1,4 @@
-import type {Run} from './survey-host.ts';
+import type {Run} from './run-on-host.ts';
 
 /** What an address of the cluster is on one host. */
 export type PeerSight = {

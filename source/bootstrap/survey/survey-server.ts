@@ -1,6 +1,6 @@
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
+import type {Run} from './run-on-host.ts';
 import {parseServerSurvey, type ServerSurvey, serverSurveyQuery} from './server-survey.ts';
-import type {Run} from './survey-host.ts';
 import {withoutLibraries} from './try-parameters.ts';
 
 /** Asks the PostgreSQL of a container that runs; undefined: nothing of it has to be known, or it does not answer. */

@@ -1,7 +1,7 @@
 import type {Storage} from '../../config/configuration.ts';
 import {home} from '../files/compose-file.ts';
 import {parseVolumeFacts, type VolumeSurvey, volumeFactsScript} from './host-survey.ts';
-import type {Run} from './survey-host.ts';
+import type {Run} from './run-on-host.ts';
 
 const deadlineMs = 60_000;
 const nothing: VolumeSurvey = {

@@ -1,0 +1,93 @@
+import type {StoredBackup} from '../../backup/stored-backup.ts';
+import type {ApplicationDatabase} from '../../config/configuration.ts';
+import type {Proof} from '../../docker/proven-command.ts';
+import type {Passwords, Secrets} from '../files/secrets.ts';
+
+/** One thing that a bootstrap makes or changes. */
+export type BootstrapStep =
+  | {kind: 'file'; host: string; path: string; content: string; before: string | undefined}
+  | {kind: 'pull'; host: string; image: string; argv: readonly string[]}
+  /** An image that another host has. */
+  | {kind: 'image'; host: string; from: string; image: string}
+  /** An image that the machine pgaf runs on has. */
+  | {kind: 'own-image'; host: string; image: string}
+  /** The passwords: their content is never shown. */
+  | {kind: 'secrets'; host: string; path: string; secrets: Secrets}
+  /** A role's password; only its verifier leaves this machine. */
+  | {kind: 'password'; host: string; role: string; argv: readonly string[]; password: string}
+  /** The passwords by which a container connects, on the standard input of its command; without `container` all those of the host. */
+  | {kind: 'pgpass'; host: string; container?: string; argv: readonly string[]; passwords: Passwords}
+  | {kind: 'container'; host: string; container: string; argv: readonly string[]; waitsFor: WaitsFor}
+  /** A folder for data becomes the image's user's. */
+  | {kind: 'folder'; host: string; path: string; argv: readonly string[]}
+  /** The data of a backup, for a node that has none; the password is that of the application's user from then on. */
+  | {
+      kind: 'restore';
+      host: string;
+      container: string;
+      backup: StoredBackup;
+      docker: readonly string[];
+      argv: readonly string[];
+      application?: {user: string; password: string};
+    }
+  /** Something that PostgreSQL of a container gets; what it reads is shown. */
+  | {kind: 'server'; host: string; what: string; argv: readonly string[]; input: string}
+  /** The application's database and user; `later`: in a cluster that runs already. */
+  | {
+      kind: 'database';
+      host: string;
+      argv: readonly string[];
+      database: ApplicationDatabase;
+      password: string;
+      later?: boolean;
+    }
+  /** How the application connects, its password among it: never shown. `keepsPassword`: the file is there, and its password stays. */
+  | {kind: 'application'; host: string; path: string; content: string; keepsPassword?: boolean}
+  /**
+   * Something that running containers are made to do; `serves`: the node that has to serve before the next step; `proof`: what the host checks
+   * right before it.
+   */
+  | {kind: 'command'; host: string; title: string; argv: readonly string[]; serves?: string; proof?: Proof}
+  | {kind: 'setting'; host: string; what: string; from: string; to: string; argv: readonly string[]};
+
+export type WaitsFor = 'monitor' | 'primary' | 'node' | 'nothing';
+
+/** One line for a person. */
+export function titleOf(step: BootstrapStep): string {
+  switch (step.kind) {
+    case 'file':
+      return `${step.host}: ${step.before === undefined ? 'write' : 'change'} ${step.path}`;
+    case 'pull':
+      return `${step.host}: pull ${step.image}`;
+    case 'own-image':
+      return `${step.host}: copy ${step.image} from this machine`;
+    case 'image':
+      return `${step.host}: copy ${step.image} from ${step.from}`;
+    case 'secrets':
+      return `${step.host}: write the passwords to ${step.path}, readable only by its owner`;
+    case 'password':
+      return `${step.host}: set the password of ${step.role}`;
+    case 'pgpass':
+      return step.container === undefined
+        ? `${step.host}: write the file that its containers read their passwords from`
+        : `${step.host}: give ${step.container} the passwords of the new monitor`;
+    case 'container':
+      return `${step.host}: start ${step.container}`;
+    case 'folder':
+      return `${step.host}: give ${step.path} to the user of the image`;
+    case 'restore':
+      return `${step.host}: restore the backup ${step.backup.name} into ${step.container}`;
+    case 'server':
+      return `${step.host}: ${step.what}`;
+    case 'database':
+      return `${step.host}: create the user ${step.database.user} and the database ${step.database.name}${step.later ? '; nothing restarts' : ''}`;
+    case 'application':
+      return step.keepsPassword
+        ? `${step.host}: update ${step.path}; the application's password stays the same`
+        : `${step.host}: write the connection settings of the application to ${step.path}, readable only by its owner`;
+    case 'command':
+      return `${step.host}: ${step.title}`;
+    case 'setting':
+      return `${step.what}: ${step.from} -> ${step.to}`;
+  }
+}
