@@ -10,7 +10,7 @@ import {lowering} from '../bootstrap/changes/lowering.ts';
 import {rollingChange} from '../bootstrap/changes/rolling-change.ts';
 import {isFinishing, rotation} from '../bootstrap/changes/rotation.ts';
 import {asEncryptedNow} from '../bootstrap/survey/encryption.ts';
-import type {HostSurvey} from '../bootstrap/survey/host-survey.ts';
+import type {HostSurvey} from '../bootstrap/survey/facts.ts';
 import {lostNodes} from '../bootstrap/survey/lost-nodes.ts';
 import {loweredParameters} from '../bootstrap/survey/lowered-parameters.ts';
 import {current} from '../cluster/sample.ts';

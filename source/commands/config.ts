@@ -1,5 +1,5 @@
 import {lookup} from 'node:dns/promises';
-import {isLoopback} from '../bootstrap/survey/survey-peers.ts';
+import {isLoopback} from '../bootstrap/survey/peers.ts';
 import {type LoadOptions, optionsReader, ownPlaces} from '../config/load-configuration.ts';
 import {resolveHost} from '../config/resolve-host.ts';
 import type {Selection} from '../config/select-cluster.ts';

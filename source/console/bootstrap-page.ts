@@ -3,7 +3,7 @@ import {type HostCheck, passed} from '../bootstrap/checks/host-check.ts';
 import {isOwn} from '../bootstrap/files/compose-project.ts';
 import {type DesiredCluster, hostsOf} from '../bootstrap/files/desired-cluster.ts';
 import {checkLines, nothingToDo, planLines} from '../bootstrap/plan/plan-text.ts';
-import type {HostSurvey} from '../bootstrap/survey/host-survey.ts';
+import type {HostSurvey} from '../bootstrap/survey/facts.ts';
 import {fewNames} from '../cluster/few-names.ts';
 import {inOrder, laterSentences, planSentences} from './bootstrap-sentences.ts';
 import type {BootstrapPage} from './bootstrap-state.ts';

@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {planBootstrap} from '../../source/bootstrap/plan/plan.ts';
 import {titleOf} from '../../source/bootstrap/plan/step.ts';
-import {type ContainerSurvey, type HostSurvey, parseRegistration} from '../../source/bootstrap/survey/host-survey.ts';
+import {type ContainerSurvey, type HostSurvey, parseRegistration} from '../../source/bootstrap/survey/facts.ts';
 import {monitorNode, monitorReading} from '../snapshots/snapshot.ts';
 import {bareServer, hosts, madeHost, orders} from './fixtures.ts';
 

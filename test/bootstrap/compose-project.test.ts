@@ -2,7 +2,7 @@ import {describe, expect, test} from 'vitest';
 import {hostChecks} from '../../source/bootstrap/checks/preflight.ts';
 import {composeCommand} from '../../source/bootstrap/files/compose-file.ts';
 import {isOwn, projectName, projectNames} from '../../source/bootstrap/files/compose-project.ts';
-import type {HostSurvey} from '../../source/bootstrap/survey/host-survey.ts';
+import type {HostSurvey} from '../../source/bootstrap/survey/facts.ts';
 import {bareHost, hosts, madeHost, orders} from './fixtures.ts';
 
 describe('the Compose project of a cluster', () => {

@@ -21,9 +21,9 @@ import {
   onlyEncrypted,
   writeHbaScript,
 } from '../../source/bootstrap/files/host-based-access.ts';
-import {parseVolumeFacts, volumeFactsScript} from '../../source/bootstrap/survey/host-survey.ts';
+import {parseVolumeFacts, volumeFactsScript} from '../../source/bootstrap/survey/facts.ts';
 import {notedFile, setParametersScript} from '../../source/bootstrap/survey/noted-parameters.ts';
-import {parsePeers, peersScript} from '../../source/bootstrap/survey/survey-peers.ts';
+import {parsePeers, peersScript} from '../../source/bootstrap/survey/peers.ts';
 import {configurationLines} from '../../source/bootstrap/survey/try-parameters.ts';
 
 let root = '';

@@ -5,7 +5,7 @@ import {hbaBlock, hbaLines} from '../../source/bootstrap/files/host-based-access
 import {planBootstrap} from '../../source/bootstrap/plan/plan.ts';
 import {titleOf} from '../../source/bootstrap/plan/step.ts';
 import {isMadeOf} from '../../source/bootstrap/survey/made-of.ts';
-import type {ServerSurvey} from '../../source/bootstrap/survey/server-survey.ts';
+import type {ServerSurvey} from '../../source/bootstrap/survey/server.ts';
 import {monitorReading} from '../snapshots/snapshot.ts';
 import {bareServer, hosts, madeHostOf, orders} from './fixtures.ts';
 

@@ -13,7 +13,7 @@ import {
 } from '../../source/bootstrap/changes/encryption-change.ts';
 import {applicationFile} from '../../source/bootstrap/files/application.ts';
 import type {DesiredCluster} from '../../source/bootstrap/files/desired-cluster.ts';
-import type {Encryption, HostSurvey} from '../../source/bootstrap/survey/host-survey.ts';
+import type {Encryption, HostSurvey} from '../../source/bootstrap/survey/facts.ts';
 import {type Changes, cluster, dead, situationOf} from '../actions/situation.ts';
 import {encrypting, encryptingHosts, hosts, withSsl} from './fixtures.ts';
 

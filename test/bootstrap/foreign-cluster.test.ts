@@ -1,8 +1,8 @@
 import {describe, expect, onTestFinished, test} from 'vitest';
 import {noWishes} from '../../source/bootstrap/files/wishes.ts';
 import {checksAndPlan} from '../../source/bootstrap/plan/look.ts';
-import type {HostSurvey} from '../../source/bootstrap/survey/host-survey.ts';
-import {surveyHost} from '../../source/bootstrap/survey/survey-host.ts';
+import type {HostSurvey} from '../../source/bootstrap/survey/facts.ts';
+import {surveyHost} from '../../source/bootstrap/survey/host.ts';
 import type {MonitorReading} from '../../source/cluster/snapshot.ts';
 import {host, sample} from '../cluster/example-cluster.ts';
 import {fakeDocker} from '../docker/fake-docker.ts';

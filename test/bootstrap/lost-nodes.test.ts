@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest';
 import {lostNodeChecks} from '../../source/bootstrap/checks/lost-node-checks.ts';
-import type {HostSurvey} from '../../source/bootstrap/survey/host-survey.ts';
+import type {HostSurvey} from '../../source/bootstrap/survey/facts.ts';
 import {lostNodes} from '../../source/bootstrap/survey/lost-nodes.ts';
 import {monitorNode, monitorReading} from '../snapshots/snapshot.ts';
 import {bareHost, hosts, madeHost, orders} from './fixtures.ts';

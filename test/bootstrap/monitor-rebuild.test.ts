@@ -3,7 +3,7 @@ import {nodesWithoutMonitor} from '../../source/bootstrap/plan/monitor-rebuild.t
 import {planBootstrap} from '../../source/bootstrap/plan/plan.ts';
 import {downNodeChecks, rebuildChecks} from '../../source/bootstrap/plan/rebuild-checks.ts';
 import {titleOf} from '../../source/bootstrap/plan/step.ts';
-import type {HostSurvey} from '../../source/bootstrap/survey/host-survey.ts';
+import type {HostSurvey} from '../../source/bootstrap/survey/facts.ts';
 import type {HostSnapshot, MonitorReading, PostgresReading} from '../../source/cluster/snapshot.ts';
 import {at, host as hostSnapshot, monitorNode, monitorReading, postgresReading} from '../snapshots/snapshot.ts';
 import {bareHost, hosts, madeHost, orders} from './fixtures.ts';

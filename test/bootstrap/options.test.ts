@@ -4,9 +4,9 @@ import {hbaBlock, hbaLines} from '../../source/bootstrap/files/host-based-access
 import {planBootstrap} from '../../source/bootstrap/plan/plan.ts';
 import {nothingToDo, planLines} from '../../source/bootstrap/plan/plan-text.ts';
 import {titleOf} from '../../source/bootstrap/plan/step.ts';
-import type {HostSurvey} from '../../source/bootstrap/survey/host-survey.ts';
+import type {HostSurvey} from '../../source/bootstrap/survey/facts.ts';
 import {parseNoted} from '../../source/bootstrap/survey/noted-parameters.ts';
-import type {ServerSurvey} from '../../source/bootstrap/survey/server-survey.ts';
+import type {ServerSurvey} from '../../source/bootstrap/survey/server.ts';
 import type {MonitorReading} from '../../source/cluster/snapshot.ts';
 import {monitorNode, monitorReading} from '../snapshots/snapshot.ts';
 import {bareHost, hosts, madeHostOf, orders, withSettings} from './fixtures.ts';

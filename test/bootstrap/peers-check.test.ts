@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {hostChecks} from '../../source/bootstrap/checks/preflight.ts';
 import type {DesiredCluster} from '../../source/bootstrap/files/desired-cluster.ts';
-import type {PeerSight} from '../../source/bootstrap/survey/survey-peers.ts';
+import type {PeerSight} from '../../source/bootstrap/survey/peers.ts';
 import {bareHost, orders} from './fixtures.ts';
 
 describe('the preflight of a bootstrap', () => {

@@ -7,7 +7,7 @@ import {planBootstrap} from '../../source/bootstrap/plan/plan.ts';
 import {nothingToDo, planLines} from '../../source/bootstrap/plan/plan-text.ts';
 import type {Renewal} from '../../source/bootstrap/plan/renewals.ts';
 import {titleOf} from '../../source/bootstrap/plan/step.ts';
-import type {ContainerSurvey, HostSurvey} from '../../source/bootstrap/survey/host-survey.ts';
+import type {ContainerSurvey, HostSurvey} from '../../source/bootstrap/survey/facts.ts';
 import type {RegistryAnswer} from '../../source/bootstrap/survey/registry-answer.ts';
 import type {MonitorReading} from '../../source/cluster/snapshot.ts';
 import {monitorNode, monitorReading} from '../snapshots/snapshot.ts';

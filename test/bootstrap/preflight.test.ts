@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {hostChecks} from '../../source/bootstrap/checks/preflight.ts';
 import {composeFile} from '../../source/bootstrap/files/compose-file.ts';
-import type {HostSurvey, VolumeSurvey} from '../../source/bootstrap/survey/host-survey.ts';
+import type {HostSurvey, VolumeSurvey} from '../../source/bootstrap/survey/facts.ts';
 import {bad} from '../../source/cluster/problem.ts';
 import type {MonitorReading} from '../../source/cluster/snapshot.ts';
 import type {BootstrapSettings} from '../../source/config/configuration.ts';

@@ -3,7 +3,7 @@ import {composeFile} from '../../source/bootstrap/files/compose-file.ts';
 import type {DesiredCluster} from '../../source/bootstrap/files/desired-cluster.ts';
 import {noWishes} from '../../source/bootstrap/files/wishes.ts';
 import {checksAndPlan} from '../../source/bootstrap/plan/look.ts';
-import type {HostSurvey} from '../../source/bootstrap/survey/host-survey.ts';
+import type {HostSurvey} from '../../source/bootstrap/survey/facts.ts';
 import {asRegistered} from '../../source/bootstrap/survey/registered-addresses.ts';
 import {monitorNode, monitorReading} from '../snapshots/snapshot.ts';
 import {hosts, madeHost, orders} from './fixtures.ts';

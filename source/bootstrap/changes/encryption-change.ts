@@ -10,7 +10,7 @@ import {onlyEncrypted, writeHba} from '../files/host-based-access.ts';
 import {writeCommand} from '../files/write-file.ts';
 import {applicationFileSteps} from '../plan/server-steps.ts';
 import {asEncryptedNow, encryptingLess, encryptionNow, serverHas, sslOf} from '../survey/encryption.ts';
-import type {HostSurvey} from '../survey/host-survey.ts';
+import type {HostSurvey} from '../survey/facts.ts';
 import {allReported, keeperChange} from './every-keeper.ts';
 
 /** The containers that encrypt less than the configuration says, or accept connections without encryption. */

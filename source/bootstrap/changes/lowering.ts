@@ -4,7 +4,7 @@ import {both, stepsOf as stepsOfAction} from '../../actions/procedure.ts';
 import {setPriority} from '../../actions/set-priority.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {parameterSteps} from '../plan/server-steps.ts';
-import type {HostSurvey} from '../survey/host-survey.ts';
+import type {HostSurvey} from '../survey/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {allReported, atRest, keeperChange} from './every-keeper.ts';
 

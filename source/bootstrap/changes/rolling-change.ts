@@ -13,7 +13,7 @@ import {type Restart, rollingGuards, rollingProgress, rollingSteps} from '../../
 import {composeCommand} from '../files/compose-file.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {Renewal} from '../plan/renewals.ts';
-import type {HostSurvey} from '../survey/host-survey.ts';
+import type {HostSurvey} from '../survey/facts.ts';
 import {bootstrapAction} from './bootstrap-action.ts';
 
 /**

@@ -19,7 +19,7 @@ import {
   secretsFileName,
 } from '../files/secrets.ts';
 import {writeCommand} from '../files/write-file.ts';
-import type {HostSurvey} from '../survey/host-survey.ts';
+import type {HostSurvey} from '../survey/facts.ts';
 import {allReported, keeperChange} from './every-keeper.ts';
 
 /** Whether all that is left of a rotation is that some hosts still keep the old passwords beside the new ones. */

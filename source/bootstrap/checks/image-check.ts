@@ -1,4 +1,4 @@
-import type {HostSurvey} from '../survey/host-survey.ts';
+import type {HostSurvey} from '../survey/facts.ts';
 import {refusalOf} from '../survey/registry-answer.ts';
 import {failed, type HostCheck, passed, warned} from './host-check.ts';
 import {imageSource} from './image-source.ts';

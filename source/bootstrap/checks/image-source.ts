@@ -1,4 +1,4 @@
-import type {HostSurvey} from '../survey/host-survey.ts';
+import type {HostSurvey} from '../survey/facts.ts';
 
 /** Where a host gets the image from. */
 type ImageSource =

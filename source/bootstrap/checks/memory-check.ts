@@ -1,5 +1,5 @@
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
-import type {HostSurvey} from '../survey/host-survey.ts';
+import type {HostSurvey} from '../survey/facts.ts';
 import {failed, type HostCheck, passed, warned} from './host-check.ts';
 
 const mebibyte = 1024 ** 2;

@@ -6,7 +6,7 @@ import {isOwn} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {secretsFileName} from '../files/secrets.ts';
 import {type BootstrapWishes, noWishes} from '../files/wishes.ts';
-import type {HostSurvey} from '../survey/host-survey.ts';
+import type {HostSurvey} from '../survey/facts.ts';
 import {containerChecks} from './container-checks.ts';
 import {diskCheck} from './disk-check.ts';
 import {encryptionChecks} from './encryption-checks.ts';

@@ -1,7 +1,7 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {isOwn} from '../files/compose-project.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
-import type {HostSurvey, Stray} from '../survey/host-survey.ts';
+import type {HostSurvey, Stray} from '../survey/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {nodeOf} from '../survey/membership.ts';
 import {abandonedParameters} from './server-parameters.ts';

@@ -3,7 +3,7 @@ import type {HostSnapshot, MonitorNode, MonitorReading} from '../../cluster/snap
 import {shownCommand} from '../../ssh/quote.ts';
 import {failed, type HostCheck} from '../checks/host-check.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
-import type {ContainerSurvey, HostSurvey} from '../survey/host-survey.ts';
+import type {ContainerSurvey, HostSurvey} from '../survey/facts.ts';
 import type {BootstrapPlan} from './plan.ts';
 
 /** A container of the configuration that somebody else created. */

@@ -1,6 +1,6 @@
 import {imageSource} from '../checks/image-source.ts';
 import {type DesiredCluster, hostsOf} from '../files/desired-cluster.ts';
-import type {HostSurvey} from '../survey/host-survey.ts';
+import type {HostSurvey} from '../survey/facts.ts';
 import type {BootstrapStep} from './step.ts';
 
 /** What brings the image to the hosts that lack it: who can pull it does so, before it is handed on to the others. */

@@ -8,7 +8,7 @@ import {rotationChecks} from '../checks/rotation-checks.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
 import type {BootstrapWishes} from '../files/wishes.ts';
-import type {HostSurvey} from '../survey/host-survey.ts';
+import type {HostSurvey} from '../survey/facts.ts';
 import {asRegistered, type OtherAddress, otherAddressLine} from '../survey/registered-addresses.ts';
 import {foreignCheck, foreignContainers, foreignPlan} from './foreign-cluster.ts';
 import {nodesWithoutMonitor} from './monitor-rebuild.ts';

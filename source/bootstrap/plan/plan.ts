@@ -8,7 +8,7 @@ import {gateScript} from '../files/gate-script.ts';
 import {mountedPasswordsCommand, passwordFileCommand} from '../files/password-file.ts';
 import {type FreshSecrets, keptSecrets, type Secrets, sameSecrets, secretsFileName} from '../files/secrets.ts';
 import {asEncryptedNow} from '../survey/encryption.ts';
-import type {HostSurvey} from '../survey/host-survey.ts';
+import type {HostSurvey} from '../survey/facts.ts';
 import {isMember, nodeOf} from '../survey/membership.ts';
 import {followPrimarySteps, moveNodeSteps, reachMonitorSteps} from './changes-in-place.ts';
 import {driftOf, strayRemovals} from './drift.ts';

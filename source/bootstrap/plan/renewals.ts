@@ -5,7 +5,7 @@ import {isOwn, madeOfLabel} from '../files/compose-project.ts';
 import {recordOf, type Service, serviceIn} from '../files/compose-services.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {passwordMount} from '../files/password-file.ts';
-import type {ContainerSurvey, HostSurvey} from '../survey/host-survey.ts';
+import type {ContainerSurvey, HostSurvey} from '../survey/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 
 /** A container that has to be recreated to match the configuration, and why; `id` is that of the present one. */

@@ -8,7 +8,7 @@ import {failed, type HostCheck, passed} from '../checks/host-check.ts';
 import {home} from '../files/compose-file.ts';
 import {projectName} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
-import type {HostSurvey} from '../survey/host-survey.ts';
+import type {HostSurvey} from '../survey/facts.ts';
 import {isMember} from '../survey/membership.ts';
 import type {BootstrapPlan} from './plan.ts';
 import {restoreScript} from './restore-script.ts';

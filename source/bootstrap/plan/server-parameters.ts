@@ -1,7 +1,7 @@
 import {literal} from '../../actions/commands.ts';
 import {parameterWords} from '../../config/server-parameters.ts';
 import {requiredParameters} from '../survey/required-parameters.ts';
-import type {ServerSurvey} from '../survey/server-survey.ts';
+import type {ServerSurvey} from '../survey/server.ts';
 
 /** The parameters that a server does not have as they are described, with what ALTER SYSTEM has set instead. */
 export function changedParameters(

@@ -4,10 +4,10 @@ import {applicationFile, applicationFileName, applicationPassword} from '../file
 import {home} from '../files/compose-file.ts';
 import {type DesiredCluster, type DesiredContainer, type DesiredNode, hostsOf} from '../files/desired-cluster.ts';
 import {hbaLines, linesIn, writeHba} from '../files/host-based-access.ts';
-import type {HostSurvey} from '../survey/host-survey.ts';
+import type {HostSurvey} from '../survey/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {notedText, notesFor, setParametersScript} from '../survey/noted-parameters.ts';
-import type {ServerSurvey} from '../survey/server-survey.ts';
+import type {ServerSurvey} from '../survey/server.ts';
 import {configurationLines} from '../survey/try-parameters.ts';
 import {abandonedParameters, alterSystem, changedParameters, restartForParametersScript} from './server-parameters.ts';
 import type {BootstrapStep} from './step.ts';

@@ -1,7 +1,7 @@
 import {primaryOf} from '../../actions/cluster-facts.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
-import type {HostSurvey} from './host-survey.ts';
+import type {HostSurvey} from './facts.ts';
 import {requiredParameters} from './required-parameters.ts';
 
 /** Those described with less than the primary runs with, while standbys follow it. While nobody knows the primary, it may be any node. */

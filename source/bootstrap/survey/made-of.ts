@@ -1,7 +1,7 @@
 import {labelsOf} from '../files/compose-file.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
-import type {ContainerSurvey} from './host-survey.ts';
-import type {ServerSurvey} from './server-survey.ts';
+import type {ContainerSurvey} from './facts.ts';
+import type {ServerSurvey} from './server.ts';
 
 /**
  * Whether a container was created from the present Compose file. The application's database counts in it only while a node is created: one that was

@@ -2,10 +2,10 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {recordOf, serviceIn} from '../files/compose-services.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import type {BootstrapWishes} from '../files/wishes.ts';
-import type {HostSurvey} from './host-survey.ts';
+import type {HostSurvey} from './facts.ts';
 import {lostNodes} from './lost-nodes.ts';
 import {nodeOf} from './membership.ts';
-import {isLoopback} from './survey-peers.ts';
+import {isLoopback} from './peers.ts';
 
 /** A container whose address in the configuration leads elsewhere than the one that the cluster knows. */
 export type OtherAddress = {host: string; container: string; registered: string; configured: string};

@@ -1,5 +1,5 @@
 import {isIP} from 'node:net';
-import {isLoopback} from '../../bootstrap/survey/survey-peers.ts';
+import {isLoopback} from '../../bootstrap/survey/peers.ts';
 import {hostPath} from '../../config/bootstrap-schema.ts';
 import {type BootstrapSettings, defaultBootstrap} from '../../config/configuration.ts';
 import {defaultImage, hostNamePattern} from '../../config/configuration-schema.ts';

@@ -1,4 +1,4 @@
-import {isLoopback} from '../../bootstrap/survey/survey-peers.ts';
+import {isLoopback} from '../../bootstrap/survey/peers.ts';
 import {hostNamePattern} from '../../config/configuration-schema.ts';
 import {isAt, isSameName, lacksMonitor, missingNodes} from './find-cluster.ts';
 import type {FoundHost} from './found-host.ts';

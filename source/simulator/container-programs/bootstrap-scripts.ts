@@ -1,7 +1,7 @@
 import {writeHbaScript} from '../../bootstrap/files/host-based-access.ts';
 import {encryptionScript} from '../../bootstrap/survey/encryption.ts';
-import {registrationScript} from '../../bootstrap/survey/host-survey.ts';
-import {serverSurveyQuery} from '../../bootstrap/survey/server-survey.ts';
+import {registrationScript} from '../../bootstrap/survey/facts.ts';
+import {serverSurveyQuery} from '../../bootstrap/survey/server.ts';
 import {overlayPath} from '../model/container-files.ts';
 import {makeFolders, parentOf} from '../model/files.ts';
 import {dataDirectory} from '../model/places.ts';

@@ -1,7 +1,7 @@
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
-import type {HostSurvey} from './host-survey.ts';
+import type {HostSurvey} from './facts.ts';
+import {surveyPeers} from './peers.ts';
 import type {Run} from './run-on-host.ts';
-import {surveyPeers} from './survey-peers.ts';
 
 /**
  * How a host finds and reaches the others. `registered`: the cluster with the addresses that it uses, which is how they have to reach each other;

@@ -8,7 +8,7 @@ import {
   parseRegistration,
   type Registration,
   registrationScript,
-} from './host-survey.ts';
+} from './facts.ts';
 import type {Run} from './run-on-host.ts';
 
 /** What Docker says of a container. undefined: there is none. A problem: Docker did not say. */

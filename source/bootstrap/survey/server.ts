@@ -1,6 +1,9 @@
 import {literal} from '../../actions/commands.ts';
+import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {notedFile, parseNoted} from './noted-parameters.ts';
 import {requiredParameters} from './required-parameters.ts';
+import type {Run} from './run-on-host.ts';
+import {withoutLibraries} from './try-parameters.ts';
 
 /** What the PostgreSQL of a container says of what a bootstrap may have to change there. */
 export type ServerSurvey = {
@@ -22,6 +25,20 @@ export type ServerSurvey = {
   /** Of a standby: where it looks for its primary. */
   follows?: string | undefined;
 };
+
+/** Asks the PostgreSQL of a container that runs; undefined: nothing of it has to be known, or it does not answer. */
+export async function surveyServer(
+  {settings, monitor}: DesiredCluster,
+  {container, port}: DesiredContainer,
+  docker: readonly string[],
+  run: Run,
+): Promise<ServerSurvey | undefined> {
+  // Of a node also what it has and is not described any more.
+  if (settings.network === 'host' && container === monitor.container) return undefined;
+  const psql = ['psql', '-X', '-A', '-t', '-q', '-p', String(port), '-d', 'postgres', '-c', serverSurveyQuery];
+  const answer = await run([...docker, 'exec', '-e', withoutLibraries, container, ...psql]);
+  return answer.ok && answer.value.exitCode === 0 ? parseServerSurvey(answer.value.stdout) : undefined;
+}
 
 /** One row, one column: a JSON object. */
 export const serverSurveyQuery = `select json_build_object(

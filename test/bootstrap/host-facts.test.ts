@@ -1,5 +1,5 @@
 import {describe, expect, test} from 'vitest';
-import {parseHostFacts, parseVolumeFacts} from '../../source/bootstrap/survey/host-survey.ts';
+import {parseHostFacts, parseVolumeFacts} from '../../source/bootstrap/survey/facts.ts';
 import {withData} from './fixtures.ts';
 
 describe('what a host says of itself', () => {

@@ -2,10 +2,10 @@ import type {Problem} from '../../cluster/problem.ts';
 import type {CertificateSurvey} from '../files/certificates.ts';
 import type {Secrets} from '../files/secrets.ts';
 import {findConfiguration} from './autoctl-configuration.ts';
+import {isLoopback, type PeerSight} from './peers.ts';
 import type {HiddenFile} from './read-host-file.ts';
 import type {RegistryAnswer} from './registry-answer.ts';
-import type {ServerSurvey} from './server-survey.ts';
-import {isLoopback, type PeerSight} from './survey-peers.ts';
+import type {ServerSurvey} from './server.ts';
 
 /** How a container encrypts, as its PostgreSQL and its pg_autoctl say. */
 export type Encryption = {

@@ -9,22 +9,16 @@ import {applicationFileName} from '../files/application.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {passwordFileName} from '../files/password-file.ts';
 import {parseSecrets, secretsFileName} from '../files/secrets.ts';
-import {
-  type ContainerSurvey,
-  type HostSurvey,
-  hostFactsScript,
-  parseHostFacts,
-  type VolumeSurvey,
-} from './host-survey.ts';
+import {surveyCertificates} from './certificate-files.ts';
+import {containerOf, encryptionOf, registrationOf} from './container.ts';
+import {type ContainerSurvey, type HostSurvey, hostFactsScript, parseHostFacts, type VolumeSurvey} from './facts.ts';
+import {listenerOn} from './listener.ts';
 import {projectOn} from './project-on-host.ts';
 import {type HiddenFile, readHostFile} from './read-host-file.ts';
 import type {Run} from './run-on-host.ts';
-import type {ServerSurvey} from './server-survey.ts';
-import {surveyCertificates} from './survey-certificates.ts';
-import {containerOf, encryptionOf, registrationOf} from './survey-container.ts';
-import {listenerOn} from './survey-listener.ts';
-import {surveyServer} from './survey-server.ts';
-import {surveyStorage} from './survey-storage.ts';
+import type {ServerSurvey} from './server.ts';
+import {surveyServer} from './server.ts';
+import {surveyStorage} from './storage.ts';
 
 /** The files that a bootstrap keeps in its folder on a host. */
 const fileNames = ['docker-compose.yml', 'gate.sh'] as const;

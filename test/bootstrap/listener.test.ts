@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {listenerOn} from '../../source/bootstrap/survey/survey-listener.ts';
+import {listenerOn} from '../../source/bootstrap/survey/listener.ts';
 import {good} from '../../source/cluster/problem.ts';
 
 const id = 'a'.repeat(64);

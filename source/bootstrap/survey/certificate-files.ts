@@ -6,7 +6,7 @@ import {
 } from '../files/certificates.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {Run} from './run-on-host.ts';
-import {isMissingSource} from './survey-storage.ts';
+import {isMissingSource} from './storage.ts';
 
 const deadlineMs = 60_000;
 

@@ -1,6 +1,6 @@
 import type {Storage} from '../../config/configuration.ts';
 import {home} from '../files/compose-file.ts';
-import {parseVolumeFacts, type VolumeSurvey, volumeFactsScript} from './host-survey.ts';
+import {parseVolumeFacts, type VolumeSurvey, volumeFactsScript} from './facts.ts';
 import type {Run} from './run-on-host.ts';
 
 const deadlineMs = 60_000;

@@ -5,11 +5,11 @@ import type {HostConnection} from '../../ssh/host-connection.ts';
 import {type DesiredCluster, hostsOf} from '../files/desired-cluster.ts';
 import type {BootstrapWishes} from '../files/wishes.ts';
 import {askRegistry} from './ask-registry.ts';
-import type {ContainerSurvey, HostSurvey} from './host-survey.ts';
+import type {ContainerSurvey, HostSurvey} from './facts.ts';
+import {notConnected, surveyHost} from './host.ts';
 import {isMadeOf} from './made-of.ts';
+import {surveyNeighbours} from './neighbours.ts';
 import {asRegistered} from './registered-addresses.ts';
-import {notConnected, surveyHost} from './survey-host.ts';
-import {surveyNeighbours} from './survey-neighbours.ts';
 
 /** What a survey needs of the program around it. */
 type SurveyEdges = {
