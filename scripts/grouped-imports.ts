@@ -14,7 +14,7 @@ const groups: Readonly<Record<string, readonly string[]>> = {
     'source/config/load-cluster.ts',
     'source/config/load-configuration.ts',
     'source/config/state-folder.ts',
-    'source/ssh/host-connection.ts',
+    'source/ssh/keep-connected.ts',
     'source/triage/recording-files.ts',
   ],
   console: [

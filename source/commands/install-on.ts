@@ -9,8 +9,8 @@ import {type LoadOptions, loadConfiguration, optionsReader} from '../config/load
 import {resolveHost} from '../config/resolve-host.ts';
 import {archiveName, type HostSurvey, installArchive, surveyForInstallation} from '../install/install-on-host.ts';
 import {programArchive} from '../install/program-archive.ts';
-import {openHost} from '../ssh/host-connection.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
+import {openHost} from '../ssh/keep-connected.ts';
 import {safeLine} from '../text/safe-line.ts';
 import type {CommandIo} from './command-io.ts';
 import {firstLink} from './config/try-connections.ts';

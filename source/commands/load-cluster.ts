@@ -38,7 +38,7 @@ export async function withNamesOfNow(
   open?: OpenHost,
 ): Promise<Outcome<ClusterConfiguration>> {
   if (!hasChangingNames(cluster)) return good(cluster);
-  const openHost = open ?? (await import('../ssh/host-connection.ts')).openHost;
+  const openHost = open ?? (await import('../ssh/keep-connected.ts')).openHost;
   const edges = {
     ask: ask ?? (await import('./ask-on-terminal.ts')).askOnTerminal(),
     ...{now: Date.now, random: Math.random},

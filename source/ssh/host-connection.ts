@@ -3,8 +3,6 @@ import type {Outcome, Problem} from '../cluster/problem.ts';
 import type {Sample} from '../cluster/sample.ts';
 import type {HostLink} from '../cluster/snapshot.ts';
 import type {Ask} from './ask.ts';
-import type {HostSettings} from './host-settings.ts';
-import {keepConnected} from './keep-connected.ts';
 import type {Turns} from './turns.ts';
 
 /**
@@ -107,8 +105,3 @@ export type HostEnvironment = {
   /** Called when the host, or a jump host on the way, accepts a connection. */
   reached?: () => void;
 };
-
-/** Opens a host. Connecting starts at once, in the background; the SSH library is loaded then, not before. */
-export function openHost(settings: HostSettings, environment: HostEnvironment): HostConnection {
-  return keepConnected(settings, environment);
-}

@@ -21,8 +21,8 @@ import {shownCommand} from './quote.ts';
 import {Reconnecting} from './reconnect.ts';
 import {collectOutput} from './run-command.ts';
 
-/** One host's connection with all that runs over it; see HostConnection. */
-export function keepConnected(settings: HostSettings, environment: HostEnvironment): HostConnection {
+/** Opens a host. Connecting starts at once, in the background; the SSH library is loaded then, not before. */
+export function openHost(settings: HostSettings, environment: HostEnvironment): HostConnection {
   const reconnecting = new Reconnecting(settings, environment);
   const over = new AbortController();
 

@@ -8,7 +8,7 @@ import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {OpenedCluster} from '../config/load-configuration.ts';
 import {watchMonitor} from '../monitor/monitor.ts';
 import type {Ask} from '../ssh/ask.ts';
-import {openHost} from '../ssh/host-connection.ts';
+import {openHost} from '../ssh/keep-connected.ts';
 import type {Turns} from '../ssh/turns.ts';
 import {createSchedule} from '../terminal/schedule.ts';
 import {snapshotOfMonitor} from './cluster-sight.ts';

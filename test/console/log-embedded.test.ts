@@ -2,7 +2,7 @@ import {expect, test, vi} from 'vitest';
 import {feedLogs} from '../../source/console/log/log-feed.ts';
 import {LogPane} from '../../source/console/log/log-pane.ts';
 import {allTargets} from '../../source/console/log/log-targets.ts';
-import {openHost} from '../../source/ssh/host-connection.ts';
+import {openHost} from '../../source/ssh/keep-connected.ts';
 import {clusterWithFile} from '../commands/cluster-with-file.ts';
 
 const never = async () => undefined;

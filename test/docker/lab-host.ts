@@ -1,6 +1,7 @@
 import {join} from 'node:path';
 import {askNobody} from '../../source/ssh/ask.ts';
-import {type HostConnection, openHost} from '../../source/ssh/host-connection.ts';
+import type {HostConnection} from '../../source/ssh/host-connection.ts';
+import {openHost} from '../../source/ssh/keep-connected.ts';
 import type {Lab} from '../lab/lab.ts';
 
 /** Opens a host of the lab over SSH, as the person on call or as another of its users, without anybody to ask. */

@@ -2,8 +2,9 @@ import {afterEach} from 'vitest';
 import type {Problem} from '../../source/cluster/problem.ts';
 import {problemOf} from '../../source/cluster/sample.ts';
 import {type Ask, askNobody} from '../../source/ssh/ask.ts';
-import {type HostConnection, openHost} from '../../source/ssh/host-connection.ts';
+import type {HostConnection} from '../../source/ssh/host-connection.ts';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
+import {openHost} from '../../source/ssh/keep-connected.ts';
 
 const opened: {close(): Promise<unknown>}[] = [];
 

@@ -1,6 +1,7 @@
 import {askNobody} from '../../source/ssh/ask.ts';
-import {openHost, type SessionOptions} from '../../source/ssh/host-connection.ts';
+import type {SessionOptions} from '../../source/ssh/host-connection.ts';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
+import {openHost} from '../../source/ssh/keep-connected.ts';
 
 /** Opens a session on the host of its argument, says so, and waits to be killed. */
 const {

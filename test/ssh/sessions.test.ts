@@ -1,5 +1,5 @@
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
-import {openHost} from '../../source/ssh/host-connection.ts';
+import {openHost} from '../../source/ssh/keep-connected.ts';
 import {closeAfterTest, firstResult, open} from './hosts.ts';
 import {haveSshd, type Sshd, startSshd} from './sshd.ts';
 import {until} from './until.ts';

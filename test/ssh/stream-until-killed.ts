@@ -1,5 +1,5 @@
 import {askNobody} from '../../source/ssh/ask.ts';
-import {openHost} from '../../source/ssh/host-connection.ts';
+import {openHost} from '../../source/ssh/keep-connected.ts';
 
 /** Started by a test that kills it: streams a command from a host until then. Its argument is JSON: settings, argv, stdin. */
 const {settings, argv, stdin} = JSON.parse(process.argv[2] ?? '');

@@ -7,8 +7,9 @@ import {askIdentity, identityInside, identityOutside} from '../../docker/identif
 import {watchMonitor} from '../../monitor/monitor.ts';
 import {watchPostgres} from '../../postgres/postgres.ts';
 import type {Ask} from '../../ssh/ask.ts';
-import {type HostConnection, openHost} from '../../ssh/host-connection.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
+import {openHost} from '../../ssh/keep-connected.ts';
 import {monitorOptions} from '../../watch/monitor-options.ts';
 import {type ContainerRole, containerRole} from './container-role.ts';
 import {publishedPort} from './published-port.ts';
