@@ -1,30 +1,23 @@
-import type {EdgeClock} from '../cluster/back-off.ts';
 import {exactDuration} from '../cluster/duration.ts';
 import {bad, good} from '../cluster/problem.ts';
 import {current} from '../cluster/sample.ts';
 import type {ProbeAnswer, ProbeOptions} from '../postgres/write-probe.ts';
-import type {HostConnection} from '../ssh/host-connection.ts';
+import type {ConsoleContext} from './console-context.ts';
 import {newProbe} from './probe-state.ts';
 import type {PromptCommand} from './prompt.ts';
-import type {ConsoleState, ConsoleStore, Notice} from './store.ts';
+import type {ConsoleState} from './store.ts';
 
 /** Begins to commit in a container; see write-probe.ts. */
 export type OpenProbe = (options: ProbeOptions, listener: (answer: ProbeAnswer) => void) => {close(): void};
 
-type ProbeSurroundings = {
-  store: ConsoleStore;
-  set(more: Partial<ConsoleState>, urgent: boolean): void;
-  host(name: string): HostConnection | undefined;
-  docker: ReadonlyMap<string, readonly string[]>;
-  clock: EdgeClock;
-  notify(text: string, tone: Notice['tone']): void;
+type ProbeContext = Pick<ConsoleContext, 'store' | 'set' | 'host' | 'docker' | 'clock' | 'notify'> & {
   /** Without it, nothing is ever committed. */
   open: OpenProbe | undefined;
 };
 
 /** Commits on the primary while the person wants it, and while an action runs. It follows the role of primary from node to node. */
-export function probing(surroundings: ProbeSurroundings): {command: PromptCommand | undefined; stop(): void} {
-  const {store, set, host, docker, clock, open, notify} = surroundings;
+export function probing(context: ProbeContext): {command: PromptCommand | undefined; stop(): void} {
+  const {store, set, host, docker, clock, open, notify} = context;
   if (open === undefined) return {command: undefined, stop: () => undefined};
   const begin = open;
   let isWanted = false;

@@ -1,31 +1,27 @@
 import type {Situation} from '../actions/action.ts';
-import type {EdgeClock} from '../cluster/back-off.ts';
 import {bad, good} from '../cluster/problem.ts';
-import type {HostConnection} from '../ssh/host-connection.ts';
 import {reachLines} from '../triage/reach.ts';
 import {readFiles} from '../triage/read-files.ts';
 import {type ReadAudit, readPast} from '../triage/read-past.ts';
 import {reportArchive, reportText} from '../triage/report-files.ts';
 import {saveReport} from '../triage/save-report.ts';
 import {witnessesOf} from '../triage/witnesses.ts';
+import type {ConsoleContext} from './console-context.ts';
 import type {PromptCommand} from './prompt.ts';
 import type {ReadingPast} from './reading-past.ts';
 
-type TriageSurroundings = {
-  situation(): Situation;
-  host(name: string): HostConnection | undefined;
+type TriageContext = Pick<ConsoleContext, 'situation' | 'host' | 'clock'> & {
   /** Without it, the story has nothing of what operators did. */
   audit?: ReadAudit | undefined;
   /** Lines that consoles on this machine have recorded since a moment of its clock. */
   recorded?: ((since: number) => readonly string[]) | undefined;
-  clock: EdgeClock;
 };
 
 const reportsSeconds = 24 * 3600;
 const deadlineMs = 20_000;
 
 /** `:report FILE`: what `pgaf report` writes. */
-export function reportCommand(surroundings: TriageSurroundings): PromptCommand {
+export function reportCommand(context: TriageContext): PromptCommand {
   return {
     name: 'report',
     parameters: 'FILE [--full]',
@@ -35,10 +31,10 @@ export function reportCommand(surroundings: TriageSurroundings): PromptCommand {
       const file = text.replace(/(?:^|\s)--full(?=\s|$)/, '').trim();
       if (file === '') return bad('configuration', 'name a new file', {remedy: ':report incident.md'});
       const isFull = /(?:^|\s)--full(?=\s|$)/.test(text);
-      const {host, recorded} = surroundings;
-      const situation = surroundings.situation();
+      const {host, recorded} = context;
+      const situation = context.situation();
       const [past, files] = await Promise.all([
-        lookBack(surroundings, situation),
+        lookBack(context, situation),
         isFull ? readFiles({...situation, host, deadlineMs}) : undefined,
       ]);
       const witnesses = witnessesOf(situation.snapshot, situation.assessment, past.keepers);
@@ -51,7 +47,7 @@ export function reportCommand(surroundings: TriageSurroundings): PromptCommand {
   };
 }
 
-function lookBack({host, audit, recorded, clock}: TriageSurroundings, {snapshot, assessment, docker}: Situation) {
+function lookBack({host, audit, recorded, clock}: TriageContext, {snapshot, assessment, docker}: Situation) {
   return readPast({
     ...{snapshot, assessment, docker, host, clock, deadlineMs, seconds: reportsSeconds},
     audit: audit ?? (() => Promise.resolve(good([]))),

@@ -1,20 +1,18 @@
-import type {EdgeClock} from '../../cluster/back-off.ts';
 import {clusterClock} from '../../cluster/cluster-time.ts';
 import {exactDuration} from '../../cluster/duration.ts';
 import {current} from '../../cluster/sample.ts';
-import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {remark} from '../../logs/log-input.ts';
-import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
+import type {ConsoleContext} from '../console-context.ts';
 import {FindingTimes} from '../finding-times.ts';
 import type {PromptCommand} from '../prompt.ts';
-import type {ConsoleState, ConsoleStore} from '../store.ts';
+import type {ConsoleState} from '../store.ts';
 import {feedLogs, type LogBegin, type LogContainer, type LogFeed, type OtherLog, usualBegin} from './log-feed.ts';
 import {oldestLine, readHistory} from './log-history.ts';
 import {LeftLogs} from './log-left.ts';
 import {LogPane} from './log-pane.ts';
 import {logCommands} from './log-prompt.ts';
-import {type LogScreenSurroundings, pressOnLog} from './log-screen-keys.ts';
+import {type LogScreenContext, pressOnLog} from './log-screen-keys.ts';
 import {allTargets, differingClocks, type LogTarget, renamedContainers} from './log-targets.ts';
 import {monitorLog} from './monitor-log.ts';
 import {openSavedLogs, type SavedLogs} from './saved-logs.ts';
@@ -36,21 +34,14 @@ export type LogKeys = {
   close(): Partial<ConsoleState>;
 };
 
-type LogSurroundings = LogScreenSurroundings & {
-  cluster: ClusterConfiguration;
-  store: ConsoleStore;
-  set(more: Partial<ConsoleState>, urgent: boolean): void;
-  selected(): string | undefined;
-  host(name: string): HostConnection | undefined;
-  docker: ReadonlyMap<string, readonly string[]>;
-  clock: EdgeClock;
-};
+type LogContext = LogScreenContext &
+  Pick<ConsoleContext, 'cluster' | 'store' | 'set' | 'selected' | 'host' | 'docker' | 'clock'>;
 
 /** What shows before a moment that somebody goes to. */
 const beforeMs = 600_000;
 
-export function logKeys(surroundings: LogSurroundings): LogKeys {
-  const {cluster, store, set, selected, host, docker, clock, notify} = surroundings;
+export function logKeys(context: LogContext): LogKeys {
+  const {cluster, store, set, selected, host, docker, clock, notify} = context;
   let pane: LogPane | undefined;
   let feed: LogFeed | undefined;
   let shown: readonly LogTarget[] = [];
@@ -200,7 +191,7 @@ export function logKeys(surroundings: LogSurroundings): LogKeys {
       ({pane, feed} = opened);
       set({logPane: opened.pane.state(), screens: [{name: 'log'}]}, true);
     },
-    press: event => pane !== undefined && pressOnLog(pane, event, surroundings),
+    press: event => pane !== undefined && pressOnLog(pane, event, context),
     commands() {
       const now = clusterClock(store.getState().snapshot, clock.now());
       const ofCluster = {

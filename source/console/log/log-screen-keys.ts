@@ -1,37 +1,29 @@
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
+import type {ConsoleContext} from '../console-context.ts';
 import {keyOf} from '../key-of.ts';
-import type {Notice} from '../store.ts';
 import {typeInto} from '../typing.ts';
 import {logCommandOf} from './log-bindings.ts';
 import {entryPage} from './log-entry-page.ts';
 import type {LogPane} from './log-pane.ts';
 import type {SeekResult} from './log-seek.ts';
-import type {LogPiece} from './log-texts.ts';
 
-export type LogScreenSurroundings = {
-  notify(text: string, tone: Notice['tone']): void;
-  showPage(page: {title: string; lines: readonly string[]}): void;
-  /** Puts a text into the clipboard of the person's terminal. */
-  copy(text: string): void;
-  /** Shows a log in the person's own pager. */
-  page(pieces: Iterable<LogPiece>): void;
-};
+export type LogScreenContext = Pick<ConsoleContext, 'notify' | 'showPage' | 'copy' | 'page'>;
 
 /** Takes a key of the log screen; false when it means the same on all screens. */
-export function pressOnLog(pane: LogPane, event: KeyEvent, surroundings: LogScreenSurroundings): boolean {
+export function pressOnLog(pane: LogPane, event: KeyEvent, context: LogScreenContext): boolean {
   if (pane.state().editingFilter) {
-    typeText(pane, event, surroundings);
+    typeText(pane, event, context);
     return true;
   }
   const key = keyOf(event);
   if (key === 'escape') return pane.search.clear() || pane.choose(filters => filters.clear());
   const command = logCommandOf(key);
   if (command === undefined) return false;
-  run(pane, command, key, surroundings);
+  run(pane, command, key, context);
   return true;
 }
 
-function run(pane: LogPane, command: string, key: string, {notify, showPage, copy, page}: LogScreenSurroundings): void {
+function run(pane: LogPane, command: string, key: string, {notify, showPage, copy, page}: LogScreenContext): void {
   const entry = pane.current();
   const seek = (step: 1 | -1) => {
     const tell = tellSeek(pane, step, notify);
@@ -101,7 +93,7 @@ function run(pane: LogPane, command: string, key: string, {notify, showPage, cop
   }
 }
 
-type Notify = LogScreenSurroundings['notify'];
+type Notify = LogScreenContext['notify'];
 
 /** Says what came of a key that goes to the next or the previous one. */
 function tellSeek(
@@ -122,7 +114,7 @@ function tellSeek(
 }
 
 /** Of a search, or of a filter for the list. */
-function typeText(pane: LogPane, event: KeyEvent, {notify}: LogScreenSurroundings): void {
+function typeText(pane: LogPane, event: KeyEvent, {notify}: LogScreenContext): void {
   const {draft, search} = pane.state();
   const key = keyOf(event);
   if (draft === undefined) {
