@@ -168,6 +168,13 @@ async function notification({cluster, consoleProgram, watch, nodeNames}: Stage):
       watch: times.watch.median,
     },
     {what: 'notification to pixels, worst', unit: 'ms', console: times.console.worst, watch: times.watch.worst},
+    {
+      what: 'notification to the verdict, median',
+      unit: 'ms',
+      budget: 50,
+      console: times.read.median,
+      note: 'and to all else that comes from the read',
+    },
   ];
 }
 
