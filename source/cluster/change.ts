@@ -8,7 +8,7 @@ import type {Group, GroupNode} from './group.ts';
 import type {History} from './history.ts';
 import type {ReplicationState} from './replication-state.ts';
 import {canTakeWrites} from './replication-state.ts';
-import {reports} from './tolerance.ts';
+import {isConnected, isSoundStandby, reports} from './tolerance.ts';
 
 /** How long each kind of change may take before it is called overdue, in seconds (twice what was measured, and more). */
 const budgets: Record<ChangeKind, number> = {
@@ -22,6 +22,10 @@ const budgets: Record<ChangeKind, number> = {
 
 /** A failover that has just ended still explains the last steps of its nodes for this long. */
 const aftermathSeconds = 60;
+/** Standbys that were there during a failover follow the new primary within this time. */
+const followingSeconds = 10;
+/** Time for a standby to connect to the primary, and for the primary's next answer. */
+const connectingSeconds = 3;
 
 /** What is under way in a group, from the states of its nodes, with its beginning from the events. */
 export function changeOf(
@@ -112,14 +116,15 @@ function followChange(group: Group, history: History, monitor: MonitorEvidence):
   if (primary?.row === undefined || last === undefined || secondsSince(last.endedAt, monitor) > aftermathSeconds) {
     return undefined;
   }
+  const isOnItsWay = (node: GroupNode) =>
+    isMoving(node) &&
+    reports(node) &&
+    isIn(node, rejoiningStates) &&
+    !inMaintenance(node) &&
+    !last.followed.has(node.row?.id ?? -1);
+  const isRecent = secondsSince(last.endedAt, monitor) < followingSeconds;
   const followers = group.nodes.filter(
-    node =>
-      node !== primary &&
-      isMoving(node) &&
-      reports(node) &&
-      isIn(node, rejoiningStates) &&
-      !inMaintenance(node) &&
-      !last.followed.has(node.row?.id ?? -1),
+    node => node !== primary && (isOnItsWay(node) || (isRecent && isConnecting(group, node))),
   );
   // With two nodes the new primary stays wait_primary while the other one is away: then the change is over.
   const awaited = group.nodes.some(
@@ -182,7 +187,14 @@ function joinChange(group: Group): Change | undefined {
     return change('join', group.primary, `${group.primary.name}: ${stateWords(group.primary)}`);
   }
   if (unchecked !== undefined) return change('join', unchecked, `${unchecked.name} joins: health not checked yet`);
-  return undefined;
+  const connecting = group.nodes.find(each => isConnecting(group, each));
+  return connecting && change('join', connecting, `${connecting.name} joins: it connects to the primary`);
+}
+
+/** A standby that has just become a secondary, and that the primary does not list yet. The primary's answer can be older than the monitor's. */
+function isConnecting(group: Group, node: GroupNode): boolean {
+  const isNew = (node.stateAge ?? connectingSeconds) < connectingSeconds;
+  return isNew && group.primary?.proof.writable === true && isSoundStandby(node) && !isConnected(group, node);
 }
 
 /** A standby that has just come back: the monitor's next health check comes within one period. */
