@@ -24,8 +24,8 @@ const budgets: Record<ChangeKind, number> = {
 const aftermathSeconds = 60;
 /** Standbys that were there during a failover follow the new primary within this time. */
 const followingSeconds = 10;
-/** Time for a standby to connect to the primary, and for the primary's next answer. */
-const connectingSeconds = 3;
+/** Time for a standby to connect to the primary, and for the next answers of both. After it, a finding says what is missing. */
+const connectingSeconds = 5;
 
 /** What is under way in a group, from the states of its nodes, with its beginning from the events. */
 export function changeOf(
@@ -188,13 +188,19 @@ function joinChange(group: Group): Change | undefined {
   }
   if (unchecked !== undefined) return change('join', unchecked, `${unchecked.name} joins: health not checked yet`);
   const connecting = group.nodes.find(each => isConnecting(group, each));
-  return connecting && change('join', connecting, `${connecting.name} joins: it connects to the primary`);
+  if (connecting === undefined) return undefined;
+  const step = isConnected(group, connecting) ? 'its PostgreSQL starts' : 'it connects to the primary';
+  return change('join', connecting, `${connecting.name} joins: ${step}`);
 }
 
-/** A standby that has just become a secondary, and that the primary does not list yet. The primary's answer can be older than the monitor's. */
+/**
+ * A standby that has just become a secondary, while the primary does not list it yet, or psql has not found it running again. The answers of the
+ * nodes can be older than the monitor's.
+ */
 function isConnecting(group: Group, node: GroupNode): boolean {
   const isNew = (node.stateAge ?? connectingSeconds) < connectingSeconds;
-  return isNew && group.primary?.proof.writable === true && isSoundStandby(node) && !isConnected(group, node);
+  if (!isNew || group.primary?.proof.writable !== true || !isSoundStandby(node)) return false;
+  return !isConnected(group, node) || node.problem?.kind === 'postgres-down';
 }
 
 /** A standby that has just come back: the monitor's next health check comes within one period. */

@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
 import type {ClusterEvent} from '../../source/cluster/snapshot.ts';
-import {cluster, host, monitorNode, now, serverTime} from './example-cluster.ts';
+import {cluster, failedSample, host, monitorNode, now, serverTime} from './example-cluster.ts';
 import {seeing} from './verdict-case.ts';
 
 // The monitor is read at each change, the nodes once a second: what the primary says of its standbys can be older than their states.
@@ -42,9 +42,19 @@ test('a standby that has just come back joins until the primary lists it', () =>
   });
 });
 
-test('a standby that the primary does not list after three seconds is not connected', () => {
-  expect(standbysSince(3, [2], switchover(4))).toMatchObject({
+test('a standby that the primary does not list after five seconds is not connected', () => {
+  expect(standbysSince(5, [2], switchover(6))).toMatchObject({
     level: 'degraded',
     summary: expect.stringContaining('pg_node3 is not connected to the primary'),
   });
+});
+
+test('a switchover is not over while psql has yet to find a restarted standby running', () => {
+  const levelAfter = (seconds: number) => {
+    const nodes = [1, 2, 3].map(id => monitorNode(id, {stateAgeSeconds: seconds}));
+    const restarted = host(3, {postgres: failedSample('postgres-down', 'PostgreSQL in pg_node3 stopped')});
+    const snapshot = cluster({nodes, hosts: [seeing([2, 3]), host(2), restarted]});
+    return assess({...snapshot, events: switchover(Math.ceil(seconds))}, now).verdict.level;
+  };
+  expect([0.2, 5].map(levelAfter)).toEqual(['changing', 'degraded']);
 });

@@ -298,10 +298,10 @@ const table: readonly VerdictCase[] = [
       nodes: [monitorNode(1), monitorNode(2), monitorNode(3, {stateAgeSeconds: 1})],
       hosts: [host(1), host(2), host(3, {postgres: failedSample('postgres-down', 'pg_node3 is starting up')})],
     }),
-    level: 'degraded',
+    level: 'changing',
     writable: true,
     tolerates: 1,
-    summary: 'pg_node3 is starting up',
+    summary: 'pg_node1 accepts writes; pg_node3 joins: its PostgreSQL starts, 1 s',
     findings: ['postgres-down pg_node3'],
   },
   {
