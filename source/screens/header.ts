@@ -15,7 +15,8 @@ import type {Appearance} from './appearance.ts';
 import {connectionSpan} from './connection-age.ts';
 import {counted, stopwatchText} from './measures.ts';
 import {probeSpan} from './probe-words.ts';
-import {cell, painted, paragraph, type Row, rowWidth, spread} from './row.ts';
+import {cell, cutRow, painted, paragraph, type Row, rowWidth, spread} from './row.ts';
+import {shortName} from './short-name.ts';
 
 /** What the header reads of the console's state. */
 type HeaderView = {
@@ -44,13 +45,15 @@ export const levelTones: Readonly<Record<Level, Tone>> = {
 export function headerRows(view: HeaderView, columns: number, appearance: Appearance, isAiry = false): readonly Row[] {
   const {verdict} = view.assessment;
   const clock: Row = [{text: appearance.timeOfDay(clusterClock(view.snapshot, view.now))}, {text: ' '}];
-  const identity = identityRow(view.snapshot, verdict);
+  const identity = identityRow(view.snapshot, verdict, columns);
   const title = view.action?.action.title.toLowerCase() ?? '';
   // The level is worth more than the name of an action, which its own screen shows too.
   const ends = [`${title} running`, 'action running', 'running'].map(
     (words): Row => [...stateSpans(view, words), {text: ' '}, ...clock],
   );
-  const end = ends.find(each => rowWidth(identity) + rowWidth(each) < columns) ?? ends.at(-1) ?? [];
+  const room = columns - rowWidth(identity) - 1;
+  const age: Row = [connectionSpan(view.snapshot, view.now), {text: ' '}];
+  const end = [...ends, stateSpans(view, 'running')].find(each => rowWidth(each) <= room) ?? cutRow(age, room);
   const facts = fittingFacts(factsOf(view, view.snapshot), columns - rowWidth(identity) - rowWidth(end) - 1);
   const first = spread([...identity, ...facts], end, columns);
   const isBeingCreated = verdict.isCreated === false && view.bootstrap?.phase === 'running';
@@ -108,12 +111,16 @@ export function tinyRows(view: HeaderView, columns: number, rows: number): reado
   ].slice(0, rows);
 }
 
-function identityRow(snapshot: Snapshot, verdict: Verdict): Row {
+/** The size of the window decides how much of a long name shows, so the level stays in its place when an action starts. */
+function identityRow(snapshot: Snapshot, verdict: Verdict, columns: number): Row {
   const {environment, name, formation} = snapshot.cluster;
   const word = environmentWord(environment);
+  const mark: Row = word === undefined ? [{text: ' '}] : [painted(` ${word} `, 'bold', 'inverse'), {text: ' '}];
+  const room = columns - rowWidth(mark) - '  '.length - widestLevel - 1;
+  const width = Math.min(room, Math.max(narrowestName, room - usualEnd.length));
   return [
-    ...(word === undefined ? [{text: ' '}] : [painted(` ${word} `, 'bold', 'inverse'), {text: ' '}]),
-    {text: `${name}/${formation}`},
+    ...mark,
+    {text: shortName(`${name}/${formation}`, width)},
     {text: '  '},
     painted(levelWord(verdict), 'bold', toneOf(verdict)),
     {text: ' '.repeat(Math.max(0, widestLevel - levelWord(verdict).length))},
@@ -122,6 +129,9 @@ function identityRow(snapshot: Snapshot, verdict: Verdict): Row {
 
 /** `DEGRADED`: what stands behind the level stays where it is when that changes. */
 const widestLevel = 8;
+/** A name leaves room for this at the end of the row, unless too little of the name would show. */
+const usualEnd = 'running 9.9 s  live  00:00:00 ';
+const narrowestName = 14;
 
 /** Bare hosts are not an outage. */
 function levelWord({level, isCreated}: Verdict): string {
@@ -189,7 +199,7 @@ function toleranceRow({toleratesFailures: tolerates}: Verdict): Row {
   return [{text: tolerates === 1 ? 'survives 1 loss' : `survives ${tolerates} losses`}];
 }
 
-/** What must never be dropped: an action that runs, read-only, and how old the facts are. */
+/** What only the level is worth more than: an action that runs, read-only, and how old the facts are. */
 function stateSpans({snapshot, action, bootstrap, probe, now}: HeaderView, actionWords: string): Row {
   const running = action?.phase === 'running' && action.startedAt !== undefined ? action.startedAt : undefined;
   return separated([

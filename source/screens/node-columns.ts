@@ -5,12 +5,13 @@ import {silentPart} from '../cluster/silent-part.ts';
 import type {HostSnapshot} from '../cluster/snapshot.ts';
 import type {Span} from '../terminal/span.ts';
 import type {Tone} from '../terminal/style.ts';
-import {displayWidth, truncate, truncateStart} from '../terminal/width.ts';
+import {displayWidth} from '../terminal/width.ts';
 import {safeLine} from '../text/safe-line.ts';
 import {hostClock} from './host-clock.ts';
 import {ageCell, bytesCell, secondsCell} from './measures.ts';
 import {fittingStates, isMoving, narrowestStates} from './node-states.ts';
 import {problemWords} from './problem-words.ts';
+import {shortName} from './short-name.ts';
 
 /** One row of the node table with what its cells compare it to. */
 export type NodeRow = {
@@ -52,7 +53,7 @@ export const nodeColumns = {
     align: 'left',
     gap: 0,
     width: nodes => contentWidth(nodes, nameText, 8, widestName),
-    value: ({node, isPrimary}) => ({text: shortName(node.name), tone: isPrimary ? ['bold'] : []}),
+    value: ({node, isPrimary}) => ({text: shortName(node.name, widestName), tone: isPrimary ? ['bold'] : []}),
   },
   group: {
     id: 'group',
@@ -264,13 +265,6 @@ function hostText(node: NodeAssessment): string {
 
 function addressText(node: NodeAssessment): string {
   return node.address === null ? '?' : node.port === null ? node.address : `${node.address}:${node.port}`;
-}
-
-/** A long name loses its middle: what tells nodes apart mostly stands at the end. */
-function shortName(name: string): string {
-  const clean = safeLine(name);
-  if (displayWidth(clean) <= widestName) return clean;
-  return `${truncate(clean, 12)}${truncateStart(clean, widestName - 12, '')}`;
 }
 
 /** The nodes are looked at again with every key, and only change with what is known of them. */
