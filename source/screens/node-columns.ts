@@ -53,7 +53,7 @@ export const nodeColumns = {
     align: 'left',
     gap: 0,
     width: nodes => contentWidth(nodes, nameText, 8, widestName),
-    value: ({node, isPrimary}) => ({text: shortName(node.name, widestName), tone: isPrimary ? ['bold'] : []}),
+    value: ({node, isPrimary}) => ({text: shownNodeName(node.name), tone: isPrimary ? ['bold'] : []}),
   },
   group: {
     id: 'group',
@@ -265,6 +265,11 @@ function hostText(node: NodeAssessment): string {
 
 function addressText(node: NodeAssessment): string {
   return node.address === null ? '?' : node.port === null ? node.address : `${node.address}:${node.port}`;
+}
+
+/** The name of a node as the table shows it. */
+export function shownNodeName(name: string): string {
+  return shortName(name, widestName);
 }
 
 /** The nodes are looked at again with every key, and only change with what is known of them. */

@@ -5,6 +5,7 @@ import {createStyle} from '../terminal/style.ts';
 import {safeLine} from '../text/safe-line.ts';
 import {drawFrame, type FrameSize} from './frame.ts';
 import type {LogLines} from './log-screen.ts';
+import {shownNodeName} from './node-columns.ts';
 
 /** What the window shows as plain lines, without what is typed and said at its bottom. */
 export function windowLines(
@@ -32,6 +33,6 @@ export function nodeInLine(line: string, nodes: readonly {name: string}[]): stri
   // Of pg_node1 and pg_node10 the longer one.
   return nodes
     .map(({name}) => name)
-    .filter(name => words.startsWith(safeLine(name)) && !/^\S/.test(words.slice(safeLine(name).length)))
+    .filter(name => words.startsWith(shownNodeName(name)) && !/^\S/.test(words.slice(shownNodeName(name).length)))
     .toSorted((one, other) => other.length - one.length)[0];
 }

@@ -28,3 +28,10 @@ test.each([
   const nodes = ['pg_node1', 'pg_node10'].map(name => ({name}));
   expect(nodeInLine(line, nodes)).toBe(expected);
 });
+
+test('a node whose name is shortened in the table is found by its row', () => {
+  const name = 'orders-db-europe-west-frankfurt-02';
+  const nodes = healthy.nodes.map((node, index) => (index === 1 ? {...node, name} : node));
+  const lines = windowLines(consoleState(seenWithEvents, {...healthy, nodes}), undefined, terminal);
+  expect(nodeInLine(lines.find(line => line.includes('frankfurt-02')) ?? '', nodes)).toBe(name);
+});
