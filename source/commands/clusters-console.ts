@@ -6,7 +6,7 @@ import {forgottenRuns, whatRuns} from '../console/leaving.ts';
 import {clusterCommand, createOverview, type Overview} from '../console/overview.ts';
 import type {PromptCommand} from '../console/prompt.ts';
 import {askThroughStore, type Question} from '../console/question.ts';
-import {clusterInLine, drawOverview, overviewLines} from '../screens/draw-overview.ts';
+import {clusterAt, drawOverview, overviewLines} from '../screens/draw-overview.ts';
 import {lacksWrites, summaryOf} from '../watch/cluster-sight.ts';
 import {isSettled} from '../watch/settled.ts';
 import {type ClusterWatch, watchClusters} from '../watch/watch-clusters.ts';
@@ -232,10 +232,7 @@ class ClustersSession {
   }
 
   #clicked(row: number): void {
-    const name = clusterInLine(
-      this.#lines()[row] ?? '',
-      this.#clusters.map(({configuration}) => configuration),
-    );
+    const name = clusterAt(this.#overview.store.getState(), this.#seat.terminal.screen, row);
     if (name !== undefined) this.#overview.select(name);
   }
 

@@ -3,14 +3,13 @@ import type {Overview, OverviewState} from '../console/overview.ts';
 import {createSchedule} from '../terminal/schedule.ts';
 import {createStyle} from '../terminal/style.ts';
 import type {Terminal} from '../terminal/terminal.ts';
-import {safeLine} from '../text/safe-line.ts';
 import {keyBar} from '../widgets/key-bar.ts';
 import type {Appearance} from './appearance.ts';
 import {keyLabel} from './footer.ts';
 import type {FrameSize} from './frame.ts';
 import {filterRow} from './log-filter-rows.ts';
 import {noticeRows} from './notice.ts';
-import {overviewHeader, overviewRows} from './overview-screen.ts';
+import {clusterInRow, overviewHeader, overviewRows} from './overview-screen.ts';
 import {paletteRows} from './palette-rows.ts';
 import {promptRow} from './prompt-row.ts';
 import {questionDialog} from './question-dialog.ts';
@@ -59,7 +58,10 @@ export function drawOverview(
 /** What the window shows as plain lines, without what is typed and said at its bottom. */
 export function overviewLines(
   state: OverviewState,
-  {screen: {columns, rows}, capabilities: {unicode}}: Pick<Terminal, 'screen' | 'capabilities'>,
+  {
+    screen: {columns, rows},
+    capabilities: {unicode},
+  }: {screen: FrameSize; capabilities: Pick<Terminal['capabilities'], 'unicode'>},
 ): readonly string[] {
   const plain = {style: createStyle(0, false), unicode, timeOfDay: localTimeOfDay, day: localDay};
   return overviewFrame({...state, prompt: undefined, notice: undefined}, {columns, rows}, plain).map(line =>
@@ -67,12 +69,13 @@ export function overviewLines(
   );
 }
 
-/** The cluster that a row of the list is about. */
-export function clusterInLine(line: string, clusters: readonly {name: string}[]): string | undefined {
-  return clusters
-    .map(({name}) => name)
-    .filter(name => ` ${line} `.includes(` ${safeLine(name)} `))
-    .toSorted((one, other) => line.indexOf(safeLine(one)) - line.indexOf(safeLine(other)))[0];
+/** The header and a blank row stand above the list, the notice and the footer below it. */
+const rowsAbove = 2;
+const rowsAround = 4;
+
+/** The cluster whose line is in a row of the window. */
+export function clusterAt(state: OverviewState, {columns, rows}: FrameSize, row: number): string | undefined {
+  return clusterInRow(state, columns, Math.max(0, rows - rowsAround), row - rowsAbove);
 }
 
 /** The whole window as strings; pure. */
@@ -81,7 +84,7 @@ function overviewFrame(state: OverviewState, {columns, rows}: FrameSize, appeara
   const notices = noticeRows(state.notice, state.quitAskedAt, columns);
   const typed = typedRow(state, columns);
   const header = overviewHeader(state, columns, appearance.timeOfDay(state.now));
-  const height = Math.max(0, rows - 4);
+  const height = Math.max(0, rows - rowsAround);
   const body = state.showsHelp ? helpRows(state).slice(0, height) : overviewRows(state, columns, height);
   const palette =
     state.prompt !== undefined

@@ -3,7 +3,9 @@ import {assess} from '../../source/cluster/assess.ts';
 import {isProduction} from '../../source/cluster/environment-word.ts';
 import type {MonitorNode, Snapshot} from '../../source/cluster/snapshot.ts';
 import {defaultBootstrap} from '../../source/config/configuration.ts';
-import {createOverview, shownClusters} from '../../source/console/overview.ts';
+import {createOverview, type OverviewState, shownClusters} from '../../source/console/overview.ts';
+import {clusterAt, overviewLines} from '../../source/screens/draw-overview.ts';
+import {clusterTable} from '../../source/screens/overview-screen.ts';
 import {
   type ClusterSight,
   hiddenFindings,
@@ -196,4 +198,38 @@ test('a person in another cluster hears of a failover, but not of a switchover',
   expect(lacksWrites({assessment, at})).toBe(true);
   const change = {kind: 'switchover', from: 'pg_node1', to: null, sinceSeconds: 1, step: '', overdue: false} as const;
   expect(lacksWrites({assessment: {...assessment, verdict: {...assessment.verdict, change}}, at})).toBe(false);
+});
+
+const linesOf = (state: OverviewState, columns = 80, rows = 24) =>
+  overviewLines(state, {screen: {columns, rows}, capabilities: {unicode: true}});
+const longNames = Array.from({length: 30}, (_, index) => `orders-europe-west-frankfurt-payments-${index + 10}`);
+const longNamed = longNames.map(name => cluster(name, 'staging', silent(3)));
+
+test('long names give way to the verdict and the worst finding, and keep their ends', () => {
+  const state = {...open().state(), clusters: longNamed};
+  expect(linesOf(state)[3]).toMatch(/orders.*-10 +DEGRADED .* pg_node1 +\S+ \S+ \S+/);
+  expect(linesOf(state, 40)[3]).toMatch(/-10 +DEGRADED/);
+  expect(JSON.stringify(clusterTable(state))).toContain(longNames[0]);
+});
+
+test('a click finds the cluster of its row, also with a shortened name in a scrolled list', () => {
+  const state = {...open().state(), clusters: longNamed, selected: longNames[20]};
+  const lines = linesOf(state);
+  const clicked = (text: string) =>
+    clusterAt(
+      state,
+      {columns: 80, rows: 24},
+      lines.findIndex(line => line.includes(text)),
+    );
+  expect(clicked('-31 ')).toBe(longNames[21]);
+  expect(['CLUSTER', 'more above', '-30: '].map(clicked)).toEqual([undefined, undefined, undefined]);
+});
+
+test('the columns stay in their places while a cluster has no primary', () => {
+  const state = open().state();
+  const drained = withNodes(
+    [1, 2, 3].map(id => monitorNode(id, {reportedState: 'report_lsn', assignedState: 'report_lsn'})),
+  );
+  const heads = [snapshot(), drained].map(seen => linesOf({...state, clusters: [cluster('shop', 'staging', seen)]})[2]);
+  expect(heads[1]).toBe(heads[0]);
 });
