@@ -42,9 +42,13 @@ const overviewBindings: readonly OverviewBinding[] = [
   {id: 'quit', keys: ['q'], title: 'quit (ctrl-c twice quits anywhere)', short: 'quit'},
 ];
 
-/** The same with the keys that a person has chosen for these commands. */
+/** The same with the keys that a person has chosen for these commands. A chosen key loses the meaning that it has only in this list. */
 export function overviewBindingsWith(chosen: ChosenKeys): readonly OverviewBinding[] {
-  return overviewBindings.map(binding => ({...binding, keys: chosen[binding.id] ?? binding.keys}));
+  const taken = overviewBindings.flatMap(({id}) => chosen[id] ?? []);
+  return overviewBindings.map(binding => ({
+    ...binding,
+    keys: chosen[binding.id] ?? binding.keys.filter(key => !taken.includes(key)),
+  }));
 }
 
 /** The bindings of a console from which a person can go on to other clusters. */

@@ -3,6 +3,7 @@ import {assess} from '../../source/cluster/assess.ts';
 import {isProduction} from '../../source/cluster/environment-word.ts';
 import type {MonitorNode, Snapshot} from '../../source/cluster/snapshot.ts';
 import {defaultBootstrap} from '../../source/config/configuration.ts';
+import type {ChosenKeys} from '../../source/console/key-map.ts';
 import {createOverview, type OverviewState, shownClusters} from '../../source/console/overview.ts';
 import {clusterAt, overviewLines} from '../../source/screens/draw-overview.ts';
 import {clusterTable} from '../../source/screens/overview-screen.ts';
@@ -42,12 +43,12 @@ const clusters = [
 const sorted = worstFirst(clusters, at, isProduction);
 const names = (list: readonly ListedCluster[]) => list.map(({configuration}) => configuration.name);
 
-function open(more: {running?: string} = {}) {
+function open(more: {running?: string; keys?: ChosenKeys} = {}) {
   const done: string[] = [];
   let now = at;
   const overview = createOverview(sorted, {
     now: () => now,
-    keys: {suspend: ['Z']},
+    keys: more.keys ?? {suspend: ['Z']},
     enter: name => done.push(`enter ${name}`),
     previous: () => done.push('previous'),
     quit: () => done.push('quit'),
@@ -232,4 +233,10 @@ test('the columns stay in their places while a cluster has no primary', () => {
   );
   const heads = [snapshot(), drained].map(seen => linesOf({...state, clusters: [cluster('shop', 'staging', seen)]})[2]);
   expect(heads[1]).toBe(heads[0]);
+});
+
+test('d that was chosen for moving down does not open a cluster', () => {
+  const {press, done} = open({keys: {node: ['i'], down: ['d']}});
+  press('d', 'enter');
+  expect(done).toEqual(['enter people']);
 });
