@@ -128,6 +128,7 @@ class ClustersSession {
     this.#isListed = false;
     this.#overview.store.getState().question?.answer(undefined);
     drawing.stop();
+    this.#overview.leave();
     return next;
   }
 

@@ -59,6 +59,8 @@ export type Overview = {
   press(event: KeyEvent): void;
   /** Takes what is known now. */
   see(clusters: readonly ListedCluster[]): void;
+  /** The list is no longer on the screen: its help and its notice end. */
+  leave(): void;
   select(name: string): void;
   notify(text: string, tone: Notice['tone']): void;
 };
@@ -75,6 +77,11 @@ export function createOverview(clusters: readonly ListedCluster[], surroundings:
   const set = (more: Partial<OverviewState>) => store.setState(more);
   const notify: Overview['notify'] = (text, tone) => set({notice: {text, tone, at: now()}});
 
+  /** A notice goes with the screen that it was made for. */
+  const showHelp = (showsHelp: boolean) => {
+    if (showsHelp !== store.getState().showsHelp) set({showsHelp, notice: undefined});
+  };
+
   const prompt = promptLine({
     state: () => store.getState().prompt,
     show: state => set({prompt: state}),
@@ -88,7 +95,7 @@ export function createOverview(clusters: readonly ListedCluster[], surroundings:
     const help: PromptCommand = {
       ...{name: 'help', aliases: ['h'], parameters: '', help: 'show every key'},
       run() {
-        set({showsHelp: true});
+        showHelp(true);
         return good({});
       },
     };
@@ -182,10 +189,10 @@ export function createOverview(clusters: readonly ListedCluster[], surroundings:
     top: () => move(Number.NEGATIVE_INFINITY),
     bottom: () => move(Number.POSITIVE_INFINITY),
     'filter-nodes': () => set({filter: {text: store.getState().filter?.text ?? '', editing: true}, showsHelp: false}),
-    help: () => set({showsHelp: !store.getState().showsHelp}),
-    back: () => set(store.getState().showsHelp ? {showsHelp: false} : {filter: undefined}),
+    help: () => showHelp(!store.getState().showsHelp),
+    back: () => (store.getState().showsHelp ? showHelp(false) : set({filter: undefined})),
     quit() {
-      if (store.getState().showsHelp) set({showsHelp: false});
+      if (store.getState().showsHelp) showHelp(false);
       else leave();
     },
     prompt: prompt.open,
@@ -209,6 +216,7 @@ export function createOverview(clusters: readonly ListedCluster[], surroundings:
         ...(quitAskedAt !== undefined && at - quitAskedAt > quitAgainMs ? {quitAskedAt: undefined} : {}),
       });
     },
+    leave: () => set({showsHelp: false, notice: undefined}),
     select: name => set({selected: name}),
     notify,
   };

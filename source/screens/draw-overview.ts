@@ -13,7 +13,7 @@ import {clusterInRow, overviewHeader, overviewRows} from './overview-screen.ts';
 import {paletteRows} from './palette-rows.ts';
 import {promptRow} from './prompt-row.ts';
 import {questionDialog} from './question-dialog.ts';
-import {blankRow, painted, type Row, rowText} from './row.ts';
+import {blankRow, painted, paragraph, type Row, rowText} from './row.ts';
 
 /** At most so often, but at once after quiet. */
 const intervalMs = 20;
@@ -85,7 +85,7 @@ function overviewFrame(state: OverviewState, {columns, rows}: FrameSize, appeara
   const typed = typedRow(state, columns);
   const header = overviewHeader(state, columns, appearance.timeOfDay(state.now));
   const height = Math.max(0, rows - rowsAround);
-  const body = state.showsHelp ? helpRows(state).slice(0, height) : overviewRows(state, columns, height);
+  const body = state.showsHelp ? helpRows(state, columns).slice(0, height) : overviewRows(state, columns, height);
   const palette =
     state.prompt !== undefined
       ? paletteRows(state.prompt, columns, height)
@@ -108,9 +108,13 @@ function typedRow({prompt, filter}: OverviewState, columns: number): Row | undef
   return filter?.editing === true ? filterRow(filter.text, columns) : undefined;
 }
 
-function helpRows({bindings}: OverviewState): readonly Row[] {
-  return bindings.map(
-    ({keys, title}): Row => [painted(`   ${keys.map(keyLabel).join(' ').padEnd(24)}`, 'bold'), {text: title}],
+function helpRows({bindings}: OverviewState, columns: number): readonly Row[] {
+  const keyWidth = 24;
+  return bindings.flatMap(({keys, title}) =>
+    paragraph(title, columns - keyWidth - 3).map((text, index): Row => {
+      const key = index === 0 ? keys.map(keyLabel).join(' ') : '';
+      return [painted(`   ${key.padEnd(keyWidth)}`, 'bold'), {text}];
+    }),
   );
 }
 

@@ -240,3 +240,18 @@ test('d that was chosen for moving down does not open a cluster', () => {
   press('d', 'enter');
   expect(done).toEqual(['enter people']);
 });
+
+test('a long line of the help continues in its column', () => {
+  const {press, state} = open();
+  press('?');
+  expect(linesOf(state()).join('\n')).toMatch(/^ {3}: {23}type a command.*tab completes\n {27}it$/m);
+});
+
+test('a notice goes with its screen, and the help does not wait behind a cluster', () => {
+  const {overview, press, state} = open();
+  press('r', '?');
+  expect(state().notice).toBeUndefined();
+  press('r');
+  overview.leave();
+  expect(state()).toMatchObject({notice: undefined, showsHelp: false});
+});
