@@ -67,14 +67,12 @@ export function summaryOf(sight: ClusterSight | undefined, now: number): Cluster
   const [worst] = troublesOf(sight);
   const isMoving = verdict.level === 'changing' || verdict.level === 'unknown' || verdict.isCreated === false;
   const level = verdict.level === 'healthy' && worst !== undefined ? 'degraded' : verdict.level;
+  // A cluster that is healthy for its monitor has been in trouble for a time that nobody knows.
+  const lasted = level === verdict.level ? lastedSeconds(sight.assessment) : null;
   return {
     level,
     isCreated: verdict.isCreated !== false,
-    // A cluster that is healthy for its monitor has been in trouble for a time that nobody knows.
-    sinceSeconds:
-      verdict.sinceSeconds === null || level !== verdict.level
-        ? null
-        : verdict.sinceSeconds + Math.max(0, now - sight.at) / 1000,
+    sinceSeconds: lasted === null ? null : lasted + Math.max(0, now - sight.at) / 1000,
     primary: verdict.primary,
     trouble:
       level === 'healthy'
@@ -83,6 +81,19 @@ export function summaryOf(sight: ClusterSight | undefined, now: number): Cluster
           ? (sight.problem?.message ?? verdict.summary)
           : (worst?.title ?? verdict.summary),
   };
+}
+
+/** A healthy node reports once a second. */
+const silentSeconds = 5;
+
+/** The verdict counts from the last change of a state. That is when a cluster became degraded only if a state shows the trouble. */
+function lastedSeconds({verdict, nodes}: Assessment): number | null {
+  const {level, sinceSeconds} = verdict;
+  if (level !== 'degraded' || sinceSeconds === null) return sinceSeconds;
+  const isUsual = (state: string | null) => state === 'primary' || state === 'secondary';
+  if (nodes.some(({assignedState}) => !isUsual(assignedState))) return sinceSeconds;
+  const silence = Math.max(0, ...nodes.map(({reportAgeSeconds}) => reportAgeSeconds ?? 0));
+  return silence > silentSeconds ? Math.min(silence, sinceSeconds) : null;
 }
 
 /** Whether nobody can write, and no person has planned that. */

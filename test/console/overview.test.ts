@@ -255,3 +255,13 @@ test('a notice goes with its screen, and the help does not wait behind a cluster
   overview.leave();
   expect(state()).toMatchObject({notice: undefined, showsHelp: false});
 });
+
+test('a cluster is degraded since its node fell silent, not since the last change of a state', () => {
+  expect(summaryOf(clusters[3]?.sight, at)).toMatchObject({level: 'degraded', sinceSeconds: expect.closeTo(60, 0)});
+});
+
+test('how long a cluster is degraded is not known while no state and no silence shows it', () => {
+  const assessment = assess(snapshot(), at);
+  const verdict = {...assessment.verdict, level: 'degraded'} as const;
+  expect(summaryOf({assessment: {...assessment, verdict}, at}, at).sinceSeconds).toBeNull();
+});
