@@ -6,7 +6,7 @@ import {forgottenRuns, whatRuns} from '../console/leaving.ts';
 import {clusterCommand, createOverview, type Overview} from '../console/overview.ts';
 import type {PromptCommand} from '../console/prompt.ts';
 import {askThroughStore, type Question} from '../console/question.ts';
-import {clusterAt, drawOverview, overviewLines} from '../screens/draw-overview.ts';
+import {clusterAt, drawOverview, helpLimit, overviewLines} from '../screens/draw-overview.ts';
 import {lacksWrites, summaryOf} from '../watch/cluster-sight.ts';
 import {isSettled} from '../watch/settled.ts';
 import {type ClusterWatch, watchClusters} from '../watch/watch-clusters.ts';
@@ -91,6 +91,7 @@ class ClustersSession {
       redraw: () => screen.repaint(),
       suspend: () => this.#suspend(),
       pageRows: () => Math.max(1, Math.floor(screen.rows / 2)),
+      helpLimit: () => helpLimit(this.#overview.store.getState(), this.#seat.terminal.screen),
       clicked: row => this.#clicked(row),
       commands: [
         copyCommand(

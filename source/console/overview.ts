@@ -22,7 +22,8 @@ export type OverviewState = {
   selected: string | undefined;
   now: number;
   filter: TypedFilter | undefined;
-  showsHelp: boolean;
+  /** Shown in place of the list. */
+  help: OverviewHelp | undefined;
   /** The keys that work here; never changes. */
   bindings: readonly OverviewBinding[];
   prompt: PromptState | undefined;
@@ -31,6 +32,8 @@ export type OverviewState = {
   /** Set when ctrl-c was pressed once. */
   quitAskedAt: number | undefined;
 };
+
+export type OverviewHelp = {scroll: number; filter: TypedFilter | undefined};
 
 type OverviewSurroundings = {
   now(): number;
@@ -47,6 +50,8 @@ type OverviewSurroundings = {
   suspend(): void;
   /** Rows that the list has on the screen. */
   pageRows(): number;
+  /** How far the help can be scrolled. */
+  helpLimit(): number;
   /** A row of the window was clicked. */
   clicked(row: number): void;
   /** Commands of the prompt beside those of the list. */
@@ -70,17 +75,19 @@ const noticeMs = 6000;
 export function createOverview(clusters: readonly ListedCluster[], surroundings: OverviewSurroundings): Overview {
   const {now} = surroundings;
   const store = createStore<OverviewState>(() => ({
-    ...{clusters, selected: undefined, now: now(), filter: undefined, showsHelp: false},
+    ...{clusters, selected: undefined, now: now(), filter: undefined, help: undefined},
     bindings: overviewBindingsWith(surroundings.keys),
     ...{prompt: undefined, question: undefined, notice: undefined, quitAskedAt: undefined},
   }));
   const set = (more: Partial<OverviewState>) => store.setState(more);
   const notify: Overview['notify'] = (text, tone) => set({notice: {text, tone, at: now()}});
 
+  const showsHelp = () => store.getState().help !== undefined;
   /** A notice goes with the screen that it was made for. */
-  const showHelp = (showsHelp: boolean) => {
-    if (showsHelp !== store.getState().showsHelp) set({showsHelp, notice: undefined});
+  const showHelp = (isShown: boolean) => {
+    if (isShown !== showsHelp()) set({help: isShown ? {scroll: 0, filter: undefined} : undefined, notice: undefined});
   };
+  const setFilter = (filter: TypedFilter | undefined) => set(showsHelp() ? {help: {scroll: 0, filter}} : {filter});
 
   const prompt = promptLine({
     state: () => store.getState().prompt,
@@ -129,6 +136,16 @@ export function createOverview(clusters: readonly ListedCluster[], surroundings:
   }
 
   function move(by: number): void {
+    const {help} = store.getState();
+    if (help === undefined) {
+      select(by);
+      return;
+    }
+    const limit = surroundings.helpLimit();
+    set({help: {...help, scroll: Math.max(0, Math.min(limit, Math.min(limit, help.scroll) + by))}});
+  }
+
+  function select(by: number): void {
     const shown = shownClusters(store.getState());
     const at = shown.findIndex(
       ({configuration}) => configuration.name === selectedCluster(store.getState())?.configuration.name,
@@ -139,19 +156,19 @@ export function createOverview(clusters: readonly ListedCluster[], surroundings:
 
   function typeFilter(filter: TypedFilter, event: KeyEvent): void {
     const key = keyOf(event);
-    if (key === 'escape') set({filter: undefined});
-    else if (key === 'enter') set({filter: filter.text === '' ? undefined : {...filter, editing: false}});
+    if (key === 'escape') setFilter(undefined);
+    else if (key === 'enter') setFilter(filter.text === '' ? undefined : {...filter, editing: false});
     else if (key === 'down' || key === 'ctrl-n') move(1);
     else if (key === 'up' || key === 'ctrl-p') move(-1);
-    else set({filter: {text: typeInto(filter.text, event), editing: true}});
+    else setFilter({text: typeInto(filter.text, event), editing: true});
   }
 
-  /** The mouse selects a cluster. Nothing that is being typed hears of it. */
+  /** The mouse selects a cluster, or scrolls the help. Nothing that is being typed hears of it. */
   function point(event: Extract<KeyEvent, {kind: 'wheel' | 'click'}>): void {
-    const {question, prompt: typed, showsHelp} = store.getState();
-    if (question !== undefined || typed !== undefined || showsHelp) return;
+    const {question, prompt: typed} = store.getState();
+    if (question !== undefined || typed !== undefined) return;
     if (event.kind === 'wheel') move(Math.sign(event.by));
-    else surroundings.clicked(event.row);
+    else if (!showsHelp()) surroundings.clicked(event.row);
   }
 
   function press(event: KeyEvent): void {
@@ -160,7 +177,8 @@ export function createOverview(clusters: readonly ListedCluster[], surroundings:
       return;
     }
     const key = keyOf(event);
-    const {question, filter, quitAskedAt} = store.getState();
+    const {question, quitAskedAt} = store.getState();
+    const filter = filterInSight(store.getState());
     if (question === undefined && prompt.press(event)) return;
     if (key === 'ctrl-c') {
       if (quitAskedAt !== undefined && now() - quitAskedAt <= quitAgainMs) surroundings.quit();
@@ -179,7 +197,7 @@ export function createOverview(clusters: readonly ListedCluster[], surroundings:
   const handlers: {[command in OverviewCommand]: () => void} = {
     open() {
       const selected = selectedCluster(store.getState());
-      if (selected !== undefined) surroundings.enter(selected.configuration.name);
+      if (selected !== undefined && !showsHelp()) surroundings.enter(selected.configuration.name);
     },
     'previous-cluster': surroundings.previous,
     down: () => move(1),
@@ -188,11 +206,11 @@ export function createOverview(clusters: readonly ListedCluster[], surroundings:
     'page-up': () => move(-surroundings.pageRows()),
     top: () => move(Number.NEGATIVE_INFINITY),
     bottom: () => move(Number.POSITIVE_INFINITY),
-    'filter-nodes': () => set({filter: {text: store.getState().filter?.text ?? '', editing: true}, showsHelp: false}),
-    help: () => showHelp(!store.getState().showsHelp),
-    back: () => (store.getState().showsHelp ? showHelp(false) : set({filter: undefined})),
+    'filter-nodes': () => setFilter({text: filterInSight(store.getState())?.text ?? '', editing: true}),
+    help: () => showHelp(!showsHelp()),
+    back: () => (filterInSight(store.getState()) === undefined ? showHelp(false) : setFilter(undefined)),
     quit() {
-      if (store.getState().showsHelp) showHelp(false);
+      if (showsHelp()) showHelp(false);
       else leave();
     },
     prompt: prompt.open,
@@ -216,10 +234,15 @@ export function createOverview(clusters: readonly ListedCluster[], surroundings:
         ...(quitAskedAt !== undefined && at - quitAskedAt > quitAgainMs ? {quitAskedAt: undefined} : {}),
       });
     },
-    leave: () => set({showsHelp: false, notice: undefined}),
+    leave: () => set({help: undefined, notice: undefined}),
     select: name => set({selected: name}),
     notify,
   };
+}
+
+/** The filter of the help while that shows, else that of the clusters. */
+export function filterInSight({help, filter}: Pick<OverviewState, 'help' | 'filter'>): TypedFilter | undefined {
+  return help === undefined ? filter : help.filter;
 }
 
 /** The clusters that fit the filter, in their order. */

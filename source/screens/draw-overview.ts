@@ -1,19 +1,20 @@
 import {localDay, localTimeOfDay} from '../console/local-time.ts';
-import type {Overview, OverviewState} from '../console/overview.ts';
+import {filterInSight, type Overview, type OverviewState} from '../console/overview.ts';
 import {createSchedule} from '../terminal/schedule.ts';
 import {createStyle} from '../terminal/style.ts';
 import type {Terminal} from '../terminal/terminal.ts';
-import {keyBar} from '../widgets/key-bar.ts';
+import {type KeyHint, keyBar} from '../widgets/key-bar.ts';
 import type {Appearance} from './appearance.ts';
 import {keyLabel} from './footer.ts';
 import type {FrameSize} from './frame.ts';
 import {filterRow} from './log-filter-rows.ts';
 import {noticeRows} from './notice.ts';
+import {overviewHelpRows} from './overview-help.ts';
 import {clusterInRow, overviewHeader, overviewRows} from './overview-screen.ts';
 import {paletteRows} from './palette-rows.ts';
 import {promptRow} from './prompt-row.ts';
 import {questionDialog} from './question-dialog.ts';
-import {blankRow, painted, paragraph, type Row, rowText} from './row.ts';
+import {blankRow, type Row, rowText} from './row.ts';
 
 /** At most so often, but at once after quiet. */
 const intervalMs = 20;
@@ -78,6 +79,11 @@ export function clusterAt(state: OverviewState, {columns, rows}: FrameSize, row:
   return clusterInRow(state, columns, Math.max(0, rows - rowsAround), row - rowsAbove);
 }
 
+/** How far the help can be scrolled. */
+export function helpLimit({bindings, help}: OverviewState, {columns, rows}: FrameSize): number {
+  return help === undefined ? 0 : overviewHelpRows(bindings, help, columns, Math.max(0, rows - rowsAround)).limit;
+}
+
 /** The whole window as strings; pure. */
 function overviewFrame(state: OverviewState, {columns, rows}: FrameSize, appearance: Appearance): readonly string[] {
   const text = (row: Row) => rowText(row, columns, appearance);
@@ -85,7 +91,10 @@ function overviewFrame(state: OverviewState, {columns, rows}: FrameSize, appeara
   const typed = typedRow(state, columns);
   const header = overviewHeader(state, columns, appearance.timeOfDay(state.now));
   const height = Math.max(0, rows - rowsAround);
-  const body = state.showsHelp ? helpRows(state, columns).slice(0, height) : overviewRows(state, columns, height);
+  const body =
+    state.help === undefined
+      ? overviewRows(state, columns, height)
+      : overviewHelpRows(state.bindings, state.help, columns, height).rows;
   const palette =
     state.prompt !== undefined
       ? paletteRows(state.prompt, columns, height)
@@ -103,35 +112,36 @@ function overviewFrame(state: OverviewState, {columns, rows}: FrameSize, appeara
   ].slice(0, rows);
 }
 
-function typedRow({prompt, filter}: OverviewState, columns: number): Row | undefined {
-  if (prompt !== undefined) return promptRow(prompt, columns);
+function typedRow(state: OverviewState, columns: number): Row | undefined {
+  if (state.prompt !== undefined) return promptRow(state.prompt, columns);
+  const filter = filterInSight(state);
   return filter?.editing === true ? filterRow(filter.text, columns) : undefined;
 }
 
-function helpRows({bindings}: OverviewState, columns: number): readonly Row[] {
-  const keyWidth = 24;
-  return bindings.flatMap(({keys, title}) =>
-    paragraph(title, columns - keyWidth - 3).map((text, index): Row => {
-      const key = index === 0 ? keys.map(keyLabel).join(' ') : '';
-      return [painted(`   ${key.padEnd(keyWidth)}`, 'bold'), {text}];
-    }),
-  );
+function footer(state: OverviewState, columns: number, {style}: Appearance): string {
+  return columns < 2 ? '' : ` ${keyBar(typingHints(state) ?? keyHints(state), columns - 1, style)}`;
 }
 
-function footer({prompt, question, filter, bindings}: OverviewState, columns: number, {style}: Appearance): string {
-  const hint = (key: string, label: string) => ({key, label});
-  const typing =
-    question !== undefined
-      ? [hint('enter', 'answer'), hint('esc', 'do not answer')]
-      : prompt !== undefined
-        ? [hint('enter', 'run'), hint('tab', 'complete'), hint('down', 'choose'), hint('esc', 'leave')]
-        : filter?.editing === true
-          ? [hint('enter', 'keep the filter'), hint('down up', 'select'), hint('esc', 'all clusters')]
-          : undefined;
-  const hints =
-    typing ??
-    bindings
-      .filter(({short}) => short !== '')
-      .map(({id, keys, short}) => ({...hint(keyLabel(keys[0] ?? ''), short), keep: id === 'help'}));
-  return columns < 2 ? '' : ` ${keyBar(hints, columns - 1, style)}`;
+function typingHints(state: OverviewState): readonly KeyHint[] | undefined {
+  if (state.question !== undefined) return [hint('enter', 'answer'), hint('esc', 'do not answer')];
+  if (state.prompt !== undefined)
+    return [hint('enter', 'run'), hint('tab', 'complete'), hint('down', 'choose'), hint('esc', 'leave')];
+  if (filterInSight(state)?.editing !== true) return undefined;
+  const [move, all] = state.help === undefined ? ['select', 'all clusters'] : ['scroll', 'all lines'];
+  return [hint('enter', 'keep the filter'), hint('down up', move), hint('esc', all)];
+}
+
+function keyHints({bindings, help}: OverviewState): readonly KeyHint[] {
+  const inHelp = new Map([
+    ['filter-nodes', 'filter'],
+    ['back', help?.filter === undefined ? 'back' : 'all lines'],
+  ]);
+  return bindings.flatMap(({id, keys, short}) => {
+    const label = help === undefined ? short : (inHelp.get(id) ?? '');
+    return label === '' ? [] : [{...hint(keyLabel(keys[0] ?? ''), label), keep: id === 'help'}];
+  });
+}
+
+function hint(key: string, label: string): KeyHint {
+  return {key, label};
 }

@@ -78,6 +78,16 @@ export function helpRows(
     ]),
     ...legendRows('MARKS', legend, filter, columns),
   ];
+  return helpPage(content, {scroll, filter}, columns, height);
+}
+
+/** The part of a help that is scrolled to, below a title that names the filter and counts what is below. */
+export function helpPage(
+  content: readonly Row[],
+  {scroll, filter}: {scroll: number; filter: TypedFilter | undefined},
+  columns: number,
+  height: number,
+): {rows: readonly Row[]; limit: number} {
   const {rows, scroll: at, limit} = visibleRows(content, Math.max(0, height - 2), scroll);
   const below = content.length - at - rows.length;
   const title = spread(
@@ -111,7 +121,7 @@ function bindingRows(view: HelpView, binding: Binding, columns: number): readonl
   });
 }
 
-function keysText({keys}: Binding): string {
+export function keysText({keys}: Pick<Binding, 'keys'>): string {
   return keys.map(keyLabel).join(' ');
 }
 
@@ -138,12 +148,12 @@ function logLegends(view: HelpView, filter: TypedFilter | undefined, columns: nu
 function legendRows(title: string, all: Legend, filter: TypedFilter | undefined, columns: number): readonly Row[] {
   const marks = fittingLines(all, filter, ([mark, meaning]) => `${mark}  ${meaning}`);
   if (marks.length === 0) return [];
-  return [
-    [painted(` ${title}`, 'dim')],
-    ...marks.flatMap(([mark, meaning]) =>
-      paragraph(meaning, columns - keyWidth - 3).map(
-        (text, index): Row => [painted(`   ${(index === 0 ? mark : '').padEnd(keyWidth)}`, 'bold'), {text}],
-      ),
-    ),
-  ];
+  return [[painted(` ${title}`, 'dim')], ...marks.flatMap(([mark, meaning]) => keyRows(mark, meaning, columns))];
+}
+
+/** A key or a mark, and beside it what it means. A long meaning continues in its column. */
+export function keyRows(key: string, meaning: string, columns: number): readonly Row[] {
+  return paragraph(meaning, columns - keyWidth - 3).map(
+    (text, index): Row => [painted(`   ${(index === 0 ? key : '').padEnd(keyWidth)}`, 'bold'), {text}],
+  );
 }

@@ -4,8 +4,8 @@ import {isProduction} from '../../source/cluster/environment-word.ts';
 import type {MonitorNode, Snapshot} from '../../source/cluster/snapshot.ts';
 import {defaultBootstrap} from '../../source/config/configuration.ts';
 import type {ChosenKeys} from '../../source/console/key-map.ts';
-import {createOverview, type OverviewState, shownClusters} from '../../source/console/overview.ts';
-import {clusterAt, overviewLines} from '../../source/screens/draw-overview.ts';
+import {createOverview, type Overview, type OverviewState, shownClusters} from '../../source/console/overview.ts';
+import {clusterAt, helpLimit, overviewLines} from '../../source/screens/draw-overview.ts';
 import {clusterTable} from '../../source/screens/overview-screen.ts';
 import {
   type ClusterSight,
@@ -43,10 +43,12 @@ const clusters = [
 const sorted = worstFirst(clusters, at, isProduction);
 const names = (list: readonly ListedCluster[]) => list.map(({configuration}) => configuration.name);
 
+const low = {columns: 80, rows: 14};
+
 function open(more: {running?: string; keys?: ChosenKeys} = {}) {
   const done: string[] = [];
   let now = at;
-  const overview = createOverview(sorted, {
+  const overview: Overview = createOverview(sorted, {
     now: () => now,
     keys: more.keys ?? {suspend: ['Z']},
     enter: name => done.push(`enter ${name}`),
@@ -57,6 +59,7 @@ function open(more: {running?: string; keys?: ChosenKeys} = {}) {
     redraw: () => undefined,
     suspend: () => done.push('suspend'),
     pageRows: () => 3,
+    helpLimit: () => helpLimit(overview.store.getState(), low),
     clicked: row => done.push(`clicked ${row}`),
     commands: [],
   });
@@ -247,13 +250,40 @@ test('a long line of the help continues in its column', () => {
   expect(linesOf(state()).join('\n')).toMatch(/^ {3}: {23}type a command.*tab completes\n {27}it$/m);
 });
 
+test('/ in the help shows the keys that fit, and leaves the clusters alone', () => {
+  const {press, state, done} = open();
+  press('?', '/', ...'page', 'enter', 'enter');
+  expect(linesOf(state()).filter(line => line.startsWith('   '))).toEqual([
+    expect.stringContaining('move a page down'),
+    expect.stringContaining('move a page up'),
+  ]);
+  expect(linesOf(state()).at(-1)).toBe(' / filter  esc all lines');
+  press('escape');
+  expect(linesOf(state()).join('\n')).toContain('draw the screen again');
+  press('escape');
+  expect(state()).toMatchObject({help: undefined, filter: undefined});
+  expect(done).toEqual([]);
+});
+
+test('the help scrolls to its last line in a low window, and selects no other cluster', () => {
+  const {press, state} = open();
+  const text = () => overviewLines(state(), {screen: low, capabilities: {unicode: true}}).join('\n');
+  press('?');
+  expect(text()).toMatch(/\d+ more below/);
+  press('G', 'j');
+  expect(text()).toContain('ctrl-c twice quits');
+  press('k');
+  expect(text()).toContain(' 1 more below');
+  expect(state().selected).toBeUndefined();
+});
+
 test('a notice goes with its screen, and the help does not wait behind a cluster', () => {
   const {overview, press, state} = open();
   press('r', '?');
   expect(state().notice).toBeUndefined();
   press('r');
   overview.leave();
-  expect(state()).toMatchObject({notice: undefined, showsHelp: false});
+  expect(state()).toMatchObject({notice: undefined, help: undefined});
 });
 
 test('a cluster is degraded since its node fell silent, not since the last change of a state', () => {
