@@ -11,8 +11,10 @@ export function manPage(version: string): string {
     `.TH PGAF 1 "" "${escaped(`pgaf ${version}`)}" "User Commands"`,
     '.SH NAME',
     'pgaf \\- terminal console for a PostgreSQL cluster run by pg_auto_failover in Docker',
+    ...['.SH SYNOPSIS', '.B pgaf', '[\\fICOMMAND\\fR] [\\fIOPTION\\fR]...'],
+    ...['.SH DESCRIPTION', ...description.map(escaped)],
     ...[...helpSections(exits), {title: 'Examples', rows: examples, note: undefined}].flatMap(({title, rows, note}) => [
-      `.SH ${escaped(title.toUpperCase())}`,
+      `.SH ${title === 'Usage' ? 'COMMANDS' : escaped(title.toUpperCase())}`,
       ...rows.flatMap(([left, right]) => ['.TP', `.B ${escaped(left)}`, escaped(right)]),
       ...(note === undefined ? [] : ['.PP', escaped(note)]),
     ]),
@@ -21,6 +23,13 @@ export function manPage(version: string): string {
     '',
   ].join('\n');
 }
+
+const description = [
+  'pgaf shows whether the application can write, what is wrong, and what is safe to do.',
+  'It connects over SSH to the VMs of the cluster.',
+  'Without a command, it opens the console.',
+  'It changes the cluster only when you start an action and confirm it.',
+];
 
 const files = [
   ['./pgaf.yaml', 'the configuration, if this file exists'],

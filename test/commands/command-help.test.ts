@@ -47,6 +47,12 @@ test('the manual page has every example', () => {
   expect(lines.filter(line => !plain.includes(`\n.B ${line}\n`))).toEqual([]);
 });
 
+test('the manual page has the usual sections in their order', () => {
+  const sections = [...manPage('1').matchAll(/^\.SH (.*)$/gm)].map(([, title]) => title);
+  expect(sections.slice(0, 5)).toEqual(['NAME', 'SYNOPSIS', 'DESCRIPTION', 'COMMANDS', 'OPTIONS']);
+  expect(sections.slice(-3)).toEqual(['EXIT STATUS', 'EXAMPLES', 'FILES']);
+});
+
 describe('the help text', () => {
   test('of a command', () => {
     expect(helpOf('status')).toBe(`Usage
