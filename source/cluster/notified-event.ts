@@ -9,21 +9,17 @@ export type NotifiedEvent = Pick<
 /** A notification can arrive after the read that has brought its event. That event is among the newest. */
 const comparedEvents = 10;
 
-/** The notified events that are not among the events that were read. */
+/** The notified events after the last one that was read. One that only repeats a recent event waits for its read. */
 export function notYetRead(
   notified: readonly NotifiedEvent[],
   read: readonly ClusterEvent[],
 ): readonly NotifiedEvent[] {
   const newest = read.slice(-comparedEvents);
-  return notified.filter(one => !newest.some(other => isSame(one, other)));
+  return notified.slice(notified.findLastIndex(one => newest.some(other => isSame(one, other))) + 1);
 }
-
-/** The estimate of the time is off by less than this. */
-const sameMomentMs = 1000;
 
 function isSame(one: NotifiedEvent, other: NotifiedEvent): boolean {
   return (
-    Math.abs(one.at - other.at) < sameMomentMs &&
     one.nodeId === other.nodeId &&
     one.reportedState === other.reportedState &&
     one.assignedState === other.assignedState &&

@@ -1,5 +1,5 @@
 import {checksOf} from '../actions/action-run.ts';
-import {notYetRead} from '../cluster/notified-event.ts';
+import {type NotifiedEvent, notYetRead} from '../cluster/notified-event.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {createSchedule} from '../terminal/schedule.ts';
 import {isSettled} from '../watch/settled.ts';
@@ -27,8 +27,8 @@ export function observing({
   'observe' | 'stop'
 > {
   const looks = assessing(() => ({now: now(), snapshot: collector.snapshot()}), show);
-  /** Any other answer of the monitor replaces what was notified. */
-  let readBeforeNotified: Snapshot['monitor'];
+  /** What was notified after one answer of the monitor. Any other answer replaces it. */
+  let unread: {after: Snapshot['monitor']; events: readonly NotifiedEvent[]} = {after: undefined, events: []};
 
   function show({snapshot, assessment, now: at}: Assessed, urgent: boolean): void {
     const before = store.getState();
@@ -40,7 +40,7 @@ export function observing({
     // Whoever was among the findings is back at the nodes when there are none.
     const chosenFinding = assessment.findings.length === 0 ? undefined : before.chosenFinding;
     const timeline = collector.timeline?.();
-    const notified = snapshot.monitor === readBeforeNotified ? notYetRead(before.notified, snapshot.events) : [];
+    const notified = snapshot.monitor === unread.after ? unread.events : [];
     set(
       {snapshot, assessment, notified, now: at, changes, selectedNode, chosenFinding, timeline},
       urgent || moved || starting,
@@ -85,8 +85,10 @@ export function observing({
     const snapshot = collector.snapshot();
     // A large cluster is assessed in steps, so an older read could still replace them.
     if (isLarge(snapshot)) return;
-    readBeforeNotified = snapshot.monitor;
-    set({notified: [...store.getState().notified, ...notYetRead(events, snapshot.events)]}, true);
+    const fresh = notYetRead(events, snapshot.events);
+    unread = {after: snapshot.monitor, events: [...(snapshot.monitor === unread.after ? unread.events : []), ...fresh]};
+    // The store can still have the answer before, with what was notified after that one.
+    if (fresh.length > 0) set({notified: [...store.getState().notified, ...fresh]}, true);
   });
 
   return {

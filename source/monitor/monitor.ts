@@ -9,6 +9,7 @@ import type {MonitorConnection} from './attempt.ts';
 import {connectUnproven, type MonitorOptions, type WayMemory} from './connect.ts';
 import {EventCursor} from './event-cursor.ts';
 import {monitorProblem} from './monitor-problem.ts';
+import {NotificationRelay} from './notification-relay.ts';
 import {type Notification, notifiedEvents} from './notifications.ts';
 import {hasOwnReports} from './own-reports.ts';
 import {shortestGapMs} from './read-pace.ts';
@@ -29,7 +30,7 @@ export type MonitorUpdate = {
 
 type WatchOptions = MonitorOptions & {
   beat?: Beat;
-  /** Hears what the notifications say, as soon as the read that they cause is on its way. The next update replaces it. */
+  /** Hears what notifications say, before the read that they cause. The next update includes it. */
   onNotified?(events: readonly NotifiedEvent[]): void;
 };
 
@@ -41,8 +42,6 @@ export type MonitorWatch = {
 
 const usualPeriodMs = 1000;
 const statementTimeoutMs = 2000;
-/** More notifications at once are a flood, of which only the read is shown. */
-const mostNotifications = 50;
 
 /**
  * Watches the monitor: reads once a second, or once a period, and at each notification, one read at a time, on a read-only connection of its own. When the
@@ -76,8 +75,7 @@ export function watchMonitor(
   };
   const fail = (problem: Problem) => deliver(failed(sample, problem, clock.now(), `monitor ${where}`), []);
   const tellNotified = (notifications: readonly Notification[]) => {
-    if (options.onNotified === undefined || !isOurs || sample === undefined || 'error' in sample) return;
-    if (notifications.length > mostNotifications) return;
+    if (options.onNotified === undefined || closed || sample === undefined || 'error' in sample) return;
     const events = notifiedEvents(notifications, options.formation, sample.value.serverTime + clock.now() - sample.at);
     if (events.length > 0) options.onNotified(events);
   };
@@ -115,10 +113,9 @@ export function watchMonitor(
     let reads = 0;
     /** Since the last rest. */
     let newEvents = 0;
-    /** Since the last read ended. Those that came during a read may be older than its answer. */
-    let notifications: Notification[] = [];
+    const relay = new NotificationRelay(tellNotified);
     session.client.on('notification', message => {
-      notifications.push(message);
+      relay.hear(message);
       if (message.channel === 'log' && message.payload !== undefined)
         messages.push({at: clock.now(), text: message.payload});
       wake.ring();
@@ -134,10 +131,8 @@ export function watchMonitor(
       while (!closed && lostCause === undefined) {
         const startedAt = clock.now();
         wake.forget();
-        const answer = read(session);
-        tellNotified(notifications);
-        const outcome = await answer;
-        notifications = [];
+        relay.readBegins();
+        const outcome = await read(session);
         if (outcome === undefined) break;
         // What the way there and back takes is work for nobody.
         const workMs = Math.max(0, clock.now() - startedAt - (current(host.link())?.roundTripMs ?? 0));
@@ -150,6 +145,7 @@ export function watchMonitor(
           // The first read brings the past.
           if (reads > 1) newEvents += events.length;
           if (full) continue;
+          relay.readDelivered();
         } else {
           fail(outcome.problem);
         }

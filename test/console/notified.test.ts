@@ -71,10 +71,16 @@ test('a notification that arrives after the read of its event does not show it t
   expect(eventRows()).toHaveLength(1);
 });
 
-test('the same change a minute later is a new event', () => {
-  const {notified, eventRows} = start({...snapshot(), events: [{...asRead, at: at - 60_000}]});
+test('a notification that is older than an event that was read does not bring its state back', () => {
+  const {notified, rowOf} = start({...snapshot(), events: [asRead]});
+  notified([{...draining, assignedState: 'apply_settings', description: 'older'}, draining]);
+  expect(rowOf('pg_node1')).not.toContain('apply_settings');
+});
+
+test('the same states for another reason are a new event', () => {
+  const {notified, eventRows} = start({...snapshot(), events: [{...asRead, description: 'after it became unhealthy'}]});
   notified([draining]);
-  expect(eventRows()).toHaveLength(2);
+  expect(eventRows()).toHaveLength(1);
 });
 
 test('control sequences in a notification do not reach the terminal', () => {

@@ -106,7 +106,7 @@ describe('the reading', () => {
     expect(server.readings).toBeLessThanOrEqual(4);
   });
 
-  test('is preceded by what a notification says, but not by one that came during the read before', async () => {
+  test('is preceded by what a notification says, also by one that came during the read before', async () => {
     const told: string[] = [];
     const notify = (goalState: string) =>
       server.notify(
@@ -123,7 +123,7 @@ describe('the reading', () => {
     notify('report_lsn');
     server.release();
     await vi.waitFor(() => expect(updates).toHaveLength(3), soon);
-    expect(told).toEqual(['draining']);
+    expect(told).toEqual(['draining', 'report_lsn']);
   });
 
   test('brings each event once, page by page', async () => {
