@@ -24,7 +24,7 @@ import {type ConsoleSeat, takeSeat} from './console-seat.ts';
 import {usageStatus} from './exit-status.ts';
 import {changeHook} from './on-change.ts';
 import {openPager} from './open-pager.ts';
-import {afterStartMs, tuneEngine} from './tune-engine.ts';
+import {tuneEngine} from './tune-engine.ts';
 
 export type ConsoleOptions = {
   readOnly: boolean;
@@ -173,7 +173,7 @@ export async function openConsole(
         windowTitle: cluster.windowTitle === true && hasWindowTitle(process.env),
       });
       untune();
-      untune = tuneEngine(options.savedLogs === undefined ? afterStartMs : 0);
+      untune = tuneEngine();
       return () => {
         // What is typed until another one is on the screen is for neither.
         hear(() => undefined);
