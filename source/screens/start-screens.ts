@@ -77,7 +77,10 @@ export function startScreens({console, terminal, remembered}: ScreensOptions): {
   resize();
   draw();
   screen.stdout.on('resize', resize);
-  const undraw = console.onDraw(urgency => pace[urgency]());
+  const undraw = console.onDraw(urgency => {
+    if (urgency === 'key') window.postpone();
+    pace[urgency]();
+  });
   const unredraw = console.onRedraw(() => screen.repaint());
 
   return {
@@ -115,24 +118,28 @@ function refreshPane(screen: Terminal['screen']): {
 }
 
 /**
- * Ink's start costs more than the first frame may take, and comes at the time at which the hosts' first answers do: until it is there, the
- * same rows are painted directly.
+ * Ink's start takes longer than the first frame or a key may wait. So it starts after a second without keys: until it is there, the same rows are
+ * painted directly.
  */
-function openLater(drawn: StoreApi<Drawn>, screen: Terminal['screen']): {close(): void} {
+function openLater(drawn: StoreApi<Drawn>, screen: Terminal['screen']): {postpone(): void; close(): void} {
   let close = () => {};
   let closed = false;
   const paint = ({columns, rows, header, body, footer}: Drawn) =>
     screen.setPane('window', {left: 0, top: 0, columns, rows}, [...header, ...body, ...footer]);
+  // The first pane lies below all others, as Ink's frame does.
+  paint(drawn.getState());
   const unpaint = drawn.subscribe(paint);
   const open = async () => {
+    timer = undefined;
     const {openWindow} = await import('./ink-window.tsx');
     if (closed) return;
     close = openWindow(drawn, screen.stdout).close;
     unpaint();
     screen.removePane('window');
   };
-  const timer = setTimeout(() => void open(), inkAfterMs);
+  let timer: NodeJS.Timeout | undefined = setTimeout(() => void open(), inkAfterMs);
   return {
+    postpone: () => timer?.refresh(),
     close() {
       closed = true;
       clearTimeout(timer);

@@ -1,4 +1,4 @@
-import {afterEach, expect, it, vi} from 'vitest';
+import {afterEach, expect, it, onTestFinished, vi} from 'vitest';
 import {actionKinds} from '../../source/actions/registry.ts';
 import type {Question} from '../../source/console/question.ts';
 import type {Urgency} from '../../source/console/running-console.ts';
@@ -79,6 +79,9 @@ function start(more: Partial<ConsoleState> = {}, size = {columns: 80, rows: 24})
     bytes: () => bytes,
     draw: (urgent: boolean) => {
       for (const listener of draws) listener(urgent ? 'soon' : 'calm');
+    },
+    press: () => {
+      for (const listener of draws) listener('key');
     },
     redraw: () => {
       for (const listener of redraws) listener();
@@ -194,4 +197,22 @@ it('when Ink takes over from the first painting, nothing is written, and Ink dra
   store.setState({snapshot: partlyDown, assessment: degraded});
   draw(true);
   await shows('DEGRADED');
+});
+
+it('does not start Ink while keys are pressed, and paints a dialog without it', async () => {
+  vi.useFakeTimers({toFake: ['setTimeout', 'clearTimeout']});
+  onTestFinished(() => void vi.useRealTimers());
+  const {screen, store, press} = start();
+  const removed = vi.spyOn(screen, 'removePane');
+  const painted = vi.spyOn(screen, 'setPane');
+  store.setState({question: passwordQuestion});
+  for (let count = 0; count < 10; count += 1) {
+    press();
+    await vi.advanceTimersByTimeAsync(900);
+  }
+  await vi.dynamicImportSettled();
+  expect(removed).not.toHaveBeenCalledWith('window');
+  expect(painted).toHaveBeenCalledWith('question', expect.anything(), expect.anything());
+  await vi.advanceTimersByTimeAsync(100);
+  await vi.waitFor(() => expect(removed).toHaveBeenCalledWith('window'), {timeout: patience});
 });
