@@ -14,7 +14,7 @@ export function tuneEngine(): () => void {
 
 /**
  * V8 would optimize every function after 400 calls. At rest, that takes a fifth of the console's processor time and saves none. While logs flow, a
- * function reaches these numbers within a second.
+ * function reaches these numbers within seconds.
  */
 function optimizeOnlyHotCode(): void {
   setFlagsFromString('--invocation-count-for-maglev=10000');

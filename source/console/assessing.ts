@@ -33,6 +33,7 @@ export function assessing(
     const own = ++started;
     const steps = assessInSteps(snapshot, now);
     let assessment: Assessment | undefined;
+    // Keys also come before the first step, which follows a large read, and between the last step and the frame.
     for (;;) {
       await new Promise(resolve => setImmediate(resolve));
       if (isStopped || shown > own) return;
