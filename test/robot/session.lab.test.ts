@@ -95,10 +95,11 @@ test('a full-screen program, job control, a large paste, and the exit status', a
   const robot = await openOnTheTable();
   await shellIn(robot, 'pg_node2');
   robot.type('top\r');
-  await robot.waitFor(/PID +USER[\s\S]*postgres/);
+  await robot.waitFor(/PID +USER[\s\S]* pg_autoctl *$/m);
   expect(robot.modes.cursorVisible()).toBe(false);
   robot.resize(80, 20);
-  await robot.waitFor(screen => screen.split('\n').length === 20 && /PID +USER[\s\S]*postgres/.test(screen));
+  // Docker passes a new size on apart from the keys, so a key can arrive first. At 80 columns, top shortens the name.
+  await robot.waitFor(/PID +USER[\s\S]* pg_auto\+ *$/m);
   robot.type('q');
   await robot.waitFor(/\$ *$/m);
   robot.type('stty size\r');
