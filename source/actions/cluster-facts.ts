@@ -188,6 +188,14 @@ export function isReachable({host}: Place): boolean {
   return current(host.link) !== undefined;
 }
 
+/** True when a finding says that the host of a place does not answer. After a power cut, that comes seconds before SSH fails. */
+export function isGone({assessment}: Situation, {host}: Place): boolean {
+  const there = assessment.nodes.filter(node => node.host === host.name);
+  return assessment.findings.some(
+    ({code, node}) => code === 'host-unreachable' && there.some(({name}) => name === node),
+  );
+}
+
 function isAt(node: {host: string | null; container: string | null}, host: string, container: string): boolean {
   return node.host === host && node.container === container;
 }

@@ -2,7 +2,7 @@ import type {Container} from '../cluster/snapshot.ts';
 import type {Action, ActionKind, Availability, Check, Plan, Progress, Request, Situation, Step} from './action.ts';
 import {allOf, available, containerIsReachable, mayChange, unavailable} from './availability.ts';
 import {check, checkWithRemedy, worstFirst} from './check.ts';
-import {monitorOf, type Place, placeOf, postgresOf, reportsNow} from './cluster-facts.ts';
+import {isGone, monitorOf, type Place, placeOf, postgresOf, reportsNow} from './cluster-facts.ts';
 import {docker} from './commands.ts';
 import {confirmedProof} from './container-proof.ts';
 import {nodeIdentity} from './identity.ts';
@@ -54,7 +54,9 @@ function containerIs(
   if (!reachable.available || place === undefined) return reachable;
   const {inspected, container, host} = place;
   if (inspected === undefined) return unavailable(`docker on ${host.name} has no container ${container}`);
-  return states.includes(inspected.state) ? available : unavailable(`${container} is ${inspected.state}`);
+  if (states.includes(inspected.state)) return available;
+  // Until SSH fails, the last state that Docker reported still counts as current.
+  return unavailable(isGone(situation, place) ? `${host.name} is not reachable` : `${container} is ${inspected.state}`);
 }
 
 export function containerStep(

@@ -6,6 +6,7 @@ import {containerStop} from '../../source/actions/container-stop.ts';
 import {reload} from '../../source/actions/reload.ts';
 import {restart} from '../../source/actions/restart.ts';
 import {bad} from '../../source/cluster/problem.ts';
+import type {Sample} from '../../source/cluster/sample.ts';
 import type {Container, HostSnapshot, PostgresReading, Snapshot} from '../../source/cluster/snapshot.ts';
 import {
   at,
@@ -243,6 +244,21 @@ describe('whether a container can be told', () => {
     ],
   ])('$0.id $1: $3', (kind, request, changes, reason) => {
     expect(kind.of(request).available(situationOf(cluster(changes)))).toEqual({available: false, reason});
+  });
+
+  it.each([
+    ['pg_node1', 1],
+    ['pg_monitor', 3],
+  ])('does not say that %s is running when its machine is gone and SSH has not failed yet', (node, id) => {
+    const old = <T>(sample: Sample<T> | undefined) => sample && {...sample, at: at - 8000};
+    const {link, containers, postgres} = host(id);
+    const silent = {link: old(link), containers: old(containers), postgres: old(postgres)};
+    const of = cluster({nodes: {[id]: dead(8)}, hosts: {[id]: silent}});
+    const monitor = id === 3 ? old(of.monitor) : of.monitor;
+    expect(containerStart.of({node}).available(situationOf({...of, monitor}))).toEqual({
+      available: false,
+      reason: `vm${id} is not reachable`,
+    });
   });
 
   it('can be, of the monitor that is down', () => {
