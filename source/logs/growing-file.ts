@@ -13,15 +13,22 @@ type GrowingFileListener = {
 
 /** The bytes of a file and all that are written to it later, through rotations, until the stream is destroyed. */
 export function growingFile(path: string, listener: GrowingFileListener): Readable {
-  return Readable.from(growingBytes(path, listener), {objectMode: false});
+  const bytes = growingBytes(path, listener, () => stream.destroyed);
+  const stream: Readable = Readable.from(bytes, {objectMode: false});
+  return stream;
 }
 
-async function* growingBytes(path: string, listener: GrowingFileListener): AsyncGenerator<Buffer> {
+/** A stream can end a generator only at a `yield`, and a quiet file leads to none. So this one asks `isDestroyed`. */
+async function* growingBytes(
+  path: string,
+  listener: GrowingFileListener,
+  isDestroyed: () => boolean,
+): AsyncGenerator<Buffer> {
   let file = await open(path);
   let position = 0;
   let isNew = true;
   try {
-    for (;;) {
+    while (!isDestroyed()) {
       const {bytesRead, buffer} = await file.read(Buffer.alloc(64 * 1024), 0, 64 * 1024, position);
       position += bytesRead;
       if (bytesRead > 0) {
@@ -31,7 +38,7 @@ async function* growingBytes(path: string, listener: GrowingFileListener): Async
       if (isNew) listener.caughtUp();
       isNew = false;
       await delay(lookAgainMs, undefined, {ref: false});
-      if (!(await isReplaced(path, file, position))) continue;
+      if (!(await isReplaced(path, file, position)) || isDestroyed()) continue;
       await file.close();
       file = await open(path);
       position = 0;
