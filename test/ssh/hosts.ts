@@ -1,4 +1,4 @@
-import {afterEach} from 'vitest';
+import {onTestFinished} from 'vitest';
 import type {Problem} from '../../source/cluster/problem.ts';
 import {problemOf} from '../../source/cluster/sample.ts';
 import {type Ask, askNobody} from '../../source/ssh/ask.ts';
@@ -6,17 +6,11 @@ import type {HostConnection} from '../../source/ssh/host-connection.ts';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
 import {openHost} from '../../source/ssh/keep-connected.ts';
 
-const opened: {close(): Promise<unknown>}[] = [];
-
 /** Closed after the test, last one first, whatever happens. */
 export function closeAfterTest<T extends {close(): Promise<unknown>}>(thing: T): T {
-  opened.push(thing);
+  onTestFinished(async () => void (await thing.close()));
   return thing;
 }
-
-afterEach(async () => {
-  for (const thing of opened.splice(0).reverse()) await thing.close();
-});
 
 /** Opens a host as the console does; closed after the test. Not answered questions stay unanswered. */
 export function open(settings: HostSettings, ask: Partial<Ask> = {}): HostConnection {
