@@ -36,6 +36,9 @@ const startPrograms = [
   'test/{console/bootstrap-page,connect/application-page,commands/act-cut-off,bootstrap/container-scripts,bootstrap/gate-script}.test.ts',
 ];
 
+/** Tests that count every timer of their process. In a shared worker, a deadline that another file has set would be counted too. */
+const countTimers = ['test/{console/follow-look,config/kept-ssh-options}.test.ts'];
+
 /** Lab tests on clusters of another kind than the shared one. */
 const raiseOwnLabs = [
   'test/lab/*.lab.test.ts',
@@ -52,9 +55,10 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: ['test/**/*.test.{ts,tsx}'],
-          exclude: ['test/**/*.{robot,lab}.test.{ts,tsx}', ...startPrograms],
+          exclude: ['test/**/*.{robot,lab}.test.{ts,tsx}', ...startPrograms, ...countTimers],
           // These files leave nothing behind, so a worker need not load the same modules again for each.
           isolate: false,
+          setupFiles: ['test/nothing-left.ts'],
           testTimeout: patienceMs,
           maxWorkers: '100%',
           sequence: {groupOrder: 0},
@@ -63,7 +67,9 @@ export default defineConfig({
       {
         test: {
           name: 'programs',
-          include: startPrograms.map(path => (path.endsWith('.ts') ? path : `${path}/*.test.{ts,tsx}`)),
+          include: [...startPrograms, ...countTimers].map(path =>
+            path.endsWith('.ts') ? path : `${path}/*.test.{ts,tsx}`,
+          ),
           exclude: ['test/**/*.{robot,lab}.test.{ts,tsx}'],
           testTimeout: patienceMs,
           hookTimeout: patienceMs,
