@@ -15,7 +15,6 @@ const tmux = ['tmux', '-L', 'pgaf-test', '-f', '/dev/null'];
 const consoleOnHost = /dist\/cli\.js|^pgaf$/;
 const ofTheConsole = /docker.* (logs|events|exec) |psql/;
 
-closeRobotsAfterEach();
 beforeAll(async () => {
   await lab.restore();
   await lab.fault('slow', 'vm1', 150);
@@ -27,6 +26,8 @@ afterEach(async () => {
   await lab.exec('vm1', [...tmux, 'kill-server']);
   for (const {ssh} of await hosts()) await untilNoRemoteProcess(ssh, ofTheConsole);
 });
+// The hook that comes last runs first: a console that a failed test has left open would keep the other one waiting.
+closeRobotsAfterEach();
 
 async function hosts() {
   const cluster = await loadCluster({config: lab.configFile});
@@ -73,7 +74,7 @@ describe('inside ssh -t, 150 ms away', () => {
     const robot = await openOnHost(consoleCommand({LANG: locale}), term);
     await robot.waitFor(isHealthy, 30_000);
     expect(tableIn(robot.screen())).toEqual(statesOf(await lab.showState()));
-    expect(robot.row(23)).toMatch(/enter node {2}l logs .* S switchover .*\? help/);
+    expect(robot.row(23)).toMatch(/enter node {2}tab findings {2}l logs .* S switchover .*\? help/);
     robot.press('q');
     await expectTerminalAsBefore(robot);
     expect(robot.screen()).toMatch(/^code 0$/m);
