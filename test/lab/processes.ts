@@ -22,16 +22,24 @@ export function labProcesses(lab: string): LabProcess[] {
   return found;
 }
 
-/** The number of the process that has this role and whose parent does not have it, that is, the one the lab started. */
+/** The number of the process that the lab started for this role. */
 export function leader(lab: string, role: string): number | undefined {
   const family = labProcesses(lab).filter(process => process.role === role);
+  const living = family.flatMap(({pid}) => {
+    const stat = statOf(pid);
+    return stat === undefined ? [] : [{pid, parent: Number(stat[1]), start: Number(stat[19])}];
+  });
+  return eldest(living);
+}
+
+/**
+ * The process that started first among those whose parent is not in the list. A younger one has no parent there when its parent has just ended.
+ * The lowest number does not tell the age: the kernel begins again with low numbers when it has used the highest.
+ */
+export function eldest(family: readonly {pid: number; parent: number; start: number}[]): number | undefined {
   const numbers = new Set(family.map(({pid}) => pid));
-  const isLeader = ({pid}: LabProcess) => {
-    const above = parent(pid);
-    // One that has ended meanwhile has no parent any more.
-    return above !== undefined && !numbers.has(above);
-  };
-  return family.find(isLeader)?.pid;
+  const [first] = family.filter(({parent}) => !numbers.has(parent)).toSorted((one, other) => one.start - other.start);
+  return first?.pid;
 }
 
 /** The first child of a process. */
@@ -68,11 +76,6 @@ export function signalProcess(pid: number, signal: NodeJS.Signals): void {
   } catch (error) {
     if (!(error instanceof Error && 'code' in error && error.code === 'ESRCH')) throw error;
   }
-}
-
-function parent(pid: number): number | undefined {
-  const number = statOf(pid)?.[1];
-  return number === undefined ? undefined : Number(number);
 }
 
 // The fields of /proc/PID/stat from the third on: the second is the name, which may hold spaces and parentheses.
