@@ -61,10 +61,13 @@ function consequences({snapshot, nodes, nodeOn}: Evidence): readonly FindingCode
   const host = snapshot.hosts.find(each => each.monitor !== undefined);
   const isGone = host !== undefined && (nodeOn(host)?.gone ?? null) !== null;
   const isMachineGone = snapshot.hosts.some(each => (nodeOn(each)?.gone ?? null) !== null);
-  const isDropped = nodes.some(({row, identified}) => row === undefined && identified);
+  const dropped = nodes.filter(({row, identified}) => row === undefined && identified);
+  // A dropped node that restarts has a finding that says why. One that has exited has only this one.
+  const hasExited = dropped.some(({container}) => container?.state === 'exited');
   const always: readonly FindingCode[] = [
-    ...(['next-failover-blocks', 'lagging', 'not-registered'] as const),
-    ...(isDropped ? (['single'] as const) : []),
+    ...(['next-failover-blocks', 'lagging'] as const),
+    ...(hasExited ? [] : (['not-registered'] as const)),
+    ...(dropped.length > 0 ? (['single'] as const) : []),
     ...(isMachineGone ? (['not-fenced'] as const) : []),
   ];
   return isGone ? [...always, 'monitor-unseen', 'R18'] : always;

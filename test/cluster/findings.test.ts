@@ -456,3 +456,12 @@ test('control sequences in names and messages never get into a finding', () => {
   ]);
   expect(text).not.toMatch(/\\u00/);
 });
+
+test('a node that was dropped and stopped is first called dropped: starting its container would not help', () => {
+  const snapshot = cluster({
+    nodes: [monitorNode(1), monitorNode(3)],
+    hosts: [host(1), hostWithStoppedNode(2), host(3)],
+  });
+  const codes = assess(snapshot, now).findings.flatMap(({code, node}) => (node === 'pg_node2' ? [code] : []));
+  expect(codes).toEqual(['not-registered', 'R37']);
+});
