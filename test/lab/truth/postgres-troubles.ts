@@ -29,8 +29,8 @@ export const postgresTroubles: readonly Trouble[] = [
     codes: ['postgres-down', 'R34'],
     about: ({primary}) => primary,
     lasts: 25,
-    // The script has ended by now.
-    repair: () => Promise.resolve(),
+    // The script has ended by now, but pg_autoctl may still wait for a server that is dead.
+    repair: ({lab, primary}) => onHost(lab, primary.host, 'docker', 'restart', '-t', '1', primary.container),
   },
   {
     name: 'PostgreSQL of the primary hangs',
