@@ -5,8 +5,8 @@ import {monitorAge, postgresOf} from './cluster-facts.ts';
 
 /** A keeper reports once a second. One that is silent for longer may be that of a lost primary. */
 const silentSeconds = 3;
-/** A standby that only reconnects acknowledges again within this time. */
-const stalledSeconds = 3;
+/** A standby that only reconnects acknowledges again within this time: three reads, which may add up to a little less than 3 s. */
+const stalledSeconds = 2.9;
 
 /**
  * A silent primary is replaced within a minute, and the monitor needs its standbys for that: each one that is taken away now, by

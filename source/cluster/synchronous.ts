@@ -58,8 +58,11 @@ export function synchronousReplication(
   };
 }
 
-/** Commits have stood still for this long before that is believed: a standby that reconnects has acknowledged again by then. */
-const stalledSeconds = 2;
+/**
+ * Commits have stood still for this long before that is believed: a standby that reconnects has acknowledged again by then. It is a little less
+ * than two seconds, because two reads that are each a second apart may add up to 1.999.
+ */
+const stalledSeconds = 1.9;
 
 /** Its commits have nobody to acknowledge them; false where that is not known. */
 export function commitsWait(synchronous: SynchronousReplication | undefined): boolean {

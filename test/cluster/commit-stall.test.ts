@@ -73,3 +73,11 @@ test('the first write after a quiet time does not make a standby lag', () => {
   const postgres = sample(primaryReading({flushedAgoSeconds, replication}));
   expect(level(postgres)).toBe('healthy');
 });
+
+test('commits wait after two reads without progress, also when these came a millisecond early', () => {
+  const verdictAfter = (commitsStalledSeconds: number) => {
+    const postgres = sample(primaryReading({waitingForSyncRep: 1, commitsStalledSeconds}));
+    return assess(cluster({hosts: [host(1, {postgres}), host(2), host(3)]}), now).verdict.level;
+  };
+  expect([1.001, 1.999].map(verdictAfter)).toEqual(['healthy', 'blocked']);
+});
