@@ -95,16 +95,11 @@ const cutOff: Rule = (node, evidence, {starting}) => {
   const monitorHost = starting ? undefined : cutOffFrom(node, evidence);
   if (monitorHost === undefined || node.host === undefined) return undefined;
   const between = `the network between ${node.host.name} and ${monitorHost.name}`;
-  const repair = `Repair ${between}. ${node.name} then joins again automatically`;
-  // A former primary looks the same when its PostgreSQL has crashed and pg_autoctl still waits for it.
-  const mayHang = node.postgres === undefined && node.row?.assignedState === 'demoted';
   return {
     code: 'node-silent',
     severity: 'warning',
     title: `${between} is cut: ${node.name} runs, and has not reached the monitor for ${duration(node.reportAge ?? 0)}`,
-    remedy: mayHang
-      ? advice`${repair}. If the network works, pg_autoctl hangs: ${inCase(act('container-restart', node.name))}`
-      : repair,
+    remedy: `Repair ${between}. ${node.name} then joins again automatically`,
   };
 };
 

@@ -32,15 +32,3 @@ test.each<[string, Partial<MonitorNode>]>([
   expect(found.filter(text => text.includes('network'))).toEqual([]);
   expect(found).toContainEqual(expect.stringMatching(/^postgres-down /));
 });
-
-test('a former primary whose PostgreSQL is down gets a second remedy, because its pg_autoctl may hang', () => {
-  const remedyOf = (second: HostSnapshot) => {
-    const former = {...dead(2), reportedState: 'primary', assignedState: 'demoted'} as const;
-    const snapshot = cluster({nodes: [monitorNode(1), former, monitorNode(3)], hosts: [seeing([3]), second, host(3)]});
-    return assess(snapshot, now).findings.find(({code}) => code === 'node-silent')?.remedy;
-  };
-  expect(remedyOf(host(2, {postgres: failedSample('postgres-down', 'no server running')}))).toMatch(
-    /^Repair the network .* If the network works, pg_autoctl hangs: :container restart pg_node2$/,
-  );
-  expect(remedyOf(host(2))).toMatch(/^Repair the network .* joins again automatically$/);
-});
