@@ -24,8 +24,8 @@ export class EventCursor {
     for (const event of fresh) this.#delivered.set(event.id, now);
     let settled = this.#settled;
     for (const [id, at] of this.#delivered) if (now - at >= settleMs) settled = Math.max(settled, id);
-    // The first page, and one that hides others behind it, are not read twice.
-    if (settled < 0 || fullPage) settled = Math.max(0, settled, events.at(-1)?.id ?? 0);
+    // The first page, and one that hides others behind it, are not read twice. What lies behind a full page is not settled yet.
+    if (settled < 0 || fullPage) settled = Math.max(0, this.#settled, events.at(-1)?.id ?? 0);
     this.#settle(settled);
     return fresh;
   }

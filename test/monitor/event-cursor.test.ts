@@ -54,6 +54,15 @@ test('every event once, also one whose transaction took its id early and committ
   );
 });
 
+test('an event that committed late is read also when a full page ends before it', () => {
+  const cursor = new EventCursor();
+  cursor.take([], false, 0);
+  cursor.take([event(9)], false, 1000);
+  cursor.take([event(3)], true, 5000);
+  expect(cursor.from).toBe(3);
+  expect(cursor.take([event(6), event(9)], false, 5000).map(each => each.id)).toEqual([6]);
+});
+
 test('what was read is not asked for for ever', () => {
   const cursor = new EventCursor();
   expect(cursor.from).toBe(-1);
