@@ -74,7 +74,7 @@ test('quitting while an action runs asks, and :readonly keeps the next from bein
   await robot.waitUntilGone('Quit?');
   await typeLine(robot, 'speed 10');
   // The cluster is healthy also before the switchover has changed it, and while pgaf still checks the result.
-  await robot.waitFor(screen => isHealthy(screen) && !screen.includes('switchover running'), deadline);
+  await robot.waitFor(screen => isHealthy(screen) && !robot.row(0).includes('running'), deadline);
   await typeLine(robot, 'readonly');
   await robot.waitFor('READ-ONLY');
   await select(robot, 'pg_node3');
