@@ -58,7 +58,7 @@ export default defineConfig({
           exclude: ['test/**/*.{robot,lab}.test.{ts,tsx}', ...startPrograms, ...countTimers],
           // These files leave nothing behind, so a worker need not load the same modules again for each.
           isolate: false,
-          setupFiles: ['test/nothing-left.ts'],
+          setupFiles: ['test/seed.ts', 'test/nothing-left.ts'],
           testTimeout: patienceMs,
           maxWorkers: '100%',
           sequence: {groupOrder: 0},
@@ -67,6 +67,7 @@ export default defineConfig({
       {
         test: {
           name: 'programs',
+          setupFiles: ['test/seed.ts'],
           include: [...startPrograms, ...countTimers].map(path =>
             path.endsWith('.ts') ? path : `${path}/*.test.{ts,tsx}`,
           ),
