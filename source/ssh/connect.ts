@@ -187,8 +187,6 @@ function startSession(
     );
 
     const verify = async (key: Buffer): Promise<boolean> => {
-      // The key comes again whenever the server renews the session's keys.
-      if (acceptedKey?.equals(key)) return true;
       const verdict = await deadline.during(() => verifyHostKey(settings, key, questions));
       if (!verdict.ok) {
         fail(verdict.problem);
@@ -197,6 +195,12 @@ function startSession(
       if (verdict.value.unsafe !== undefined) authentication.distrust(verdict.value.unsafe);
       acceptedKey = key;
       return true;
+    };
+    // The key comes again whenever the server renews the session's keys. The answer cannot wait then, not even for a promise: ssh2 would
+    // decrypt the packets that follow in the same read with the old keys.
+    const hostVerifier = (key: Buffer, done: (accepted: boolean) => void): void => {
+      if (acceptedKey?.equals(key)) done(true);
+      else void verify(key).then(done);
     };
     const nextMethod = async (accepted: readonly string[] | null, use: NextAuthHandler) => {
       const method = await authentication.next(accepted);
@@ -240,7 +244,7 @@ function startSession(
           username: settings.user,
           readyTimeout: 0,
           algorithms: {serverHostKey: algorithms.value},
-          hostVerifier: (key: Buffer, done: (accepted: boolean) => void) => void verify(key).then(done),
+          hostVerifier,
           authHandler: (accepted: readonly string[] | null, _partial, use) => void nextMethod(accepted, use),
         });
         // Not earlier: the library has to get the first bytes.
