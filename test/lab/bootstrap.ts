@@ -1,5 +1,6 @@
 import {makeBridgeCluster} from './bridge-cluster.ts';
 import {builtProgram} from './built-program.ts';
+import {setApplicationPassword} from './cluster.ts';
 import {configurationFile} from './cluster-files.ts';
 import {must, plainEnvironment} from './command.ts';
 import {makeForeignCluster} from './foreign-cluster.ts';
@@ -25,4 +26,5 @@ export async function makeCluster(plan: Plan, say: (line: string) => void = () =
       if (step !== undefined) say(step);
     },
   });
+  await setApplicationPassword(plan);
 }

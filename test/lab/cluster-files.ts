@@ -38,7 +38,7 @@ function configuration(plan: Plan): string {
     ...(index === monitor.machine ? {monitor: place(monitor)} : {}),
   }));
   // Somebody who bootstraps a bare lab says how.
-  const bootstrap = {authentication: 'trust', ssl: 'self-signed', numberSyncStandbys: Math.min(1, nodes.length - 2)};
+  const bootstrap = {numberSyncStandbys: Math.min(1, nodes.length - 2)};
   const cluster = {name: plan.name, environment: 'lab', formation: 'default', image: imageOf(plan.suite), hosts};
   return stringify({clusters: [plan.bare ? cluster : {...cluster, bootstrap}]});
 }

@@ -108,3 +108,15 @@ export async function hastenCheckpoints(plan: Plan): Promise<void> {
     }),
   );
 }
+
+/** Gives the user that writes the load its password, on the node that accepts writes. */
+export async function setApplicationPassword(plan: Plan): Promise<void> {
+  const {nodes, application} = shapeOf(plan);
+  const rows = ((await showState(plan)) ?? []).filter(isWritable);
+  const primary = nodes.find(node => rowOf(plan, node, rows) !== undefined);
+  if (primary === undefined) throw new Error('no node accepts writes');
+  const change = `alter role ${application.user} password '${application.password}'`;
+  const psql = ['psql', '-Xq', '-v', 'ON_ERROR_STOP=1', '-p', String(primary.port), '-d', 'postgres', '-c', change];
+  const {exitCode, stderr} = await runInside(plan.name, primary.machine, containerArgv(primary, psql));
+  if (exitCode !== 0) throw new Error(`the password of ${application.user} cannot be set: ${stderr}`);
+}

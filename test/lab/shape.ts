@@ -60,7 +60,6 @@ export function shapeOf(plan: Plan): Shape {
       .filter(machine => plan.shape === 'three' || machine !== monitor.machine)
       .map(machine => server(machine, `pg_node${machine}`, 5432)),
     monitor,
-    // Only a cluster made by a bootstrap that says so asks for the password.
     application: {user: 'docker', password: 'load', database: 'postgres'},
   };
 }
