@@ -33,6 +33,8 @@ export type Verdict = {
   countdown?: Countdown;
   /** How long nobody could write, by the monitor's clock alone; absent while somebody can, or when not known. */
   noWritesSeconds?: number;
+  /** When writes are expected again without anybody's help; absent while they work, or when not known. */
+  resumesInSeconds?: number;
   /** false: the hosts are bare, and `pgaf bootstrap` can create the cluster; absent: there is one. */
   isCreated?: boolean;
   /** In a formation of several groups: how many there are, how many are not healthy, and the worst one, which the rest speaks of. */

@@ -221,6 +221,8 @@ export type PostgresReading = {
   /** Standby: is a WAL receiver streaming, and from whom. */
   receiverStatus: string | undefined;
   receiverHost: string | undefined;
+  /** Standby: seconds since the last message of the primary. */
+  receiverSilentSeconds?: number;
   synchronousStandbyNames: string;
   /** Primary: one row a connected standby. */
   replication: readonly ReplicationRow[];

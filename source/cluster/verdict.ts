@@ -10,6 +10,7 @@ import {verdictOfEmptyMonitor, verdictWithoutMonitor} from './nodes-verdict.ts';
 import {type Sight, sightOf} from './sight.ts';
 import {type Blocked, type Situation, waitingWords} from './situation.ts';
 import {freshReportSeconds} from './writable.ts';
+import {cannotCommit, secondsUntilWrites} from './writes/outage.ts';
 
 /** The levels of a verdict, the worst first. */
 export const worseFirst: readonly Level[] = ['down', 'blocked', 'unknown', 'changing', 'degraded', 'healthy'];
@@ -86,9 +87,14 @@ function groupVerdict(situation: Situation, findings: readonly Finding[], sight:
     (blocked?.unless.length ?? 0) > 0 ||
     group.strangers.some(node => node.proof.writable === null);
   const proven = blocked === undefined && group.nodes.some(node => provenNow(node) === true);
+  const isOut =
+    (said.level === 'changing' || said.level === 'down') &&
+    group.nodes.every(node => provenNow(node) === false || cannotCommit(node, group));
+  const writable = proven || (elsewhere ? null : blocked === undefined && !isOut ? proof : false);
+  const resumesInSeconds = writable === true || said.level === 'down' ? undefined : secondsUntilWrites(situation);
   return {
     level: said.level,
-    writable: proven || (elsewhere ? null : blocked === undefined ? proof : false),
+    writable,
     summary: said.summary,
     primary: group.primary?.name ?? null,
     sinceSeconds: said.sinceSeconds,
@@ -97,6 +103,7 @@ function groupVerdict(situation: Situation, findings: readonly Finding[], sight:
     ...(change === undefined ? {} : {change}),
     ...(countdown === undefined ? {} : {countdown}),
     ...(noWritesSeconds === undefined ? {} : {noWritesSeconds}),
+    ...(resumesInSeconds === undefined ? {} : {resumesInSeconds}),
   };
 }
 
@@ -201,7 +208,9 @@ function silenceVerdict(situation: Situation): Said {
   const seconds = silence?.seconds ?? 0;
   if (silence?.countdown !== undefined) {
     const writes = timeWords('no writes for ', noWritesSeconds ?? null);
-    return {level: 'changing', summary: `${silence.countdown.text}${writes}`, sinceSeconds: seconds};
+    // Alone, the time until the failover would read like the end of the outage.
+    const resume = resumeWords(secondsUntilWrites(situation) ?? 0);
+    return {level: 'changing', summary: `${silence.countdown.text}, ${resume}${writes}`, sinceSeconds: seconds};
   }
   const {primary} = group;
   const proven =

@@ -3,6 +3,7 @@ import {findingLines} from '../cluster/finding-text.ts';
 import {formatLsn} from '../cluster/lsn.ts';
 import {current, problemOf} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
+import {wholeSummary} from '../cluster/writes/words.ts';
 import {displayWidth} from '../terminal/width.ts';
 import {safeLine} from '../text/safe-line.ts';
 
@@ -12,7 +13,7 @@ import {safeLine} from '../text/safe-line.ts';
  */
 export function statusText(snapshot: Snapshot, assessment: Assessment, width = Number.POSITIVE_INFINITY): string {
   const {verdict} = assessment;
-  const title = `${snapshot.cluster.name}/${snapshot.cluster.formation}  ${verdict.level.toUpperCase()}  ${verdict.summary}`;
+  const title = `${snapshot.cluster.name}/${snapshot.cluster.formation}  ${verdict.level.toUpperCase()}  ${wholeSummary(verdict)}`;
   return [
     title,
     monitorLine(snapshot),

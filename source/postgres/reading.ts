@@ -13,6 +13,7 @@ export function parseAnswer(line: string): {request: number; reading: PostgresRe
 
 function parseReading(row: Row): PostgresReading {
   const receiver = record(row.receiver);
+  const receiverSilentSeconds = number(receiver.silent);
   const replication = Array.isArray(row.replication) ? row.replication : [];
   const slots = Array.isArray(row.slots) ? row.slots : [];
   return {
@@ -28,6 +29,7 @@ function parseReading(row: Row): PostgresReading {
     replayPaused: row.replay_paused === true,
     receiverStatus: text(receiver.status),
     receiverHost: text(receiver.host),
+    ...(receiverSilentSeconds === undefined ? {} : {receiverSilentSeconds}),
     synchronousStandbyNames: text(row.synchronous_standby_names) ?? '',
     replication: replication.map(standby => parseStandby(record(standby))),
     slots: slots.map(slot => parseSlot(record(slot))),

@@ -5,6 +5,7 @@ import {environmentWord} from '../cluster/environment-word.ts';
 import {moveText} from '../cluster/remedy.ts';
 import {latest} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
+import {returnWords, writesWords} from '../cluster/writes/words.ts';
 import type {BootstrapState} from '../console/bootstrap-state.ts';
 import type {ProbeState} from '../console/probe-state.ts';
 import type {Span} from '../terminal/span.ts';
@@ -116,7 +117,8 @@ function identityRow(snapshot: Snapshot, verdict: Verdict, columns: number): Row
   const {environment, name, formation} = snapshot.cluster;
   const word = environmentWord(environment);
   const mark: Row = word === undefined ? [{text: ' '}] : [painted(` ${word} `, 'bold', 'inverse'), {text: ' '}];
-  const room = columns - rowWidth(mark) - '  '.length - widestLevel - 1;
+  const writes: Row = columns < narrowestForWrites ? [] : [{text: ' '}, writesSpan(verdict)];
+  const room = columns - rowWidth(mark) - '  '.length - widestLevel - rowWidth(writes) - 1;
   const width = Math.min(room, Math.max(narrowestName, room - usualEnd.length));
   return [
     ...mark,
@@ -124,11 +126,23 @@ function identityRow(snapshot: Snapshot, verdict: Verdict, columns: number): Row
     {text: '  '},
     painted(levelWord(verdict), 'bold', toneOf(verdict)),
     {text: ' '.repeat(Math.max(0, widestLevel - levelWord(verdict).length))},
+    ...writes,
   ];
+}
+
+/** Whether the application can write. No action and no other fact takes its place. */
+function writesSpan(verdict: Verdict): Span {
+  if (verdict.isCreated === false) return {text: ' '.repeat(widestWrites)};
+  const text = writesWords(verdict).padEnd(widestWrites);
+  if (verdict.writable === true) return {text};
+  return painted(text, 'bold', verdict.writable === false ? 'danger' : 'warning');
 }
 
 /** `DEGRADED`: what stands behind the level stays where it is when that changes. */
 const widestLevel = 8;
+/** In a narrower window it would take the place of the age of the facts. */
+const narrowestForWrites = 52;
+const widestWrites = 'NO WRITES'.length;
 /** A name leaves room for this at the end of the row, unless too little of the name would show. */
 const usualEnd = 'running 9.9 s  live  00:00:00 ';
 const narrowestName = 14;
@@ -152,9 +166,10 @@ function factsOf({assessment}: HeaderView, snapshot: Snapshot): readonly Fact[] 
   const known = counted(nodes.length, 'node');
   if (verdict.isCreated === false) return [fact([{text: `${known} in the configuration`}])];
   const names = nodes.map(node => displayWidth(safeLine(node.name)));
+  const back = returnWords(verdict);
   return [
     fact(
-      primaryRow(verdict),
+      back === undefined ? primaryRow(verdict) : [painted(back, 'bold')],
       (groups === undefined ? 0 : 'group 99 '.length) + 'primary '.length + Math.max(2, ...names),
     ),
     fact(synchronousRow(assessment, snapshot), '2 sync standbys, 1 needed'.length),
@@ -235,4 +250,4 @@ function fittingFacts(facts: readonly Fact[], room: number): Row {
   return row;
 }
 
-const gap = 3;
+const gap = 2;

@@ -233,7 +233,7 @@ test('in a switchover that does not end, another one is refused because of the m
 
 test('until the monitor fails over, the verdict says for how long nobody can write, where that is certain', () => {
   const summaryAfter = (step: string) => play([`5 ${step}`], 12, overSsh).at(-1)?.verdict.summary;
-  const silent = 'pg_node1 silent for \\d+ s: the monitor fails over in about \\d+ s';
+  const silent = 'pg_node1 silent for \\d+ s: the monitor fails over in about \\d+ s, writes resume in about \\d+ s';
   expect(summaryAfter('kill pg_node1')).toMatch(new RegExp(`^${silent}, no writes for \\d+ s$`));
   // An application may still reach a machine that nobody else hears.
   expect(summaryAfter('poweroff vm1')).toMatch(new RegExp(`^${silent}$`));

@@ -69,7 +69,9 @@ describe('the primary stops without a word (events 48 to 75)', () => {
   const steps = replay('events_monitor1.csv', 47, 75, [{node: 'pg_node2', from: '00:23:56', to: '00:25:05'}]);
 
   test('counts down to the failover, then to the end of the demote timeout', () => {
-    expect(at(steps, 48)?.verdict.summary).toBe('pg_node2 silent for 9 s: the monitor fails over in about 11 s');
+    expect(at(steps, 48)?.verdict.summary).toBe(
+      'pg_node2 silent for 9 s: the monitor fails over in about 11 s, writes resume in about 43 s',
+    );
     expect(at(steps, 61)?.verdict.summary).toBe(
       'failover to pg_node1, writes resume in about 20 s, no writes for 33 s',
     );

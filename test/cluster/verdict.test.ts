@@ -65,7 +65,7 @@ const table: readonly VerdictCase[] = [
     level: 'changing',
     writable: null,
     tolerates: 0,
-    summary: 'pg_node1 silent for 12 s: the monitor fails over in about 8 s',
+    summary: 'pg_node1 silent for 12 s: the monitor fails over in about 8 s, writes resume in about 40 s',
     findings: ['host-unreachable pg_node1'],
   },
   {
@@ -438,7 +438,7 @@ const table: readonly VerdictCase[] = [
       hosts: [deadHost(1), host(2), host(3)],
     }),
     level: 'down',
-    writable: null,
+    writable: false,
     tolerates: 0,
     summary: 'no writes for 2 min: all nodes have reported and none is chosen',
     findings: ['R08 null'],

@@ -70,7 +70,7 @@ test('the prompt plays a scenario, mends it and tells the truth; an unknown word
   await typeLine(robot, 'sc\tpow\t');
   await robot.waitFor(/pg_node1 silent for \d+ s: the monitor fails over in about \d+ s/);
   await typeLine(robot, 'step 60');
-  await robot.waitFor(/^ SIMULATED .* DEGRADED +primary pg_node[23]/);
+  await robot.waitFor(/^ SIMULATED .* DEGRADED +can write +primary pg_node[23]/);
   await typeLine(robot, 'truth');
   await robot.waitFor(/faults in place +poweroff vm1/);
   robot.press('esc');

@@ -15,7 +15,10 @@ export function nodeReading(view: PostgresView): Record<string, unknown> {
     replay_lsn: lsn(view.replayLsn),
     replay_age: view.replayAgeSeconds ?? null,
     replay_paused: view.replayPaused,
-    receiver: view.receiverStatus === undefined ? null : {status: view.receiverStatus, host: view.receiverHost ?? null},
+    receiver:
+      view.receiverStatus === undefined
+        ? null
+        : {status: view.receiverStatus, host: view.receiverHost ?? null, silent: view.replayAgeSeconds ?? 0},
     synchronous_standby_names: view.synchronousStandbyNames,
     waiting_for_sync_rep: view.waitingForSyncRep,
     oldest_transaction: view.activity?.oldestTransactionSeconds ?? null,

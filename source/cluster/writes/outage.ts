@@ -1,0 +1,54 @@
+import {demoteTimeout, secondsOfWaiting} from '../countdown.ts';
+import type {Group, GroupNode} from '../group.ts';
+import type {ReplicationState} from '../replication-state.ts';
+import {latest} from '../sample.ts';
+import type {Situation} from '../situation.ts';
+import {reports} from '../tolerance.ts';
+import {hasStopped} from '../writable.ts';
+
+/** In these states a standby has left the old primary. */
+const leftStates: readonly ReplicationState[] = ['report_lsn', 'fast_forward', 'prepare_promotion', 'stop_replication'];
+
+/**
+ * Nobody sees the node, and it commits nothing all the same: each commit needs a standby, and no standby hears from it. So it does not
+ * matter whether its machine has lost its power or only its network.
+ */
+export function cannotCommit(node: GroupNode, {nodes}: Group): boolean {
+  const names = latest(node.host?.postgres)?.value.synchronousStandbyNames;
+  const needsStandby =
+    names === undefined ? ['sync', 'quorum'].includes(node.row?.replicationState ?? '') : names !== '';
+  const others = nodes.filter(each => each !== node);
+  // The monitor assigns this state only after the standbys have left it.
+  const isReplaced = node.rowCurrent && node.row?.assignedState === 'demote_timeout';
+  const isAlone = isReplaced || others.every(other => hasLeft(other) || hearsNothing(other, node.gone));
+  return needsStandby && !reports(node) && isAlone;
+}
+
+function hasLeft(standby: GroupNode): boolean {
+  return hasStopped(standby) || leftStates.some(state => standby.row?.reportedState === state);
+}
+
+/** The silence of a machine counts from its last answer, and it may have lived this much longer. Seconds. */
+const outlivedSeconds = 1.5;
+
+function hearsNothing({postgres, postgresAge}: GroupNode, silentFor: number | null): boolean {
+  if (postgres === undefined || silentFor === null) return false;
+  const heardAgo = postgres.receiverSilentSeconds ?? postgres.replayAgeSeconds ?? Number.POSITIVE_INFINITY;
+  return postgres.receiverStatus !== 'streaming' || heardAgo + (postgresAge ?? 0) >= silentFor - outlivedSeconds;
+}
+
+/** An election and a promotion take about this long, and so does a whole switchover. Seconds. */
+const promotionSeconds = 2;
+
+/** When writes are expected again without anybody's help; undefined: nobody knows, or never. */
+export function secondsUntilWrites({group, silence, change, election, blocked}: Situation): number | undefined {
+  const fence = group.settings.primaryDemoteTimeout / 1000;
+  if (silence?.countdown !== undefined) return silence.countdown.secondsLeft + promotionSeconds + fence;
+  if (blocked !== undefined) return secondsOfWaiting(group);
+  const fencing = demoteTimeout(group);
+  if (fencing !== undefined) return fencing.secondsLeft;
+  if (election === undefined || election.stuck !== undefined || change === undefined || change.overdue)
+    return undefined;
+  const old = group.nodes.find(({name}) => name === change.from);
+  return promotionSeconds + (old?.row?.assignedState === 'draining' && !reports(old) ? fence : 0);
+}

@@ -1,0 +1,22 @@
+import type {Verdict} from '../assessment.ts';
+import {duration} from '../duration.ts';
+
+/** Whether the application can write, for the first line. */
+export function writesWords({writable}: Pick<Verdict, 'writable'>): string {
+  return writable === null ? 'writes ?' : writable ? 'can write' : 'NO WRITES';
+}
+
+/** When it is expected to write again; undefined while it can, and where nobody knows. */
+export function returnWords({writable, level, resumesInSeconds: seconds}: Verdict): string | undefined {
+  if (writable === true) return undefined;
+  if (seconds !== undefined) return `back in ~${duration(Math.max(1, seconds))}`;
+  return writable === false && (level === 'down' || level === 'blocked') ? 'until repaired' : undefined;
+}
+
+/** The summary of a verdict as a line that stands alone: it always says whether the application can write. */
+export function wholeSummary(verdict: Verdict): string {
+  const {writable, summary, isCreated} = verdict;
+  const isSaid = isCreated === false || (writable === true && /^(?:\S+|.* groups) accepts? writes/.test(summary));
+  if (isSaid) return summary;
+  return `${[writesWords(verdict), returnWords(verdict) ?? []].flat().join(', ')}: ${summary}`;
+}
