@@ -3,7 +3,9 @@ import type {ContainerChecks} from './container-checks.ts';
 import type {Lsn} from './lsn.ts';
 import type {ReplicationState} from './replication-state.ts';
 import type {Sample} from './sample.ts';
+import type {SeldomReading} from './seldom-reading.ts';
 import type {ServerActivity} from './server-activity.ts';
+import type {SetupReading} from './setup/setup-reading.ts';
 
 /** Everything known at one moment, immutable: what the screens and rules read. `assess` turns it into a verdict. */
 export type Snapshot = {
@@ -47,6 +49,11 @@ export type HostSnapshot = {
   identity?: Sample<NodeIdentity>;
   /** psql inside the configured node's container. */
   postgres: Sample<PostgresReading> | undefined;
+  /** The same psql, every few seconds. */
+  seldom?: Sample<SeldomReading>;
+  /** How the configured node, and the monitor, are set up. Read after a change, and before an action. */
+  nodeSetup?: Sample<SetupReading>;
+  monitorSetup?: Sample<SetupReading>;
   /** The disks below the configured node, and below the monitor, as their containers see them. */
   nodeDisk: Sample<DiskReading> | undefined;
   monitorDisk: Sample<DiskReading> | undefined;

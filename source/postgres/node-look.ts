@@ -1,20 +1,28 @@
 import {failed, type Sample} from '../cluster/sample.ts';
+import type {SeldomReading} from '../cluster/seldom-reading.ts';
+import type {SetupReading} from '../cluster/setup/setup-reading.ts';
 import type {DiskReading, NodeIdentity, PostgresReading} from '../cluster/snapshot.ts';
 import {diskProblem, diskScript, parseDisk} from '../docker/container-disk.ts';
 import type {ContainerOwner} from '../docker/container-owner.ts';
 import {parseIdentity} from '../docker/node-identity.ts';
 import {LineSplitter} from '../logs/line-splitter.ts';
 import type {ProcessEnd} from '../ssh/host-connection.ts';
-import {type PostgresOptions, parseOwner, psqlArgv, psqlScript} from './postgres.ts';
+import {parseOwner} from './owner-only.ts';
+import {type PostgresOptions, psqlArgv, psqlScript} from './postgres.ts';
 import {postgresProblem} from './postgres-problem.ts';
 import {parseAnswer} from './reading.ts';
 import {executeStatement, prepareStatement} from './reading-query.ts';
+import {askSeldom, parseSeldom} from './seldom-reading.ts';
+import {parseSetup} from './setup/parse-setup.ts';
+import {setupMark} from './setup/setup-queries.ts';
+import {runSetup, setupInput, takeSetup} from './setup/setup-script.ts';
 
 /** The line between what psql says and what is said of the disk. */
 export const diskMark = 'pgaf_disk';
 
-/** psql, and after its end the disk, also where PostgreSQL is down: it may be full. */
+/** psql, and after its end the disk and the setup, also where PostgreSQL is down: they may be the cause. */
 export const nodeLookScript = `
+${takeSetup}
 (
 ${psqlScript}
 )
@@ -23,19 +31,24 @@ echo ${diskMark}
 {
 ${diskScript}
 } 2>/dev/null
+(
+${runSetup}
+)
 exit "$status"`.trim();
 
 /** What one look tells. */
 type NodeLook = {
   identity(identity: NodeIdentity): void;
   postgres(sample: Sample<PostgresReading>): void;
+  seldom(sample: Sample<SeldomReading>): void;
+  setup(sample: Sample<SetupReading>): void;
   disk(sample: Sample<DiskReading>): void;
 };
 
 const deadlineMs = 8000;
 
 /**
- * Reads the identity, PostgreSQL and the disk of a node, once, with a single `docker exec`: each one costs the host a tenth of a second or more.
+ * Reads the identity, PostgreSQL, the disk and the setup of a node, once, with a single `docker exec`: each one costs the host a tenth of a second or more.
  * Reports each fact as soon as it is known. If the container's user does not own PGDATA, it reads again as the owner.
  */
 export function lookIntoNode(options: PostgresOptions, tell: NodeLook): {close(): void} {
@@ -56,16 +69,19 @@ async function lookAs(
   let other: ContainerOwner | undefined;
   let hasAnswered = false;
   let ofDisk: string[] | undefined;
+  const ofSetup: string[] = [];
 
   const onLine = (line: string) => {
     if (ofDisk !== undefined) {
-      ofDisk.push(line);
+      (line.startsWith(setupMark) ? ofSetup : ofDisk).push(line);
       return;
     }
     if (line === diskMark) ofDisk = [];
     if (owner === undefined) other ??= parseOwner(line);
     const identity = parseIdentity(line);
     if (identity !== undefined) tell.identity(identity);
+    const seldom = parseSeldom(line);
+    if (seldom !== undefined) tell.seldom({value: seldom, at: clock.now(), source: `psql ${place}`});
     const answer = parseAnswer(line);
     if (answer === undefined) return;
     hasAnswered = true;
@@ -79,6 +95,12 @@ async function lookAs(
   const end = {exitCode, stderr, host: host.name, docker, container};
   const at = clock.now();
   if (!hasAnswered) tell.postgres(failed(undefined, problem ?? postgresProblem({...end, port}), at, `psql ${place}`));
+  const setup = parseSetup(ofSetup);
+  tell.setup(
+    setup === undefined
+      ? failed(undefined, problem ?? postgresProblem({...end, port}), at, `files of ${place}`)
+      : {value: setup, at, source: `files of ${place}`},
+  );
   const disk = ofDisk && parseDisk(ofDisk.join('\n'));
   tell.disk(
     disk === undefined
@@ -109,7 +131,7 @@ async function run(
     isLate = true;
     close();
   }, deadlineMs);
-  write(`${prepareStatement}${executeStatement(1)}\\q\n`);
+  write(`${setupInput}${prepareStatement}${executeStatement(1)}${askSeldom}\\q\n`);
   const end = await ended;
   clearTimeout(timer);
   splitter.end();

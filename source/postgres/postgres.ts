@@ -4,19 +4,21 @@ import {type Beat, untilBeat} from '../cluster/beat.ts';
 import {withCommitStall} from '../cluster/commit-stall.ts';
 import {good, type Problem} from '../cluster/problem.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
+import type {SeldomReading} from '../cluster/seldom-reading.ts';
 import {withSlotTrends} from '../cluster/slot-trend.ts';
 import type {NodeIdentity, PostgresReading} from '../cluster/snapshot.ts';
 import {asOwner, type ContainerOwner, configuredData} from '../docker/container-owner.ts';
-import {dataScript} from '../docker/data-directory.ts';
 import {dockerExec} from '../docker/docker.ts';
 import {parseSpace, type Space, spaceLine} from '../docker/free-space.ts';
 import {keepRunning, type ProcessEnd} from '../docker/keep-running.ts';
 import {identityLines, parseIdentity} from '../docker/node-identity.ts';
 import {LineSplitter} from '../logs/line-splitter.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
+import {asOwnerOnly, parseOwner} from './owner-only.ts';
 import {postgresProblem} from './postgres-problem.ts';
 import {parseAnswer} from './reading.ts';
 import {executeStatement, prepareStatement} from './reading-query.ts';
+import {askSeldom, parseSeldom} from './seldom-reading.ts';
 import {findServingServer} from './serving-server.ts';
 
 export type PostgresOptions = {
@@ -44,6 +46,8 @@ const answerMs = 3000;
 const firstAnswerMs = 8000;
 /** psql reports the free space of the disk after every fourth answer. */
 const answersPerSpace = 4;
+/** The seldom statement follows the first answer, and then every fifth. */
+const answersPerSeldom = 5;
 
 /** What the watch learns beside the readings. */
 type Aside = {
@@ -51,6 +55,8 @@ type Aside = {
   identity?(identity: NodeIdentity): void;
   /** At each start, and every few seconds. */
   space?(space: Space): void;
+  /** At each start, and every few seconds. A statement that fails leaves the last sample, which then grows old. */
+  seldom?(sample: Sample<SeldomReading>): void;
 };
 
 /**
@@ -72,6 +78,7 @@ export function watchPostgres(
   /** The question under way; undefined between two. */
   let asked: number | undefined;
   let askedAt = 0;
+  let firstRequest = 0;
   let timer: NodeJS.Timeout | undefined;
   let silent: Problem | undefined;
   let owner: ContainerOwner | undefined;
@@ -92,7 +99,8 @@ export function watchPostgres(
     timer = setTimeout(giveUp, deadlineMs);
     // A command of psql's own. It runs when psql has printed the answer.
     const space = request % answersPerSpace === 0 ? `\\! ${spaceLine}\n` : '';
-    process?.write(executeStatement(request) + space);
+    const seldom = (request - firstRequest) % answersPerSeldom === 0 ? askSeldom : '';
+    process?.write(executeStatement(request) + seldom + space);
   };
 
   const giveUp = () => {
@@ -116,6 +124,8 @@ export function watchPostgres(
     if (identity !== undefined && !closed) aside.identity?.(identity);
     const space = parseSpace(line);
     if (space !== undefined && !closed) aside.space?.(space);
+    const seldom = parseSeldom(line);
+    if (seldom !== undefined && !closed) aside.seldom?.({value: seldom, at: clock.now(), source});
   };
 
   const onLine = (line: string) => {
@@ -148,6 +158,7 @@ export function watchPostgres(
       );
       started.stdout.on('data', (chunk: Buffer) => splitter.push(chunk));
       started.write(prepareStatement);
+      firstRequest = request + 1;
       ask(firstAnswerMs);
     },
     ended: end => {
@@ -179,22 +190,12 @@ export function watchPostgres(
   };
 }
 
-/** The first word of the line that says who owns PGDATA, and where it is. */
-export const ownerMark = 'pgaf_owner';
-
-export function parseOwner(line: string): ContainerOwner | undefined {
-  const [, user, pgdata] = new RegExp(`^${ownerMark} (\\d+) (/.*)$`).exec(line) ?? [];
-  return user === undefined ? undefined : {user, pgdata};
-}
-
 /**
  * Says which node the container is and how much room it has, then starts psql with its arguments. Run as somebody else than the owner of
  * PGDATA, it only names that one.
  */
 export const psqlScript = `
-${dataScript}
-owner=$(stat -c %u "$data" 2>/dev/null)
-if [ -n "$owner" ] && [ "$owner" != "$(id -u)" ]; then echo "${ownerMark} $owner $data"; exit 0; fi
+${asOwnerOnly}
 export data
 ${identityLines}
 ${spaceLine}

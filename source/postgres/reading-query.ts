@@ -44,7 +44,7 @@ select '${answerMark} ' || $1 || ' ' || json_build_object(
       'replay_lag', pg_wal_lsn_diff(coalesce(r.current_lsn, pg_last_wal_receive_lsn()), s.replay_lsn),
       'write_seconds', extract(epoch from s.write_lag), 'flush_seconds', extract(epoch from s.flush_lag),
       'replay_seconds', extract(epoch from s.replay_lag)) order by s.application_name), '[]'::json)
-    from pg_stat_replication s where s.application_name not like '%basebackup%'),
+    from pg_stat_replication s where s.application_name not like '%basebackup%' and s.application_name <> 'pgaf'),
   'slots', (select coalesce(json_agg(json_build_object('name', s.slot_name, 'active', s.active,
       'type', s.slot_type, 'plugin', s.plugin, 'database', s.database, 'wal_status', s.wal_status,
       'retained', pg_wal_lsn_diff(coalesce(r.current_lsn, pg_last_wal_receive_lsn()), s.restart_lsn)) order by s.slot_name), '[]'::json)

@@ -2,6 +2,7 @@ import {parseLsn} from '../cluster/lsn.ts';
 import type {ServerActivity} from '../cluster/server-activity.ts';
 import type {PostgresReading, ReplicationRow, ReplicationSlot} from '../cluster/snapshot.ts';
 import {answerMark} from './reading-query.ts';
+import {number, parseRow, type Row, record, text} from './row.ts';
 
 /** The number and the reading in a line that psql printed; undefined for any other line. */
 export function parseAnswer(line: string): {request: number; reading: PostgresReading} | undefined {
@@ -95,34 +96,6 @@ function parseSlot(row: Row): ReplicationSlot {
 function nodeIdIn(name: string): number | undefined {
   const id = /^pgautofailover_standby_(\d+)$/.exec(name)?.[1];
   return id === undefined ? undefined : Number(id);
-}
-
-type Row = Record<string, unknown>;
-
-function parseRow(source: string): Row | undefined {
-  try {
-    const value: unknown = JSON.parse(source);
-    return isRow(value) ? value : undefined;
-  } catch {
-    // Half an answer, or not ours.
-    return undefined;
-  }
-}
-
-function isRow(value: unknown): value is Row {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function record(value: unknown): Row {
-  return isRow(value) ? value : {};
-}
-
-function text(value: unknown): string | undefined {
-  return typeof value === 'string' && value !== '' ? value : undefined;
-}
-
-function number(value: unknown): number | undefined {
-  return typeof value === 'number' && Number.isFinite(value) ? value : undefined;
 }
 
 /** The standby's answer may be newer than the primary's own position in the same row: that is no lag. */

@@ -152,6 +152,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
       for (const host of hosts) host.refresh();
       monitor?.refresh();
     },
+    readSetup: () => Promise.all(hosts.map(host => host.readSetup())),
     setReadOnly: readOnly => change({cluster: {...snapshot.cluster, readOnly}}),
     lock(operator, tell = () => undefined) {
       if (options === undefined) return Promise.resolve({kind: 'unknown', release: () => undefined});

@@ -27,6 +27,8 @@ export type Collector = {
   retryNow(asking: boolean): void;
   /** Reads the monitor and the containers at once. */
   refresh(): void;
+  /** Resolves when the setup of every container has been read again, or could not be. A recording has none. */
+  readSetup?(): Promise<unknown>;
   /** Says in the snapshot whether anything may be changed from here. */
   setReadOnly(readOnly: boolean): void;
   /**

@@ -12,10 +12,10 @@ export function isSettled(snapshot: Snapshot): boolean {
   const hosts = snapshot.hosts.every(host => {
     if (host.link === undefined) return false;
     if (current(host.link) === undefined) return true;
-    const hasDisks =
-      (host.node === undefined || host.nodeDisk !== undefined) &&
-      (host.monitor === undefined || host.monitorDisk !== undefined);
-    return host.containers !== undefined && (host.node === undefined || host.postgres !== undefined) && hasDisks;
+    const hasLooks =
+      (host.node === undefined || (host.nodeDisk !== undefined && host.nodeSetup !== undefined)) &&
+      (host.monitor === undefined || (host.monitorDisk !== undefined && host.monitorSetup !== undefined));
+    return host.containers !== undefined && (host.node === undefined || host.postgres !== undefined) && hasLooks;
   });
   const monitorHost = snapshot.hosts.find(host => host.monitor !== undefined);
   const monitorAway = monitorHost?.link !== undefined && 'error' in monitorHost.link;

@@ -9,6 +9,7 @@ import {searchOwners} from '../docker/search-owners.ts';
 import {lookIntoNode} from '../postgres/node-look.ts';
 import {watchPostgres} from '../postgres/postgres.ts';
 import {watchServerErrors} from '../postgres/server-errors.ts';
+import {type SetupWatch, watchSetup} from '../postgres/setup/watch-setup.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {openHost} from '../ssh/keep-connected.ts';
 import type {Turns} from '../ssh/turns.ts';
@@ -21,6 +22,8 @@ type WatchedHost = {
   configuration: HostConfiguration;
   connection: HostConnection;
   refresh(): void;
+  /** Resolves when the setup of its containers has been read again. */
+  readSetup(): Promise<unknown>;
   /** The monitor has other nodes than before: this host's container may be another one now. */
   identifyAgain(): void;
   stop(): void;
@@ -47,7 +50,7 @@ export function watchHost(
       monitorFirst.hostAnswered(current(link) !== undefined);
     change({link});
   });
-  const watches: {refresh(): void; close(): void}[] = [];
+  const watches: {refresh(): void; close(): void; lookAgain?(): Promise<void>}[] = [];
   const {docker, node, monitor} = configuration;
   const pgdataIn = (container: string) => (container === node?.container ? node.pgdata : undefined);
   const onDisk = (container: string, listener: Parameters<typeof watchDisk>[1]) => {
@@ -56,8 +59,12 @@ export function watchHost(
     watches.push(disk);
     return disk;
   };
-  const watchMonitorDisk = () => {
-    if (monitor !== undefined) onDisk(monitor.container, sample => change({monitorDisk: sample}));
+  const watchMonitorContainer = () => {
+    if (monitor === undefined) return;
+    const {container, port} = monitor;
+    onDisk(container, sample => change({monitorDisk: sample}));
+    const options = {host: connection, docker, container, port, clock: environment};
+    watches.push(watchSetup(options, sample => change({monitorSetup: sample})));
   };
   let closed = false;
   const onIdentity = (value: NodeIdentity) =>
@@ -85,15 +92,16 @@ export function watchHost(
     };
     const containers = watchContainers(connection, docker, onContainers, environment, owners, environment.once);
     watches.push(containers);
-    if (node === undefined) return watchMonitorDisk();
+    if (node === undefined) return watchMonitorContainer();
     const {container, port, unclear} = node;
     if (unclear !== undefined) {
       const at = environment.now();
       change({
         postgres: failed(undefined, unclear, at, 'configuration'),
         nodeDisk: failed(undefined, unclear, at, 'configuration'),
+        nodeSetup: failed(undefined, unclear, at, 'configuration'),
       });
-      return watchMonitorDisk();
+      return watchMonitorContainer();
     }
     const options = {host: connection, docker, container, port, pgdata: node.pgdata, clock: environment};
     const onOwnIdentity = (identity: NodeIdentity) => {
@@ -104,15 +112,18 @@ export function watchHost(
       const look = lookIntoNode(options, {
         identity: onOwnIdentity,
         postgres: sample => change({postgres: sample}),
+        seldom: sample => change({seldom: sample}),
+        setup: sample => change({nodeSetup: sample}),
         disk: sample => change({nodeDisk: sample}),
       });
       watches.push({...look, refresh: () => undefined});
-      return watchMonitorDisk();
+      return watchMonitorContainer();
     }
     const errors = watchServerErrors(options, sample => change({serverErrors: sample}));
     let isFirst = true;
     let isSilent = false;
     let nodeDisk: DiskWatch | undefined;
+    let setup: SetupWatch | undefined;
     const onPostgres = (sample: Sample<PostgresReading>) => {
       change({postgres: sample});
       errors.see(sample);
@@ -124,11 +135,17 @@ export function watchHost(
       isFirst = false;
       // What fills the table comes first.
       nodeDisk = onDisk(container, each => change({nodeDisk: each}));
-      watchMonitorDisk();
+      setup = watchSetup(options, each => change({nodeSetup: each}));
+      watches.push(setup);
+      watchMonitorContainer();
     };
     const postgres = watchPostgres({...options, beat: environment.beat}, onPostgres, {
       identity: onOwnIdentity,
       space: space => nodeDisk?.see(space),
+      seldom: sample => {
+        change({seldom: sample});
+        setup?.see(current(sample)?.setupStamp ?? '');
+      },
     });
     watches.push(postgres, errors);
   };
@@ -142,6 +159,7 @@ export function watchHost(
     refresh() {
       for (const each of watches) each.refresh();
     },
+    readSetup: () => Promise.all(watches.map(each => each.lookAgain?.())),
     identifyAgain: () => identifier?.again(),
     stop() {
       closed = true;

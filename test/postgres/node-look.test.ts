@@ -60,6 +60,8 @@ async function look() {
     {
       identity: identity => identities.push(identity),
       postgres: sample => postgres.push(sample),
+      seldom: () => undefined,
+      setup: () => undefined,
       disk: sample => disks.push(sample),
     },
   );

@@ -4,9 +4,11 @@ import {identityScript} from '../../docker/node-identity.ts';
 import {postgresFilesScript} from '../../logs/postgres-files-script.ts';
 import {containerStreamScript} from '../../monitor/container-stream.ts';
 import {diskMark, nodeLookScript} from '../../postgres/node-look.ts';
-import {ownerMark, psqlScript} from '../../postgres/postgres.ts';
+import {ownerMark} from '../../postgres/owner-only.ts';
+import {psqlScript} from '../../postgres/postgres.ts';
 import {probeScript} from '../../postgres/probe-script.ts';
 import {serverErrorsScript} from '../../postgres/server-errors.ts';
+import {setupScript} from '../../postgres/setup/setup-script.ts';
 import {psqlSessionScript, shellScript} from '../../session/container-session.ts';
 import {endScript} from '../../session/end-remains.ts';
 import {reachScript} from '../../triage/reach-script.ts';
@@ -15,7 +17,8 @@ import {checksText, spaceText} from '../model/disk-reading.ts';
 import {identityLine, identityOf} from '../model/identity.ts';
 import {dataDirectory, userId} from '../model/places.ts';
 import type {ContainerPrograms} from '../model/program.ts';
-import {takeLines} from '../shell/input.ts';
+import {setupText} from '../model/setup-text.ts';
+import {afterFirstLine, takeLines} from '../shell/input.ts';
 import {outputOf} from '../shell/output.ts';
 import {createShell, type ScriptRunner, type ShellPrompt} from '../shell/shell.ts';
 import {containerPrompt} from './container-prompt.ts';
@@ -52,7 +55,7 @@ export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
       await out(settingsText(place));
       return 0;
     }
-    if (script === psqlScript && runsAs !== userId) {
+    if ((script === psqlScript || script === setupScript) && runsAs !== userId) {
       await out(`${ownerMark} ${userId} ${dataDirectory}\n`);
       return 0;
     }
@@ -61,10 +64,15 @@ export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
       await out(spaceText(place.world, place.host));
       return start(['psql', ...parameters.slice(1)]);
     }
+    if (script === setupScript) {
+      await out(setupText(place.world, place.host, place.container));
+      return 0;
+    }
     if (script === nodeLookScript) {
-      const status = await run(process, place, psqlScript, parameters);
+      const status = await run({...process, stdin: afterFirstLine(process.stdin)}, place, psqlScript, parameters);
       await out(`${diskMark}\n`);
       await run(process, place, diskScript, []);
+      await run(process, place, setupScript, []);
       return status;
     }
     if (script === psqlSessionScript) {

@@ -1,4 +1,5 @@
 import {answerMark, prepareStatement, statementName} from '../../postgres/reading-query.ts';
+import {seldomMark, seldomStatement} from '../../postgres/seldom-reading.ts';
 import type {ContainerPlace} from '../model/program.ts';
 import type {PostgresView} from '../model/world.ts';
 import {AdvisoryLocks} from '../sql/advisory-locks.ts';
@@ -11,6 +12,7 @@ import {normalized, type Token, tokensOf} from '../sql/tokens.ts';
 import {changeCatalog} from './create-by-query.ts';
 import {nodeFunction, nodeTable, roles} from './node-catalog.ts';
 import {nodeReading} from './node-reading.ts';
+import {seldomReading} from './seldom-reading.ts';
 import {noAnswer, type SqlServer} from './sql-server.ts';
 
 const preparation = normalized(prepareStatement);
@@ -81,6 +83,7 @@ export function openNodeSession(
   });
 
   const run = (text: string, view: PostgresView): StatementResult => {
+    if (`${text};` === seldomStatement) return oneValue(`${seldomMark} ${JSON.stringify(seldomReading(view))}`);
     const tokens = tokensOf(text);
     const [command] = tokens;
     const word = command?.kind === 'word' ? command.text : '';
@@ -128,13 +131,7 @@ export function openNodeSession(
     if (!prepared || name?.text !== statementName) {
       return failure('26000', `prepared statement "${name?.text ?? ''}" does not exist`);
     }
-    const answer = `${answerMark} ${request?.text ?? ''} ${JSON.stringify(nodeReading(view))}`;
-    return {
-      ok: true,
-      tag: 'SELECT 1',
-      table: {columns: [{name: '?column?', type: 'text'}], rows: [[answer]]},
-      notices: [],
-    };
+    return oneValue(`${answerMark} ${request?.text ?? ''} ${JSON.stringify(nodeReading(view))}`);
   };
 
   const show = (tokens: readonly Token[], view: PostgresView): StatementResult => {
@@ -183,6 +180,15 @@ export function openNodeSession(
       return view.ok && view.value.startedAt === startedAt ? undefined : serverGone;
     },
     end: () => undefined,
+  };
+}
+
+function oneValue(value: string): StatementResult {
+  return {
+    ok: true,
+    tag: 'SELECT 1',
+    table: {columns: [{name: '?column?', type: 'text'}], rows: [[value]]},
+    notices: [],
   };
 }
 

@@ -1,4 +1,4 @@
-import type {Readable} from 'node:stream';
+import {type Readable, Transform} from 'node:stream';
 import {LineSplitter} from '../../logs/line-splitter.ts';
 import {WakeUp} from '../../monitor/wake-up.ts';
 import type {SimulatedProcess} from '../model/program.ts';
@@ -36,6 +36,20 @@ export async function takeLines(
   } finally {
     reader.release();
   }
+}
+
+/** What is left of an input when a script has taken its first line. */
+export function afterFirstLine(stdin: Readable): Readable {
+  let isTaken = false;
+  return stdin.pipe(
+    new Transform({
+      transform(chunk: Buffer, _encoding, done) {
+        const rest = isTaken ? 0 : chunk.indexOf('\n') + 1;
+        isTaken ||= rest > 0;
+        done(null, isTaken ? chunk.subarray(rest) : undefined);
+      },
+    }),
+  );
 }
 
 const longestLine = 1024 * 1024;

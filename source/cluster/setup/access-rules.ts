@@ -1,0 +1,81 @@
+import {contains, isLoopback, parseNetwork} from './network.ts';
+
+/** One row of pg_hba_file_rules. A row with an `error` may lack everything else. */
+export type AccessRule = {
+  file: string;
+  line: number;
+  /** `local`, `host`, `hostssl`, `hostnossl`, `hostgssenc` or `hostnogssenc`. */
+  type: string;
+  databases: readonly string[];
+  users: readonly string[];
+  /** `10.0.0.0/24`, `all`, `samehost`, `samenet` or a host name; `local` for the socket. */
+  address: string;
+  method: string;
+  /** Without the values of passwords. */
+  options: readonly string[];
+  error?: string;
+};
+
+/** `database` is `replication` for a standby. `address`: an IP address, `local` for the socket, or the address of a rule. */
+export type Login = {user: string; database: string; address: string; isEncrypted: boolean};
+
+/** `maybe`: that depends on a name server, on the interfaces of the machine or on the members of a role. */
+export type Match = 'yes' | 'no' | 'maybe';
+
+/** The rules that may decide on a login, in their order, up to the first that certainly does. None: the login is refused. */
+export function decidingRules(rules: readonly AccessRule[], login: Login): readonly AccessRule[] {
+  const possible = rules.filter(rule => matches(rule, login) !== 'no');
+  const certain = possible.findIndex(rule => matches(rule, login) === 'yes');
+  return certain === -1 ? possible : possible.slice(0, certain + 1);
+}
+
+export function matches(rule: AccessRule, login: Login): Match {
+  const parts = [
+    matchesType(rule.type, login),
+    best(rule.databases.map(name => matchesDatabase(name, login))),
+    best(rule.users.map(name => matchesName(name, login.user))),
+    matchesAddress(rule.address, login.address),
+  ];
+  return parts.includes('no') ? 'no' : parts.includes('maybe') ? 'maybe' : 'yes';
+}
+
+/** As it could stand in pg_hba.conf. */
+export function ruleText({type, databases, users, address, method, options}: AccessRule): string {
+  const list = (names: readonly string[]) => names.map(name => (/[\s,#]/.test(name) ? `"${name}"` : name)).join(',');
+  const values = options.map(option => option.replace(/=(.*[\s,#].*)$/, '="$1"'));
+  return [type, list(databases), list(users), ...(type === 'local' ? [] : [address]), method, ...values].join(' ');
+}
+
+function best(all: readonly Match[]): Match {
+  return all.includes('yes') ? 'yes' : all.includes('maybe') ? 'maybe' : 'no';
+}
+
+function certainly(holds: boolean): Match {
+  return holds ? 'yes' : 'no';
+}
+
+function matchesType(type: string, {address, isEncrypted}: Login): Match {
+  if (type === 'local' || address === 'local') return certainly(type === address);
+  if (type === 'hostssl' || type === 'hostnossl') return certainly(isEncrypted === (type === 'hostssl'));
+  return type === 'hostgssenc' ? 'maybe' : 'yes';
+}
+
+function matchesDatabase(name: string, {database, user}: Login): Match {
+  if (name === 'replication' || database === 'replication') return certainly(name === database);
+  if (name === 'sameuser' && database === user) return 'yes';
+  return name !== database && ['samerole', 'samegroup'].includes(name) ? 'maybe' : matchesName(name, database);
+}
+
+/** `+` begins a role with its members, `/` a regular expression. */
+function matchesName(name: string, given: string): Match {
+  if (name === 'all' || name === given || name === `+${given}`) return 'yes';
+  return /^[+/]/.test(name) ? 'maybe' : 'no';
+}
+
+function matchesAddress(address: string, given: string): Match {
+  if (address === 'all' || address === given) return 'yes';
+  const [outer, inner] = [parseNetwork(address), parseNetwork(given)];
+  if (outer !== undefined && inner !== undefined) return certainly(contains(outer, inner));
+  if (outer?.length === 0 && outer.size === 32) return 'yes';
+  return isLoopback(address) && inner === undefined ? 'no' : 'maybe';
+}

@@ -1,0 +1,35 @@
+/** The first `length` of the `size` bits of an IP address. */
+export type Network = {bits: bigint; size: 32 | 128; length: number};
+
+/** `10.0.0.5`, `10.0.0.0/24` or `fd00::/8`; undefined for anything else, such as a host name. */
+export function parseNetwork(text: string): Network | undefined {
+  const [, address = '', length] = /^([^/]*)(?:\/(\d+))?$/.exec(text) ?? [];
+  const size = address.includes(':') ? 128 : 32;
+  const bits = size === 32 ? ofVersion4(address) : ofVersion6(address);
+  return bits === undefined ? undefined : {bits, size, length: Math.min(size, Number(length ?? size))};
+}
+
+export function contains(outer: Network, inner: Network): boolean {
+  const rest = BigInt(outer.size - outer.length);
+  return outer.size === inner.size && outer.length <= inner.length && outer.bits >> rest === inner.bits >> rest;
+}
+
+/** Whether all of it is the machine itself. */
+export function isLoopback(text: string): boolean {
+  const network = parseNetwork(text);
+  if (network === undefined) return text === 'localhost';
+  return network.size === 32 ? network.length >= 8 && network.bits >> 24n === 127n : network.bits === 1n;
+}
+
+function ofVersion4(address: string): bigint | undefined {
+  if (!/^\d{1,3}(\.\d{1,3}){3}$/.test(address)) return undefined;
+  return address.split('.').reduce((bits, part) => (bits << 8n) + BigInt(part), 0n);
+}
+
+function ofVersion6(address: string): bigint | undefined {
+  const [head = [], tail = []] = address.split('::').map(half => half.split(':').filter(part => part !== ''));
+  const missing = 8 - head.length - tail.length;
+  if (missing < 0 || ![...head, ...tail].every(part => /^[\da-f]{1,4}$/i.test(part))) return undefined;
+  const parts = [...head, ...Array.from({length: missing}, () => '0'), ...tail];
+  return parts.reduce((bits, part) => (bits << 16n) + BigInt(`0x${part}`), 0n);
+}

@@ -1,0 +1,67 @@
+import type {AccessRule, Login} from './access-rules.ts';
+
+/** How the PostgreSQL of a container is set up, according to its files. The files count at its next start, whatever is in effect now. */
+export type SetupReading = {
+  /** What `postgres` says when it refuses its configuration files. */
+  refusal: readonly string[];
+  /** Files and folders that PostgreSQL needs, and could not use. */
+  badFiles: readonly BadFile[];
+  /** The size of /dev/shm. */
+  sharedMemoryBytes?: number;
+  /** Of the machine: memory and swap together, and its huge pages. */
+  memory?: {totalBytes: number; hugeBytes: number};
+  /** The folders of its tablespaces. */
+  tablespaces: readonly string[];
+  /** The one that its configuration names; absent without TLS. */
+  certificate?: Certificate;
+  /** Why the primary refuses a new replication connection of this standby. */
+  replicationRefusal?: string;
+  /** Absent while PostgreSQL does not answer. */
+  server?: ServerSetup;
+};
+
+/** `need`: the parameter that names the file, or `data`, `tablespace`, `function` or `leftover`. */
+export type BadFile = {need: string; path: string; fault: FileFault};
+
+export const fileFaults = ['missing', 'unreadable', 'unwritable', 'open', 'foreign', 'invalid', 'mismatch'] as const;
+export type FileFault = (typeof fileFaults)[number];
+
+/** `names`: the host names and addresses that it is valid for. Milliseconds since 1970. */
+export type Certificate = {issuer: string; isSelfSigned: boolean; expiresAt: number; names: readonly string[]};
+
+/** What a running PostgreSQL says about its files. */
+export type ServerSetup = {
+  /** Milliseconds since 1970, by its own clock. */
+  startedAt: number;
+  /** The role that pgaf and pg_autoctl log in as. */
+  owner: string;
+  /** Those that rules compare, and those that are written but not in effect. By name, in lower case. */
+  parameters: Readonly<Record<string, Parameter>>;
+  /** Lines of its configuration files that it cannot apply. */
+  mistakes: readonly Mistake[];
+  accessFile: string;
+  /** The rules in that file, in their order; absent when it cannot be read. */
+  access?: readonly AccessRule[];
+  /** The file has changed since PostgreSQL loaded it, so other rules may be in effect. */
+  isAccessUnloaded: boolean;
+  /** Who is connected, each kind once. */
+  clients: readonly Client[];
+  /** The databases of applications, with their encodings. */
+  databases: readonly {name: string; encoding: string}[];
+  /** The encoding that a new database gets. */
+  defaultEncoding: string;
+};
+
+/**
+ * Numbers are in the parameter's own unit, and switches are `on` or `off`. A text that may hold a secret is replaced by `#` and a short hash.
+ * `waitsFor`: what would put `next` into effect.
+ */
+export type Parameter = {now: string; next: string; place?: Place; waitsFor?: 'restart' | 'reload'};
+
+/** A line of a file in the container. */
+export type Place = {file: string; line: number};
+
+export type Mistake = Place & {parameter?: string; error: string};
+
+/** `standby`: the monitor's number of the node that replicates through this connection. */
+export type Client = Login & {password: 'none' | 'md5' | 'scram'; standby?: number};

@@ -1,0 +1,16 @@
+import type {ContainerOwner} from '../docker/container-owner.ts';
+import {dataScript} from '../docker/data-directory.ts';
+
+/** The first word of the line that says who owns PGDATA, and where it is. */
+export const ownerMark = 'pgaf_owner';
+
+/** Begins a script that has to run as the owner of PGDATA (`data`). Run as somebody else, it only names the owner. */
+export const asOwnerOnly = `
+${dataScript}
+owner=$(stat -c %u "$data" 2>/dev/null)
+if [ -n "$owner" ] && [ "$owner" != "$(id -u)" ]; then echo "${ownerMark} $owner $data"; exit 0; fi`.trim();
+
+export function parseOwner(line: string): ContainerOwner | undefined {
+  const [, user, pgdata] = new RegExp(`^${ownerMark} (\\d+) (/.*)$`).exec(line) ?? [];
+  return user === undefined ? undefined : {user, pgdata};
+}

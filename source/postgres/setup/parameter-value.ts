@@ -1,0 +1,29 @@
+/** In bytes, or in milliseconds. */
+const units = new Map(
+  Object.entries({
+    ...{B: 1, kB: 1024, MB: 1024 ** 2, GB: 1024 ** 3, TB: 1024 ** 4},
+    ...{us: 0.001, ms: 1, s: 1000, min: 60_000, h: 3_600_000, d: 86_400_000},
+  }),
+);
+
+/** A value from a file as pg_settings would show it, so that `1GB` and `1024 MB` are the same. `type` and `unit` are those of pg_settings. */
+export function parameterValue(written: string, type: string | undefined, unit: string | undefined): string {
+  if (type === 'integer' || type === 'real') {
+    const amount = (amountOf(written, unit) ?? Number.NaN) / (amountOf(unit ?? '1', undefined) ?? 1);
+    return Number.isFinite(amount) ? String(type === 'integer' ? Math.round(amount) : amount) : written;
+  }
+  if (type !== 'bool' && type !== 'enum') return written;
+  const word = written.toLowerCase();
+  if (/^(t|true|y|yes|1)$/.test(word)) return 'on';
+  if (/^(f|false|n|no|0)$/.test(word)) return 'off';
+  // Old names of a wal_level.
+  return word === 'hot_standby' || word === 'archive' ? 'replica' : word;
+}
+
+/** `8kB` is 8192. A number without a unit has the unit `usual`. */
+function amountOf(text: string, usual: string | undefined): number | undefined {
+  const [, digits = '', unit = ''] = /^\s*([-+]?[\d.]*(?:e[-+]?\d+)?)\s*([a-zA-Z]*)\s*$/.exec(text) ?? [];
+  if (digits === '' && unit === '') return undefined;
+  const factor = unit !== '' ? units.get(unit) : usual === undefined ? 1 : amountOf(usual, undefined);
+  return factor === undefined ? undefined : Number(digits === '' ? 1 : digits) * factor;
+}

@@ -1,0 +1,96 @@
+import type {AccessRule} from '../../cluster/setup/access-rules.ts';
+import {comparedParameters, targetParameters} from '../../cluster/setup/compared-parameters.ts';
+import {parseNetwork} from '../../cluster/setup/network.ts';
+import type {Client, Mistake, Parameter, ServerSetup} from '../../cluster/setup/setup-reading.ts';
+import {number, type Row, records, text, texts} from '../row.ts';
+import {parameterValue} from './parameter-value.ts';
+
+/** What the statements about the setup have answered; undefined when the server has not answered them. */
+export function parseServer(row: Row): ServerSetup | undefined {
+  const startedAt = number(row.started_at);
+  if (startedAt === undefined || !('parameters' in row && 'mistakes' in row)) return undefined;
+  const accessFile = text(row.access_file) ?? 'pg_hba.conf';
+  const all = new Map(records(row.parameters).map(each => [text(each.name) ?? '', parseParameter(each)]));
+  const isKept = ([name, {waitsFor}]: readonly [string, Parameter]) =>
+    waitsFor !== undefined ||
+    name.includes('.') ||
+    [comparedParameters, targetParameters].some(list => list.includes(name));
+  return {
+    startedAt,
+    owner: text(row.owner) ?? '',
+    parameters: Object.fromEntries([...all].filter(isKept)),
+    // PostgreSQL also reports a correct value that needs a restart as an error.
+    mistakes: records(row.mistakes)
+      .map(parseMistake)
+      .filter(({parameter = ''}) => all.get(parameter)?.waitsFor !== 'restart' && !fromCommandLine(row, parameter)),
+    accessFile,
+    ...('access' in row ? {access: records(row.access).map(each => parseRule(each, accessFile))} : {}),
+    isAccessUnloaded: row.access_unloaded === true,
+    clients: records(row.clients).map(parseClient),
+    databases: records(row.databases).map(each => ({name: text(each.name) ?? '', encoding: text(each.encoding) ?? ''})),
+    defaultEncoding: text(row.default_encoding) ?? '',
+  };
+}
+
+/** pg_autoctl passes the port and the addresses there, so what the files say about them does not count. */
+function fromCommandLine({parameters}: Row, name: string): boolean {
+  return records(parameters).some(each => each.name === name && each.source === 'command line');
+}
+
+function parseParameter(row: Row): Parameter {
+  const value = (given: unknown) => parameterValue(text(given) ?? '', text(row.type), text(row.unit));
+  const now = value(row.now);
+  if (row.source === 'command line') return {now, next: now};
+  const [file, line] = [text(row.file), number(row.line)];
+  const isComputed = row.source === 'override' || row.source === 'environment variable';
+  const next = file !== undefined ? value(row.written) : isComputed ? now : value(row.default);
+  // The session, its role and its database can have values of their own.
+  const isOfServer = [null, 'default', 'configuration file'].some(source => source === row.source);
+  const isUnloaded =
+    row.unloaded === true && row.context !== 'postmaster' && isOfServer && now.toLowerCase() !== next.toLowerCase();
+  const waitsFor = row.pending === true ? 'restart' : isUnloaded ? 'reload' : undefined;
+  return {
+    now,
+    next,
+    ...(file === undefined || line === undefined ? {} : {place: {file, line}}),
+    ...(waitsFor === undefined ? {} : {waitsFor}),
+  };
+}
+
+function parseMistake(row: Row): Mistake {
+  const parameter = text(row.name);
+  return {
+    file: text(row.file) ?? '',
+    line: number(row.line) ?? 0,
+    error: text(row.error) ?? '',
+    ...(parameter === undefined ? {} : {parameter}),
+  };
+}
+
+function parseRule(row: Row, accessFile: string): AccessRule {
+  const [type = '', address = 'local', error] = [text(row.type), text(row.address), text(row.error)];
+  const mask = parseNetwork(text(row.netmask) ?? '');
+  return {
+    file: text(row.file_name) ?? accessFile,
+    line: number(row.line_number) ?? 0,
+    type,
+    databases: texts(row.database),
+    users: texts(row.user_name),
+    address: mask === undefined ? address : `${address}/${mask.bits.toString(2).replaceAll('0', '').length}`,
+    method: text(row.auth_method) ?? '',
+    options: texts(row.options),
+    ...(error === undefined ? {} : {error}),
+  };
+}
+
+function parseClient(row: Row): Client {
+  const standby = number(row.standby);
+  return {
+    user: text(row.user) ?? '',
+    database: text(row.database) ?? '',
+    address: text(row.address) ?? 'local',
+    isEncrypted: row.ssl === true,
+    password: row.password === 'none' || row.password === 'md5' ? row.password : 'scram',
+    ...(standby === undefined ? {} : {standby}),
+  };
+}

@@ -1,0 +1,81 @@
+import {createPublicKey, X509Certificate} from 'node:crypto';
+import {maskLine} from '../../cluster/mask-passwords.ts';
+import {type BadFile, fileFaults, type SetupReading} from '../../cluster/setup/setup-reading.ts';
+import {parseRow} from '../row.ts';
+import {parseServer} from './parse-server.ts';
+import {setupMark} from './setup-queries.ts';
+
+/** The lines about one subject, without their first two words. */
+type Said = (subject: string) => readonly string[];
+
+/** What the script printed; undefined when it has not come to its end. */
+export function parseSetup(lines: readonly string[]): SetupReading | undefined {
+  if (!lines.includes(`${setupMark} end`)) return undefined;
+  const said: Said = subject => {
+    const start = `${setupMark} ${subject} `;
+    return lines.filter(line => line.startsWith(start)).map(line => line.slice(start.length));
+  };
+  const count = (subject: string) => Number(said(subject)[0] ?? 0);
+  const [block = 0, blocks = 0] = (said('shm')[0] ?? '').split(' ').map(Number);
+  const {certificate, badFiles} = parseCertificate(said);
+  const replicationRefusal = refusalOfPrimary(said('replication'));
+  const server = parseServer(Object.assign({}, ...said('server').map(parseRow)));
+  const memory = {
+    totalBytes: (count('MemTotal') + count('SwapTotal')) * 1024,
+    hugeBytes: count('HugePages_Total') * count('Hugepagesize') * 1024,
+  };
+  return {
+    refusal: refusalOfFiles(said('refusal')),
+    badFiles: [...said('bad').flatMap(parseBadFile), ...badFiles],
+    tablespaces: said('tablespace'),
+    ...(blocks > 0 ? {sharedMemoryBytes: block * blocks} : {}),
+    ...(memory.totalBytes > 0 ? {memory} : {}),
+    ...(certificate === undefined ? {} : {certificate}),
+    ...(replicationRefusal === undefined ? {} : {replicationRefusal}),
+    ...(server === undefined ? {} : {server}),
+  };
+}
+
+function parseBadFile(line: string): readonly BadFile[] {
+  const [, word, need = '', path = ''] = /^(\S+) (\S+) (.*)$/.exec(line) ?? [];
+  const fault = fileFaults.find(each => each === word);
+  return fault === undefined ? [] : [{need, path, fault}];
+}
+
+/** A `postgres` that the kernel has ended, or that may not run, has refused nothing. */
+function refusalOfFiles(lines: readonly string[]): readonly string[] {
+  if (!lines.some(line => /FATAL: |could not access the server configuration/.test(line))) return [];
+  return lines.slice(0, 10).map(line => maskLine(line.replace(/^.*?\b(?:LOG|FATAL|WARNING): +|^\S*postgres: /, '')));
+}
+
+/** A primary that is away or busy has not refused the standby. */
+function refusalOfPrimary(lines: readonly string[]): string | undefined {
+  const refused =
+    /authentication failed|no password supplied|pg_hba\.conf|not permitted to log in|replication role|start WAL sender|role ".*" does not exist|certificate|does not support SSL/;
+  const line = lines.find(each => refused.test(each));
+  return line && maskLine(line.replace(/^.*? failed: (?:FATAL: +)?/, ''));
+}
+
+function parseCertificate(said: Said): Pick<SetupReading, 'certificate' | 'badFiles'> {
+  const [[path], [keyPath]] = [said('certificate-file'), said('key-file')];
+  if (path === undefined) return {badFiles: []};
+  try {
+    const {issuer, subject, subjectAltName, validTo, publicKey} = new X509Certificate(said('certificate').join('\n'));
+    const names = [
+      ...(subjectAltName ?? '').matchAll(/(?:DNS|IP Address):([^,]+)/g),
+      ...subject.matchAll(/^CN=(.*)/gm),
+    ];
+    const isOtherKey = keyPath !== undefined && !publicKey.equals(createPublicKey(said('key').join('\n')));
+    return {
+      certificate: {
+        issuer: issuer.replaceAll('\n', ', '),
+        isSelfSigned: issuer === subject,
+        expiresAt: Date.parse(validTo),
+        names: names.map(([, name = '']) => name.toLowerCase()),
+      },
+      badFiles: isOtherKey ? [{need: 'ssl_key_file', path: keyPath, fault: 'mismatch'}] : [],
+    };
+  } catch {
+    return {badFiles: [{need: 'ssl_cert_file', path, fault: 'invalid'}]};
+  }
+}

@@ -1,0 +1,111 @@
+import {comparedParameters, targetParameters} from '../../cluster/setup/compared-parameters.ts';
+
+/** The first word of every line about the setup. The second says what the line is about. */
+export const setupMark = 'pgaf_setup';
+
+const list = (names: readonly string[]) => names.map(name => `'${name}'`).join(', ');
+
+/** The last line for each parameter counts. */
+const written = `
+select distinct on (lower(name)) lower(name) as name, setting, sourcefile, sourceline
+  from pg_file_settings where name is not null order by lower(name), seqno desc`;
+
+const changed = (file: string) => `(pg_stat_file(${file}, true)).change`;
+const isUnloaded = (file: string) => `(pg_stat_file(${file}, true)).modification > pg_conf_load_time()`;
+
+/** Changes with the files, the replication role and the tablespaces. `chmod` and `chown` move the time that it reads of a file. */
+export const stampQuery = `
+select md5(concat(pg_postmaster_start_time(), pg_conf_load_time(), pg_is_in_recovery(),
+  (select string_agg(f::text, '') from pg_file_settings f),
+  ${changed(`'.'`)}, ${changed(`current_setting('hba_file')`)},
+  case when current_setting('ssl')::bool then
+    concat(${changed(`current_setting('ssl_key_file')`)}, ${changed(`current_setting('ssl_cert_file')`)}) end,
+  (select string_agg(a::text, '' order by oid) from pg_authid a where rolreplication),
+  (select string_agg(oid::text, '' order by oid) from pg_tablespace),
+  (select count(*) from pg_database where encoding = 0),
+  (select pid from pg_stat_wal_receiver where status = 'streaming')))`;
+
+/** A text leaves the server only if it is known to hold no secret. */
+const shown = (value: string) => `
+case when s.vartype <> 'string' or coalesce(lower(s.name), '') in (${list([...comparedParameters, ...targetParameters])})
+       or ${value} = '' then ${value}
+     else '#' || left(md5(lower(${value})), 4) end`;
+
+/** Reading pg_file_settings sets pending_restart in this session, so it comes first. */
+const mistakesQuery = `
+select jsonb_build_object('mistakes', jsonb_agg(jsonb_build_object(
+    'file', sourcefile, 'line', sourceline, 'name', lower(name), 'error', error) order by seqno))
+  from pg_file_settings where error is not null and sourcefile is not null`;
+
+/** pg_settings does not show the parameters of an application, or of a library that is not loaded. */
+const parametersQuery = `
+select jsonb_build_object('parameters', jsonb_agg(jsonb_build_object(
+    'name', coalesce(w.name, lower(s.name)), 'type', s.vartype, 'unit', s.unit, 'source', s.source, 'context', s.context,
+    'now', ${shown('coalesce(s.setting, current_setting(w.name, true))')},
+    'written', ${shown('w.setting')}, 'default', ${shown('s.boot_val')},
+    'file', w.sourcefile, 'line', w.sourceline, 'pending', s.pending_restart, 'unloaded', ${isUnloaded('w.sourcefile')})))
+  from pg_settings s full join (${written}) w on w.name = lower(s.name)
+ where w.name is not null or s.pending_restart or lower(s.name) in (${list(comparedParameters)})`;
+
+/** Fails when the file cannot be read, so it is a statement of its own. */
+const accessQuery = `
+select jsonb_build_object('access', coalesce(jsonb_agg(to_jsonb(r) || jsonb_build_object('options',
+    array(select regexp_replace(o, '^(ldapbindpasswd|radiussecrets)=.*', '\\1=***') from unnest(r.options) o))), '[]'))
+  from pg_hba_file_rules r`;
+
+const serverQuery = `
+select jsonb_build_object(
+  'started_at', extract(epoch from pg_postmaster_start_time()) * 1000,
+  'owner', session_user,
+  'access_file', current_setting('hba_file'),
+  'access_unloaded', ${isUnloaded(`current_setting('hba_file')`)},
+  'clients', (select jsonb_agg(c) from (
+    select distinct a.usename as user, coalesce(a.datname, 'replication') as database,
+           coalesce(host(a.client_addr), 'local') as address, s.ssl,
+           case when r.rolpassword is null then 'none' when r.rolpassword like 'md5%' then 'md5' else 'scram' end as password,
+           substring(a.application_name from '^pgautofailover_standby_([0-9]{1,9})$')::int as standby
+      from pg_stat_activity a join pg_stat_ssl s using (pid) join pg_authid r on r.oid = a.usesysid
+     where a.backend_type in ('client backend', 'walsender') and (a.application_name <> 'pgaf' or a.pid = pg_backend_pid())
+     order by 1, 2, 3 limit 100) c),
+  'databases', (select jsonb_agg(jsonb_build_object('name', datname, 'encoding', pg_encoding_to_char(encoding)) order by datname)
+    from pg_database where not datistemplate
+     and (datname <> 'postgres' or exists (select from pg_class where oid >= 16384 and relkind = 'r'))),
+  'default_encoding', (select pg_encoding_to_char(encoding) from pg_database where datname = 'template1'))`;
+
+/** Lines with a word, the parameter and a path: what the next start would open. The script then looks at each. */
+const neededFilesQuery = `
+with next as (select s.name, coalesce(w.setting, case when s.source = 'override' then s.setting end, s.boot_val) as value
+                from pg_settings s left join (${written}) w using (name)),
+     switched as (select name from next where lower(value) in ('on', 'true', 'yes', '1', 't', 'y'))
+select concat_ws(' ', 'needs', name, path)
+  from next, lateral (select btrim(each, ' "') as path from unnest(case
+         when name like '%libraries' or name like '%directories' then string_to_array(value, ',') else array[value] end) each) p
+ where path <> '' and path !~ '^@|[[:cntrl:]]' and (name in ('hba_file', 'unix_socket_directories')
+    or name in ('shared_preload_libraries', 'session_preload_libraries')
+       and exists (select from next where name = 'dynamic_library_path' and value = '$libdir')
+    or name = 'log_directory' and 'logging_collector' in (table switched)
+    or name ~ '^ssl_((cert|key|ca|crl|dh_params)_file|ciphers|passphrase_command)$' and 'ssl' in (table switched))
+ order by name desc`;
+
+const oneLine = (query: string) => query.replaceAll(/\s+/g, ' ').trim();
+const asJson = (query: string) => `select '${setupMark} server ' || (${oneLine(query)})::text;`;
+
+/** psql's input for all that a running server knows about its setup. */
+export const setupStatements = [
+  ...[mistakesQuery, parametersQuery, accessQuery, serverQuery].map(asJson),
+  `select 'libraries ' || setting from pg_config where name = 'PKGLIBDIR';`,
+  `${oneLine(neededFilesQuery)};`,
+  // The name becomes part of psql's input.
+  `select 'database ' || datname from pg_database where pg_is_in_recovery() and datallowconn and not datistemplate and datconnlimit <> -2 and datname ~ '^[[:alnum:]_][[:alnum:]_.-]*$';`,
+].join('\n');
+
+/** The libraries that the functions of a database are in. */
+export const librariesStatement = `select distinct 'needs function ' || probin from pg_proc where oid >= 16384 and probin !~ '[[:cntrl:]]' and (probin like '%/%' or current_setting('dynamic_library_path') = '$libdir');`;
+
+/** psql's input with which a standby logs in to its primary as its WAL receiver would. The password stays inside psql. */
+export const replicationLogin = `
+select current_setting('primary_conninfo') ~ 'host=' and pg_is_in_recovery() as follows,
+  current_setting('primary_conninfo') || ' dbname=replication replication=true application_name=pgaf connect_timeout=2' as target \\gset
+\\if :follows
+\\connect -reuse-previous=off :target
+\\endif`.trim();

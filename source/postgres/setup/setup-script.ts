@@ -1,0 +1,102 @@
+import {word} from '../../cluster/exec-command.ts';
+import {asOwnerOnly} from '../owner-only.ts';
+import {findServingServer} from '../serving-server.ts';
+import {librariesStatement, replicationLogin, setupMark, setupStatements} from './setup-queries.ts';
+
+/** `postgres -C` reads the configuration files as a start does, prints one value and ends. It touches nothing in PGDATA. */
+const ofFiles = `
+sed -n -E 's/^(MemTotal|SwapTotal|HugePages_Total|Hugepagesize): *([0-9]+).*/${setupMark} \\1 \\2/p' /proc/meminfo
+stat -f -c '${setupMark} shm %S %b' /dev/shm
+case $(stat -L -c %a .) in *700 | *750) ;; *) bad open data "$data" ;; esac
+[ -e recovery.conf ] && bad invalid leftover "$data/recovery.conf"
+for link in pg_tblspc/*; do
+  [ -L "$link" ] || continue
+  echo "${setupMark} tablespace $(readlink "$link")"
+  if ! [ -d "$link/" ]; then bad missing tablespace "$(readlink "$link")"
+  elif ! [ -w "$link/" ]; then bad unwritable tablespace "$(readlink "$link")"; fi
+done
+read -r program _ <postmaster.opts
+[ -x "$program" ] || program=$(command -v postgres)
+if [ -n "$program" ] && ! said=$("$program" -C port -D "$data" -c lc_messages=C -c log_line_prefix= -c log_destination=stderr -c log_error_verbosity=default -c log_min_messages=warning 2>&1); then
+  printf '%s\\n' "$said" | sed -n 's/^/${setupMark} refusal /p'
+fi`;
+
+/** Looks at what the parameter `$1` names. Of a key it prints only the public half. */
+const lookAtFile = `
+look() {
+  case $1 in
+    *_libraries | function)
+      case $2 in '$libdir'/*) file=$libraries/\${2#*/} ;; */*) file=$2 ;; *) file=$libraries/$2 ;; esac
+      [ -f "$file" ] || [ -f "$file.so" ] || bad missing "$@"
+      return ;;
+    ssl_passphrase_command) asks=yes; return ;;
+    ssl_ciphers) [ -z "$openssl" ] || openssl ciphers -s -tls1_2 "$2" | grep -q . || bad invalid "$@"; return ;;
+    log_directory) [ -e "$2" ] || { [ -w "$(dirname "$2")" ] && return; } ;;
+  esac
+  [ -e "$2" ] || { bad missing "$@"; return; }
+  case $1 in *_director*) [ -w "$2" ] || bad unwritable "$@"; return ;; esac
+  [ -r "$2" ] || { bad unreadable "$@"; return; }
+  case $1 in
+    ssl_ca_file) grep -q 'BEGIN.* CERTIFICATE' "$2" || bad invalid "$@" ;;
+    ssl_cert_file)
+      echo "${setupMark} certificate-file $2"
+      sed -n -e '/BEGIN CERTIFICATE/,/END CERTIFICATE/s/^/${setupMark} certificate /p' -e '/END CERTIFICATE/q' "$2" ;;
+    ssl_key_file)
+      case $(stat -L -c '%u %a' "$2") in
+        "$(id -u) "*00 | '0 '*[04]0) ;;
+        "$(id -u) "* | '0 '*) bad open "$@" ;;
+        *) bad foreign "$@" ;;
+      esac
+      [ -n "$openssl" ] && [ -z "$asks" ] || return
+      public=$(openssl pkey -in "$2" -passin pass: -pubout) || { bad invalid "$@"; return; }
+      echo "${setupMark} key-file $2"
+      echo "$public" | sed -n 's/^/${setupMark} key /p' ;;
+  esac
+}`;
+
+/** A standby has the catalogs of its primary, so it can tell itself which libraries it lacks. */
+const ofServer = `
+${findServingServer}
+export PGPORT="$(sed -n 4p "$pid")" PGCLIENTENCODING=SQL_ASCII PGOPTIONS="$PGOPTIONS -c search_path=pg_catalog -c lc_messages=C"
+ask() { psql -X -q -A -t -w -d postgres; }
+openssl=$(command -v openssl) asks= databases=
+printf '%s\\n' ${word(setupStatements)} | ask | {
+  while read -r word rest; do
+    case $word in
+      ${setupMark}) printf '%s %s\\n' "$word" "$rest" ;;
+      libraries) libraries=$rest ;;
+      database) databases="$databases $rest" ;;
+      needs) look "\${rest%% *}" "\${rest#* }" </dev/null ;;
+    esac
+  done
+  [ -n "$databases" ] || exit
+  for each in $databases; do
+    printf '\\\\connect "%s"\\n%s\\n' "$each" ${word(librariesStatement)}
+  done | ask | sort -u | while read -r _ need file; do look "$need" "$file"; done
+}
+while read -r variable; do export "\${variable:-PGAPPNAME=pgaf}"; done <<END_OF_VARIABLES
+$(tr '\\0' '\\n' <"/proc/$(sed -n 1p "$pid")/environ" | grep -E '^(HOME|PGPASS[A-Z]*|PGSSL[A-Z]*)=')
+END_OF_VARIABLES
+[ -e standby.signal ] || exit
+printf '%s\\n' ${word(replicationLogin)} | ask 2>&1 | sed -n 's/^/${setupMark} replication /p'`;
+
+/** Shell lines that print the setup of the PostgreSQL in `data`. They only read, and need no running server. */
+export const setupLines = `
+(
+cd "$data" && [ -e PG_VERSION ] || exit
+bad() { printf '%s\\n' "${setupMark} bad $*"; }
+${lookAtFile.trim()}
+${ofFiles.trim()}
+${ofServer.trim()}
+) 2>/dev/null </dev/null
+echo '${setupMark} end'`.trim();
+
+/** The lines are too long for the command of an SSH session, so they travel as the first line of the input. */
+export const setupInput = `${setupLines.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`;
+
+/** Takes that line from the input, and no more. */
+export const takeSetup = 'IFS= read -r setup';
+
+export const runSetup = `${asOwnerOnly}\neval "$(printf %b "$setup")"`;
+
+export const setupScript = `${takeSetup}\n${runSetup}`;

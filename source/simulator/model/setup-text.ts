@@ -1,0 +1,28 @@
+import {setupMark} from '../../postgres/setup/setup-queries.ts';
+import {dataDirectory} from './places.ts';
+import type {World} from './world.ts';
+
+const access = [
+  {line_number: 1, type: 'local', database: ['all'], user_name: ['all'], auth_method: 'trust'},
+  {
+    ...{line_number: 2, type: 'host', database: ['all', 'replication'], user_name: ['all']},
+    ...{address: 'all', auth_method: 'scram-sha-256'},
+  },
+];
+
+/** What the console's look at the setup of a container prints. Every simulated server is set up alike, and correctly. */
+export function setupText(world: World, host: string, container: string): string {
+  const found = world.postgres(host, container);
+  const server = found.ok && {
+    started_at: found.value.startedAt,
+    owner: 'postgres',
+    mistakes: null,
+    parameters: null,
+    access_file: `${dataDirectory}/pg_hba.conf`,
+    access,
+    databases: [...found.value.catalog.databases.keys()].map(name => ({name, encoding: 'UTF8'})),
+    default_encoding: 'UTF8',
+  };
+  const lines = ['shm 4096 524288', ...(server ? [`server ${JSON.stringify(server)}`] : []), 'end'];
+  return lines.map(line => `${setupMark} ${line}\n`).join('');
+}
