@@ -3,11 +3,12 @@ import {formatLsn, type Lsn, parseLsn} from '../cluster/lsn.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {containerOwner} from '../docker/container-owner.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
+import {type BackupTotal, backupTotal} from './backup-total.ts';
 import type {BackupNode, BackupSource} from './choose-source.ts';
 import {type BackupDescription, backupFormat, dataFile, walFile} from './description.ts';
 import {type HeldWal, holdWal, type ServerFacts} from './held-wal.ts';
 import {connectedArgv, lastWords, type NodePlace, openConnected} from './node-session.ts';
-import {segmentName, type WalRange, walRangeIn} from './wal-range.ts';
+import {segmentCount, segmentName, type WalRange, walRangeIn} from './wal-range.ts';
 import {type WrittenFile, writeStream} from './write-stream.ts';
 
 type BackupEdges = {
@@ -53,15 +54,20 @@ export async function takeBackup(order: BackupOrder, edges: BackupEdges): Promis
     const possible = checkFacts(facts);
     const checked = possible.ok ? await order.check(facts) : possible;
     if (!checked.ok) return checked;
-    const base = await copyBase(place.value, order, facts, edges);
+    const total = backupTotal(held.value);
+    const base = await copyBase(place.value, order, total, edges);
     if (!base.ok) return base;
+    await total.settled();
     const range = walRangeIn(base.value.tail);
     if (range === undefined)
       return bad('command-failed', 'the primary changed during the backup', {remedy: 'run `pgaf backup` again'});
     const end = await endOfCommits(held.value, place.value, primary, range, edges);
     if (!end.ok) return end;
-    const wal = await copyWal(place.value, order.folder, range, end.value.lsn, facts.segmentBytes, edges);
+    const copied = base.value.bytes;
+    const progress = (bytes: number, walBytes: number) => order.progress(copied + bytes, copied + walBytes);
+    const wal = await copyWal(place.value, {...order, progress}, range, end.value.lsn, facts.segmentBytes, edges);
     if (!wal.ok) return wal;
+    progress(wal.value.bytes, wal.value.bytes);
     const {cluster, formation} = order;
     return good({
       format: backupFormat,
@@ -100,17 +106,25 @@ function checkFacts({tablespaces}: ServerFacts): Outcome<void> {
 async function copyBase(
   place: NodePlace,
   {folder, rate, progress}: BackupOrder,
-  {bytes: totalBytes}: ServerFacts,
+  total: BackupTotal,
   {mark, signal}: BackupEdges,
 ): Promise<Outcome<WrittenFile>> {
   // A checkpoint at once costs a standby some writes; a primary is given the time that its own checkpoints take.
   const checkpoint = place.node.role === 'standby' ? 'fast' : 'spread';
   const argv = [
     ...['pg_basebackup', '--pgdata=-', '--format=tar', '--wal-method=fetch', `--checkpoint=${checkpoint}`],
-    ...['--manifest-checksums=SHA256', '--no-estimate-size', '--no-password', '--label=pgaf backup'],
+    ...['--manifest-checksums=SHA256', '--progress', '--verbose', '--no-password', '--label=pgaf backup'],
     ...(rate === undefined ? [] : [`--max-rate=${rate}`]),
   ];
-  return copy(place, argv, `base${mark}`, join(folder, dataFile), signal, bytes => progress(bytes, totalBytes));
+  return copy(
+    place,
+    argv,
+    `base${mark}`,
+    join(folder, dataFile),
+    signal,
+    bytes => progress(bytes, total.bytes()),
+    total.hear,
+  );
 }
 
 /** tar says with 1 that a file has changed meanwhile, as the newest WAL file does. */
@@ -124,7 +138,7 @@ const walScript =
  */
 function copyWal(
   place: NodePlace,
-  folder: string,
+  {folder, progress}: BackupOrder,
   range: WalRange,
   end: Lsn,
   segmentBytes: number,
@@ -132,7 +146,8 @@ function copyWal(
 ): Promise<Outcome<WrittenFile>> {
   const names = [range.end - 1n, end].map(lsn => segmentName(lsn, segmentBytes));
   const argv = ['sh', '-c', walScript, 'wal', ...names];
-  return copy(place, argv, `tail${mark}`, join(folder, walFile), signal, () => undefined);
+  const totalBytes = segmentCount(range.end - 1n, end, segmentBytes) * segmentBytes;
+  return copy(place, argv, `tail${mark}`, join(folder, walFile), signal, bytes => progress(bytes, totalBytes));
 }
 
 async function copy(
@@ -142,11 +157,13 @@ async function copy(
   path: string,
   signal: AbortSignal,
   progress: (bytes: number) => void,
+  hear: (stderr: Buffer) => void = () => undefined,
 ): Promise<Outcome<WrittenFile>> {
   const opened = await openConnected(place, argv, mark, signal);
   if (!opened.ok) return opened;
   const session = opened.value;
   const words = lastWords(session.stderr);
+  session.stderr.on('data', hear);
   const written = await writeStream(session.stdout, path, progress);
   if (!written.ok) session.close();
   const {exitCode, problem} = await session.ended;

@@ -21,3 +21,8 @@ export function segmentName(lsn: bigint, segmentBytes: number): string {
   const hex = (part: bigint) => part.toString(16).toUpperCase().padStart(8, '0');
   return `${hex(number / inOneFile)}${hex(number % inOneFile)}`;
 }
+
+/** The number of WAL files from the one with a position to the one with a later position. */
+export function segmentCount(from: bigint, to: bigint, segmentBytes: number): number {
+  return Number(to / BigInt(segmentBytes) - from / BigInt(segmentBytes)) + 1;
+}

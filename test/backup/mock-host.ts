@@ -44,7 +44,11 @@ export function mockHost(name: string, answer: (command: string, statement?: str
     stdin.on('data', chunk => received.push(chunk));
     if (command.includes(' -i ') && command.includes(' run ') && lost === undefined) stdin.on('end', finish);
     else setImmediate(finish);
-    return good({...common, stdout: Readable.from([Buffer.from(output)]), stderr: Readable.from([stderr])});
+    return good({
+      ...common,
+      stdout: Readable.from([Buffer.from(output)]),
+      stderr: Readable.from([Buffer.from(stderr)]),
+    });
   };
   const run = async (argv: readonly string[]): Promise<Outcome<CommandResult>> => {
     const command = argv.join(' ');

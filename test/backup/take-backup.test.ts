@@ -3,7 +3,10 @@ import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {describe, expect, onTestFinished, test, vi} from 'vitest';
+import {backupTotal} from '../../source/backup/backup-total.ts';
 import type {BackupNode} from '../../source/backup/choose-source.ts';
+import {bytesOf} from '../../source/backup/description.ts';
+import type {HeldWal} from '../../source/backup/held-wal.ts';
 import {type BackupOrder, takeBackup} from '../../source/backup/take-backup.ts';
 import {verifyBackup, verifyScript} from '../../source/backup/verify-backup.ts';
 import {bad, good} from '../../source/cluster/problem.ts';
@@ -77,6 +80,23 @@ describe('taking a backup', () => {
     });
     expect(readFileSync(join(folder, 'base.tar'), 'utf8')).toBe(`the data ${manifest}`);
     expect(openSessions()).toBe(0);
+  });
+
+  test('counts the whole of PGDATA and the WAL in its progress, which ends at the stored size', async () => {
+    const stderr =
+      'pg_basebackup: write-ahead log start point: 0/2000028 on timeline 3\n   0/5000 kB (0%), 0/1 tablespace\n';
+    const held: HeldWal = {facts, ask: async () => good('0/4000000'), release: () => undefined};
+    const total = backupTotal(held);
+    expect(total.bytes()).toBe(facts.bytes + 2 * facts.segmentBytes);
+    total.hear(Buffer.from(`${stderr}9000/9000 kB (100%), 0/1 tablespace\n`));
+    await total.settled();
+    expect(total.bytes()).toBe(5000 * 1024 + 4 * facts.segmentBytes);
+
+    const {edges, order} = stage();
+    const told: number[][] = [];
+    const taken = await takeBackup({...order, progress: (...both) => told.push(both)}, edges);
+    const stored = taken.ok ? bytesOf(taken.value) : 0;
+    expect(told.at(-1)).toEqual([stored, stored]);
   });
 
   test('copies the WAL files from the end of the base backup on', async () => {

@@ -1,0 +1,47 @@
+import {type Lsn, parseLsn} from '../cluster/lsn.ts';
+import {LineSplitter} from '../logs/line-splitter.ts';
+import type {HeldWal} from './held-wal.ts';
+import {segmentCount} from './wal-range.ts';
+
+/** How large a backup becomes, while it is being taken. */
+export type BackupTotal = {
+  /** Takes the standard error of `pg_basebackup --progress --verbose`. */
+  hear(chunk: Buffer): void;
+  bytes(): number;
+  /** Resolves when the connection is free for other questions. */
+  settled(): Promise<void>;
+};
+
+const positionStatement =
+  'select case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_insert_lsn() end';
+
+/**
+ * PGDATA as pg_basebackup has measured it, and the WAL since the start of the backup, which grows while applications write. The last WAL file is
+ * stored a second time, with the newest commits.
+ */
+export function backupTotal({facts, ask}: HeldWal): BackupTotal {
+  let dataBytes = facts.bytes;
+  let start: Lsn | undefined;
+  let segments = 1;
+  let asking: Promise<void> | undefined;
+  const countSegments = async (from: Lsn) => {
+    const answer = await ask(positionStatement);
+    const position = answer.ok ? parseLsn(answer.value) : undefined;
+    if (position !== undefined) segments = Math.max(segments, segmentCount(from, position, facts.segmentBytes));
+    asking = undefined;
+  };
+  const lines = new LineSplitter(all => {
+    for (const line of all) {
+      start ??= parseLsn(/write-ahead log start point: (\S+)/.exec(line)?.[1]);
+      const [, done, total] = /^ *(\d+)\/(\d+) kB/.exec(line) ?? [];
+      // In the end pg_basebackup adds the WAL to both numbers.
+      if (Number(done) < Number(total)) dataBytes = Number(total) * 1024;
+    }
+    if (start !== undefined) asking ??= countSegments(start);
+  });
+  return {
+    hear: chunk => lines.push(chunk),
+    bytes: () => dataBytes + (segments + 1) * facts.segmentBytes,
+    settled: async () => asking,
+  };
+}
