@@ -32,7 +32,7 @@ const startPrograms = [
   'test/{ssh,install,robot,simulator/embedded,simulator/host-server}/**',
   'test/**/*-embedded.test.ts',
   'test/{terminal/terminal,simulator/troubled-life}.test.ts',
-  'test/{monitor/monitor,postgres/postgres,contract/contract,logs/postgres-files,logs/tar-archive,triage/read-sources}.test.ts',
+  'test/{monitor/monitor,postgres/postgres,contract/contract,logs/postgres-files,logs/damaged-log,logs/tar-archive,triage/read-sources}.test.ts',
   'test/{console/bootstrap-page,connect/application-page,commands/act-cut-off,bootstrap/container-scripts,bootstrap/gate-script}.test.ts',
 ];
 

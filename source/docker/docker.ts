@@ -36,23 +36,6 @@ export function dockerExec(
 /** Docker keeps the first of these keys back until the next one comes: its own are ctrl-p and ctrl-q, which every shell needs. Nobody types this. */
 const detachKeys = 'ctrl-@,ctrl-^,ctrl-@,ctrl-^,ctrl-@,ctrl-^,ctrl-@';
 
-/** The argv of `docker logs`, always with timestamps. `since` is a timestamp as docker prints it, or a duration such as 15m. */
-export function dockerLogs(
-  docker: readonly string[],
-  container: string,
-  options: {tail?: number | 'all'; since?: string; follow?: boolean} = {},
-): string[] {
-  return [
-    ...docker,
-    'logs',
-    '--timestamps',
-    ...(options.follow === true ? ['--follow'] : []),
-    ...(options.tail === undefined ? [] : ['--tail', String(options.tail)]),
-    ...(options.since === undefined ? [] : ['--since', options.since]),
-    container,
-  ];
-}
-
 /** A command line has room for 128 kB, and an id takes 65 bytes. */
 const inspectedAtOnce = 500;
 

@@ -7,6 +7,7 @@ import {EntryReader} from './entry-reader.ts';
 import {LineDecoder} from './line-decoder.ts';
 import {cleanLine, withoutEnd} from './line-wrapping.ts';
 import {type LogInput, remark} from './log-input.ts';
+import {OwnEntries} from './own-entries.ts';
 import {readPostgresFiles} from './postgres-files.ts';
 
 type ContainerInputOptions = {
@@ -26,6 +27,8 @@ type ContainerInputOptions = {
 };
 
 const longestLine = 1024 * 1024;
+/** More than a clock is ever set back. Milliseconds. */
+const staleMs = 12 * 3_600_000;
 
 /** What pg_autoctl and everything before it writes: `docker logs`. */
 export function dockerLogInput(options: ContainerInputOptions): LogInput {
@@ -83,8 +86,12 @@ export function postgresLogInput(options: ContainerInputOptions): LogInput {
       let newest = 0;
       /** Up to here entries come a second time. */
       let repeatedUntil = 0;
+      /** A file whose name has come again may still begin with the lines of that time: PostgreSQL empties it only if it runs at the rotation. */
+      let staleUntil = 0;
+      const own = new OwnEntries();
       const reader = new EntryReader({now: clock.now, isCut: true, component: 'postgres'}, entry => {
-        if (entry.order <= repeatedUntil) return;
+        if (!own.accept(entry) || entry.order <= Math.max(repeatedUntil, staleUntil)) return;
+        staleUntil = 0;
         newest = entry.order;
         listener.entry(entry);
       });
@@ -107,13 +114,18 @@ export function postgresLogInput(options: ContainerInputOptions): LogInput {
       const files = readPostgresFiles(
         {...options, begin: tail === undefined ? {since} : {lines: tail}},
         {
-          bytes: chunk => decoder.push(chunk),
+          bytes(chunk, copiedAt) {
+            if (copiedAt !== own.copiedAt) settle();
+            own.copiedAt = copiedAt;
+            decoder.push(chunk);
+          },
           caughtUp() {
             settle();
             listener.caughtUp();
           },
           continues(file) {
             if (options.follow) say(`PostgreSQL's log continues in ${file}`);
+            if (options.follow) staleUntil = newest - staleMs;
           },
           resumed(isExact) {
             say("PostgreSQL's log is read again from where it was interrupted");

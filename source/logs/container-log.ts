@@ -2,18 +2,19 @@ import type {EdgeClock} from '../cluster/back-off.ts';
 import {maskLine} from '../cluster/mask-passwords.ts';
 import {good, type Problem} from '../cluster/problem.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
-import {containerRuns, dockerLogs} from '../docker/docker.ts';
+import {containerRuns} from '../docker/docker.ts';
 import {dockerProblem} from '../docker/docker-problem.ts';
 import {keepRunning, type ProcessEnd} from '../docker/keep-running.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
 import {safeLine} from '../text/safe-line.ts';
 import {LineSplitter} from './line-splitter.ts';
 import {ResumePoint} from './resume-point.ts';
+import {damageMark, dockerLogArgv} from './scripts/docker-log.ts';
 import {TimestampReader} from './timestamp.ts';
 
 /**
  * One line of a container's log. `at` is milliseconds since 1970 by that host's clock; `text` has no control sequences. A `gap` is our
- * own remark on the log: that the container stopped, or that we were away.
+ * own remark on the log: that the container stopped, that we were away, or that lines are missing.
  */
 export type LogLine = {at: number; stream: 'stdout' | 'stderr' | 'gap'; text: string};
 
@@ -69,6 +70,8 @@ export function followContainerLog(options: ContainerLogOptions, listener: Conta
   let state: Sample<{following: true}> | undefined;
   let interruption: {since: number; stopped: boolean} | undefined;
   let lastAt: number | undefined;
+  /** Lines are missing before the next one. */
+  let isDamaged = false;
   /** docker's own words on its standard error, which carry no timestamp. */
   let complaint = '';
 
@@ -82,12 +85,15 @@ export function followContainerLog(options: ContainerLogOptions, listener: Conta
       for (const line of raw) {
         const stamped = timestamps.split(line);
         if (stamped === undefined) {
-          if (stream === 'stderr') complaint = `${complaint}${line}\n`.slice(-4096);
+          if (line === damageMark) isDamaged = true;
+          else if (stream === 'stderr') complaint = `${complaint}${line}\n`.slice(-4096);
           continue;
         }
         if (!resume.accept(stamped.stamp)) continue;
         if (interruption !== undefined)
           lines.push({at: stamped.at, stream: 'gap', text: resumedText(interruption, clock.now())});
+        if (isDamaged && stream === 'stderr') lines.push({at: stamped.at, stream: 'gap', text: damageText});
+        isDamaged &&= stream !== 'stderr';
         interruption = undefined;
         lastAt = stamped.at;
         lines.push({at: stamped.at, stream, text: clean(stamped.text, plain)});
@@ -118,7 +124,7 @@ export function followContainerLog(options: ContainerLogOptions, listener: Conta
       // Docker counts the seconds back from when it is asked, by the clock of its host.
       const age = options.since === undefined ? undefined : Math.ceil((clock.now() - options.since) / 1000);
       const begin = {tail: options.tail, ...(age === undefined ? {} : {since: `${age}s`})};
-      return good(dockerLogs(docker, container, {follow, ...(since === undefined ? begin : {since})}));
+      return good(dockerLogArgv(docker, container, {follow, ...(since === undefined ? begin : {since})}));
     },
     deadlineMs: 10_000,
     inBulk: !follow,
@@ -137,6 +143,8 @@ export function followContainerLog(options: ContainerLogOptions, listener: Conta
         if (end.exitCode === null || end.problem !== undefined) splitter.reset();
         else splitter.end();
       }
+      if (isDamaged) listener.lines([gap(damageText)]);
+      isDamaged = false;
       if (!follow) {
         kept.close();
         listener.ended?.(end.exitCode === 0 && end.problem === undefined ? undefined : whyEnded(end));
@@ -171,6 +179,9 @@ export function followContainerLog(options: ContainerLogOptions, listener: Conta
     truncated: () => stdout.splitter.truncated + stderr.splitter.truncated,
   };
 }
+
+/** Stands before the first line behind a damaged place. */
+export const damageText = "lines are missing here: Docker's log file is damaged, as after a power cut";
 
 /** Why the log of a container stands still. */
 export function notRunning(container: string, host: string): Problem {

@@ -5,7 +5,7 @@ import {dockerProblem} from '../docker/docker-problem.ts';
 import {keepRunning} from '../docker/keep-running.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
 import {notRunning} from './container-log.ts';
-import {noFolderStatus, postgresFilesScript, tooEarlyStatus} from './postgres-files-script.ts';
+import {noFolderStatus, postgresFilesScript, replacedStatus, tooEarlyStatus} from './scripts/postgres-files.ts';
 import {partOfFiles, readStoppedFiles} from './stopped-files.ts';
 
 type PostgresFilesOptions = {
@@ -21,8 +21,8 @@ type PostgresFilesOptions = {
 };
 
 type PostgresFilesListener = {
-  /** Whole lines, each with its end. */
-  bytes(chunk: Buffer): void;
+  /** Whole lines, each with its end. `copiedAt`: when the files came from another node, by the host's clock; 0: they did not. */
+  bytes(chunk: Buffer, copiedAt: number): void;
   /** What there was has been read; what comes from here on is new. */
   caughtUp?(): void;
   /** PostgreSQL writes into another file now. */
@@ -41,10 +41,13 @@ type PostgresFilesListener = {
  * the newest of the files are copied out of it.
  */
 export function readPostgresFiles(options: PostgresFilesOptions, listener: PostgresFilesListener) {
-  const {host, docker, container, follow, begin, onlyLastWords, clock} = options;
+  const {host, docker, container, follow, onlyLastWords, clock} = options;
+  let {begin} = options;
   let process: RemoteProcess | undefined;
   /** The file that is read, and where in it the next line begins. */
-  let place: {file: string; offset: number} | undefined;
+  let place: Place | undefined;
+  /** When lines came last, by this machine's clock. */
+  let heardAt: number | undefined;
   let isInterrupted = false;
   let pieces: FilePieces | undefined;
   const closing = new AbortController();
@@ -52,13 +55,20 @@ export function readPostgresFiles(options: PostgresFilesOptions, listener: Postg
   let stopped: Promise<void> | undefined;
   let isReadingStopped = false;
 
-  const take = (file: string, offset: number, data: Buffer) => {
+  const take = (next: Place, data: Buffer) => {
     if (isInterrupted) listener.resumed(place !== undefined);
-    else if (place !== undefined && place.file !== file) listener.continues(file);
+    else if (place !== undefined && place.file !== next.file) listener.continues(next.file);
     isInterrupted = false;
     stopped = undefined;
-    place = {file, offset};
-    listener.bytes(data);
+    place = next;
+    heardAt = clock.now();
+    listener.bytes(data, next.copiedAt);
+  };
+
+  /** The place is in no file any more. The files that have changed since the last line have what follows it. */
+  const forgetPlace = () => {
+    place = undefined;
+    if (heardAt !== undefined) begin = {since: heardAt - lateMs};
   };
 
   const readStopped = async (): Promise<Problem | undefined> => {
@@ -66,10 +76,17 @@ export function readPostgresFiles(options: PostgresFilesOptions, listener: Postg
     const files = await readStoppedFiles({host, docker, container, onlyLastWords, signal: closing.signal});
     if (closing.signal.aborted) return undefined;
     if (!files.ok) return files.problem;
-    for (const {name, size, data} of partOfFiles(files.value, place ?? begin)) {
-      place = Number.isNaN(size) ? undefined : {file: name, offset: size};
+    const {copiedAt} = files.value;
+    const isKnown = files.value.files.some(({name, size}) => name === place?.file && size >= place.offset);
+    if (place !== undefined && (!isKnown || place.copiedAt !== copiedAt)) {
+      forgetPlace();
+      listener.resumed(false);
+    }
+    for (const {name, size, data} of partOfFiles(files.value.files, place ?? begin)) {
+      place = Number.isNaN(size) ? undefined : {file: name, offset: size, copiedAt, sum: '0'};
       isInterrupted = true;
-      listener.bytes(data);
+      heardAt = clock.now();
+      listener.bytes(data, copiedAt);
     }
     return undefined;
   };
@@ -84,6 +101,10 @@ export function readPostgresFiles(options: PostgresFilesOptions, listener: Postg
 
   const problemOfStatus = (exitCode: number | null, stderr: string): Problem | undefined => {
     if (exitCode === 0 || exitCode === tooEarlyStatus) return undefined;
+    if (exitCode === replacedStatus) {
+      const message = `PostgreSQL's log in ${container} on ${host.name} was replaced while it was being read`;
+      return follow ? undefined : bad('command-failed', message, {remedy: 'read it again'}).problem;
+    }
     // A container that stops or is killed takes what runs in it along.
     if (exitCode !== null && exitCode > 128 && stderr === '') return notRunning(container, host.name);
     if (exitCode !== noFolderStatus) return dockerProblem({exitCode, stderr, host: host.name, docker, container});
@@ -100,7 +121,8 @@ export function readPostgresFiles(options: PostgresFilesOptions, listener: Postg
         'lines' in begin
           ? ['lines', String(begin.lines)]
           : ['seconds', String(Math.ceil((clock.now() - begin.since) / 1000))];
-      const from = place === undefined ? first : [place.file, String(place.offset)];
+      const from =
+        place === undefined ? first : [place.file, String(place.offset), String(place.copiedAt / 1000), place.sum];
       const argv = ['sh', '-c', postgresFilesScript, 'pgaf', follow ? '1' : '0', ...from];
       return good(dockerExec(docker, container, argv, {interactive: true, environment: {LC_ALL: 'C'}}));
     },
@@ -125,6 +147,7 @@ export function readPostgresFiles(options: PostgresFilesOptions, listener: Postg
         return;
       }
       isInterrupted ||= place !== undefined;
+      if (exitCode === replacedStatus) forgetPlace();
       if (isStopped && stopped === undefined) stopped = followStopped(why);
       else if (why !== undefined) listener.problem(why);
     },
@@ -145,7 +168,13 @@ export function readPostgresFiles(options: PostgresFilesOptions, listener: Postg
   };
 }
 
-type PieceListener = (file: string, offset: number, data: Buffer) => void;
+/** A line may have been on its way for this long. Milliseconds. */
+const lateMs = 60_000;
+
+/** A place in a file, and what the script recognizes the file by. */
+type Place = {file: string; offset: number; copiedAt: number; sum: string};
+
+type PieceListener = (behind: Place, data: Buffer) => void;
 
 /** Takes apart what the script sends, and gives out whole lines with the place behind them in their file. */
 class FilePieces {
@@ -153,9 +182,9 @@ class FilePieces {
   readonly #onPresentEnd: () => void;
   /** The first line of a piece, as far as it has come, or the half line of its file. */
   #rest: Buffer = Buffer.alloc(0);
-  #piece: {file: string; offset: number; left: number} | undefined;
+  #piece: {place: Place; left: number} | undefined;
   /** A line whose end has not come, and where it begins. */
-  #half: {file: string; offset: number; data: Buffer} = {file: '', offset: 0, data: Buffer.alloc(0)};
+  #half: {place: Place; data: Buffer} | undefined;
 
   constructor(onLines: PieceListener, onPresentEnd: () => void) {
     this.#onLines = onLines;
@@ -168,7 +197,8 @@ class FilePieces {
       if (this.#piece === undefined) {
         const end = this.#rest.indexOf('\n');
         if (end === -1) return;
-        const [, offset, length, file] = /^(\d+) (\d+) (.*)$/.exec(this.#rest.toString('utf8', 0, end)) ?? [];
+        const [, offset, length, copied, sum = '0', file] =
+          /^(\d+) (\d+) (\d+) (\d+) (.*)$/.exec(this.#rest.toString('utf8', 0, end)) ?? [];
         this.#rest = this.#rest.subarray(end + 1);
         // Not of the script: a greeting, for example.
         if (file === undefined) continue;
@@ -176,34 +206,38 @@ class FilePieces {
           this.#onPresentEnd();
           continue;
         }
-        this.#piece = {file, offset: Number(offset), left: Number(length)};
+        this.#piece = {
+          place: {file, offset: Number(offset), copiedAt: Number(copied) * 1000, sum},
+          left: Number(length),
+        };
       }
-      const {file, offset, left} = this.#piece;
+      const {place, left} = this.#piece;
       const data = this.#rest.subarray(0, left);
       this.#rest = this.#rest.subarray(data.length);
-      this.#piece = data.length === left ? undefined : {file, offset: offset + data.length, left: left - data.length};
-      this.#give(file, offset, data);
+      this.#piece = data.length === left ? undefined : {place: moved(place, data.length), left: left - data.length};
+      this.#give(place, data);
     }
   }
 
   /** The last line of a file may lack its end. */
   end(): void {
-    const {file, offset, data} = this.#half;
-    if (data.length === 0) return;
-    this.#half = {file, offset: offset + data.length, data: Buffer.alloc(0)};
-    this.#onLines(file, offset + data.length, Buffer.concat([data, Buffer.from('\n')]));
+    const half = this.#half;
+    this.#half = undefined;
+    if (half === undefined || half.data.length === 0) return;
+    this.#onLines(moved(half.place, half.data.length), Buffer.concat([half.data, Buffer.from('\n')]));
   }
 
-  #give(file: string, offset: number, data: Buffer): void {
-    if (this.#half.file !== file) {
-      this.end();
-      this.#half = {file, offset, data: Buffer.alloc(0)};
-    }
-    const begun = this.#half;
-    const whole = begun.data.length === 0 ? data : Buffer.concat([begun.data, data]);
+  #give(place: Place, data: Buffer): void {
+    if (this.#half?.place.file !== place.file) this.end();
+    const begun = this.#half?.data ?? Buffer.alloc(0);
+    const whole = begun.length === 0 ? data : Buffer.concat([begun, data]);
     const end = whole.lastIndexOf('\n') + 1;
-    const begin = offset - begun.data.length;
-    this.#half = {file, offset: begin + end, data: Buffer.from(whole.subarray(end))};
-    if (end > 0) this.#onLines(file, begin + end, whole.subarray(0, end));
+    const behind = moved(place, end - begun.length);
+    this.#half = {place: behind, data: Buffer.from(whole.subarray(end))};
+    if (end > 0) this.#onLines(behind, whole.subarray(0, end));
   }
+}
+
+function moved(place: Place, bytes: number): Place {
+  return {...place, offset: place.offset + bytes};
 }

@@ -2,6 +2,7 @@ import {good, type Outcome, type Problem} from '../cluster/problem.ts';
 import {inspectionFormat, parseInspection} from '../docker/container-inspection.ts';
 import {dockerProblem} from '../docker/docker-problem.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
+import {copyMarks} from './scripts/postgres-files.ts';
 import {type ArchivedFile, filesInArchive} from './tar-archive.ts';
 
 type StoppedFilesOptions = {
@@ -16,8 +17,13 @@ type StoppedFilesOptions = {
 /** Of PostgreSQL's logs in a stopped container, the newest of this many bytes are read. PostgreSQL begins a new file after 10 MB. */
 const mostBytes = 16 * 1024 * 1024;
 const lastWordsBytes = 2 * 1024 * 1024;
-/** Passes on the last $1 bytes of what the command behind them prints, as an archive of all logs may be large. */
-export const endOfOutputScript = 'most=$1; shift; "$@" | tail -c "$most"';
+/** Enough of an archive for the name and the time of its first file. */
+const headerBytes = 4096;
+/** Passes on the `head` or the `tail` ($1), of $2 bytes, of what the command behind them prints, as an archive of all logs may be large. */
+export const partOfOutputScript = 'part=$1 most=$2; shift 2; "$@" | "$part" -c "$most"';
+
+/** Oldest first. `copiedAt`: when they came from another node with PGDATA; 0: they did not. */
+type StoppedFiles = {files: readonly ArchivedFile[]; copiedAt: number};
 
 /** Docker copies the whole folder to find its end. */
 const deadlineMs = 60_000;
@@ -26,10 +32,10 @@ const deadlineMs = 60_000;
 const usualData = ['/var/lib/postgres/pgaf', '/var/lib/postgresql/pgaf', '/var/lib/postgresql/data'];
 
 /**
- * The log files that PostgreSQL has left in a container that does not run, oldest first. `docker cp` reads them out of it and changes nothing. None:
+ * The log files that PostgreSQL has left in a container that does not run. `docker cp` reads them out of it and changes nothing. None:
  * there are no such files.
  */
-export async function readStoppedFiles(options: StoppedFilesOptions): Promise<Outcome<readonly ArchivedFile[]>> {
+export async function readStoppedFiles(options: StoppedFilesOptions): Promise<Outcome<StoppedFiles>> {
   const {host, docker, container, signal} = options;
   const inspected = await host.run([...docker, 'inspect', '--format', inspectionFormat, container], {
     deadlineMs,
@@ -43,13 +49,34 @@ export async function readStoppedFiles(options: StoppedFilesOptions): Promise<Ou
     if (!current.ok) return current;
     const place = currentPlace(current.value[0]?.data.toString() ?? '');
     const inside = (path: string) => (path.startsWith('/') ? path : `${folder}/${path}`);
-    const newest = options.onlyLastWords === true ? await copied(options, inside(place.file)) : good([]);
-    const files = newest.ok && newest.value.length === 0 ? await copied(options, inside(place.folder)) : newest;
-    if (!files.ok) return files;
-    const own = files.value.filter(({name}) => name === '' || name.endsWith(place.end));
-    if (own.length > 0) return good(own.map(withoutFolder).sort(byAge));
+    const newest = await copied(options, inside(place.file));
+    if (!newest.ok) return newest;
+    const isEnough = options.onlyLastWords === true && newest.value.length > 0;
+    const all = isEnough ? newest : await copied(options, inside(place.folder));
+    if (!all.ok) return all;
+    const own = (files: readonly ArchivedFile[]) =>
+      files.filter(({name}) => name === '' || name.endsWith(place.end)).map(withoutFolder);
+    const files = withoutGaps(own(all.value), own(newest.value)).toSorted(byAge);
+    if (files.length === 0) continue;
+    const copiedAt = inside(place.file).startsWith(`${folder}/`) ? await timeOfCopy(options, folder) : 0;
+    return good({files, copiedAt});
   }
-  return good([]);
+  return good({files: [], copiedAt: 0});
+}
+
+/**
+ * Docker sends a folder in the order of its names, and of a large one only the end is read. With names such as postgresql-Mon.log that end is not the
+ * newest part: then the current file alone is.
+ */
+function withoutGaps(ofFolder: readonly ArchivedFile[], current: readonly ArchivedFile[]): readonly ArchivedFile[] {
+  const [newest] = current;
+  if (newest === undefined) return ofFolder;
+  return ofFolder.some(({name, size}) => name === newest.name && size === newest.size) ? ofFolder : current;
+}
+
+async function timeOfCopy(options: StoppedFilesOptions, data: string): Promise<number> {
+  const marks = await Promise.all(copyMarks.map(name => copied(options, `${data}/${name}`, 'head')));
+  return Math.max(0, ...marks.map(mark => (mark.ok ? mark.value[0]?.modifiedAt || 0 : 0)));
 }
 
 /** Where the wanted part of the files begins: behind a place in one of them, at the last lines, or at the files that were written after a moment. */
@@ -122,11 +149,12 @@ function byAge(one: ArchivedFile, other: ArchivedFile): number {
 async function copied(
   {host, docker, container, signal, onlyLastWords = false}: StoppedFilesOptions,
   path: string,
+  part: 'head' | 'tail' = 'tail',
 ): Promise<Outcome<readonly ArchivedFile[]>> {
   const copy = [...docker, 'cp', `${container}:${path}`, '-'];
   const deadline = AbortSignal.timeout(deadlineMs);
-  const most = onlyLastWords ? lastWordsBytes : mostBytes;
-  const argv = ['sh', '-c', endOfOutputScript, 'pgaf', String(most), ...copy];
+  const most = part === 'head' ? headerBytes : onlyLastWords ? lastWordsBytes : mostBytes;
+  const argv = ['sh', '-c', partOfOutputScript, 'pgaf', part, String(most), ...copy];
   const started = await host.stream(argv, {deadlineMs, signal: AbortSignal.any([signal, deadline])});
   if (!started.ok) return started;
   const chunks: Buffer[] = [];
@@ -140,7 +168,7 @@ async function copied(
   if (problem !== undefined) return {ok: false, problem};
   const files = filesInArchive(Buffer.concat(chunks));
   if (files.length > 0 || stderr.trim() === '' || isMissing.test(stderr)) return good(files);
-  // The status is that of tail.
+  // The status is that of head or tail.
   return {ok: false, problem: dockerProblem({exitCode: 1, stderr, host: host.name, docker, container})};
 }
 

@@ -1,6 +1,8 @@
 import type {Problem} from '../cluster/problem.ts';
+import {damageText} from '../logs/container-log.ts';
 import type {LogEntry} from '../logs/log-entry.ts';
 import type {LogInput, RunningInput} from '../logs/log-input.ts';
+import {dayTime} from './time-text.ts';
 
 /** What was read of a log, oldest first; the problem that kept the rest from being read. */
 type ReadLog = {entries: readonly LogEntry[]; problem: Problem | undefined};
@@ -10,17 +12,22 @@ export function readLog(input: LogInput, deadlineMs: number, most: number): Prom
   const {promise, resolve} = Promise.withResolvers<ReadLog>();
   let entries: LogEntry[] = [];
   let last: Problem | undefined;
+  let damage: Problem | undefined;
   let running: RunningInput | undefined;
   const finish = (problem: Problem | undefined) => {
     clearTimeout(timer);
     running?.close();
-    resolve({entries: entries.slice(-most), problem});
+    resolve({entries: entries.slice(-most), problem: problem ?? damage});
   };
   const timer = setTimeout(() => {
     finish(last ?? {kind: 'timeout', message: `not read within ${deadlineMs / 1000} s`});
   }, deadlineMs);
   running = input.start({
     entry(entry) {
+      if (entry.component === 'pgaf' && entry.message === damageText) {
+        const message = `some lines before ${dayTime(entry.order)}Z are missing: Docker's log file is damaged`;
+        damage = {kind: 'command-failed', message};
+      }
       entries.push(entry);
       if (entries.length > 2 * most) entries = entries.slice(-most);
     },

@@ -2,7 +2,7 @@ import {appendFileSync} from 'node:fs';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {current, problemOf, type Sample} from '../../source/cluster/sample.ts';
 import type {Container} from '../../source/cluster/snapshot.ts';
-import {containers, dockerExec, dockerLogs, watchContainers} from '../../source/docker/docker.ts';
+import {containers, dockerExec, watchContainers} from '../../source/docker/docker.ts';
 import {type FakeDocker, fakeDocker} from './fake-docker.ts';
 import {type LocalHost, openLocalHost} from './local-host.ts';
 
@@ -58,17 +58,6 @@ describe('argv', () => {
     });
     const keys = ['--detach-keys', expect.stringMatching(/^ctrl-@,ctrl-\^,/)];
     expect(full).toEqual(['podman', 'exec', '-i', '-t', ...keys, '-u', '999', '-e', 'A=b c', 'c', 'sh']);
-    expect(dockerLogs(['docker'], 'c', {tail: 100, follow: true, since: '15m'})).toEqual([
-      'docker',
-      'logs',
-      '--timestamps',
-      '--follow',
-      '--tail',
-      '100',
-      '--since',
-      '15m',
-      'c',
-    ]);
   });
 });
 

@@ -1,5 +1,5 @@
-import {afterEach, describe, expect, test, vi} from 'vitest';
-import {followContainerLog, type LogLine} from '../../source/logs/container-log.ts';
+import {afterEach, describe, expect, onTestFinished, test, vi} from 'vitest';
+import {damageText, followContainerLog, type LogLine} from '../../source/logs/container-log.ts';
 import {safeLine} from '../../source/text/safe-line.ts';
 import {openLabHost} from '../docker/lab-host.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
@@ -65,6 +65,24 @@ describe("the log of a real cluster's container", () => {
       expect(repeated.filter(line => !inDocker.includes(line.slice(line.indexOf(' ') + 1)))).toEqual([]);
     },
   );
+
+  test('has the lines before and behind the zero bytes that a power cut leaves in the file of Docker', async () => {
+    const inside = (script: string) => lab.exec('vm1', ['sh', '-ec', script]);
+    onTestFinished(async () => void (await inside('docker rm -f damaged')));
+    await inside(`
+      docker run --name damaged --network none --entrypoint sh "$(docker inspect --format '{{.Image}}' pg_node1)" -c 'sleep 1; seq 300'
+      head -c 4000 /dev/zero >>"$(docker inspect --format '{{.LogPath}}' damaged)"
+      docker start --attach damaged`);
+    const {lines} = follow('vm1', 'damaged');
+    await vi.waitFor(() => expect(lines.at(-1)?.text).toBe('end of the log: damaged has stopped'), soon);
+    const numbers = Array.from({length: 300}, (_, index) => String(index + 1));
+    // Docker appends the first line of the second run to the zero bytes.
+    expect(lines.filter(({stream}) => stream === 'stdout').map(({text}) => text)).toEqual([
+      ...numbers,
+      ...numbers.slice(1),
+    ]);
+    expect(lines.map(({text}) => text)).toContain(damageText);
+  });
 
   test('leaves no docker logs on the host after close', async () => {
     const running = async () =>

@@ -1,3 +1,4 @@
+import {readFileSync} from 'node:fs';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {problemOf, type Sample} from '../../source/cluster/sample.ts';
 import {dockerLogInput} from '../../source/logs/container-inputs.ts';
@@ -16,12 +17,13 @@ case "$1" in
   inspect) [ -e "$folder/running" ] && echo true || echo false ;;
   logs)
     since=''
+    echo "$*" >"$folder/asked"
     [ -s "$folder/error" ] && { cat "$folder/error" >&2; exit 1; }
     while [ $# -gt 0 ]; do [ "$1" = --since ] && since=$2; shift; done
     awk -v since="$since" '$0 >= since' "$folder/stdout"
     awk -v since="$since" '$0 >= since' "$folder/stderr" >&2
     [ -e "$folder/half" ] && printf '2026-11-24T10:00:09.000000000Z half a li'
-    [ -e "$folder/running" ] && sleep 1000
+    grep -q -e --follow "$folder/asked" && [ -e "$folder/running" ] && sleep 1000
     exit 0 ;;
 esac`;
 
@@ -74,7 +76,7 @@ describe('a followed log', () => {
     expect(lines).toContainEqual({at, stream: 'stdout', text: 'out'});
     expect(lines).toContainEqual({at, stream: 'stderr', text: 'err'});
     expect(state).toMatchObject({value: {following: true}, source: 'docker logs pg_node1@vm1'});
-    expect(host.ran[0]).toEqual([...fake.docker, 'logs', '--timestamps', '--follow', '--tail', '10', 'pg_node1']);
+    expect(readFileSync(fake.path('asked'), 'utf8')).toBe('logs --timestamps --follow --tail 10 pg_node1\n');
   });
 
   test('goes on after a lost connection without a line twice, marks the gap, and finishes the half line', async () => {

@@ -1,6 +1,6 @@
 import {execFileSync} from 'node:child_process';
 import {appendFileSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync} from 'node:fs';
-import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
+import {afterEach, beforeEach, describe, expect, onTestFinished, test, vi} from 'vitest';
 import type {Problem} from '../../source/cluster/problem.ts';
 import {postgresLogInput} from '../../source/logs/container-inputs.ts';
 import {readPostgresFiles} from '../../source/logs/postgres-files.ts';
@@ -22,7 +22,7 @@ inspect)
 cp)
   path=\${2#*:}
   test -e "$path" || { echo "Error response from daemon: Could not find the file $path in container pg_node1" >&2; exit 1; }
-  exec tar -C "\${path%/*}" -cf - "\${path##*/}";;
+  exec tar --sort=name -C "\${path%/*}" -cf - "\${path##*/}";;
 esac
 test ! -e "$folder/stopped" || { echo 'Error response from daemon: Container 0123456789ab is not running' >&2; exit 1; }
 shift
@@ -191,6 +191,25 @@ describe("PostgreSQL's files", () => {
     expect(events).toEqual(['vm1 closed the connection', expect.stringContaining('not running'), 'resumed']);
   });
 
+  test('are followed into a file whose name has come again, and when the one that is read is emptied', async () => {
+    void read({lines: 1}, true);
+    await vi.waitFor(() => expect(text).toBe('6\n'), soon);
+    write('a.log', '8\n', 5);
+    await vi.waitFor(() => expect(text).toBe('6\n7\n8\n'), soon);
+    writeFileSync(file('a.log'), 'a longer line\n');
+    await vi.waitFor(() => expect(text).toBe('6\n7\n8\na longer line\n'), soon);
+    expect(events).toEqual(['continues in a.log', 'resumed, with lines twice']);
+  });
+
+  test('end with the current one in a stopped container, also where the names of a large folder do not sort by time', async () => {
+    fake.write('stopped', '');
+    write('b.log', 'old\n'.repeat(5_000_000), 20);
+    write('a.log', 'newest\n', 1);
+    fake.write('data/current_logfiles', 'stderr log/a.log\n');
+    await read({lines: 1});
+    expect(text).toBe('newest\n');
+  });
+
   test('leave no process in the container when the connection is lost', async () => {
     void read({lines: 1}, true);
     await vi.waitFor(() => expect(text).toBe('6\n'), soon);
@@ -216,5 +235,90 @@ describe("PostgreSQL's files", () => {
       });
     });
     expect([ended, messages]).toEqual([undefined, [text.slice(text.indexOf(':  ') + 3)]]);
+  });
+});
+
+describe('the log of a node whose data was copied from another node', () => {
+  const startedAt = Math.floor(Date.now() / 1000) * 1000;
+  const line = (second: number, message: string) =>
+    `${new Date(startedAt + second * 1000).toISOString().replace('T', ' ').replace('Z', ' UTC')} [7] LOG:  ${message}\n`;
+  const starting = 'starting PostgreSQL 15.8 on x86_64-pc-linux-gnu, compiled by gcc 12.2.0, 64-bit';
+  let messages: string[] = [];
+
+  /** As pg_basebackup and pg_rewind leave it: the other node has written until the last moment, by a clock that is a little ahead. */
+  function copy(mark: string, second: number, folder = 'data/log'): void {
+    const other = [line(-900, starting), line(second - 5, 'of the other node'), line(second + 2, 'its last line')];
+    fake.write(`data/${mark}`, '');
+    utimesSync(fake.path(`data/${mark}`), startedAt / 1000 + second, startedAt / 1000 + second);
+    fake.write(`${folder}/Mon.log`, [...other, line(second + 1, starting), line(second + 3, 'its own')].join(''));
+  }
+
+  function readEntries(follow: boolean, tail = 100): Promise<unknown> {
+    return new Promise(resolve => {
+      const options = {host, docker: fake.docker, container: 'pg_node1', follow, tail, clock};
+      const running = postgresLogInput(options).start({
+        entry: ({message, component}) => component === 'pgaf' || messages.push(message),
+        ...{caughtUp: () => undefined, problem: () => undefined, ended: resolve},
+      });
+      const timer = setInterval(running.settle, 20);
+      onTestFinished(() => {
+        clearInterval(timer);
+        running.close();
+      });
+    });
+  }
+
+  beforeEach(() => {
+    messages = [];
+    for (const name of ['a.log', 'b.log', 'c.log']) rmSync(file(name));
+  });
+
+  test.each([
+    ['backup_manifest', 'running'],
+    ['backup_label.old', 'running'],
+    ['backup_label.old', 'stopped'],
+  ])('begins with its own start: %s, container %s', async (mark, state) => {
+    copy(mark, -100);
+    fake.write(state, '');
+    await readEntries(false);
+    expect(messages).toEqual([starting, 'its own']);
+  });
+
+  test('has its last line alone, however soon after the copy it was written', async () => {
+    copy('backup_manifest', -100);
+    await readEntries(false, 1);
+    expect(messages).toEqual(['its own']);
+  });
+
+  test('is whole where it is kept outside of PGDATA, which no copy touches', async () => {
+    mkdirSync(fake.path('outside'));
+    copy('backup_manifest', -100, 'outside');
+    fake.write('data/current_logfiles', `stderr ${fake.path('outside')}/Mon.log\n`);
+    await readEntries(false);
+    expect(messages).toHaveLength(5);
+  });
+
+  test.each(['pg_rewind', 'pg_basebackup'])(
+    'continues with its own start after %s, while it is followed',
+    async how => {
+      fake.write('data/log/Mon.log', line(-900, starting) + line(-200, 'before the copy'));
+      void readEntries(true);
+      await vi.waitFor(() => expect(messages).toEqual([starting, 'before the copy']), soon);
+      if (how === 'pg_basebackup') {
+        rmSync(fake.path('data'), {recursive: true});
+        mkdirSync(fake.path('data/log'), {recursive: true});
+      }
+      copy('backup_label.old', -100);
+      await vi.waitFor(() => expect(messages.at(-1)).toBe('its own'), soon);
+      expect(messages).toEqual([starting, 'before the copy', starting, 'its own']);
+    },
+  );
+
+  test('does not continue with the lines of last week where PostgreSQL appends to them', async () => {
+    fake.write('data/log/Mon.log', line(-10, 'yesterday'));
+    void readEntries(true);
+    await vi.waitFor(() => expect(messages).toEqual(['yesterday']), soon);
+    write('Tue.log', line(-6 * 86_400, 'last week') + line(0, 'today'), -1);
+    await vi.waitFor(() => expect(messages).toEqual(['yesterday', 'today']), soon);
   });
 });

@@ -1,4 +1,4 @@
-import {dataScript} from '../docker/data-directory.ts';
+import {dataScript} from '../../docker/data-directory.ts';
 
 /** The exit status when there is no PGDATA, or nobody lets us in. */
 export const noFolderStatus = 3;
@@ -6,11 +6,20 @@ export const noFolderStatus = 3;
 /** The exit status when it is too early to stay in the container: start the script again. */
 export const tooEarlyStatus = 4;
 
+/** The exit status when the file is no longer the one that was being read: it was emptied or deleted, or another node's data has replaced it. */
+export const replacedStatus = 5;
+
+/** pg_basebackup and pg_rewind write one of these files last. PostgreSQL renames the label at its start. */
+export const copyMarks = ['backup_label', 'backup_label.old', 'backup_manifest'];
+
 /**
  * Sends PostgreSQL's own log out of a container: what the logging collector writes into files. $1 is 1 to go on with what is written later; $2
- * and $3 say where to begin: `lines N`, `seconds N` (files that were written to within that time), or `FILE OFFSET`. Before every piece comes a line
- * with its file, offset and length, as a file may end anywhere. A piece without a length follows when everything that there was has been sent.
- * Ends when its standard input does, so that nothing is left of it.
+ * and $3 say where to begin: `lines N`, `seconds N` (files that were written to within that time), or `FILE OFFSET COPIED SUM`. Before every piece
+ * comes the line `OFFSET LENGTH COPIED SUM FILE`, as a file may end anywhere. A piece without a length follows when everything that there was has been
+ * sent. Ends when its standard input does, so that nothing is left of it.
+ *
+ * COPIED is when the files came from another node with PGDATA, in seconds since 1970, or 0. SUM is the checksum of the file's first line, or 0 where
+ * nobody knows it: names such as postgresql-Mon.log come again with other lines. For the same reason, files are read in the order of their last change.
  *
  * It waits for everything that it starts: pg_autoctl is the first process of the container, and logs an error for each process that it inherits.
  * And it does not stay where it could get the process number that a killed PostgreSQL left in its pid file: pg_autoctl would take it for PostgreSQL,
@@ -19,15 +28,26 @@ export const tooEarlyStatus = 4;
 export const postgresFilesScript = `
 ${dataScript}
 cd "$data" || exit ${noFolderStatus}
+real=$(pwd -P)
+rewinds() {
+  for process in $(grep -lsx pg_rewind /proc/[0-9]*/comm); do grep -qsF "$data" "\${process%/*}/cmdline" && return; done
+  false
+}
+if test "$1" = 1 && rewinds; then exit ${tooEarlyStatus}; fi
 server=$(sed -n 1p postmaster.pid 2>/dev/null)
 if test "$1" = 1 && test "\${server:-0}" -ge $$ && test "$(cat "/proc/$server/comm" 2>/dev/null)" != postgres; then exit ${tooEarlyStatus}; fi
 place=$(sed -n 's/^stderr //p' current_logfiles 2>/dev/null)
 test -n "$place" || place=$(sed -n 's/^[cj][a-z]*log //p' current_logfiles 2>/dev/null | head -n 1)
 test -n "$place" || place=log/postgresql.log
-test -d "\${place%/*}" || { test "$1" != 1 || echo '0 0 '; exit 0; }
+test -d "\${place%/*}" || { test "$1" != 1 || echo '0 0 0 0 '; exit 0; }
 cd "\${place%/*}" || exit ${noFolderStatus}
-end=\${place##*.}
-follow=$1 name=$2 at=$3 sent=
+folder=$(pwd -P) end=\${place##*.}
+copied() {
+  case $folder/ in "$real"/*) ;; *) echo 0; return;; esac
+  if rewinds; then date +%s; return; fi
+  { echo 0; cd "$real" && stat -c %Y ${copyMarks.join(' ')}; } 2>/dev/null | sort -n | tail -n 1
+}
+follow=$1 name=$2 at=$3 copy=\${4:-$(copied)} sum=\${5:-0} sent=
 exec 3<&0 </dev/null
 (trap 'kill $!; wait; exit' TERM; cat <&3 & wait $!; kill $$) >/dev/null 2>&1 & watch=$!
 exec 3<&-
@@ -54,24 +74,24 @@ while :; do
   length=-1
   test -z "$name" || length=$(($(size "$name") - at))
   if test "$length" -gt 0; then
-    printf '%s %s %s\\n' "$at" "$length" "$name"
+    test "$follow" != 1 || test "$(copied)" = "$copy" || exit ${replacedStatus}
+    first=$(head -c 200 "$name" | head -n 1 | cksum | tr -cd 0-9)
+    test "$sum" = 0 || test "$sum" = "$first" || exit ${replacedStatus}
+    sum=$first
+    printf '%s %s %s %s %s\\n' "$at" "$length" "$copy" "$sum" "$name"
     tail -c "+$((at + 1))" "$name" | head -c "$length"
     at=$((at + length))
     continue
   fi
-  if test -n "$name" && test "$length" -lt 0; then
-    test -e "$name" || name=
-    at=0
-    continue
-  fi
+  if test "$length" -lt 0; then test -z "$name" && test . -ef "$folder" || exit ${replacedStatus}; fi
   next=
   test -z "$name" || next=$(after "$name")
   if test -n "$next"; then
-    test "$(size "$name")" -gt "$at" || name=$next at=0
+    test "$(size "$name")" -gt "$at" || name=$next at=0 sum=0
     continue
   fi
   test "$follow" = 1 || exit 0
-  test -n "$sent" || printf '%s 0 %s\\n' "$at" "$name"
+  test -n "$sent" || echo '0 0 0 0 '
   sent=1
   sleep 0.5 2>/dev/null || sleep 1
 done`.trim();

@@ -1,7 +1,7 @@
 import {diskScript} from '../../docker/container-disk.ts';
 import {ownerScript} from '../../docker/container-owner.ts';
 import {identityScript} from '../../docker/node-identity.ts';
-import {postgresFilesScript} from '../../logs/postgres-files-script.ts';
+import {postgresFilesScript} from '../../logs/scripts/postgres-files.ts';
 import {containerStreamScript} from '../../monitor/container-stream.ts';
 import {diskMark, nodeLookScript} from '../../postgres/node-look.ts';
 import {ownerMark} from '../../postgres/owner-only.ts';
@@ -87,7 +87,7 @@ export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
     if (script === postgresFilesScript) {
       // There is no such file here, now or later.
       if (parameters[1] !== '1') return 0;
-      await out('0 0 \n');
+      await out('0 0 0 0 \n');
       await takeLines(process, outputOf(process), () => undefined);
       return 0;
     }

@@ -1,7 +1,8 @@
 import {Readable, Writable} from 'node:stream';
 import {identityMark, outsideIdentityScript} from '../../docker/node-identity.ts';
 import {provenScript, refusedMark, refusedStatus} from '../../docker/proven-command.ts';
-import {endOfOutputScript} from '../../logs/stopped-files.ts';
+import {dockerLogScript} from '../../logs/scripts/docker-log.ts';
+import {partOfOutputScript} from '../../logs/stopped-files.ts';
 import {identityLine, identityOf} from '../model/identity.ts';
 import type {SimulatedProcess} from '../model/program.ts';
 import type {World} from '../model/world.ts';
@@ -18,8 +19,14 @@ export async function runIdentityScript(
 ): Promise<number | undefined> {
   const [, option, script, , ...parameters] = process.argv;
   if (option !== '-c') return undefined;
-  // Nothing here is so long that its end would not be all of it.
-  if (script === endOfOutputScript) return run({...process, argv: parameters.slice(1)});
+  // Nothing here is so long that a part of it would not be all of it.
+  if (script === partOfOutputScript) return run({...process, argv: parameters.slice(2)});
+  if (script === dockerLogScript) {
+    // A power cut damages no file here.
+    const [container = '', tail = '', since = '', follow = '', ...docker] = parameters;
+    const options = [follow, `--tail=${tail}`, since === '' ? '' : `--since=${since}`].filter(word => word !== '');
+    return run({...process, argv: [...docker, 'logs', '--timestamps', ...options, container]});
+  }
   if (script === outsideIdentityScript) {
     const [container = ''] = parameters;
     const isThere = world.containers(host).some(each => each.name === container);
