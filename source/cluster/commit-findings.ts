@@ -1,11 +1,11 @@
 import type {Found} from './assessment.ts';
 import {bringBack, bringOneBack} from './bring-back.ts';
+import {whyNoStream} from './causes/no-stream.ts';
 import {failoverWords} from './countdown.ts';
 import {duration} from './duration.ts';
 import {inMaintenance} from './election.ts';
 import type {Evidence} from './evidence.ts';
 import {nodeFacts} from './facts.ts';
-import {fewNames} from './few-names.ts';
 import type {GroupNode} from './group.ts';
 import {monitorSight} from './monitor-sight.ts';
 import {act, advice, inCase, joined, type Remedy, remedyText} from './remedy.ts';
@@ -17,7 +17,7 @@ import {isSoundStandby} from './tolerance.ts';
 /** A cut link often heals by itself, and a keeper that has just fallen silent looks like one that reports. Seconds. */
 const lastingSeconds = 10;
 
-/** R03 (standbys lost) and R30 (link cut while all report): commits wait for an acknowledgement that does not come. */
+/** R03 (standbys lost) and R30 (all report, and none streams): commits wait for an acknowledgement that does not come. */
 export function commitFindings(evidence: Evidence, situation: Situation): readonly Found[] {
   const {blocked, group} = situation;
   const {primary} = group;
@@ -30,17 +30,19 @@ export function commitFindings(evidence: Evidence, situation: Situation): readon
   if (cut && blocked.source === 'monitor' && hangs) return [];
   const waits = waitingWords(blocked, primary.name);
   const unless = blocked.waiting > 0 ? '' : blocked.unless.map(node => node.name).join(' or ');
+  const why = cut ? whyNoStream(evidence, primary.name, green) : undefined;
   return [
     {
-      code: cut ? 'R30' : 'R03',
+      code: why?.cause?.code ?? (cut ? 'R30' : 'R03'),
       severity: 'critical',
       node: primary.name,
       title: cut
-        ? `${waits}: the standbys run, but receive nothing from it`
+        ? `${waits}: ${why?.cause?.title ?? 'the standbys run, but receive nothing from it'}`
         : unless === ''
           ? `${waits}: no synchronous standby is left`
           : `${waits} unless ${unless} acknowledges it: no other synchronous standby is left`,
       evidence: [
+        ...(why?.evidence ?? []),
         ...(blocked.stalledSeconds > 0
           ? [`${primary.name} itself: no commit was acknowledged for ${duration(blocked.stalledSeconds)}`]
           : []),
@@ -53,7 +55,9 @@ export function commitFindings(evidence: Evidence, situation: Situation): readon
       ],
       remedy:
         waitRemedy(situation) ??
-        (cut ? cutRemedy(situation, blocked, green) : lostRemedy(evidence, situation, standbys)),
+        (why === undefined
+          ? lostRemedy(evidence, situation, standbys)
+          : cutRemedy(situation, blocked, green, why.remedy)),
     },
   ];
 }
@@ -70,10 +74,8 @@ function waitRemedy({silence}: Situation): Remedy | undefined {
 }
 
 /** The order counts: with number_sync_standbys 0 first, the primary waits in apply_settings for a standby that it does not hear (R04). */
-function cutRemedy({group}: Situation, {stalledSeconds}: Blocked, cut: readonly GroupNode[]): Remedy {
+function cutRemedy({group}: Situation, {stalledSeconds}: Blocked, cut: readonly GroupNode[], repair: Remedy): Remedy {
   const {primary} = group;
-  const names = fewNames(cut.map(node => node.name));
-  const repair = `Repair the network between ${primary?.name ?? 'the primary'} and ${names}: then the commits complete`;
   // With a silent keeper the monitor may fail over soon, and needs the standbys for it.
   if (stalledSeconds < lastingSeconds || (primary?.reportAge ?? Number.POSITIVE_INFINITY) > 3) return repair;
   const steps = [

@@ -1,3 +1,4 @@
+import {startFailureIn} from './causes/start-failure.ts';
 import {maskLine} from './mask-passwords.ts';
 
 /** How many of the last errors are kept. */
@@ -5,10 +6,10 @@ const most = 5;
 
 /**
  * The last different errors in a log of pg_autoctl (`08:00:01 1 FATAL text`) or PostgreSQL (`… [12] FATAL:  text`), oldest first, without their times.
- * Passwords are masked.
+ * The error with which PostgreSQL has ended comes last, in several lines (`startFailureIn`). Passwords are masked.
  */
 export function complaintsIn(log: string): readonly string[] {
   const found = log.split('\n').flatMap(line => /\b(?:FATAL|PANIC|ERROR):?\s+(\S.*)$/.exec(line)?.[1] ?? []);
   const latest = [...new Set(found.toReversed().map(text => maskLine(text.trim()).slice(0, 500)))];
-  return latest.slice(0, most).toReversed();
+  return [...latest.slice(0, most).toReversed(), ...[startFailureIn(log) ?? []].flat()];
 }

@@ -12,11 +12,11 @@ const outlivesReportSeconds = 3;
 const unheardSeconds = 6;
 
 /**
- * The host of the monitor, if the network between it and the node is cut: the node's container has run since before its last report, and
+ * The host of the monitor, if the network between it and the node may be cut: the node's container has run since before its last report, and
  * the monitor neither hears from the node nor connects to its PostgreSQL. A primary that is cut off stops its PostgreSQL. That of another node
  * continues: one that does not answer has another fault, or pg_autoctl rewinds or copies its data, and does not report until that is done.
  */
-export function cutOffFrom(node: GroupNode, {monitor, snapshot}: Evidence): HostSnapshot | undefined {
+export function unheardBy(node: GroupNode, {monitor, snapshot}: Evidence): HostSnapshot | undefined {
   const {row, host, container, containerCurrent, reportAge, gone, configured} = node;
   const isSeen = configured && containerCurrent && gone === null && current(host?.link) !== undefined;
   if (monitor?.current !== true || row === undefined || reportAge === null || !isSeen) return undefined;
@@ -29,4 +29,12 @@ export function cutOffFrom(node: GroupNode, {monitor, snapshot}: Evidence): Host
   if (container.startedAt === undefined || monitor.time - container.startedAt < reportAge * 1000) return undefined;
   const other = snapshot.hosts.find(each => each.monitor !== undefined);
   return other === host ? undefined : other;
+}
+
+/**
+ * The same, where pgaf has seen PostgreSQL of the node answer after its last report. Without that, PostgreSQL may have ended first, and a
+ * pg_autoctl that hangs looks the same.
+ */
+export function cutOffFrom(node: GroupNode, evidence: Evidence): HostSnapshot | undefined {
+  return node.lastAnswerAge === null ? undefined : unheardBy(node, evidence);
 }

@@ -70,6 +70,7 @@ export const findingCodes = [
   'next-failover-blocks',
   'no-backup',
   'no-candidate',
+  'no-reports',
   'node-silent',
   'not-configured',
   'not-fenced',

@@ -1,5 +1,6 @@
 import type {Found, Severity} from './assessment.ts';
 import {backupFindings} from './backup-findings.ts';
+import {noReportFindings} from './causes/no-reports.ts';
 import {diskFindings} from './disk-findings.ts';
 import {electionFindings} from './election-findings.ts';
 import type {Evidence} from './evidence.ts';
@@ -42,11 +43,15 @@ const rules: readonly Rule[] = [
   ofGroups(settingsFindings),
 ];
 
+/** These blame a node for its silence, or pgaf's own way to the monitor. While the monitor refuses everybody, they would mislead. */
+const ofSilentNodes: readonly FindingCode[] = ['R11', 'R27', 'node-silent', 'next-failover-blocks', 'monitor-unseen'];
+
 /** All that is wrong or worth knowing, worst first. */
 export function* findingsOf(evidence: Evidence, situations: readonly Situation[]): Steps<readonly Found[]> {
-  const found: Found[] = [];
+  const found = [...noReportFindings(evidence)];
+  const misleading = found.length === 0 ? [] : ofSilentNodes;
   for (const rule of rules) {
-    found.push(...rule(evidence, situations));
+    found.push(...rule(evidence, situations).filter(({code}) => !misleading.includes(code)));
     yield;
   }
   const isCalm = found.every(({severity}) => severity === 'info');

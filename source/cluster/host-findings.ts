@@ -1,6 +1,8 @@
 import type {Found} from './assessment.ts';
+import {errorsOf} from './causes/node-errors.ts';
+import {startFailureAmong} from './causes/start-failure.ts';
 import {monitorContainer, noNodeContainer, stoppedFinding} from './container-findings.ts';
-import {cutOffFrom} from './cut-off.ts';
+import {unheardBy} from './cut-off.ts';
 import {hasFullDisk} from './disk-findings.ts';
 import {type Evidence, type NodeEvidence, problemSince} from './evidence.ts';
 import {lastSeen, problemLines, reportLine} from './facts.ts';
@@ -57,9 +59,11 @@ function nodeContainer(evidence: Evidence, situations: readonly Situation[], hos
   // Until it is known what is silent, nothing is blamed.
   if (problem === undefined || node.silent === 'unknown') return [];
   const member = situation?.group.nodes.find(each => each.name === node.name);
+  const hasStartFailure = startFailureAmong(errorsOf(evidence, node)?.lines ?? []).length > 0;
   // Each of these causes has a finding of its own.
   const isExplained =
-    hasFullDisk(evidence, node) || (member !== undefined && cutOffFrom(member, evidence) !== undefined);
+    hasFullDisk(evidence, node) ||
+    (member !== undefined && unheardBy(member, evidence) !== undefined && !hasStartFailure);
   if (problem.kind === 'postgres-down' && isExplained) return [];
   const primary = situation?.group.primary?.name === node.name;
   const severity =

@@ -1,5 +1,5 @@
-import type {NodeEvidence} from './evidence.ts';
-import {containerWord} from './exec-command.ts';
+import type {Evidence, NodeEvidence} from './evidence.ts';
+import {containerWord, execCommand, portOptions} from './exec-command.ts';
 import type {FindingCode} from './finding-code.ts';
 import {act, advice, inCase, onHost, type Remedy} from './remedy.ts';
 
@@ -13,11 +13,22 @@ type LogReason = {
   /** It keeps a node from following the primary. In the log of the primary itself the same words mean something else. */
   ofStandby?: true;
   title(name: string, found: readonly (string | undefined)[]): string;
-  remedy(node: NodeEvidence, primary: string, found: readonly (string | undefined)[]): Remedy;
+  remedy(node: NodeEvidence, primary: string, found: readonly (string | undefined)[], evidence: Evidence): Remedy;
 };
 
 /** With this role every node logs in to the monitor. */
 const monitorUser = 'autoctl_node';
+const replicationUser = 'pgautofailover_replicator';
+
+/**
+ * Gives the role of replication the password that this node has for it, without showing it or writing it to the log. The commit must not wait
+ * for a standby: none can connect before it.
+ */
+function passwordScript(node: NodeEvidence): string {
+  const kept = `p=$(pg_autoctl config get replication.password 2>/dev/null); p=\${p:-$(sed -n "s/.*:${replicationUser}://p" ~/.pgpass)}`;
+  const psql = ['psql', ...portOptions(node), '-d postgres -c "set synchronous_commit=local"'].join(' ');
+  return `${kept}; printf "%s\\n" "\${p:?}" "$p" | ${psql} -c "\\password ${replicationUser}"`;
+}
 
 /** Errors of pg_autoctl and PostgreSQL that name the reason why a node does not start, or does not follow. */
 const logReasons: readonly LogReason[] = [
@@ -88,8 +99,13 @@ const logReasons: readonly LogReason[] = [
     code: 'R43',
     pattern: /password authentication failed for user "([^"]*)"|no password supplied/,
     title: (name, [user]) => `${name} is refused: wrong password${user === undefined ? '' : ` of ${user}`}`,
-    remedy: ({name}) =>
-      advice`Set the same password on every node and on the monitor. :explain R43 shows how. Then: ${inCase(act('reload', name))}`,
+    remedy: (_node, primary, [user], {nodes}) => {
+      const server = nodes.find(({name}) => name === primary);
+      if (user !== replicationUser || server === undefined)
+        return 'Give the role the password that the nodes use. :explain R43 shows how';
+      const command = onHost(server.host?.name, `${execCommand(server)} sh -c '${passwordScript(server)}'`);
+      return advice`Give the role the password that the nodes use, ${inCase(command)}. If it is still refused after that: :explain R43`;
+    },
   },
   {
     code: 'R44',

@@ -1,12 +1,13 @@
 import type {Found} from './assessment.ts';
 import {bringBack} from './bring-back.ts';
+import {whyNoStream} from './causes/no-stream.ts';
 import {stateWords} from './change.ts';
 import {onlyKeeperIsSilent, silentAfterSeconds} from './countdown.ts';
-import {cutOffFrom} from './cut-off.ts';
+import {cutOffFrom, unheardBy} from './cut-off.ts';
 import {duration} from './duration.ts';
 import {inMaintenance} from './election.ts';
 import type {Evidence} from './evidence.ts';
-import {execCommand} from './exec-command.ts';
+import {execCommand, word} from './exec-command.ts';
 import {nodeFacts} from './facts.ts';
 import {isPossible, knowsEdgesOf} from './fsm-edges.ts';
 import type {GroupNode} from './group.ts';
@@ -15,7 +16,7 @@ import {registeredElsewhere} from './lag.ts';
 import {nextStandbyLoss} from './loss.ts';
 import {readLog} from './read-log.ts';
 import {refusedFinding} from './refused-finding.ts';
-import {act, advice, asSentence, inCase, onHost} from './remedy.ts';
+import {act, advice, asSentence, inCase, look, onHost} from './remedy.ts';
 import type {Situation} from './situation.ts';
 import {size} from './size.ts';
 import {isLost} from './synchronous.ts';
@@ -92,9 +93,18 @@ const keeperDead: Rule = (node, _evidence, {group, starting}) => {
 };
 
 const cutOff: Rule = (node, evidence, {starting}) => {
-  const monitorHost = starting ? undefined : cutOffFrom(node, evidence);
+  const monitorHost = starting ? undefined : unheardBy(node, evidence);
   if (monitorHost === undefined || node.host === undefined) return undefined;
   const between = `the network between ${node.host.name} and ${monitorHost.name}`;
+  if (cutOffFrom(node, evidence) === undefined) {
+    const ready = `${execCommand(node)} pg_isready -h ${word(monitorHost.address)} -p ${monitorHost.monitor?.port}`;
+    return {
+      code: 'node-silent',
+      severity: 'warning',
+      title: `${node.name} has not reported for ${duration(node.reportAge ?? 0)}: its container runs, and its PostgreSQL does not`,
+      remedy: advice`See whether it reaches the monitor, ${look(node.host.name, ready)}. If there is no response, repair ${between}. If the monitor accepts connections, pg_autoctl hangs: ${inCase(act('container-restart', node.name))}`,
+    };
+  }
   return {
     code: 'node-silent',
     severity: 'warning',
@@ -109,7 +119,7 @@ const silent: Rule = (node, _evidence, {group, change, starting}) => {
   if (node === group.primary && change === undefined) return undefined;
   // The host's or the container's own finding says why.
   if (isLost(node)) return undefined;
-  if (node.problem !== undefined && node.problem.kind !== 'query') return undefined;
+  if (node.problem !== undefined && !['query', 'no-free-connection'].includes(node.problem.kind)) return undefined;
   return {
     code: 'node-silent',
     severity: 'warning',
@@ -183,18 +193,19 @@ const unhealthy: Rule = (node, evidence, {change}) => {
   return refusedFinding(node, row, evidence);
 };
 
-const disconnected: Rule = (node, _evidence, situation) => {
+const disconnected: Rule = (node, evidence, situation) => {
   const {group, blocked} = situation;
   const {primary} = group;
   if (blocked !== undefined || primary?.postgres === undefined || !isSoundStandby(node) || isConnected(group, node))
     return undefined;
   if ((node.stateAge ?? 0) <= 5 || (primary.stateAge ?? 0) <= 5 || node.problem !== undefined) return undefined;
+  const why = whyNoStream(evidence, primary.name, [node]);
   return {
     code: 'not-streaming',
     severity: 'warning',
     title: `${node.name} receives nothing from ${primary.name}, although the monitor finds it healthy`,
-    evidence: nextStandbyLoss(situation),
-    remedy: `Repair the network between ${primary.name} and ${node.name}: it then connects again automatically`,
+    evidence: [...why.evidence, ...nextStandbyLoss(situation)],
+    remedy: why.remedy,
   };
 };
 

@@ -19,7 +19,12 @@ export function verdictWithoutMonitor(evidence: Evidence, situation: Situation |
       : hidden?.jumpHost === undefined
         ? 'pgaf cannot see the monitor'
         : `pgaf cannot reach ${hidden.jumpHost}, and the monitor lies behind it`;
-  const trouble = state === 'down' ? `${seen}: no failover` : seen;
+  const isFull = problem?.kind === 'no-free-connection';
+  const trouble = isFull
+    ? 'the monitor has no free connection: no failover'
+    : state === 'down'
+      ? `${seen}: no failover`
+      : seen;
   const proven = provenByNodes(situation, away ? trouble : 'the monitor has not answered yet');
   // In the first moments the monitor is merely still being connected to: that is no trouble of the cluster's.
   if (proven !== undefined) return !away && proven.level === 'degraded' ? {...proven, level: 'unknown'} : proven;

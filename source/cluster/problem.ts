@@ -49,6 +49,7 @@ export type ProblemKind =
   | 'monitor-schema'
   | 'formation-unknown'
   | 'postgres-down'
+  | 'no-free-connection'
   | 'query'
   // ourselves
   | 'configuration'

@@ -1,9 +1,12 @@
 import type {Found} from './assessment.ts';
+import {errorsOf, type NodeErrors} from './causes/node-errors.ts';
+import {startFailureAmong} from './causes/start-failure.ts';
 import type {Evidence, NodeEvidence} from './evidence.ts';
-import {readAge} from './facts.ts';
+import {containerWord} from './exec-command.ts';
+import {reportLine} from './facts.ts';
 import type {FindingCode} from './finding-code.ts';
 import {reasonIn, somePrimary} from './log-reasons.ts';
-import {current} from './sample.ts';
+import {advice, inCase} from './remedy.ts';
 import type {Situation} from './situation.ts';
 
 /** Findings that say only that a node does not start or follow. Its log may say why. */
@@ -24,13 +27,6 @@ const consequences: Partial<Record<FindingCode, readonly FindingCode[]>> = {
   R40: ['not-registered', 'R12'],
 };
 
-/** An error is older than this: the node may fail for another reason by now. Seconds. */
-const currentForSeconds = 90;
-
-/** What a server answers its own clients is in its log too, and is their fault. What another server has answered it follows other words. */
-const toldToClients =
-  /^(?:no pg_hba\.conf entry|pg_hba\.conf rejects|password authentication failed|requested WAL segment)/;
-
 /**
  * Puts the reason that a log gives in the place of the findings that do not know it. An error that pgaf does not know is quoted in the first of
  * them.
@@ -48,10 +44,14 @@ export function withReasons(
     const errors = first === undefined ? undefined : errorsOf(evidence, node);
     if (first === undefined || errors === undefined) continue;
     const primary = situations.find(({group}) => group.nodes.some(({name}) => name === node.name))?.group.primary;
-    const found = reasonIn(errors.lines, primary?.name === node.name);
+    const isPrimary = primary?.name === node.name;
+    const failure = startFailure(first, node, isPrimary, errors);
+    // What a server has logged before the error that ended it is not why it is down.
+    const found = reasonIn(failure === undefined ? errors.lines : errors.lines.slice(-1), isPrimary);
     const quote = `${errors.source}: ${found?.line ?? errors.lines.at(-1)}`;
     if (found === undefined) {
-      explained.set(first, [{...first, evidence: [quote, ...first.evidence]}]);
+      explained.set(first, [failure ?? {...first, evidence: [...new Set([quote, ...first.evidence])]}]);
+      if (failure !== undefined) for (const other of others) explained.set(other, []);
       continue;
     }
     const {code, title, remedy} = found.reason;
@@ -60,8 +60,8 @@ export function withReasons(
       code,
       severity: first.severity === 'info' ? 'warning' : first.severity,
       title: title(node.name, found.found),
-      evidence: [quote, ...first.evidence],
-      remedy: remedy(node, primary?.name ?? somePrimary, found.found),
+      evidence: [...new Set([quote, ...first.evidence])],
+      remedy: remedy(node, primary?.name ?? somePrimary, found.found, evidence),
     };
     // It may be known without the log.
     explained.set(first, own.some(finding => finding.code === code) ? [] : [cause]);
@@ -79,16 +79,17 @@ function isOver({code, severity}: Found): boolean {
   return code === 'R12' && severity === 'info';
 }
 
-/** The last errors of its container, which has ended with them, or those of its PostgreSQL. */
-function errorsOf(
-  evidence: Evidence,
-  {container, containerCurrent, containerName, host}: NodeEvidence,
-): {source: string; lines: readonly string[]} | undefined {
-  const ofContainer = containerCurrent ? (container?.lastWords ?? []) : [];
-  if (ofContainer.length > 0) return {source: `log of ${containerName}`, lines: ofContainer};
-  const sample = host?.serverErrors;
-  const age = sample === undefined ? 0 : Math.max(0, (evidence.now - sample.at) / 1000);
-  const lines = (current(sample) ?? []).filter(line => !toldToClients.test(line));
-  if (sample === undefined || lines.length === 0 || age > currentForSeconds) return undefined;
-  return {source: `${sample.source}${readAge(age)}`, lines};
+/** PostgreSQL does not run, and its log says why, whether pgaf knows the message or not. */
+function startFailure(first: Found, node: NodeEvidence, isPrimary: boolean, errors: NodeErrors): Found | undefined {
+  const [fatal, ...more] = startFailureAmong(errors.lines);
+  if (fatal === undefined || node.postgres !== undefined) return undefined;
+  const hasEnded = node.container?.state === 'exited';
+  const then = hasEnded ? advice`Then: ${inCase(first.remedy)}` : 'pg_autoctl then starts PostgreSQL automatically';
+  return {
+    ...first,
+    severity: isPrimary || first.severity === 'critical' ? 'critical' : 'warning',
+    title: `PostgreSQL of ${node.name} does not start: ${fatal.replace(/^\w+: /, '')}`,
+    evidence: [`${errors.source}: ${fatal}`, ...more, ...reportLine(node)],
+    remedy: advice`Correct what this error names, in the container ${containerWord(node)} on ${node.host?.name ?? 'its host'}, or in its volume. ${then}`,
+  };
 }

@@ -44,6 +44,10 @@ function remedyFor(
   if (/too many clients|remaining connection slots/.test(text)) {
     return `Restart the application that uses all connections of ${node.name}. :explain connections shows how to find it`;
   }
+  if (/Connection refused/.test(text))
+    return `Its machine refuses connections to ${host}:${port}. Check listen_addresses, the port that the container publishes, and the firewall`;
+  if (!/timeout|timed out|No route|unreachable|translate host name/i.test(text))
+    return 'Correct what this error names. The monitor then connects again automatically';
   return `Repair the way from the monitor to ${host}:${port}: the network, the firewall, or the port that the container publishes`;
 }
 

@@ -89,6 +89,9 @@ function toleratedNow(group: Group, redundancy: Redundancy): number | null {
   return tolerated > 0 && unasked ? null : tolerated;
 }
 
+/** An idle primary sends a message every 15 s, and it ends a connection only after 30 s of silence. Seconds. */
+const heardSeconds = 20;
+
 /** A state that has just changed is settled within this time; standbys reconnect meanwhile. */
 const settlingSeconds = 3;
 
@@ -120,7 +123,14 @@ function blockedByMonitor(group: Group): Blocked | undefined {
   const settled = group.primary?.stateAge !== null && (group.primary?.stateAge ?? 0) > 10;
   if (!settled || standbys.length === 0) return undefined;
   const lost = standbys.every(node => !reports(node) && (node.row?.health === 'bad' || isLost(node)));
-  const disconnected = row.replicationState === 'unknown';
+  // pg_autoctl reports the same when it cannot ask its own PostgreSQL, which then refuses pgaf too.
+  const isUnasked = group.primary?.problem?.kind === 'no-free-connection';
+  const streams = standbys.some(
+    ({postgres}) =>
+      postgres?.receiverStatus === 'streaming' &&
+      (postgres.receiverSilentSeconds ?? Number.POSITIVE_INFINITY) < heardSeconds,
+  );
+  const disconnected = row.replicationState === 'unknown' && !isUnasked && !streams;
   if (!disconnected && !lost) return undefined;
   const required = Math.max(1, group.numberSyncStandbys);
   const unless = disconnected ? [] : group.strangers.filter(mayFollow);

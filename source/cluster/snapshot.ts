@@ -134,6 +134,8 @@ export type MonitorReading = {
   nodes: readonly MonitorNode[];
   /** Nodes of other formations. */
   elsewhere?: readonly {id: number; formation: string}[];
+  /** Connections of clients, and how many there may be without those for superusers. */
+  connections?: {used: number; allowed: number};
   /** The table of its events, as its statistics estimate it. */
   eventTable?: {rows: number; bytes: number};
 };

@@ -261,6 +261,9 @@ function runningWords(
     };
   }
   const reason = worst?.title ?? unreadable;
+  // The standbys look silent then, and nothing is wrong with them.
+  if (worst?.code === 'no-reports' || (worst?.code === 'connections' && worst.node === null))
+    return {level: 'degraded', summary: worst.title, sinceSeconds: null};
   const summary = [causeWords(situation, unreachable) ?? reason, loss].filter(part => part !== undefined).join(': ');
   return {level: 'degraded', summary: summary || `${name} accepts writes`, sinceSeconds};
 }

@@ -66,7 +66,7 @@ export function monitorProblem(error: unknown, target: MonitorTarget): Problem {
     );
   if (code === '53300')
     return problem(
-      'query',
+      'no-free-connection',
       `the monitor at ${where} has no free connection`,
       'raise max_connections, or end idle sessions there',
     );

@@ -25,6 +25,8 @@ select json_build_object(
                   from (select nodeid, formationid from pgautofailover.node where formationid <> $1::text order by nodeid limit 100) o),
   'event_table', (select json_build_object('rows', c.reltuples::bigint, 'bytes', c.relpages::bigint * current_setting('block_size')::int)
                     from pg_catalog.pg_class c where c.oid = 'pgautofailover.event'::regclass),
+  'connections', (select count(*) from pg_catalog.pg_stat_get_activity(null) a where a.datid is not null and a.usesysid is not null),
+  'most_connections', current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int,
   'last_event', (select max(e.eventid) from pgautofailover.event e),
   'events', (select coalesce(json_agg(to_jsonb(e) || jsonb_build_object(
                 'at', extract(epoch from e.eventtime) * 1000) order by e.eventid), '[]'::json)

@@ -61,7 +61,8 @@ export function parseReading(json: unknown, formation: string): Outcome<ParsedRe
   });
 }
 
-function parseSurroundings(row: Row): Pick<MonitorReading, 'elsewhere' | 'eventTable'> {
+function parseSurroundings(row: Row): Pick<MonitorReading, 'elsewhere' | 'eventTable' | 'connections'> {
+  const [used, allowed] = [number(row.connections), number(row.most_connections)];
   const table = record(row.event_table);
   const [rows, bytes] = [number(table.rows), number(table.bytes)];
   const elsewhere = list(row.elsewhere)
@@ -71,6 +72,7 @@ function parseSurroundings(row: Row): Pick<MonitorReading, 'elsewhere' | 'eventT
       return id === undefined || formation === undefined ? [] : [{id, formation}];
     });
   return {
+    ...(used === undefined || allowed === undefined ? {} : {connections: {used, allowed}}),
     ...(elsewhere.length === 0 ? {} : {elsewhere}),
     ...(rows === undefined || bytes === undefined ? {} : {eventTable: {rows, bytes}}),
   };

@@ -13,6 +13,7 @@ import {postgresProblem} from './postgres-problem.ts';
 import {parseAnswer} from './reading.ts';
 import {executeStatement, prepareStatement} from './reading-query.ts';
 import {askSeldom, parseSeldom} from './seldom-reading.ts';
+import {isInTrouble, readServerErrors} from './server-errors.ts';
 import {parseSetup} from './setup/parse-setup.ts';
 import {setupMark} from './setup/setup-queries.ts';
 import {runSetup, setupInput, takeSetup} from './setup/setup-script.ts';
@@ -42,6 +43,8 @@ type NodeLook = {
   postgres(sample: Sample<PostgresReading>): void;
   seldom(sample: Sample<SeldomReading>): void;
   setup(sample: Sample<SetupReading>): void;
+  /** Only of a server that is down or receives nothing. It comes before the disk, which ends the look. */
+  errors(sample: Sample<readonly string[]>): void;
   disk(sample: Sample<DiskReading>): void;
 };
 
@@ -67,7 +70,7 @@ async function lookAs(
   const place = `${container}@${host.name}`;
   const askedAt = clock.now();
   let other: ContainerOwner | undefined;
-  let hasAnswered = false;
+  let postgres: Sample<PostgresReading> | undefined;
   let ofDisk: string[] | undefined;
   const ofSetup: string[] = [];
 
@@ -84,9 +87,9 @@ async function lookAs(
     if (seldom !== undefined) tell.seldom({value: seldom, at: clock.now(), source: `psql ${place}`});
     const answer = parseAnswer(line);
     if (answer === undefined) return;
-    hasAnswered = true;
     const at = clock.now();
-    tell.postgres({value: answer.reading, at, source: `psql ${place}`, tookMs: at - askedAt});
+    postgres = {value: answer.reading, at, source: `psql ${place}`, tookMs: at - askedAt};
+    tell.postgres(postgres);
   };
 
   const {exitCode, problem, stderr} = await run(options, owner, onLine, signal);
@@ -94,7 +97,13 @@ async function lookAs(
   if (other !== undefined) return lookAs(other, options, tell, signal);
   const end = {exitCode, stderr, host: host.name, docker, container};
   const at = clock.now();
-  if (!hasAnswered) tell.postgres(failed(undefined, problem ?? postgresProblem({...end, port}), at, `psql ${place}`));
+  if (postgres === undefined) {
+    postgres = failed(undefined, problem ?? postgresProblem({...end, port}), at, `psql ${place}`);
+    tell.postgres(postgres);
+  }
+  const errors = isInTrouble(postgres) ? await readServerErrors(options, signal) : undefined;
+  if (signal.aborted) return;
+  if (errors !== undefined) tell.errors(errors);
   const setup = parseSetup(ofSetup);
   tell.setup(
     setup === undefined

@@ -80,7 +80,11 @@ export function postgresProblem(end: PsqlEnd): Problem {
     );
   }
   if (/too many clients|remaining connection slots/i.test(stderr))
-    return problem('query', `${place} has no free connection`, 'end idle sessions, or raise max_connections');
+    return problem(
+      'no-free-connection',
+      `${place} has no free connection`,
+      'end idle sessions, or raise max_connections',
+    );
   if (/statement timeout/i.test(stderr))
     return problem('query', `${place} did not answer in time`, `check the load of ${host}`);
   if (/ERROR:|FATAL:/.test(stderr))

@@ -7,12 +7,16 @@ import {dataScript} from '../docker/data-directory.ts';
 import {dockerExec} from '../docker/docker.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
-/** The end of what PostgreSQL wrote when it was started, and of its newest log, where they are from the last minutes. */
+/**
+ * The end of what PostgreSQL wrote when it was started, and of its newest log, where they are from the last minutes. A start that fails early
+ * opens no log: the newest one is then of an earlier life.
+ */
 export const serverErrorsScript = `
 ${dataScript}
 cd "$data" || exit 0
 newest=$(sed -n 's/^stderr //p' current_logfiles 2>/dev/null)
 test -n "$newest" || newest=$(ls -t log/*.log 2>/dev/null | head -n 1)
+grep -qs 'FATAL:' startup.log && test startup.log -nt "$newest" && newest=
 for each in startup.log "$newest"; do
   test -n "$(find "$each" -mmin -5 2>/dev/null)" && tail -n 50 "$each"
 done
@@ -23,24 +27,32 @@ const patienceMs = 5000;
 const restMs = 30_000;
 const deadlineMs = 3000;
 
+type LogPlace = {
+  host: Pick<HostConnection, 'run' | 'name'>;
+  docker: readonly string[];
+  container: string;
+  pgdata?: string | undefined;
+  clock: EdgeClock;
+};
+
+/** The last errors in the log of a server; undefined: it cannot be read. */
+export async function readServerErrors(
+  {host, docker, container, pgdata, clock}: LogPlace,
+  signal: AbortSignal,
+): Promise<Sample<readonly string[]> | undefined> {
+  const argv = dockerExec(docker, container, ['sh', '-c', serverErrorsScript], configuredData(pgdata));
+  const outcome = await host.run(argv, {deadlineMs, signal});
+  if (!outcome.ok) return undefined;
+  const source = `log of PostgreSQL in ${container}@${host.name}`;
+  return {value: complaintsIn(outcome.value.stdout), at: clock.now(), source};
+}
+
 /**
  * Reads the errors in the log of a server that is down, or of a standby that receives nothing: only there the reason can be found. Once in 30 s,
  * as long as it lasts. undefined: it is over.
  */
 export function watchServerErrors(
-  {
-    host,
-    docker,
-    container,
-    pgdata,
-    clock,
-  }: {
-    host: Pick<HostConnection, 'run' | 'name'>;
-    docker: readonly string[];
-    container: string;
-    pgdata?: string | undefined;
-    clock: EdgeClock;
-  },
+  place: LogPlace,
   listener: (errors: Sample<readonly string[]> | undefined) => void,
 ): {see(sample: Sample<PostgresReading>): void; refresh(): void; close(): void} {
   const abort = new AbortController();
@@ -49,13 +61,11 @@ export function watchServerErrors(
   let isKnown = false;
 
   const read = async () => {
-    const argv = dockerExec(docker, container, ['sh', '-c', serverErrorsScript], configuredData(pgdata));
-    const outcome = await host.run(argv, {deadlineMs, signal: abort.signal});
+    const errors = await readServerErrors(place, abort.signal);
     // It may have been repaired in the meantime.
-    if (!outcome.ok || since === undefined || abort.signal.aborted) return;
+    if (errors === undefined || since === undefined || abort.signal.aborted) return;
     isKnown = true;
-    const value = complaintsIn(outcome.value.stdout);
-    listener({value, at: clock.now(), source: `log of PostgreSQL in ${container}@${host.name}`});
+    listener(errors);
   };
 
   return {
@@ -66,7 +76,7 @@ export function watchServerErrors(
         isKnown = false;
         return;
       }
-      const now = clock.now();
+      const now = place.clock.now();
       since ??= now;
       if (now - since < patienceMs || now - readAt < restMs) return;
       readAt = now;
@@ -79,7 +89,8 @@ export function watchServerErrors(
   };
 }
 
-function isInTrouble(sample: Sample<PostgresReading>): boolean {
+/** Whether its log is worth reading. */
+export function isInTrouble(sample: Sample<PostgresReading>): boolean {
   const reading = current(sample);
   if (reading === undefined) return problemOf(sample)?.kind === 'postgres-down';
   return reading.inRecovery && reading.receiverStatus !== 'streaming';

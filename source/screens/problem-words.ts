@@ -29,6 +29,7 @@ export const problemWords: Readonly<Record<ProblemKind, string>> = {
   'monitor-schema': 'mon schema',
   'formation-unknown': 'formation',
   'postgres-down': 'no postgres',
+  'no-free-connection': 'no connection free',
   query: 'psql error',
   configuration: 'config',
   cancelled: 'cancelled',

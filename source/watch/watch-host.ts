@@ -114,6 +114,7 @@ export function watchHost(
         postgres: sample => change({postgres: sample}),
         seldom: sample => change({seldom: sample}),
         setup: sample => change({nodeSetup: sample}),
+        errors: sample => change({serverErrors: sample}),
         disk: sample => change({nodeDisk: sample}),
       });
       watches.push({...look, refresh: () => undefined});

@@ -135,6 +135,7 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
   'next-failover-blocks': {steps: ['5 kill pg_node3']},
   'monitor-startup': {steps: ['5 stop pg_monitor', '8 start pg_monitor']},
   'no-candidate': {steps: ['5 priority pg_node2 0', '8 priority pg_node3 0']},
+  'no-reports': {steps: ['5 kill-keeper pg_node1', '5 kill-keeper pg_node2', '5 kill-keeper pg_node3']},
   'node-silent': {steps: ['5 partition vm2 vm3']},
   'slot-keeps-wal': {steps: ['1 load 50000', '2 slot pg_node1 barman', '2 disk vm1 85'], holds: /nothing needs it/},
   single: {steps: [], world: {nodesPerGroup: 1}},

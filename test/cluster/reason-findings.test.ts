@@ -184,7 +184,7 @@ test('errors are taken from both kinds of log, each once, without passwords', ()
   const log = [
     '08:00:01 1 INFO  Started',
     '08:00:02 1 ERROR Failed to connect to "postgres://a:secret@vm3/pg_auto_failover"',
-    '2026-01-15 08:00:01.123 UTC [12] FATAL:  the server is gone',
+    '2026-01-15 08:00:01.123 UTC [12] ERROR:  the server is gone',
     '08:00:03 1 ERROR Failed to connect to "postgres://a:secret@vm3/pg_auto_failover"',
   ].join('\n');
   expect(complaintsIn(log)).toEqual([

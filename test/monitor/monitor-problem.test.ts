@@ -29,7 +29,7 @@ test.each([
   [sqlError('57P03', 'x'), 'postgres-down', 'is starting up'],
   [sqlError('57P01', 'terminating connection'), 'closed', 'closed the connection'],
   [sqlError('57014', 'x'), 'query', 'did not answer a query in time'],
-  [sqlError('53300', 'x'), 'query', 'no free connection'],
+  [sqlError('53300', 'x'), 'no-free-connection', 'no free connection'],
   [sqlError('53100', 'disk full'), 'query', 'out of resources: disk full'],
   [sqlError('XX000', 'odd'), 'query', 'refused a query: odd'],
   [new Error('The server does not support SSL connections'), 'monitor-tls', 'does not offer TLS'],

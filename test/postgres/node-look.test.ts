@@ -62,6 +62,7 @@ async function look() {
       postgres: sample => postgres.push(sample),
       seldom: () => undefined,
       setup: () => undefined,
+      errors: () => undefined,
       disk: sample => disks.push(sample),
     },
   );

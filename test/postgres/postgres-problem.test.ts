@@ -36,7 +36,7 @@ test.each([
   ],
   [2, `${socket} FATAL:  role "root" does not exist`, 'query', 'PostgreSQL in pg_node1 on vm1 has no role root'],
   [2, `${socket} FATAL:  Peer authentication failed for user "x"`, 'query', 'refuses the owner of PGDATA'],
-  [2, `${socket} FATAL:  sorry, too many clients already`, 'query', 'no free connection'],
+  [2, `${socket} FATAL:  sorry, too many clients already`, 'no-free-connection', 'no free connection'],
   [3, 'ERROR:  canceling statement due to statement timeout', 'query', 'did not answer in time'],
   [3, 'ERROR:  something new', 'query', 'PostgreSQL in pg_node1 on vm1: something new'],
   [137, '', 'postgres-down', 'psql in pg_node1 on vm1 ended with exit status 137'],

@@ -57,7 +57,7 @@ test.each([
   expect(reads).toBe(0);
   await pass(watching, 60, sample);
   expect(reads).toBe(2);
-  expect(current(told.at(-1))).toEqual(['could not map anonymous shared memory']);
+  expect(current(told.at(-1))).toContain('could not map anonymous shared memory');
   await pass(watching, 1, working(primaryReading()));
   expect(told.at(-1)).toBeUndefined();
   await pass(watching, 60, working(primaryReading()));

@@ -102,10 +102,12 @@ export const commitCodes: readonly ExplainedCode[] = [
     code: 'R30',
     name: 'commits wait, although all nodes run',
     meaning:
-      'The network between the primary and its standbys is cut, while all of them still reach the monitor. The monitor sees healthy nodes and does nothing.',
+      'The standbys receive nothing from the primary, while all nodes still reach the monitor. The network between them may be cut, or the primary may refuse them. The monitor sees healthy nodes and does nothing.',
     effect: 'Nobody can write. No acknowledged commit is lost.',
     whatToDo: [
-      'Repair the network between the nodes. The waiting commits then complete',
+      'The log of a standby says why it cannot connect: press `l` on its row',
+      'See whether the nodes reach each other: `pgaf triage`',
+      'Repair what fails. The waiting commits then complete',
       'If the finding says to wait: wait, the monitor is about to fail over',
       'To accept commits without a standby, keep this order: `:maintenance on NODE` for each standby that is cut off, then `:set sync-standbys 0`',
     ],
@@ -139,7 +141,10 @@ export const commitCodes: readonly ExplainedCode[] = [
     name: 'a standby receives nothing from the primary',
     meaning: 'The monitor finds the standby healthy, but the primary has no replication connection from it.',
     effect: 'Writes work as long as another standby acknowledges them. This standby gets older every second.',
-    whatToDo: ['Repair the network between the two nodes', 'Its log says why it cannot connect: press `l` on its row'],
+    whatToDo: [
+      'Its log says why it cannot connect: press `l` on its row',
+      'See whether the two nodes reach each other: `pgaf triage`',
+    ],
     avoid: ['Do not start a switchover until it streams again'],
   },
   {

@@ -117,4 +117,17 @@ export const monitorCodes: readonly ExplainedCode[] = [
     effect: 'Writes continue on the other nodes. There is one standby fewer.',
     whatToDo: ['To have it back: `:rejoin NODE`', 'If it left for good: remove it from the configuration'],
   },
+  {
+    code: 'no-reports',
+    name: 'no node reports to the monitor',
+    meaning:
+      'The monitor runs and connects to every node, but all nodes fell silent at the same time. Usually the monitor refuses them: a password, its pg_hba.conf, its certificate, or a lock in its database.',
+    effect: 'Writes work. There is no failover.',
+    whatToDo: [
+      'Read in the log of a node why it does not report: press `l` on its row',
+      'If the password is wrong, see: `pgaf explain R43`',
+      'If the log has no new lines, pg_autoctl has ended or hangs on each node: `pgaf explain R11`',
+    ],
+    avoid: ['Do not restart a node: it does not come up while the monitor refuses it'],
+  },
 ];

@@ -68,8 +68,11 @@ export const startCodes: readonly ExplainedCode[] = [
       'The nodes log in to each other and to the monitor with passwords. One of them was changed in one place only, or is missing.',
     effect: 'Writes work as long as another standby acknowledges them. This node does not follow the primary.',
     whatToDo: [
-      'Set the same password everywhere. In a cluster that pgaf created: `pgaf bootstrap`',
-      'In any other, in the container of each node: `pg_autoctl config set replication.password PASSWORD`, then: `:reload NODE`',
+      'See which password a node uses, in its container: `cat ~/.pgpass`. If it is not there: `pg_autoctl config get replication.password`, and for autoctl_node `pg_autoctl config get pg_autoctl.monitor`',
+      'Give it to the role of replication, on the host of the primary: `docker exec -it CONTAINER psql -d postgres -c "set synchronous_commit=local" -c "\\password pgautofailover_replicator"`',
+      'Give it to autoctl_node, on the host of the monitor: `docker exec -it MONITOR psql -d postgres -p PORT -c "\\password autoctl_node"`',
+      'If one node has another password than the others, correct it there, then: `:reload NODE`',
+      'To change the passwords afterwards, in a cluster that pgaf created: `pgaf bootstrap --rotate-passwords`',
     ],
   },
   {

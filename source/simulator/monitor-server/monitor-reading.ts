@@ -28,6 +28,8 @@ export function monitorReading(world: World, formation: string, afterEvent: numb
     nodes: nodes.toSorted((a, b) => a.nodeid - b.nodeid).map(row => nodeJson(row, now)),
     elsewhere: elsewhere.length === 0 ? null : elsewhere,
     event_table: {rows: lastEvent, bytes: Math.ceil(lastEvent / 30) * 8192},
+    connections: 1,
+    most_connections: 97,
     last_event: lastEvent === 0 ? null : lastEvent,
     events: pageOf(world, formation, afterEvent).map(eventJson),
   };

@@ -1,0 +1,74 @@
+import type {Found} from '../assessment.ts';
+import {onlyKeeperIsSilent, silentAfterSeconds} from '../countdown.ts';
+import {duration} from '../duration.ts';
+import type {Evidence} from '../evidence.ts';
+import {monitorPsqlCommand} from '../exec-command.ts';
+import {readLog} from '../read-log.ts';
+import {advice, inCase, type Remedy} from '../remedy.ts';
+import {problemOf} from '../sample.ts';
+
+/**
+ * For how long no node has reported, although the monitor connects to PostgreSQL of them all. That pg_autoctl has died on each of them at
+ * once is not likely: the monitor refuses them. undefined: some node reports, or is away altogether.
+ */
+function secondsWithoutReports({monitor, nodes}: Evidence): number | undefined {
+  const registered = nodes.filter(({row}) => row !== undefined && row.assignedState !== 'dropped');
+  if (monitor?.current !== true || registered.length < 2 || !registered.some(onlyKeeperIsSilent)) return undefined;
+  if (monitor.reading.uptimeSeconds * 1000 < monitor.reading.settings.startupGracePeriod) return undefined;
+  const ages = registered.map(({row, reportAge}) => (row?.health === 'good' ? (reportAge ?? 0) : 0));
+  const [shortest, longest] = [Math.min(...ages), Math.max(...ages)];
+  return shortest > silentAfterSeconds && longest - shortest < togetherSeconds ? shortest : undefined;
+}
+
+/** Nodes that are refused fall silent within this time of each other. Seconds. */
+const togetherSeconds = 5;
+
+/** The monitor runs, and the nodes cannot report to it. pg_autoctl opens a new connection for each report. */
+export function noReportFindings(evidence: Evidence): readonly Found[] {
+  const {monitor, snapshot, nodes} = evidence;
+  const problem = problemOf(snapshot.monitor);
+  if (problem?.kind === 'no-free-connection') return [fullFinding(evidence, problem.detail ?? problem.message)];
+  const connections = monitor?.current === true ? monitor.reading.connections : undefined;
+  if (connections !== undefined && connections.used >= connections.allowed && isAnyLate(evidence))
+    return [fullFinding(evidence, `monitor: ${connections.used} of ${connections.allowed} connections are in use`)];
+  const seconds = secondsWithoutReports(evidence);
+  const witness = nodes.find(({configured}) => configured) ?? nodes[0];
+  if (seconds === undefined || witness === undefined) return [];
+  return [
+    {
+      code: 'no-reports',
+      severity: 'warning',
+      node: witness.name,
+      title: `no node has reported to the monitor for ${duration(seconds)}: there is no failover`,
+      evidence: ['the monitor runs, and connects to PostgreSQL of every node'],
+      remedy: advice`Restart nothing. Read in the log of ${witness.name} why it does not report: ${readLog(witness)}`,
+    },
+  ];
+}
+
+function isAnyLate({nodes}: Evidence): boolean {
+  return nodes.some(({row, reportAge}) => row?.health === 'good' && (reportAge ?? 0) > silentAfterSeconds);
+}
+
+function fullFinding(evidence: Evidence, seen: string): Found {
+  return {
+    code: 'connections',
+    severity: 'warning',
+    node: null,
+    title: 'the monitor has no free connection: it refuses the nodes, so there is no failover',
+    evidence: [seen, 'pg_autoctl opens a new connection for each report'],
+    remedy: freeRemedy(evidence),
+  };
+}
+
+function freeRemedy({snapshot}: Evidence): Remedy {
+  const clients = "from pg_stat_activity where backend_type = 'client backend'";
+  const who = monitorPsqlCommand(
+    snapshot,
+    `select application_name, client_addr, count(*) ${clients} group by 1, 2`,
+    'look',
+  );
+  const old = `${clients} and backend_start < now() - interval '5 s' and application_name not like 'pgaf%'`;
+  const end = monitorPsqlCommand(snapshot, `select count(pg_terminate_backend(pid)) ${old}`, 'now');
+  return advice`See who is connected, ${who}. Stop the program that has most of the connections. If they stay, end them, ${inCase(end)}`;
+}

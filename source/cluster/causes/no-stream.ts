@@ -1,0 +1,42 @@
+import type {Evidence, NodeEvidence} from '../evidence.ts';
+import {fewNames} from '../few-names.ts';
+import type {FindingCode} from '../finding-code.ts';
+import {reasonIn} from '../log-reasons.ts';
+import type {Remedy} from '../remedy.ts';
+import {errorsOf} from './node-errors.ts';
+
+/** Why standbys that run receive nothing from a primary that runs. `cause` is there where pgaf knows the error. */
+type NoStream = {cause?: {code: FindingCode; title: string}; evidence: readonly string[]; remedy: Remedy};
+
+const ofReceiver =
+  /^(?:could not (?:connect to the primary|start WAL streaming|receive data from WAL)|terminating walreceiver due to timeout)/;
+const unanswered = /timeout|timed out|No route to host|unreachable/i;
+/** An old connection has ended, or the primary was not up yet. That says nothing of why there is no new connection. */
+const passing = /server closed the connection|closed unexpectedly|administrator command|the database system is/;
+
+/** Only the log of a standby can say it. Without an error there, nothing is blamed. */
+export function whyNoStream(evidence: Evidence, primary: string, standbys: readonly NodeEvidence[]): NoStream {
+  const names = fewNames(standbys.map(({name}) => name));
+  const network = `the network between ${primary} and ${names}`;
+  for (const standby of standbys) {
+    const errors = errorsOf(evidence, standby);
+    const line = errors?.lines.findLast(each => ofReceiver.test(each));
+    if (errors === undefined || line === undefined || passing.test(line)) continue;
+    const quote = [`${errors.source}: ${line}`];
+    const known = reasonIn([line], false);
+    if (known !== undefined) {
+      const {reason, found} = known;
+      const cause = {code: reason.code, title: reason.title(standby.name, found)};
+      return {cause, evidence: quote, remedy: reason.remedy(standby, primary, found, evidence)};
+    }
+    if (unanswered.test(line)) return {evidence: quote, remedy: `Repair ${network}`};
+    const remedy = /Connection refused/.test(line)
+      ? `The machine of ${primary} answers, and refuses the connection. Check listen_addresses, the port that its container publishes, and its firewall`
+      : `Correct what the error in the log of ${standby.name} names. It then connects again automatically`;
+    return {evidence: quote, remedy};
+  }
+  return {
+    evidence: [],
+    remedy: `Check ${network}: \`pgaf triage\` shows who reaches whom. If it is cut, repair the network`,
+  };
+}

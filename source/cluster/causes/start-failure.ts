@@ -1,0 +1,51 @@
+import {maskLine} from '../mask-passwords.ts';
+
+/** A line of PostgreSQL's log, also where pg_autoctl repeats it in its own. */
+const entryPattern = /^(.*?)\b(LOG|WARNING|ERROR|FATAL|PANIC|DETAIL|HINT|CONTEXT|STATEMENT|QUERY): {2}(.*)$/;
+
+/** These end one session or one attempt to connect, and never the server. */
+const ofOneConnection =
+  /^(?:the database system is|terminating |connection to |canceling |could not (?:connect|receive|send|start WAL)|no pg_hba|pg_hba\.conf rejects|\S+ authentication failed|(?:role|database) ".*" (?:does not|is not)|permission denied for|sorry, too many|too many connections|remaining connection|unsupported frontend|no PostgreSQL user|number of requested standby)/;
+
+/** After these, an earlier error is not what keeps the server down. */
+const laterLife = /^(?:received \w+ shutdown request|database system is ready to accept|starting PostgreSQL)/;
+
+/** Before "contains errors" and the like, PostgreSQL names file and line in entries of their own. */
+const mostReasons = 3;
+
+type Entry = {prefix: string; level: string; text: string};
+
+/**
+ * The error with which PostgreSQL has ended or failed to start, one entry a line: FATAL or PANIC, its DETAIL and HINT, then what the same
+ * process had logged before it in the same moment. undefined: the log has none. Passwords are masked.
+ */
+export function startFailureIn(log: string): string | undefined {
+  const entries = log.split('\n').flatMap((line): readonly Entry[] => {
+    const [, prefix = '', level, text = ''] = entryPattern.exec(line) ?? [];
+    // What another server has answered follows other words.
+    return level === undefined || prefix.endsWith('failed: ') ? [] : [{prefix, level, text}];
+  });
+  const place = entries.findLastIndex(
+    ({level, text}) => level === 'PANIC' || (level === 'FATAL' && !ofOneConnection.test(text)),
+  );
+  const [fatal, ...later] = place < 0 ? [] : entries.slice(place);
+  if (fatal === undefined || later.some(({text}) => laterLife.test(text))) return undefined;
+  const next = later.findIndex(({level}) => !['DETAIL', 'HINT', 'CONTEXT'].includes(level));
+  const reasons = entries
+    .slice(0, place)
+    .filter(each => momentOf(each) === momentOf(fatal) && /\b(?:line \d+|invalid|could not|not be)\b/.test(each.text))
+    .slice(-mostReasons);
+  return [fatal, ...(next < 0 ? later : later.slice(0, next)), ...reasons]
+    .map(({level, text}) => maskLine(`${level}: ${text.trim()}`).slice(0, 500))
+    .join('\n');
+}
+
+/** The process and the second. */
+function momentOf({prefix}: Entry): string {
+  return prefix.replace(/\.\d{3}\b/, '');
+}
+
+/** The lines of the start failure among the errors of a log; none where there is none. */
+export function startFailureAmong(errors: readonly string[]): readonly string[] {
+  return errors.findLast(error => /^(?:FATAL|PANIC): /.test(error))?.split('\n') ?? [];
+}
