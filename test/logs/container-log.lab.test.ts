@@ -70,7 +70,7 @@ describe("the log of a real cluster's container", () => {
     const inside = (script: string) => lab.exec('vm1', ['sh', '-ec', script]);
     onTestFinished(async () => void (await inside('docker rm -f damaged')));
     await inside(`
-      docker run --name damaged --network none --entrypoint sh "$(docker inspect --format '{{.Image}}' pg_node1)" -c 'sleep 1; seq 300'
+      docker run --name damaged --network none --entrypoint sh "$(docker inspect --format '{{.Image}}' pg_node1)" -c 'sleep 1; seq 300; sleep 1'
       head -c 4000 /dev/zero >>"$(docker inspect --format '{{.LogPath}}' damaged)"
       docker start --attach damaged`);
     const {lines} = follow('vm1', 'damaged');

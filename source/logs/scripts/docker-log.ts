@@ -14,6 +14,8 @@ const longestTail = 1_000_000;
  * tail has more lines since the container's start than the wanted one. Then the script prints what is before the damage, the mark, and the longest
  * tail that works. It prints no mark if the damage is older than `--since`. Docker notes the start a moment after the first lines, so the script
  * counts from the whole second.
+ *
+ * A read that skips lines may still give many. So the script first finds the longest tail of which every line arrives, and then adds earlier lines.
  */
 export const dockerLogScript = `
 container=$1 tail=$2 since=$3 follow=$4
@@ -26,12 +28,15 @@ most=$tail
 test "$tail" != all || most=${longestTail}
 if test -n "$started" && seen=$(fresh "$tail" "$@"; :) && test "$seen" -lt "$most" && test "$seen" -lt ${mostCounted} &&
   good=$((seen + 1)) && best=$(fresh "$good" "$@"; :) && test "$best" -gt "$seen" && test "$(fresh "$tail" "$@")" -lt "$best"; then
-  bad=$most
-  while test $((bad - good)) -gt $((1 + good / 1000)) && ! enough $(((good + 1) / 2)) "$@"; do
-    next=$(((good + bad) / 2))
-    test "$next" -le $((good * 8)) || next=$((good * 8))
-    seen=$(fresh "$next" "$@")
-    if test "$seen" -ge "$best"; then good=$next best=$seen; else bad=$next; fi
+  for wanted in every earlier; do
+    bad=$most
+    while test $((bad - good)) -gt $((1 + good / 1000)) && ! enough $(((good + 1) / 2)) "$@"; do
+      next=$(((good + bad) / 2))
+      test "$next" -le $((good * 8)) || next=$((good * 8))
+      seen=$(fresh "$next" "$@") least=$best
+      test $wanted = earlier || least=$next
+      if test "$seen" -ge "$least"; then good=$next best=$seen; else bad=$next; fi
+    done
   done
   if ! enough "$good" "$@"; then
     "$@" logs --timestamps --tail "$tail" \${since:+--since "$since"} --until "$started" "$container"
