@@ -5,6 +5,7 @@ import type {ActionRun} from '../actions/action-run.ts';
 import type {Operator} from '../actions/operator.ts';
 import type {BootstrapRecord} from '../bootstrap/apply/bootstrap-record.ts';
 import type {ClusterTime} from '../cluster/cluster-time.ts';
+import {maskPasswords} from '../cluster/mask-passwords.ts';
 import {good, type Outcome, type Problem} from '../cluster/problem.ts';
 import type {ClusterConfiguration, ConsoleSettings} from '../config/configuration.ts';
 import type {SavedLogs} from '../console/log/saved-logs.ts';
@@ -126,7 +127,7 @@ export async function openConsole(
     commands: [
       ...(options.commands ?? []),
       copyCommand(
-        () => lines(),
+        () => (options.savedLogs?.secrets === true ? lines() : lines().map(maskPasswords)),
         text => terminal.screen.copy(text),
       ),
     ],

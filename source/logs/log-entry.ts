@@ -1,4 +1,4 @@
-import {maskLine} from '../cluster/mask-passwords.ts';
+import {maskPasswords} from '../cluster/mask-passwords.ts';
 import type {LogLevel} from './severity.ts';
 
 /**
@@ -41,10 +41,10 @@ export function searchableText({text, lines, component, message}: LogEntry): str
   return lines.length === 0 ? first : `${first}\n${lines.join('\n')}`;
 }
 
-/** The same entry without the passwords in what it says: connection strings, statements. They may stand on two lines. */
+/** The same entry without the secrets in what it says. One line may tell that another has one: a statement, and its error or parameters. */
 export function maskEntry(entry: LogEntry): LogEntry {
   const said = entry.lines.length === 0 ? entry.message : `${entry.message}\n${entry.lines.join('\n')}`;
-  const masked = maskLine(said);
+  const masked = maskPasswords(said);
   if (masked === said) return entry;
   const [message = '', ...lines] = masked.split('\n');
   return {...entry, message, lines};

@@ -1,5 +1,4 @@
-import {maskLine} from '../cluster/mask-passwords.ts';
-import type {LogEntry} from '../logs/log-entry.ts';
+import {type LogEntry, maskEntry} from '../logs/log-entry.ts';
 import type {Told} from './story-line.ts';
 
 /** An entry of a log, and the node (or the monitor) whose log it is. */
@@ -140,7 +139,7 @@ export function logStory(entries: readonly NamedEntry[]): readonly Told[] {
       return [{at, source, about: name, text: known.words(name, found), tone: known.tone, ...lasting}];
     }
     if (level !== 'fatal' || noise.test(message)) return [];
-    return [{at, source, about: name, text: `${source} on ${name}: ${maskLine(message)}`, tone: 'bad'}];
+    return [{at, source, about: name, text: `${source} on ${name}: ${maskEntry(entry).message}`, tone: 'bad'}];
   });
 }
 

@@ -1,5 +1,6 @@
 import type {Level} from '../cluster/assessment.ts';
 import {parseLsn} from '../cluster/lsn.ts';
+import {maskPasswords} from '../cluster/mask-passwords.ts';
 import type {ClusterEvent, MonitorMessage, Snapshot} from '../cluster/snapshot.ts';
 
 /** What the console saw at a moment of its machine's clock, and its verdict where that was recorded. */
@@ -23,7 +24,7 @@ export function isWorthRecording(before: Recorded | undefined, {at, level}: {at:
 /** The number of past events in the first sight of a recording. */
 const mostEvents = 200;
 
-/** One line of a recording. Events and messages that the sight before it had are left out. With its level, nobody has to judge it again. */
+/** One line of a recording, without secrets. Events and messages that the sight before it had are left out. With its level, nobody has to judge it again. */
 export function encodeSight({at, snapshot}: Sight, before: Sight | undefined, level?: Level): string {
   const lastEvent = before?.snapshot.events.at(-1)?.id ?? -1;
   const lastMessage = before?.snapshot.monitorMessages.at(-1)?.at ?? Number.NEGATIVE_INFINITY;
@@ -36,6 +37,7 @@ export function encodeSight({at, snapshot}: Sight, before: Sight | undefined, le
     snapshot: {...snapshot, events, monitorMessages},
   };
   return JSON.stringify(line, (_key, value: unknown) => {
+    if (typeof value === 'string') return maskPasswords(value);
     if (typeof value === 'bigint') return {$lsn: positionText(value)};
     if (value instanceof Map) return {$map: [...value]};
     return value;

@@ -1,6 +1,5 @@
-import {maskAndTell} from '../cluster/mask-passwords.ts';
+import {mask, maskAndTell} from '../cluster/mask-passwords.ts';
 import {escapeMarkdown} from './markdown.ts';
-import {secretShapes} from './secret-shapes.ts';
 
 export type TextFile = {path: string; text: string};
 
@@ -11,13 +10,6 @@ type Redacted = {
   /** Takes secrets out of another text: those that the rules find, and those of the files. */
   clean(text: string): string;
 };
-
-const mask = '***';
-
-const shapes = secretShapes.map(({rule, before, secret, flags = ''}) => ({
-  rule,
-  shape: new RegExp(`(${before})(${secret})`, `g${flags}`),
-}));
 
 /** A field of JSON with such a name is a secret, whatever is in it. */
 const secretField =
@@ -40,20 +32,7 @@ export function redact(files: readonly TextFile[]): Redacted {
       known = undefined;
     }
   };
-  const byRules = (text: string) => {
-    const shaped = shapes.reduce(
-      (rest, {rule, shape}) =>
-        rest.replace(shape, (all: string, before: string, secret: string) => {
-          if (secret === mask) return all;
-          found(secret, rule);
-          return before + mask;
-        }),
-      text,
-    );
-    return maskAndTell(shaped, (secret, rule) => {
-      if (secret !== mask) found(secret, rule);
-    });
-  };
+  const byRules = (text: string) => maskAndTell(text, found);
   const withoutKnown = (text: string) => {
     // The longest first: one secret may be a part of another.
     known ??= [...secrets].sort((one, other) => other.length - one.length);

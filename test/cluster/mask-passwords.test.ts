@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {maskArgv, maskPasswords} from '../../source/cluster/mask-passwords.ts';
 import {quoteArgv} from '../../source/ssh/quote.ts';
+import {plantedSecrets} from '../triage/planted-secrets.ts';
 
 describe('masking passwords in a text', () => {
   test.each([
@@ -166,4 +167,74 @@ describe('a password that a person may choose', () => {
     if (!line.ok) throw new Error(line.problem.message);
     return line.value.slice('x '.length);
   }
+});
+
+describe('the secrets of a log', () => {
+  const secret = 'S3cr3t-hunter2';
+  const mistyped = (near: string, statement: string) =>
+    `syntax error at or near "${near}" at character 21\nSTATEMENT:  ${statement}`;
+
+  test.each([
+    ...plantedSecrets.map(([, planted]) => planted(secret)),
+    mistyped(`'${secret}'`, `alter user shop with pasword = '${secret}';`),
+    mistyped(`"${secret}"`, `create role shop login password "${secret}"`),
+    mistyped('S3cr3t', `alter role shop password ${secret};`),
+    `unrecognized role option "psswrd"\nSTATEMENT:  create user shop psswrd '${secret}'`,
+    `execute S_1: insert into login (name, api_key) select $1, $2\nDETAIL:  Parameters: $1 = 'ann', $2 = '${secret}'`,
+    `select pgp_sym_decrypt(decode(iban, 'hex'), '${secret}') from payer`,
+    `select id from login where hash = crypt('${secret}', hash)`,
+    `execute format('create role %I login password %L valid until %L', 'shop', '${secret}', 'infinity');`,
+    `execute 'alter role shop password ' || quote_literal('${secret}');`,
+    `create server s foreign data wrapper w options (region 'eu', secret_key '${secret}')`,
+    `archive_command = 'gzip <%p >/wal/%f && curl https://ping.example/${secret}-0123456789abcdef'`,
+    `curl https://api.telegram.org/bot42:${secret}/sendMessage`,
+    `curl https://chat.example/api/webhooks/${secret}`,
+  ])('%s', text => {
+    const masked = maskPasswords(text);
+    expect(masked).not.toMatch(/S3cr3t|hunter2/);
+    expect(maskPasswords(masked)).toBe(masked);
+  });
+
+  test.each([
+    'duplicate key value violates unique constraint "orders_pkey"\nDETAIL:  Key (id)=(7) already exists.',
+    'syntax error at or near "form" at character 10\nSTATEMENT:  select * form orders',
+    "execute S_1: select * from orders where id = $1\nDETAIL:  parameters: $1 = '7'",
+    'function crypt(unknown, text) does not exist',
+    'no pg_hba.conf entry for host "2001:1234:ab:cd:ef::1", user "app", database "orders", no encryption',
+    "alter role app set statement_timeout = '5s'",
+    "alter role app valid until '2030-01-01'",
+    'alter role app password null',
+    'pg_basebackup --no-password --port 5432 --label x',
+    'pg_autoctl create postgres --auth=scram-sha-256 --server-key=/tls/server.key',
+    'the password is wrong',
+    'Basic authentication failed',
+    'curl -T pg_wal/1 https://wal.example/orders/0000000A00000000000000C3',
+  ])('leaves %s', text => {
+    expect(maskPasswords(text)).toBe(text);
+  });
+
+  test('are looked for in a time that grows with the length of a line, and not with its square', () => {
+    const pieces = [
+      'a',
+      'a.',
+      'a-',
+      "'",
+      'key ',
+      '://a:',
+      'http://a/',
+      '-- ',
+      '/*',
+      'crypt(',
+      'eyJ',
+      ' ',
+      '$1 = ',
+      '&',
+    ];
+    for (const piece of [...pieces, 'alter role a ', 'password ', 'values (', 'at or near "', 'a:1234:']) {
+      const text = `password crypt :// hook ${piece.repeat(200_000 / piece.length)}`;
+      const before = process.cpuUsage();
+      maskPasswords(text);
+      expect(process.cpuUsage(before).user / 1000, piece).toBeLessThan(5000);
+    }
+  });
 });

@@ -1,0 +1,162 @@
+import {argumentsEnd, assignedEnd, literalEnd, matching, quotedEnd, type SecretEnd, until} from './ends.ts';
+
+/** `before` matches what comes right before a secret. The rule applies only to a text with its `hint`, which is quick to look for. */
+export type SecretRule = {name: string; hint: RegExp; before: RegExp; end: SecretEnd};
+
+const keyKinds = 'access|account|api|auth|encryption|master|private|secret|service|shared|signing|storage|s3';
+
+/** Names whose value is a secret, such as PGPASSWORD, replication.password or secret_key; not PGPASSFILE or password_encryption. */
+export const secretName = `[\\w.-]{0,64}?(?:password|passwd|passphrase|secret|token|(?:${keyKinds})[-_]?key|(?<![a-z])(?:pass|pwd?))`;
+const named = new RegExp(`pass|pw|secret|token|(?:${keyKinds})[-_]?key`, 'i');
+
+/** Names that settings and environments use for secrets, and sentences for other things. */
+const settingName = `[\\w.-]{0,64}?(?:(?:${keyKinds})[-_]?keys?|\\w[-_](?:pass|pwd|key|auth)|credentials?|secrets|passwords|tokens|jwt)`;
+
+/** PASSWORD as people type it. */
+const mistyped = '\\b(?:pa*s+w*o*r*w*o*d\\w*|pass\\w*|pwd)\\b';
+const ofRole = /role|user|group/i;
+const roleStatement = '\\b(?:alter|create)\\s+(?:role|user|group)\\s+(?!mapping\\b)';
+
+/** What may stand between two words of SQL. */
+const sqlBlank = '(?:\\s|/\\*[\\s\\S]{0,1000}?\\*/|--[^\\n]{0,1000}\\n)*';
+const literal = "(?=(?:e|u&)?'|\\$\\w*\\$)";
+
+/** A value on the same line, with or without quotes. */
+const value = matching(/"[^"\n]*"|'[^'\n]*'|[^\s"',;&]+/y);
+const restOfHeader = matching(/[^\n"']+/y);
+
+/** The lines of an entry are no further from each other. Characters. */
+const near = 2000;
+const secretWord = new RegExp(`${mistyped}|${secretName}|crypt\\w*\\(`, 'i');
+const secretColumn = new RegExp(`(?<![\\w.-])${secretName}["\\s]*[,)]`, 'i');
+
+/** A secret that is known by its form, whatever stands before it. */
+function shape(name: string, hint: RegExp, form: string): SecretRule {
+  return {name, hint, before: new RegExp(`(?=${form})`, 'g'), end: matching(new RegExp(form, 'y'))};
+}
+
+function behind(name: string, hint: RegExp, before: string, end: SecretEnd): SecretRule {
+  return {name, hint, before: new RegExp(before, 'gi'), end};
+}
+
+/** Secrets that announce themselves. */
+const shapes: readonly SecretRule[] = [
+  shape(
+    'private key',
+    /key/i,
+    '-----BEGIN [A-Z ]*PRIVATE KEY(?: BLOCK)?-----[\\s\\S]*?(?:-----END [A-Z ]*PRIVATE KEY(?: BLOCK)?-----|$)|AGE-SECRET-KEY-1\\w+',
+  ),
+  shape('SCRAM verifier', /256\$/, 'SCRAM-SHA-256\\$[\\w+/=:$]+'),
+  shape('MD5 hash of a password', /md5/, '\\bmd5[0-9a-f]{32}\\b'),
+  shape('hash of a password', /\$\w+\$/, '\\$(?:2[abxy]|[156y]|apr1|argon2\\w*)\\$[\\w./$=,+-]{10,}'),
+  shape('token', /eyJ/, '(?<![\\w-])eyJ[\\w-]{8,}\\.[\\w-]{8,}\\.[\\w-]*'),
+  shape(
+    'token',
+    /gh[pousr]_|_pat_|glpat|xox|k_live|k_test|sk-|hv[bs]\.|npm_|AIza|SG\./,
+    '\\b(?:gh[pousr]_\\w{20,}|github_pat_\\w{20,}|glpat-[\\w-]{16,}|xox[a-z]-[\\w-]{10,}|[rs]k_(?:live|test)_\\w{10,}|sk-[\\w-]{20,}|hv[bs]\\.[\\w-]{20,}|npm_\\w{30,}|AIza[\\w-]{30,}|SG\\.[\\w-]{16,}\\.[\\w-]{16,})',
+  ),
+  shape('key of a cloud', /A[KS]IA/, '\\b(?:AKIA|ASIA)[0-9A-Z]{16}\\b'),
+];
+
+/** Where PostgreSQL repeats a part of a statement that has a secret. */
+const repetitions: readonly SecretRule[] = [
+  behind('SQL', /or near/i, 'at or near "', (text, start) => {
+    const isSecret = text[start] === "'" || secretWord.test(text.slice(start, start + near));
+    return isSecret ? until(/"(?: at character \d+)?$/gm)(text, start) : start;
+  }),
+  behind('parameter of a statement', /\$\d+ = '/, "\\$\\d+ = (?=')", (text, start) => {
+    const before = text.slice(Math.max(0, start - near), start);
+    const isSecret = secretWord.test(before) || secretWord.test(text.slice(start, start + near));
+    return isSecret ? quotedEnd(text, start, false) : start;
+  }),
+];
+
+const statements: readonly SecretRule[] = [
+  // A statement that is put together: format('… PASSWORD %L', …) and '… PASSWORD ' || ….
+  behind(
+    'SQL',
+    named,
+    "password\\s*(?:'*%[\\d$]*[Ls][^;]{0,200}?'\\s*,|'+\\s*\\|\\|)\\s*",
+    until(/\)*\s*;(?=\s|$)|\)*\s*$/gm),
+  ),
+  behind('SQL', /crypt|hmac/i, '\\b(?:(?:pgp_(?:sym|pub)_)?(?:en|de)?crypt(?:_bytea|_iv)?|hmac)\\(', argumentsEnd),
+  // The value beside a name, as in `set_config('app.password', 'x', false)`.
+  behind('SQL', named, `(?<!\\w)${secretName}'+${sqlBlank},${sqlBlank}${literal}`, literalEnd),
+  // What is inserted, where one of the columns before it has a secret: nobody counts which value is which.
+  behind('SQL', named, '\\bvalues\\s*(?=\\()', (text, start) =>
+    secretColumn.test(text.slice(text.lastIndexOf('(', start - 1) + 1, start)) ? text.length : start,
+  ),
+  behind('SQL', named, `(?<!\\w)${secretName}"?${sqlBlank}${literal}`, literalEnd),
+  // Whatever word stands before it, a role has no other literal than its password, its end and its settings.
+  behind('SQL', ofRole, `${roleStatement}(?:(?!\\b(?:set|valid)\\b)[^;'$*]){0,300}?[\\s=(]${literal}`, literalEnd),
+  behind(
+    'SQL',
+    ofRole,
+    `${roleStatement}\\S{1,130}\\s(?:(?!\\bset\\b)[^;]){0,300}?${mistyped}\\s+(?!null\\b|%|\\$\\d|/\\*|=)`,
+    matching(/"(?:[^"]|"")*"?|[^\s;']+/y),
+  ),
+  behind('SQL', /identified/i, '\\bidentified\\s+by\\s+', value),
+];
+
+const addresses: readonly SecretRule[] = [
+  // postgresql://user:password@host. Up to the last @, as people forget to encode theirs.
+  behind('URI', /:\/\//, '://[^:@/\\s]*:(?=\\S{0,2000}@)', until(/@(?!\S{0,2000}@)/g)),
+  behind(
+    'parameter of a URI',
+    /[?&]\S{0,80}=/,
+    `[?&](?:${secretName}|[\\w.-]{0,64}?(?:auth|code|sig|signature)|(?:[\\w.-]{0,64}[-_])?key)=`,
+    until(/[&\s]|['"](?=[\s,;)\]}]|$)/g),
+  ),
+  behind(
+    'address of a webhook',
+    /hook|telegram/i,
+    'hooks\\.slack\\.com/\\w+/|webhook\\.office\\.com/\\w+/|api\\.telegram\\.org/bot|https?://[^\\s"\']{1,200}?/(?:web)?hooks?/',
+    matching(/[\w@/+:-]+/y),
+  ),
+  // A long part of a path with letters and digits, other than the name of a WAL file.
+  behind(
+    'address of a webhook',
+    /:\/\//,
+    '(?<=https?://[^\\s"\']{1,200})/(?![0-9A-F]{24}\\b)(?=[\\w-]*\\d)(?=[\\w-]*[a-z])',
+    matching(/[\w-]{24,}(?![\w.-])/y),
+  ),
+  behind('HTTP header', /authorization/i, '\\b(?:proxy-)?authorization["\']?\\s*[:=]\\s*["\']?', restOfHeader),
+  behind('HTTP header', /cookie/i, '\\b(?:set-)?cookie["\']?:\\s*["\']?', restOfHeader),
+  shape('token', /Bearer|Basic/, '\\b(?:Bearer|Basic) (?![a-z]+\\b)[\\w.~+/=-]{8,}'),
+];
+
+const settings: readonly SecretRule[] = [
+  behind('JSON', named, `"${secretName}"\\s*:\\s*(?=")`, (text, start) => quotedEnd(text, start, true)),
+  behind('assignment', named, `(?<![?&\\w.-])${secretName}\\s*=\\s*(?!\\$\\d)`, assignedEnd),
+  behind('YAML', named, '(?:password|passwd|passphrase|secret|token)["\']?\\s*:\\s+(?!\\*\\*\\*)', value),
+  behind(
+    'key',
+    /pass|pw|secret|token|key|auth|credential|jwt/i,
+    `(?<![\\w.-])(?!-*(?:ssl|server)[-_.]key\\b)${settingName}["']?[ \\t]*[:=][ \\t]*(?![\\s=]|\\$\\d|\\*\\*\\*)`,
+    value,
+  ),
+  behind('passphrase of a key', named, 'passphrase_command["\']?\\s*=\\s*', value),
+  behind('netrc', named, '\\blogin\\s+\\S+\\s+password\\s+', matching(/\S+/y)),
+  // An option, and pg_autoctl config set replication.password.
+  behind('option', named, `(?<=--|\\.)(?!no-)${secretName}\\s+(?=[^\\s'"-])`, until(/\s/g)),
+  behind('option', /curl/i, '\\bcurl\\b[^\\n]{0,300}?\\s(?:-u|--user)[ =]?["\']?[^\\s:"\']+:', matching(/[^\s"']+/y)),
+  behind('option', named, '\\bsshpass\\s+-p\\s*', value),
+  // A line of ~/.pgpass, which is no address of IPv6.
+  behind(
+    'password file',
+    /:(?:\d{3,5}|\*):/,
+    '(?<![^\\s\'"])(?![\\da-f:]+(?![^\\s\'",/)]))[^\\s:\'"]+:(?:\\d{3,5}|\\*):[^\\s:]+:[^\\s:]+:',
+    until(/\s|['"](?=\s|$)/g),
+  ),
+  // Nobody knows how a person says it: the rest of the comment goes.
+  behind(
+    'comment',
+    /pass|pw|secret|token|credential/i,
+    '(?<!\\S)(?:#|--\\s)[^\\n]{0,200}?\\b(?:password|passwd|passphrase|pwd|pw|secret|token|credentials?)\\b(?=[^\\n]{0,200}\\d)',
+    matching(/[^\n]+/y),
+  ),
+  behind('text', named, '\\b(?:password|passphrase)\\s+(?:is|was)\\s+', matching(/(?![a-z]+\b[.,:;]?(?:\s|$))\S+/y)),
+];
+
+/** In the order in which they are applied. */
+export const secretRules: readonly SecretRule[] = [...repetitions, ...shapes, ...addresses, ...statements, ...settings];
