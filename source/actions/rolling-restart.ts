@@ -1,4 +1,5 @@
 import type {MonitorReading} from '../cluster/snapshot.ts';
+import {momentOf} from '../text/moment.ts';
 import type {ActionKind, Check, Plan, Request, Situation} from './action.ts';
 import {allOf, mayChange, monitorAnswers} from './availability.ts';
 import {warning} from './check.ts';
@@ -7,7 +8,6 @@ import {docker} from './commands.ts';
 import {withMonitor} from './guards.ts';
 import {formationIdentity} from './identity.ts';
 import {containerAt} from './leaving.ts';
-import {momentOf} from './moment.ts';
 
 import {type Restart, rollingGuards, rollingProgress, rollingSteps} from './rolling.ts';
 

@@ -1,8 +1,8 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {closestWord} from '../config/closest-word.ts';
+import {momentOf} from '../text/moment.ts';
 import {quoteWord} from '../text/shell-word.ts';
 import type {ActionKind, Request} from './action.ts';
-import {momentOf} from './moment.ts';
 
 /** What stands for something in a usage. */
 type Placeholder = 'NODE' | 'NAME' | 'N' | 'TIME';

@@ -2,6 +2,7 @@ import {bad} from '../cluster/problem.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
 import {defaultBootstrap} from '../config/configuration.ts';
+import {momentOf} from '../text/moment.ts';
 import type {Player} from '../triage/player.ts';
 import type {Collector} from '../watch/collector.ts';
 import type {PromptCommand} from './prompt.ts';
@@ -80,12 +81,8 @@ export function playerKeys(player: Player, machineNow: () => number): NonNullabl
   };
 }
 
-/** The commands that move through a recording. `momentOf` reads a time that a person types. */
-export function playerCommands(
-  player: Player,
-  machineNow: () => number,
-  momentOf: (text: string, now: number) => number | undefined,
-): readonly PromptCommand[] {
+/** The commands that move through a recording. */
+export function playerCommands(player: Player, machineNow: () => number): readonly PromptCommand[] {
   const place = () => {
     const time = new Date(player.sight.at).toISOString().slice(0, 19).replace('T', ' ');
     const {from, to} = player.range;
@@ -94,14 +91,14 @@ export function playerCommands(
   };
   const command = (name: string, parameters: string, help: string, run: (word: string) => string | undefined) => ({
     ...{name, parameters, help},
-    run([word = '']: readonly string[]) {
-      const mistake = run(word);
+    run(words: readonly string[]) {
+      const mistake = run(words.join(' '));
       return mistake === undefined ? {ok: true as const, value: {text: place()}} : bad('configuration', mistake);
     },
   });
   return [
     command('go', 'TIME', 'go to a time, such as 03:12 or 2026-12-20T03:12', word => {
-      const at = momentOf(word, player.range.to);
+      const at = momentOf(word, player.range.to, 'local');
       if (at === undefined) return `${word} is no time: type 03:12, or 15m for 15 minutes before the end`;
       player.go(at, machineNow());
       return undefined;

@@ -1,4 +1,4 @@
-import type {LogTime} from '../console/log/log-time.ts';
+import type {LogTime} from '../console/log/log-state.ts';
 import type {KeptEntry} from '../logs/log-entry.ts';
 import type {Appearance} from './appearance.ts';
 import {type EntryLook, entryRows} from './log-entry-rows.ts';

@@ -1,5 +1,4 @@
 import {expect, test, vi} from 'vitest';
-import {momentOf} from '../../source/actions/moment.ts';
 import {good} from '../../source/cluster/problem.ts';
 import {replayKinds} from '../../source/console/bindings.ts';
 import {startConsole} from '../../source/console/console.ts';
@@ -19,7 +18,7 @@ test('the console shows a recording, moves through it, and starts no action', as
   const player = Player.of(lines, 0);
   if (player === undefined) throw new Error('there are sights');
   player.pause();
-  const commands = playerCommands(player, () => 0, momentOf);
+  const commands = playerCommands(player, () => 0);
   const running = startConsole(
     recordedConfiguration(player.sight.snapshot),
     {

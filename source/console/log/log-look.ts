@@ -1,4 +1,4 @@
-import type {LogTime} from './log-time.ts';
+import type {LogTime} from './log-state.ts';
 
 /** How entries are drawn, as a person has chosen it. */
 export class LogLook {

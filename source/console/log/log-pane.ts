@@ -6,9 +6,8 @@ import {LogLook} from './log-look.ts';
 import {LogMarks} from './log-marks.ts';
 import {nearby} from './log-place.ts';
 import {LogSearch} from './log-search.ts';
-import type {LogPaneState} from './log-state.ts';
+import type {LogPaneState, LogTime} from './log-state.ts';
 import {type LogPiece, type LogSubject, LogTexts} from './log-texts.ts';
-import type {LogTime} from './log-time.ts';
 
 /**
  * The entries of one or several logs, and which of them show. They never pass through the store: they stay in a bounded ring, and the pane is asked

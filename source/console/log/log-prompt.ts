@@ -3,12 +3,12 @@ import {codeNamed} from '../../cluster/codes/codes.ts';
 import {bad, good} from '../../cluster/problem.ts';
 import type {HostConfiguration} from '../../config/configuration.ts';
 import {containerNames} from '../../session/find-container.ts';
+import {momentOf} from '../../text/moment.ts';
 import type {PromptCommand} from '../prompt.ts';
 import {logCommandHelp} from './log-command-help.ts';
 import type {LogPane} from './log-pane.ts';
 import {saveLog} from './log-save.ts';
 import {allTargets, type LogTarget, namedTargets} from './log-targets.ts';
-import {momentOf} from './log-time.ts';
 
 type LogPromptSurroundings = {
   hosts: readonly HostConfiguration[];
@@ -59,7 +59,11 @@ export function logCommands(surroundings: LogPromptSurroundings): readonly Promp
   const everywhere = hosts.length === 0 ? [] : [logs];
   if (pane === undefined) return everywhere;
   const {readSince, correctClocks} = surroundings;
-  const moment = (text: string) => momentOf(text, now, pane.time === 'utc');
+  const moment = (text: string) => {
+    const at = momentOf(text, now, pane.time === 'utc' ? 'utc' : 'local');
+    if (at !== undefined) return good(at);
+    return bad('configuration', `"${text}" is not a time`, {remedy: 'for example :at 03:12, :at 01-15 03:12, :at 15m'});
+  };
   return [
     ...everywhere,
     {

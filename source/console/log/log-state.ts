@@ -1,7 +1,9 @@
 import type {ErrorCounts} from '../../logs/error-history.ts';
 import type {FilterMistake} from '../../logs/filter-mistake.ts';
 import type {LogLevel} from '../../logs/severity.ts';
-import type {LogTime} from './log-time.ts';
+
+/** How times are shown: of this machine, UTC, or how long ago. */
+export type LogTime = 'local' | 'utc' | 'relative';
 
 /** What the log screen shows around the entries; `version` moves whenever what is to be drawn has changed. */
 export type LogPaneState = {
