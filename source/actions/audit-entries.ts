@@ -46,10 +46,13 @@ const lineSchema: z.ZodType<AuditLine> = z.object({
   withoutWritesSeconds: z.number().nullable(),
 });
 
-/** A line of the log, without the passwords that older versions wrote; undefined for one that was cut off when a disk was full. */
+/**
+ * A line of the log, without the passwords that older versions wrote; undefined for one that was cut off when a disk was full. An editor may
+ * put a byte order mark before it, and a power cut zero bytes.
+ */
 export function parseAuditLine(text: string): AuditLine | undefined {
   try {
-    const line = lineSchema.safeParse(JSON.parse(text)).data;
+    const line = lineSchema.safeParse(JSON.parse(text.replace(/^[\0\ufeff]+/, ''))).data;
     return line && withoutPasswords(line);
   } catch {
     return undefined;

@@ -1,6 +1,6 @@
 import {open} from 'node:fs/promises';
+import {readAuditEnd} from '../actions/audit-end.ts';
 import {type AuditEntry, auditEntries, parseAuditLine} from '../actions/audit-entries.ts';
-import type {AuditLine} from '../actions/audit-line.ts';
 import {errorText} from '../cluster/problem.ts';
 import {safeLine} from '../text/safe-line.ts';
 import {auditText} from './audit-text.ts';
@@ -17,32 +17,33 @@ export async function audit(
   options: {count: number; follow: boolean; json: boolean},
   io: CommandIo,
 ): Promise<number> {
-  const reader = growingFile(file);
   const print = (entries: readonly AuditEntry[]) => {
     for (const entry of entries)
       io.stdout(options.json ? `${JSON.stringify(entry.line)}\n` : `${auditText(entry).map(safeLine).join('\n')}\n`);
   };
-  const read = async (): Promise<readonly AuditLine[] | undefined> => {
+  const tellOfBroken = (count: number) => {
+    if (count > 0) io.stderr(`pgaf: cannot read ${count === 1 ? 'one line' : `${count} lines`} of ${file}\n`);
+  };
+
+  const runs = new Set<string>();
+  const last = await readAuditEnd(file, ({id}) => runs.add(id).size <= options.count);
+  if (!last.ok) {
+    io.stderr(`pgaf: ${last.problem.message}\n`);
+    return 1;
+  }
+  tellOfBroken(last.value.broken);
+  if (runs.size === 0 && !options.json) io.stderr(`pgaf: ${file} has no entries yet\n`);
+  print(auditEntries(last.value.lines));
+  const reader = growingFile(file, last.value.end);
+  while (options.follow && !io.signal.aborted) {
+    await io.sleep(lookMs);
     const lines = await reader.read();
     if (!lines.ok) {
       io.stderr(`pgaf: cannot read the audit log: ${lines.problem}\n`);
-      return undefined;
+      return 1;
     }
-    const parsed = lines.value.map(parseAuditLine);
-    const broken = parsed.filter(line => line === undefined).length;
-    if (broken > 0) io.stderr(`pgaf: cannot read ${broken === 1 ? 'one line' : `${broken} lines`} of ${file}\n`);
-    return parsed.filter(line => line !== undefined);
-  };
-
-  const first = await read();
-  if (first === undefined) return 1;
-  if (first.length === 0 && !options.json) io.stderr(`pgaf: ${file} has no entries yet\n`);
-  const entries = auditEntries(first);
-  print(entries.slice(Math.max(0, entries.length - options.count)));
-  while (options.follow && !io.signal.aborted) {
-    await io.sleep(lookMs);
-    const more = await read();
-    if (more === undefined) return 1;
+    const more = lines.value.flatMap(text => parseAuditLine(text) ?? []);
+    tellOfBroken(lines.value.length - more.length);
     // Each line is printed at once, also one that only begins a run.
     print(more.map(line => ({line, ended: line.event !== 'begin'})));
   }
@@ -52,8 +53,8 @@ export async function audit(
 type Lines = {ok: true; value: readonly string[]} | {ok: false; problem: string};
 
 /** Gives the whole lines that have come since it was last read; a file that is not there has none. */
-function growingFile(file: string): {read(): Promise<Lines>} {
-  let at = 0;
+function growingFile(file: string, from: number): {read(): Promise<Lines>} {
+  let at = from;
   let rest = Buffer.alloc(0);
   return {
     async read() {

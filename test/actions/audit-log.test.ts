@@ -1,7 +1,8 @@
-import {appendFileSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync} from 'node:fs';
+import {appendFileSync, existsSync, mkdirSync, readFileSync, statSync, truncateSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {describe, expect, test} from 'vitest';
 import {type ActionRun, openAction} from '../../source/actions/action-run.ts';
+import {readAuditEnd} from '../../source/actions/audit-end.ts';
 import {parseAuditLine} from '../../source/actions/audit-entries.ts';
 import type {AuditPlace} from '../../source/actions/audit-line.ts';
 import {auditFile, auditLog} from '../../source/actions/audit-log.ts';
@@ -169,4 +170,32 @@ describe('the audit log', () => {
 test('an operator is told by the one who became root', () => {
   expect(operatorName(operator)).toBe('ann (root)@bastion');
   expect(operatorName({...operator, sudoUser: undefined})).toBe('root@bastion');
+});
+
+describe('the end of an audit log', () => {
+  test('is read without what is before it, however long that is', async () => {
+    const file = join(temporaryFolder(), 'audit.jsonl');
+    // A hole of 3 GB, which takes no room on the disk.
+    writeFileSync(file, '');
+    truncateSync(file, 3e9);
+    const record = log(file);
+    for (const run of [opened(), opened()]) for (const step of [running(run), ended(run)]) record(step);
+    const read = await readAuditEnd(file, ({id}) => id === 'run-2');
+    expect(read).toMatchObject({
+      value: {lines: [{event: 'begin'}, {event: 'end'}], broken: 0, end: statSync(file).size},
+    });
+  });
+
+  test('has every whole line in its order, as an editor or a power cut leaves them', async () => {
+    const file = join(temporaryFolder(), 'audit.jsonl');
+    log(file)(running(opened()));
+    const [line] = lines(file);
+    const lengths = [0, 300_000, 5, 600_000, 262_000, 1];
+    const texts = lengths.map(length => `${JSON.stringify({...line, title: 'é'.repeat(length)})}\r\n`);
+    const whole = `\ufeff${texts.join('\r\n\0\0')}{"cut off\n`;
+    writeFileSync(file, `${whole}{"event":"be`);
+    const read = await readAuditEnd(file, () => true);
+    expect(read.ok && read.value.lines.map(({title}) => title.length)).toEqual(lengths);
+    expect(read).toMatchObject({value: {broken: 1, end: Buffer.byteLength(whole)}});
+  });
 });

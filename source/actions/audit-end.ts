@@ -1,0 +1,55 @@
+import {type FileHandle, open} from 'node:fs/promises';
+import {bad, errorText, good, isMissing, type Outcome} from '../cluster/problem.ts';
+import {parseAuditLine} from './audit-entries.ts';
+import type {AuditLine} from './audit-line.ts';
+
+/** The last lines of an audit log, oldest first. `broken` counts those that cannot be read, and `end` is the place behind the last whole one. */
+type AuditEnd = {lines: readonly AuditLine[]; broken: number; end: number};
+
+const blockBytes = 256 * 1024;
+
+/** Reads an audit log from its end, until a line is not wanted. A file that is not there has no lines. */
+export async function readAuditEnd(file: string, isWanted: (line: AuditLine) => boolean): Promise<Outcome<AuditEnd>> {
+  const lines: AuditLine[] = [];
+  let broken = 0;
+  let end = 0;
+  try {
+    const handle = await open(file, 'r');
+    try {
+      for await (const {text, behind} of linesBackwards(handle)) {
+        end ||= behind;
+        if (text.trim() === '') continue;
+        const line = parseAuditLine(text);
+        if (line === undefined) broken += 1;
+        else if (isWanted(line)) lines.push(line);
+        else break;
+      }
+    } finally {
+      await handle.close();
+    }
+  } catch (error) {
+    if (!isMissing(error)) return bad('internal', `cannot read the audit log: ${errorText(error)}`);
+  }
+  return good({lines: lines.reverse(), broken, end});
+}
+
+/** The lines that have their end, the last one first. */
+async function* linesBackwards(handle: FileHandle): AsyncGenerator<{text: string; behind: number}> {
+  let {size: from} = await handle.stat();
+  /** The parts of the line that began before `from`, and the place behind its end. */
+  let parts: Buffer[] = [];
+  let behind: number | undefined;
+  while (from > 0) {
+    let block = Buffer.alloc(Math.min(blockBytes, from));
+    from -= block.length;
+    await handle.read(block, 0, block.length, from);
+    for (let at = block.lastIndexOf('\n'); at !== -1; at = block.lastIndexOf('\n')) {
+      if (behind !== undefined) yield {text: Buffer.concat([block.subarray(at + 1), ...parts]).toString(), behind};
+      parts = [];
+      behind = from + at + 1;
+      block = block.subarray(0, at);
+    }
+    parts.unshift(block);
+  }
+  if (behind !== undefined) yield {text: Buffer.concat(parts).toString(), behind};
+}
