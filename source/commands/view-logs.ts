@@ -5,7 +5,7 @@ import {good} from '../cluster/problem.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {defaultBootstrap} from '../config/configuration.ts';
 import {entryFilter} from '../logs/entry-filter.ts';
-import {fileEndInput, fileInput, streamInput} from '../logs/saved-log.ts';
+import {fileEndInput, fileInput, isPipe, streamInput} from '../logs/saved-log.ts';
 import type {Flags} from './arguments.ts';
 import {consoleCommand} from './console.ts';
 import {usageStatus} from './exit-status.ts';
@@ -40,7 +40,10 @@ export async function viewLogs(names: readonly string[], flags: ViewFlags): Prom
     ...(process.stdin.isTTY ? {} : {openInput: () => new ReadStream(openSync(keyboard, 'r'))}),
     savedLogs: {
       ...{inputs, secrets, level, end: isWhole ? fileEndInput(first, Date.now, encoding) : undefined},
-      ...{follow: follow || names.includes('-'), filter: grep === undefined ? undefined : `/${grep}/`},
+      ...{
+        follow: follow || names.some(name => name === '-' || isPipe(name)),
+        filter: grep === undefined ? undefined : `/${grep}/`,
+      },
       passes: entryFilter({since}),
     },
   });

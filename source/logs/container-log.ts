@@ -1,5 +1,5 @@
 import type {EdgeClock} from '../cluster/back-off.ts';
-import {maskLine} from '../cluster/mask-passwords.ts';
+import {maskPasswords} from '../cluster/mask-passwords.ts';
 import {good, type Problem} from '../cluster/problem.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
 import {containerRuns} from '../docker/docker.ts';
@@ -8,6 +8,7 @@ import {keepRunning, type ProcessEnd} from '../docker/keep-running.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
 import {safeLine} from '../text/safe-line.ts';
 import {LineSplitter} from './line-splitter.ts';
+import {cutMark} from './log-entry.ts';
 import {ResumePoint} from './resume-point.ts';
 import {damageMark, dockerLogArgv} from './scripts/docker-log.ts';
 import {TimestampReader} from './timestamp.ts';
@@ -61,7 +62,7 @@ export type ContainerLog = {
  */
 export function followContainerLog(options: ContainerLogOptions, listener: ContainerLogListener): ContainerLog {
   const {host, docker, container, clock, follow = true} = options;
-  const clean = options.clean ?? ((text, isPlain) => maskLine(isPlain ? text : safeLine(text)));
+  const clean = options.clean ?? ((text, isPlain) => maskPasswords(isPlain ? text : safeLine(text)));
   const limits = options.longestLine === undefined ? {} : {maxLineLength: options.longestLine};
   let process: RemoteProcess | undefined;
   const source = `docker logs ${container}@${host.name}`;
@@ -96,7 +97,8 @@ export function followContainerLog(options: ContainerLogOptions, listener: Conta
         isDamaged &&= stream !== 'stderr';
         interruption = undefined;
         lastAt = stamped.at;
-        lines.push({at: stamped.at, stream, text: clean(stamped.text, plain)});
+        const text = clean(stamped.text, plain);
+        lines.push({at: stamped.at, stream, text: line.length === options.longestLine ? text + cutMark : text});
       }
       if (lines.length > 0) listener.lines(lines);
     }, limits);

@@ -1,7 +1,7 @@
 import {readAutoctlHeading} from './autoctl-line.ts';
 import {DatedTime, isDigit} from './dated-time.ts';
 import {cleanLine, LineUnwrapper, parseObject, withoutEnd} from './line-wrapping.ts';
-import {type LogComponent, type LogEntry, noLines} from './log-entry.ts';
+import {cutMark, type LogComponent, type LogEntry, noLines} from './log-entry.ts';
 import {type PostgresHeading, readPostgresHeading} from './postgres-line.ts';
 import {beginsCsvRecord, hasOpenQuote, type PostgresRecord, readCsvRecord, readJsonRecord} from './postgres-record.ts';
 import {
@@ -23,7 +23,7 @@ export type EntryReaderOptions = {
   isCut?: boolean;
 };
 
-/** A CSV record that does not end is given up after so many characters. */
+/** Of a CSV record, no more lines are kept after this many characters. */
 const longestRecord = 4 * 1024 * 1024;
 
 /**
@@ -89,7 +89,7 @@ export class EntryReader {
   flush(): void {
     const record = this.#record;
     this.#record = undefined;
-    if (record !== undefined) this.#unread(record);
+    if (record !== undefined) this.#endRecord(record);
     this.#emit();
   }
 
@@ -203,7 +203,7 @@ export class EntryReader {
 
   /** False when the line begins another record: this one has lost its end. */
   #continueRecord(text: string): boolean {
-    if (beginsCsvRecord(text) || (this.#record?.text.length ?? 0) > longestRecord) {
+    if (beginsCsvRecord(text)) {
       this.flush();
       return false;
     }
@@ -214,10 +214,18 @@ export class EntryReader {
   #addToRecord(line: string): void {
     const record = this.#record;
     if (record === undefined) return;
-    record.text = record.text === '' ? line : `${record.text}\n${line}`;
+    if (record.text.length <= longestRecord) {
+      record.text = record.text === '' ? line : `${record.text}\n${line}`;
+      if (record.text.length > longestRecord && !line.endsWith(cutMark)) record.text += cutMark;
+    }
     record.isOpen = record.isOpen !== hasOpenQuote(line);
     if (record.isOpen) return;
     this.#record = undefined;
+    this.#endRecord(record);
+  }
+
+  /** A record that has lost its end is read as far as it goes, if it has its severity. */
+  #endRecord(record: {text: string; takenAt: number}): void {
     const read = readCsvRecord(record.text);
     if (read === undefined) this.#unread(record);
     else this.#fromRecord(read, record.takenAt);

@@ -1,11 +1,12 @@
 import {isAscii, isUtf8} from 'node:buffer';
 import {type EncodingGuess, guessEncoding} from './guess-encoding.ts';
+import {cutMark} from './log-entry.ts';
 
 /** Lines that arrived together; `isPlain`: they have nothing but printable ASCII. */
 export type LineListener = (lines: readonly string[], isPlain: boolean) => void;
 
 export type LineTextOptions = {
-  /** Lines with more bytes are cut there and counted. */
+  /** Lines with more bytes are cut there, marked and counted. */
   longest?: number;
   /** The first line is half of one, and left out. */
   isCut?: boolean;
@@ -132,8 +133,9 @@ export class LineText {
   #eachDecoded(bytes: Buffer): string[] {
     const lines: string[] = [];
     for (const line of linesOf(bytes)) {
-      if (line.length > this.#longest) this.truncated += 1;
-      lines.push(this.#decodedLine(this.#cut(line)));
+      const isCut = line.length > this.#longest;
+      if (isCut) this.truncated += 1;
+      lines.push(`${this.#decodedLine(this.#cut(line))}${isCut ? cutMark : ''}`);
     }
     return lines;
   }

@@ -1,4 +1,5 @@
 import {safeLine} from '../text/safe-line.ts';
+import {cutMark} from './log-entry.ts';
 import {TimestampReader} from './timestamp.ts';
 
 /** A line without what others have put around it. */
@@ -88,12 +89,21 @@ const openingBrace = 123;
 
 export function parseObject(text: string): Readonly<Record<string, unknown>> | undefined {
   try {
-    const value: unknown = JSON.parse(text);
+    const value: unknown = JSON.parse(text.endsWith(cutMark) ? closed(text) : text);
     return isObject(value) ? value : undefined;
   } catch {
     // A line that only begins like JSON, or was cut off, stays what it is.
     return undefined;
   }
+}
+
+/** An object that was cut within a text, perhaps in the middle of an escape. */
+function closed(text: string): string {
+  const kept = text.slice(0, -cutMark.length);
+  const lastEscape = kept.lastIndexOf('\\');
+  let end = lastEscape >= kept.length - 5 ? lastEscape : kept.length;
+  while (kept[end - 1] === '\\') end--;
+  return `${kept.slice(0, end)}${cutMark}"}`;
 }
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {

@@ -32,6 +32,9 @@ export type LogEntry = {
   origin?: string;
 };
 
+/** Ends a text of which the rest was too long to keep. */
+export const cutMark = ' [cut by pgaf]';
+
 /** Most entries have but one line, and share this. */
 export const noLines: readonly string[] = [];
 

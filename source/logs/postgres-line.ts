@@ -81,7 +81,7 @@ const longestPrefix = 600;
 
 /**
  * The first severity with a colon and two spaces behind it. Users, databases and applications in the prefix may have any name, also that of a
- * severity: a word behind an equals sign is none, nor is one that more of the prefix follows.
+ * severity: a word is none if more of the prefix follows it, or if it is behind an equals sign and another one comes within the length of a name.
  */
 function findSeverity(text: string, from: number) {
   const end = from + longestPrefix;
@@ -93,11 +93,24 @@ function findSeverity(text: string, from: number) {
     while (wordAt > from && isLetter(text.charCodeAt(wordAt - 1))) wordAt--;
     const severity = text.slice(wordAt, wordEnd);
     const meaning = severityWord(severity);
-    if (meaning === undefined || text.charCodeAt(wordAt - 1) === equalsSign) continue;
+    if (meaning === undefined) continue;
+    if (text.charCodeAt(wordAt - 1) === equalsSign && laterSeverity.test(text.slice(at + 3, end))) continue;
     if (text.lastIndexOf('=', wordAt) >= from && moreOfPrefix.test(text.slice(at + 3, end))) continue;
     return {severity, meaning, wordAt, start: at + 3};
   }
-  return findNarrowSeverity(text, from);
+  return findNarrowSeverity(text, from) ?? findJoinedSeverity(text, from);
+}
+
+const laterSeverity = /^[^'"]{0,64}(?:^|[\s:|>\]])\p{Lu}{3,}\s?: {2}/u;
+
+/** Where the prefix does not end with a space, and a name runs into the severity: `db=ordersLOG:  `. */
+function findJoinedSeverity(text: string, from: number) {
+  if (!text.includes(':  ', from)) return undefined;
+  const match = /(?<=[^\sA-Z])[A-Z]{3,9}(?=: {2})/.exec(text.slice(from, from + longestPrefix));
+  const meaning = severityWord(match?.[0] ?? '');
+  if (match === null || meaning === undefined) return undefined;
+  const [severity] = match;
+  return {severity, meaning, wordAt: from + match.index, start: from + match.index + severity.length + 3};
 }
 
 /** `x,client=192.0.2.1 ERROR:  `: what looked like a severity was a part of a value. */

@@ -1,7 +1,7 @@
-import {closeSync, createReadStream, openSync, readSync, statSync} from 'node:fs';
-import {open, stat} from 'node:fs/promises';
+import {closeSync, constants, createReadStream, openSync, readSync, statSync} from 'node:fs';
+import {stat} from 'node:fs/promises';
+import {Socket} from 'node:net';
 import type {Readable} from 'node:stream';
-import {createGunzip} from 'node:zlib';
 import {bad, errorText, type Problem} from '../cluster/problem.ts';
 import {encodingNotes} from './encoding-note.ts';
 import {EntryReader} from './entry-reader.ts';
@@ -9,12 +9,13 @@ import {growingFile} from './growing-file.ts';
 import {encodingOf, isStream, LineDecoder} from './line-decoder.ts';
 import {cleanLine} from './line-wrapping.ts';
 import {type LogInput, type RunningInput, remark} from './log-input.ts';
+import {markBytes, NotUnpacked, packingOf, unpacked} from './saved/unpack.ts';
 import {UndatedTime} from './undated-time.ts';
 
 const dayMs = 86_400_000;
 
 /**
- * Reads a saved log, which may be compressed. With `follow`, it continues with what is written to the file later. `encoding` is for lines that are not
+ * Reads a saved log, which may be compressed, or a pipe with a name. With `follow`, it continues with what is written to the file later. `encoding` is for lines that are not
  * UTF-8. Without it, pgaf guesses.
  */
 export function fileInput(path: string, now: () => number, follow: boolean, encoding?: string): LogInput {
@@ -32,8 +33,10 @@ export function fileInput(path: string, now: () => number, follow: boolean, enco
           replaced: () => listener.entry(remark(now(), `${path} was replaced; the new one is read`)),
         });
       const begin = async () => {
+        if (isPipe(path)) return running.read(unpacked(openPipe(path)), undefined);
+        const grows = follow && packingOf(beginOf(path)) === undefined;
         const firstDay = await firstDayOf(path, now, encoding);
-        running.read(follow ? growing() : await openLog(path), firstDay);
+        running.read(grows ? growing() : openLog(path), firstDay);
       };
       begin().catch((error: unknown) => listener.ended(unreadable(path, error)));
       return running;
@@ -47,14 +50,9 @@ const endBytes = 256 * 1024;
 /** The last lines of a long log that somebody has saved; undefined for a short one, and where only reading all of it tells what it says. */
 export function fileEndInput(path: string, now: () => number, encoding?: string): LogInput | undefined {
   const {size, mtimeMs} = statSync(path);
-  const begin = Buffer.alloc(4);
-  const file = openSync(path, 'r');
-  try {
-    readSync(file, begin, 0, begin.length, 0);
-  } finally {
-    closeSync(file);
-  }
-  if (size < 8 * endBytes || encodingOf(begin) !== 'bytes' || isCompressed(begin)) return undefined;
+  if (size < 8 * endBytes || isPipe(path)) return undefined;
+  const begin = beginOf(path);
+  if (encodingOf(begin) !== 'bytes' || packingOf(begin) !== undefined) return undefined;
   if (encoding !== undefined && isStream(encoding)) return undefined;
   return {
     name: path,
@@ -75,7 +73,7 @@ export function streamInput(stream: Readable, now: () => number, encoding?: stri
     host: null,
     start(listener) {
       const running = startStream(now, listener, {encoding});
-      running.read(stream, undefined);
+      running.read(unpacked(stream), undefined);
       return running;
     },
   };
@@ -138,26 +136,34 @@ function startStream(
   };
 }
 
-function isCompressed([first, second]: Uint8Array): boolean {
-  return first === 0x1f && second === 0x8b;
+/** What can be read only once, such as `<(ssh vm1 docker logs pg_node1)` or /dev/stdin. */
+export function isPipe(path: string): boolean {
+  const found = statSync(path);
+  return !found.isFile() && !found.isDirectory();
 }
 
-async function openLog(path: string): Promise<Readable> {
-  const file = await open(path);
-  const begin = Buffer.alloc(2);
+/** Node could not end while a stream of a file waits for a pipe. */
+function openPipe(path: string): Readable {
+  if (!statSync(path).isFIFO()) return createReadStream(path);
+  return new Socket({fd: openSync(path, constants.O_RDONLY | constants.O_NONBLOCK), writable: false});
+}
+
+function beginOf(path: string): Buffer {
+  const begin = Buffer.alloc(markBytes);
+  const file = openSync(path, 'r');
   try {
-    await file.read(begin, 0, 2, 0);
+    return begin.subarray(0, readSync(file, begin));
   } finally {
-    await file.close();
+    closeSync(file);
   }
-  const stream = createReadStream(path, {highWaterMark: 256 * 1024});
-  if (!isCompressed(begin)) return stream;
-  const plain = createGunzip();
-  stream.once('error', error => plain.destroy(error));
-  return stream.pipe(plain);
+}
+
+function openLog(path: string): Readable {
+  return unpacked(createReadStream(path, {highWaterMark: 256 * 1024}));
 }
 
 function unreadable(path: string, error: unknown): Problem {
+  if (error instanceof NotUnpacked) return bad('configuration', error.message, {remedy: error.remedy}).problem;
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
   if (code === 'ENOENT') return bad('configuration', `there is no file ${path}`).problem;
   if (code === 'EISDIR') return bad('configuration', `${path} is a folder`, {remedy: 'name its files'}).problem;
@@ -176,9 +182,14 @@ async function firstDayOf(path: string, now: () => number, encoding?: string): P
     },
     {encoding},
   );
-  for await (const chunk of await openLog(path)) {
-    decoder.push(chunk);
-    if (days.hasDates) return undefined;
+  try {
+    for await (const chunk of openLog(path)) {
+      decoder.push(chunk);
+      if (days.hasDates) return undefined;
+    }
+  } catch (error) {
+    // The lines before the damage are still to be read.
+    if (!(error instanceof NotUnpacked)) throw error;
   }
   decoder.end();
   if (days.last === undefined || days.quoted !== undefined) return days.quoted;

@@ -102,6 +102,9 @@ describe("PostgreSQL's log", () => {
     ['%m %p %u ', '2026-05-04 10:20:30.000 UTC 42 app '],
     ['%m|%u|%d|%p|', '2026-05-04 10:20:30.000 UTC|app|orders|42|'],
     ['%m %c ', '2026-05-04 10:20:30.000 UTC 69f87263.2a '],
+    ['%m [%p]: app=%a,db=%d', '2026-05-04 10:20:30.000 UTC [42]: app=,db='],
+    ['%m [%p] db=%d', '2026-05-04 10:20:30.000 UTC [42] db=orders'],
+    ['%m [%p] app=%a ', '2026-05-04 10:20:30.000 UTC [42] app=FATAL:  x '],
     ['%t [%p]', '2026-05-04 10:20:30 UTC [42]'],
   ])('is read with log_line_prefix %j', (_prefix, written) => {
     const lines = [`${written}ERROR:  duplicate key`, `${written}DETAIL:  Key (id)=(1)`, `${written}LOG:  next`];
@@ -203,12 +206,12 @@ describe("PostgreSQL's csvlog", () => {
     expect(read(`${columns}\n${quoted.join()}`)).toEqual([expected, expected]);
   });
 
-  test('whose record lost its end keeps that as text, and the next record', () => {
+  test('whose record lost its end keeps what there is, and the next record', () => {
     const [cut, next] = read(`${beginning},${session},"half a\n${beginning},${session},"whole",,,,,,,,,""`);
     expect(cut).toContain('half a');
     expect(next).toBe('2026-05-04T10:20:30.125Z ERROR=error 42 postgres: whole');
     const [entry] = entriesOf(`${beginning},${session},"one\ntwo`);
-    expect([entry?.message.endsWith('"one'), entry?.lines]).toEqual([true, ['two']]);
+    expect([entry?.severity, entry?.message, entry?.lines]).toEqual(['ERROR', 'one', ['two']]);
   });
 });
 

@@ -54,8 +54,11 @@ describe('the lines of some bytes', () => {
     ]);
   });
 
-  test('that are too long are cut at a whole character, and counted', () => {
-    expect(linesOf([Buffer.from('äääää\nab\näää')], {longest: 5})).toEqual({lines: ['ää', 'ab', 'ää'], truncated: 2});
+  test('that are too long are cut at a whole character, marked and counted', () => {
+    expect(linesOf([Buffer.from('äääää\nab\näää')], {longest: 5})).toEqual({
+      lines: ['ää [cut by pgaf]', 'ab', 'ää [cut by pgaf]'],
+      truncated: 2,
+    });
   });
 
   test('of a log that broke off lack the last half', () => {

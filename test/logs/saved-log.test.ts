@@ -1,23 +1,28 @@
+import {execFileSync, spawnSync} from 'node:child_process';
 import {appendFileSync, mkdtempSync, renameSync, rmSync, utimesSync, writeFileSync} from 'node:fs';
+import {writeFile} from 'node:fs/promises';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
+import {Readable} from 'node:stream';
 import {gzipSync} from 'node:zlib';
-import {afterEach, beforeEach, expect, test, vi} from 'vitest';
+import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import type {LogEntry} from '../../source/logs/log-entry.ts';
 import {type LogInput, remark} from '../../source/logs/log-input.ts';
 import {printLogs} from '../../source/logs/print-logs.ts';
-import {fileInput} from '../../source/logs/saved-log.ts';
+import {fileInput, streamInput} from '../../source/logs/saved-log.ts';
 import {readAt} from './read-entries.ts';
 
 let folder = '';
 let path = '';
 let printed: LogEntry[] = [];
+let problems: string[] = [];
 let ending = new AbortController();
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'pgaf-saved-'));
   path = join(folder, 'saved.log');
   printed = [];
+  problems = [];
   ending = new AbortController();
 });
 
@@ -29,7 +34,13 @@ afterEach(() => {
 /** Gives how many of the logs could be read. */
 async function print(inputs: readonly LogInput[], follow = false): Promise<number> {
   const read = await printLogs(inputs, {
-    ...{follow, now: Date.now, signal: ending.signal, offsetMs: () => 0, problem: () => undefined},
+    ...{
+      follow,
+      now: Date.now,
+      signal: ending.signal,
+      offsetMs: () => 0,
+      problem: ({message}) => problems.push(message),
+    },
     print: entry => printed.push(entry),
   });
   return read.length;
@@ -124,4 +135,80 @@ test('a file that cannot be read is reported in plain words', async () => {
     problem: ({message}) => said.push(message),
   });
   expect(new Set(said)).toEqual(new Set([`there is no file ${path}`, `${folder} is a folder`]));
+});
+
+describe('a log that is not a plain file', () => {
+  const text = '2026-05-04 10:20:30 UTC [42] ERROR:  one\n2026-05-04 10:20:31 UTC [42] LOG:  two\n';
+  const messages = () => printed.map(({message}) => message);
+  const packed = (program: string, input: string | Buffer = text) => execFileSync(program, ['-c'], {input});
+  const isInstalled = (program: string) => spawnSync(program, ['--help']).error === undefined;
+
+  test.each(['gzip', 'xz', 'zstd', 'bzip2'].filter(isInstalled))(
+    'is unpacked with %s, from a file and byte by byte',
+    async program => {
+      writeFileSync(path, packed(program));
+      const bytes = Readable.from([...packed(program, packed('gzip'))].map(byte => Buffer.from([byte])));
+      expect(await print([fileInput(path, Date.now, true), streamInput(bytes, Date.now)])).toBe(2);
+      expect(messages()).toEqual(['one', 'one', 'two', 'two']);
+    },
+  );
+
+  test.each(['gzip', 'xz'].filter(isInstalled))('is read as far as its %s data goes, and then fails', async program => {
+    writeFileSync(path, packed(program).subarray(0, -6));
+    expect(await print([fileInput(path, Date.now, false)])).toBe(0);
+    expect([messages(), problems]).toEqual([
+      ['one', 'two'],
+      [expect.stringContaining(`its ${program} data is damaged`)],
+    ]);
+  });
+
+  test('is refused by the name of its format: an archive, and what no installed program unpacks', async () => {
+    writeFileSync(path, text);
+    const archive = execFileSync('tar', ['-czf', '-', '-C', folder, 'saved.log']);
+    const others = ['504b03041400', 'fd377a585a000004'].map(digits => Buffer.from(digits, 'hex'));
+    vi.stubEnv('PATH', folder);
+    try {
+      for (const bytes of [archive, ...others]) await print([streamInput(Readable.from([bytes]), Date.now)]);
+    } finally {
+      vi.unstubAllEnvs();
+    }
+    expect(printed).toEqual([]);
+    expect(problems).toEqual([
+      'it is a tar archive',
+      'it is a zip archive',
+      'it is compressed with xz, and xz is not installed',
+    ]);
+  });
+
+  test('is read whole from a pipe with a name', async () => {
+    execFileSync('mkfifo', [path]);
+    const [count] = await Promise.all([print([fileInput(path, Date.now, false)]), writeFile(path, gzipSync(text))]);
+    expect([count, messages()]).toEqual([1, ['one', 'two']]);
+  });
+});
+
+describe('an entry that is too long', () => {
+  const time = '2026-05-04 10:20:30.000 UTC';
+  const long = 'a "b" \\ é '.repeat(200_000);
+  const csv = (message: string) =>
+    `${time},"app","orders",42,"[local]",1.2,3,"SELECT",${time},4/2,0,ERROR,42P01,"${message.replaceAll('"', '""')}",,,,,,,,,"psql"`;
+  const json = (message: string) => JSON.stringify({timestamp: time, pid: 42, error_severity: 'ERROR', message});
+  const plain = (message: string) => `${time} [42] ERROR:  ${message}`;
+
+  test.each<readonly [string, (message: string) => string, string]>([
+    ['plain text', plain, long],
+    ['a csvlog', csv, long],
+    ['a csvlog, with many lines', csv, `${'x'.repeat(999)}\n`.repeat(5000)],
+    ...[0, 1, 2, 3, 4, 5, 6].map(
+      shift => ['a jsonlog', json, `${'x'.repeat(shift)}${'\u0001\\'.repeat(200_000)}`] as const,
+    ),
+  ])('keeps its severity and is marked as cut: %s', async (_format, write, message) => {
+    writeFileSync(path, `${write(message)}\n${write('next')}\n`);
+    await print([fileInput(path, Date.now, false)]);
+    const ends = printed.map(({severity, message, lines}) => [severity, (lines.at(-1) ?? message).slice(-13)]);
+    expect(ends).toEqual([
+      ['ERROR', '[cut by pgaf]'],
+      ['ERROR', 'next'],
+    ]);
+  });
 });
