@@ -120,7 +120,7 @@ export async function openConsole(
     ...(options.clusters === undefined ? {} : {clusters: options.clusters}),
     operator: options.operator,
     ...(options.audit === undefined ? {} : {audit: options.audit}),
-    ...(recordings === undefined ? {} : {recorded: since => recordedSince(recordings, since)}),
+    ...(recordings === undefined ? {} : {recorded: (since, damaged) => recordedSince(recordings, since, damaged)}),
     record: run => options.record(run),
     recordSession: options.recordSession,
     ...(options.handlers === undefined ? {} : {handlers: options.handlers}),
@@ -162,6 +162,14 @@ export async function openConsole(
   const kept = recordings === undefined ? undefined : keepLastReading(recordings);
   const unkeep = drawn.subscribe(({snapshot}) => kept?.see(snapshot));
   const unlog = log.follow(drawn);
+  const saveWhatIsPending = () => {
+    process.off('exit', saveWhatIsPending);
+    drawn.end();
+    unrecord();
+    kept?.end();
+  };
+  // A signal or a crash ends the process without closing the console.
+  process.on('exit', saveWhatIsPending);
   let untune = () => {};
   return {
     running,
@@ -184,11 +192,9 @@ export async function openConsole(
       };
     },
     async close() {
-      drawn.end();
+      saveWhatIsPending();
       unlog();
-      unrecord();
       unkeep();
-      kept?.end();
       unhook();
       untune();
       // A host that does not answer must not hold the person who wants to leave.

@@ -55,7 +55,8 @@ export async function withIncident<T>(
         readPast({
           ...{snapshot, assessment, docker, seconds, deadlineMs, clock},
           host: collector.host,
-          recorded: since => recordedSince(recordingFolder(stateFolder(process.env), cluster.name), since),
+          recorded: (since, damaged) =>
+            recordedSince(recordingFolder(stateFolder(process.env), cluster.name), since, damaged),
           audit: since => readAuditLog(auditFileOf(cluster, process.env), since),
         }),
     });

@@ -1,5 +1,6 @@
 import {closeSync, mkdirSync, openSync, writeSync} from 'node:fs';
 import path from 'node:path';
+import {maskPasswords} from '../cluster/mask-passwords.ts';
 import {problemOf, type Sample} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {stateFolder} from '../config/state-folder.ts';
@@ -20,7 +21,10 @@ export function openLogFile(file: string | undefined, environment: NodeJS.Proces
   const write: LogFile['write'] = (level, event, text) => {
     if (descriptor === undefined) return;
     try {
-      writeSync(descriptor, `${JSON.stringify({at: new Date().toISOString(), level, event, text})}\n`);
+      writeSync(
+        descriptor,
+        `${JSON.stringify({at: new Date().toISOString(), level, event, text: maskPasswords(text)})}\n`,
+      );
     } catch (error) {
       // A full disk must not take the console down with it; there is nobody else to tell.
       if (!(error instanceof Error)) throw error;

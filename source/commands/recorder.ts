@@ -1,6 +1,6 @@
 import type {StateChanges} from '../console/store.ts';
 import {encodeSight, isWorthRecording, type Recorded, type Sight} from '../triage/recording.ts';
-import {appendRecording, appendRecordingSoon, pruneRecordings} from '../triage/recording-files.ts';
+import {appendRecording, packLines, packLinesSoon, pruneRecordings} from '../triage/recording-files.ts';
 
 /** Lines wait this long before they are compressed and written. Milliseconds. */
 const writeMs = 60_000;
@@ -8,6 +8,8 @@ const writeMs = 60_000;
 /** Keeps what a console sees in a folder, for `pgaf replay`; returns what ends it. A full disk ends it too, and never the console. */
 export function recordConsole(store: StateChanges, folder: string, now: () => number, owner: number): () => void {
   let lines: string[] = [];
+  /** What is being compressed, and not written yet. */
+  const waiting = new Set<readonly string[]>();
   let before: Sight | undefined;
   let last: Recorded | undefined;
   let writtenAt = now();
@@ -18,8 +20,11 @@ export function recordConsole(store: StateChanges, folder: string, now: () => nu
     lines = [];
     before = undefined;
     writtenAt = now();
+    waiting.add(batch);
     try {
-      await appendRecordingSoon(folder, batch, writtenAt, owner);
+      const packed = await packLinesSoon(batch);
+      if (!waiting.delete(batch)) return;
+      appendRecording(folder, packed, now(), owner);
       pruneRecordings(folder, now());
     } catch (error) {
       if (!(error instanceof Error)) throw error;
@@ -37,8 +42,10 @@ export function recordConsole(store: StateChanges, folder: string, now: () => nu
   });
   return () => {
     unsubscribe();
+    const rest = [...waiting, lines].flat();
+    waiting.clear();
     try {
-      if (!isBroken) appendRecording(folder, lines, now(), owner);
+      if (!isBroken && rest.length > 0) appendRecording(folder, packLines(rest), now(), owner);
     } catch (error) {
       if (!(error instanceof Error)) throw error;
     }

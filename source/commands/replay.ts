@@ -1,8 +1,9 @@
-import {momentOf} from '../actions/moment.ts';
+import {basename} from 'node:path';
 import {thisOperator} from '../actions/operator.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {replayKinds} from '../console/bindings.ts';
 import {playerCommands, playerKeys, recordedConfiguration, replayCollector} from '../console/replay-collector.ts';
+import {safeLine} from '../text/safe-line.ts';
 import {Player} from '../triage/player.ts';
 import {readRecording} from '../triage/recording-files.ts';
 import {consoleCommand} from './console.ts';
@@ -12,26 +13,32 @@ export async function replayCommand(
   place: string,
   {color, logFile}: {color: boolean; logFile: string | undefined},
 ): Promise<Outcome<number>> {
-  const lines = readRecording(place);
+  const damaged: string[] = [];
+  const lines = readRecording(place, (path, {message}) => damaged.push(`${basename(path)}: ${message}`));
   if (!lines.ok) return lines;
+  const [first, ...more] = damaged;
+  const damage = more.length === 0 ? first : `${first} (and ${more.length} more)`;
   const player = Player.of(lines.value, Date.now());
   if (player === undefined) {
     const remedy = 'the console records while it is open: pgaf';
-    return bad('configuration', `there is no recording in ${place}`, {remedy});
+    return bad('configuration', `there is no recording in ${place}${damage === undefined ? '' : `; ${damage}`}`, {
+      remedy,
+    });
   }
   const nothing = () => good(undefined);
   const status = await consoleCommand(recordedConfiguration(player.sight.snapshot), {
     ...{color, logFile, readOnly: true, kinds: replayKinds},
     operator: thisOperator(process.env),
     ...{record: nothing, recordSession: nothing, recordBootstrap: nothing},
-    commands: playerCommands(player, Date.now, momentOf),
+    commands: playerCommands(player, Date.now),
     handlers: playerKeys(player, Date.now),
     replay: {now: () => player.sight.at, open: () => replayCollector(player, Date.now)},
     opened: running =>
       running.notify(
-        'a recording: left and right move in time, n goes to the next change, :go 03:12 to a time',
-        'info',
+        damage ?? 'a recording: left and right move in time, n goes to the next change, :go 03:12 to a time',
+        damage === undefined ? 'info' : 'warning',
       ),
   });
+  for (const line of damaged) process.stderr.write(`pgaf: ${safeLine(line)}\n`);
   return good(status);
 }

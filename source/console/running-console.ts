@@ -7,7 +7,7 @@ import type {Outcome} from '../cluster/problem.ts';
 import type {KnownBackup} from '../connect/last-backup.ts';
 import type {RecordSession} from '../session/session-record.ts';
 import type {KeyEvent} from '../terminal/key-decoder.ts';
-import type {ReadAudit} from '../triage/read-past.ts';
+import type {ReadAudit, ReadRecorded} from '../triage/read-past.ts';
 import type {Command} from './binding.ts';
 import type {BootstrapPage, OpenBootstrap} from './bootstrap-state.ts';
 import type {ChosenKeys} from './key-map.ts';
@@ -72,8 +72,7 @@ export type ConsoleEnvironment = EdgeClock & {
   lastBackup?(): Promise<KnownBackup | undefined>;
   /** What was done to the cluster from this machine. */
   audit?: ReadAudit;
-  /** Lines that consoles on this machine have recorded since a moment of its clock. */
-  recorded?(since: number): readonly string[];
+  recorded?: ReadRecorded;
   /** The time of an embedded cluster. */
   time?: () => ClusterTime | undefined;
   operator: Operator;

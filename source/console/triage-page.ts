@@ -2,7 +2,7 @@ import type {Situation} from '../actions/action.ts';
 import {bad, good} from '../cluster/problem.ts';
 import {reachLines} from '../triage/reach.ts';
 import {readFiles} from '../triage/read-files.ts';
-import {type ReadAudit, readPast} from '../triage/read-past.ts';
+import {type ReadAudit, type ReadRecorded, readPast} from '../triage/read-past.ts';
 import {reportArchive, reportText} from '../triage/report-files.ts';
 import {saveReport} from '../triage/save-report.ts';
 import {witnessesOf} from '../triage/witnesses.ts';
@@ -13,8 +13,7 @@ import type {ReadingPast} from './reading-past.ts';
 type TriageContext = Pick<ConsoleContext, 'situation' | 'host' | 'clock'> & {
   /** Without it, the story has nothing of what operators did. */
   audit?: ReadAudit | undefined;
-  /** Lines that consoles on this machine have recorded since a moment of its clock. */
-  recorded?: ((since: number) => readonly string[]) | undefined;
+  recorded?: ReadRecorded | undefined;
 };
 
 const reportsSeconds = 24 * 3600;
@@ -51,7 +50,7 @@ function lookBack({host, audit, recorded, clock}: TriageContext, {snapshot, asse
   return readPast({
     ...{snapshot, assessment, docker, host, clock, deadlineMs, seconds: reportsSeconds},
     audit: audit ?? (() => Promise.resolve(good([]))),
-    ...(recorded === undefined ? {} : {recorded}),
+    recorded,
   });
 }
 

@@ -5,8 +5,9 @@ import {clocksOf} from './clocks.ts';
 import {commitStory} from './commit-story.ts';
 import type {Reach} from './reach.ts';
 import {readReach} from './read-reach.ts';
-import {type ReadOptions, type ReadSources, readSources} from './read-sources.ts';
+import {type Missing, type ReadOptions, type ReadSources, readSources} from './read-sources.ts';
 import {type Sight, SightReader} from './recording.ts';
+import type {DamageListener} from './recording-files.ts';
 import {type Story, storyOf} from './story.ts';
 
 /** Everything that was read of an incident, and its story. */
@@ -15,17 +16,21 @@ export type Past = ReadSources & {story: Story; reach: readonly Reach[]};
 /** The audit log of this machine since a moment of its clock. */
 export type ReadAudit = (since: number) => Promise<Outcome<readonly AuditEntry[]>>;
 
+/** Lines that consoles on this machine have recorded since a moment of its clock. */
+export type ReadRecorded = (since: number, damaged?: DamageListener) => readonly string[];
+
 type PastOptions = Omit<ReadOptions, 'audit'> & {
   audit: ReadAudit;
-  /** Lines that consoles on this machine have recorded since a moment of its clock. */
-  recorded?: (since: number) => readonly string[];
+  recorded?: ReadRecorded | undefined;
 };
 
 /** Reads what has happened to a cluster. What cannot be read is listed as missing. */
 export async function readPast(options: PastOptions): Promise<Past> {
   const begin = options.clock.now() - options.seconds * 1000;
   const reader = new SightReader();
-  const recorded = (options.recorded?.(begin) ?? []).flatMap(line => reader.read(line) ?? []);
+  const damaged: Missing[] = [];
+  const lines = options.recorded?.(begin, (path, problem) => damaged.push({what: `the recording ${path}`, problem}));
+  const recorded = (lines ?? []).flatMap(line => reader.read(line) ?? []);
   const audit = await options.audit(begin);
   const [read, reach] = await Promise.all([
     readSources({...options, snapshot: withEvents(options.snapshot, recorded), audit: audit.ok ? audit.value : []}),
@@ -34,7 +39,11 @@ export async function readPast(options: PastOptions): Promise<Past> {
   const {ofThisMachine} = clocksOf(options.snapshot);
   const sights = recorded.map(({at, snapshot}) => ({at: ofThisMachine(at), snapshot}));
   const told = commitStory(recorded).map(line => ({...line, at: ofThisMachine(line.at)}));
-  const missing = audit.ok ? read.missing : [{what: 'what operators did', problem: audit.problem}, ...read.missing];
+  const missing = [
+    ...(audit.ok ? [] : [{what: 'what operators did', problem: audit.problem}]),
+    ...read.missing,
+    ...damaged,
+  ];
   return {...read, reach, missing, story: storyOf({...read.sources, sights, told}, read.since)};
 }
 

@@ -52,11 +52,16 @@ export function timeOfLine(line: string): number | undefined {
   return time === undefined ? undefined : Number(time);
 }
 
-/** The level of a line in which no event and no message is new, without reading the rest of it: a day has thousands. */
-export function levelOfQuietLine(line: string): Level | undefined {
+/** The level of a line, without reading the rest of it: a day has thousands. */
+export function levelOfLine(line: string): Level | undefined {
   const named = /^\{"format":1,"at":\d+,"level":"(\w+)"/.exec(line)?.[1];
+  return levels.find(level => level === named);
+}
+
+/** The same of a line in which no event and no message is new. */
+export function levelOfQuietLine(line: string): Level | undefined {
   const isQuiet = line.includes('"events":[]') && line.includes('"monitorMessages":[]') && line.endsWith('}}');
-  return isQuiet ? levels.find(level => level === named) : undefined;
+  return isQuiet ? levelOfLine(line) : undefined;
 }
 
 /** Reads the lines of a recording in their order. */

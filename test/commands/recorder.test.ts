@@ -2,7 +2,7 @@ import {join} from 'node:path';
 import {expect, test, vi} from 'vitest';
 import {recordConsole} from '../../source/commands/recorder.ts';
 import {createConsoleStore} from '../../source/console/store.ts';
-import {readRecording} from '../../source/triage/recording-files.ts';
+import {packLinesSoon, readRecording, recordedSince} from '../../source/triage/recording-files.ts';
 import {play} from '../cluster/play.ts';
 import {temporaryFolder} from '../robot/console-program.ts';
 
@@ -20,13 +20,28 @@ test('what a console sees is in a file after a minute, and all of it at the end'
     store.setState({snapshot: second.snapshot, assessment: second, now: second.now});
   }
   const count = () => {
-    const lines = readRecording(folder);
+    const lines = readRecording(folder, () => undefined);
     return lines.ok ? lines.value.length : 0;
   };
   await vi.waitFor(() => expect(count()).toBeGreaterThan(5), {timeout: 60_000});
   const written = count();
   end();
   expect(count()).toBeGreaterThan(written);
+});
+
+test('lines that are still being compressed at the end are written then, and only then', async () => {
+  const [first, last] = [seconds[0], seconds.at(-1)];
+  if (first === undefined || last === undefined) throw new Error('there are seconds');
+  const folder = join(temporaryFolder(), 'recordings');
+  let clock = first.now;
+  const store = createConsoleStore(first.snapshot, first, first.now, []);
+  const end = recordConsole(store, folder, () => clock, 7);
+  clock = last.now;
+  store.setState({snapshot: last.snapshot, assessment: last, now: last.now});
+  end();
+  expect(recordedSince(folder, 0)).toHaveLength(1);
+  await packLinesSoon(['x'.repeat(10_000_000)]);
+  expect(recordedSince(folder, 0)).toHaveLength(1);
 });
 
 test('a folder that cannot be written does not disturb the console', () => {

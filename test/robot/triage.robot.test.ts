@@ -3,9 +3,16 @@ import {join} from 'node:path';
 import {gzipSync} from 'node:zlib';
 import {expect, test} from 'vitest';
 import {encodeSight} from '../../source/triage/recording.ts';
+import {recordedSince, recordingFolder} from '../../source/triage/recording-files.ts';
 import {play} from '../cluster/play.ts';
 import {closeRobotsAfterEach} from './close-robots.ts';
-import {consoleEnvironment, consoleProgram, temporaryFolder} from './console-program.ts';
+import {
+  consoleEnvironment,
+  consoleProgram,
+  openConsole,
+  temporaryFolder,
+  unreachableConfiguration,
+} from './console-program.ts';
 import {confirm, demoEachTest, typeLine} from './open-demo.ts';
 import {openRobot} from './robot.ts';
 
@@ -121,4 +128,14 @@ test('pgaf replay shows a recording again, and goes to the moment when the prima
   await robot.waitFor(/HEALTHY/);
   await typeLine(robot, 'next');
   await robot.waitFor(/CHANGING/);
+});
+
+test.each(['SIGHUP', 'SIGTERM'] as const)('a console that %s ends has recorded what it saw', async signal => {
+  const home = temporaryFolder();
+  const robot = openConsole({configuration: unreachableConfiguration(home), home});
+  await robot.waitFor(/refuse/);
+  robot.kill(signal);
+  await robot.exit;
+  const recorded = recordedSince(recordingFolder(join(home, 'state/pgaf'), 'orders'), 0);
+  expect(recorded).not.toEqual([]);
 });

@@ -1,4 +1,13 @@
-import {mkdtempSync, readdirSync, rmSync, statSync, truncateSync, utimesSync, writeFileSync} from 'node:fs';
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {gzipSync} from 'node:zlib';
@@ -8,7 +17,13 @@ import {assess} from '../../source/cluster/assess.ts';
 import {tar} from '../../source/install/tar.ts';
 import {Player} from '../../source/triage/player.ts';
 import {encodeSight, isWorthRecording, type Sight, SightReader} from '../../source/triage/recording.ts';
-import {appendRecording, pruneRecordings, readRecording} from '../../source/triage/recording-files.ts';
+import {
+  appendRecording,
+  packLines,
+  pruneRecordings,
+  readRecording,
+  recordedSince,
+} from '../../source/triage/recording-files.ts';
 import {play} from '../cluster/play.ts';
 
 /** A minute in which the primary is killed and replaced; a sight each second. */
@@ -120,7 +135,7 @@ test('the archive of a report is a recording too', () => {
   }));
   const recording = {path: 'incident/recording.jsonl', isProgram: false, content};
   writeFileSync(file, gzipSync(tar([...others.slice(0, 1), recording, ...others.slice(1)])));
-  const read = readRecording(file);
+  const read = readRecording(file, () => undefined);
   const player = Player.of(read.ok ? read.value : [], 0);
   expect(player?.range).toEqual({from: sights[0]?.at, to: sights[2]?.at});
 });
@@ -129,9 +144,9 @@ test('what two consoles wrote at the same time is read in the order in which it 
   const folder = mkdtempSync(join(tmpdir(), 'pgaf-recording-'));
   onTestFinished(() => rmSync(folder, {recursive: true}));
   const now = Date.UTC(2026, 0, 15, 3);
-  appendRecording(folder, [lines[0] ?? '', lines[3] ?? ''], now, 9);
-  appendRecording(folder, [lines[1] ?? '', lines[2] ?? ''], now, 10);
-  expect(readRecording(folder)).toEqual({ok: true, value: lines.slice(0, 4)});
+  appendRecording(folder, packLines([lines[0] ?? '', lines[3] ?? '']), now, 9);
+  appendRecording(folder, packLines([lines[1] ?? '', lines[2] ?? '']), now, 10);
+  expect(readRecording(folder, () => undefined)).toEqual({ok: true, value: lines.slice(0, 4)});
 });
 
 test('nobody waits for the hours in which no console was open', () => {
@@ -148,20 +163,54 @@ test('files keep one day, only for their owner, and a file that was cut off is r
   const folder = mkdtempSync(join(tmpdir(), 'pgaf-recording-'));
   onTestFinished(() => rmSync(folder, {recursive: true}));
   const now = Date.UTC(2026, 0, 15, 3);
-  appendRecording(folder, lines.slice(0, 2), now, 7);
-  appendRecording(folder, lines.slice(2, 4), now, 7);
-  appendRecording(folder, lines.slice(4, 5), now + 3_600_000, 7);
-  expect(readRecording(folder)).toEqual({ok: true, value: lines.slice(0, 5)});
+  appendRecording(folder, packLines(lines.slice(0, 2)), now, 7);
+  appendRecording(folder, packLines(lines.slice(2, 4)), now, 7);
+  appendRecording(folder, packLines(lines.slice(4, 5)), now + 3_600_000, 7);
+  expect(readRecording(folder, () => undefined)).toEqual({ok: true, value: lines.slice(0, 5)});
   const [first = '', second = ''] = readdirSync(folder).map(name => join(folder, name));
   expect(statSync(first).mode & 0o777).toBe(0o600);
   truncateSync(first, statSync(first).size - 20);
-  const read = readRecording(first);
+  const read = readRecording(first, () => undefined);
   expect(read.ok && read.value.slice(0, 3)).toEqual(lines.slice(0, 3));
   utimesSync(first, 0, (now - 25 * 3_600_000) / 1000);
   utimesSync(second, 0, now / 1000);
   pruneRecordings(folder, now);
   expect(readdirSync(folder).map(name => join(folder, name))).toEqual([second]);
   writeFileSync(join(folder, 'plain.jsonl'), lines.slice(0, 2).join('\n'));
-  expect(readRecording(join(folder, 'plain.jsonl'))).toEqual({ok: true, value: lines.slice(0, 2)});
-  expect(readRecording(join(folder, 'missing'))).toMatchObject({ok: false});
+  expect(readRecording(join(folder, 'plain.jsonl'), () => undefined)).toEqual({ok: true, value: lines.slice(0, 2)});
+  expect(readRecording(join(folder, 'missing'), () => undefined)).toMatchObject({ok: false});
+});
+
+test.each<[string, (bytes: Buffer, second: number) => Buffer, readonly number[]]>([
+  [
+    'a changed byte',
+    (bytes, second) => bytes.fill(bytes.readUInt8(second + 99) ^ 0xff, second + 99, second + 100),
+    [0, 2, 3],
+  ],
+  ['zero bytes at its beginning', bytes => bytes.fill(0, 0, 50), [1, 2, 3]],
+  ['zero bytes at its end', (bytes, second) => bytes.fill(0, second), [0, 3]],
+  ['nothing but zero bytes', bytes => bytes.fill(0), [3]],
+  ['no bytes', () => Buffer.alloc(0), [3]],
+])('a file with %s is named, and costs only what is damaged', (_what, damage, kept) => {
+  const folder = mkdtempSync(join(tmpdir(), 'pgaf-recording-'));
+  onTestFinished(() => rmSync(folder, {recursive: true}));
+  const packed = lines.slice(0, 4).map(line => packLines([line]));
+  for (const [index, part] of packed.entries()) appendRecording(folder, part, index < 3 ? 0 : 3_600_000, 7);
+  const file = join(folder, '1970-01-01T00-7.jsonl.gz');
+  writeFileSync(file, damage(readFileSync(file), packed[0]?.length ?? 0));
+  const named: string[] = [];
+  const expected = kept.map(index => lines[index]);
+  expect(readRecording(folder, path => named.push(path))).toEqual({ok: true, value: expected});
+  expect(recordedSince(folder, 0, path => named.push(path))).toEqual(expected);
+  expect(named).toEqual([file, file]);
+});
+
+test('an incident stays in what a story reads, however many healthy hours follow it', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'pgaf-recording-'));
+  onTestFinished(() => rmSync(folder, {recursive: true}));
+  const day = Array.from({length: 8000}, (_, at) =>
+    JSON.stringify({format: 1, at, level: at === 5 ? 'down' : 'healthy'}),
+  );
+  appendRecording(folder, packLines(day), 0, 7);
+  expect(recordedSince(folder, 0)).toEqual([0, 4, 5, 6, 7999].map(at => day[at]));
 });
