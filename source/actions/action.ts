@@ -114,6 +114,8 @@ export type Step = {
   input?: string;
   /** The step is skipped when this is true: its result is there already. */
   holds?(situation: Situation): boolean;
+  /** It begins only when this is no longer pending: the steps before it may have set something in motion. */
+  ready?(situation: Situation): Progress;
   /** Guards at the moment before it runs; a failed one stops the procedure there. */
   preflight?(situation: Situation): readonly Check[];
   /** What has to be seen after the command before the next step begins; `before` is the situation when this step began. */

@@ -32,6 +32,7 @@ import {nodeFault} from './node-fault.ts';
 import {isAlone} from './node-states.ts';
 import {checksOfGroups} from './one-group.ts';
 import {canReachAll, writesByItself} from './procedure.ts';
+import {monitorWouldStart, wouldStart} from './setup/setup-guards.ts';
 
 /**
  * Stops the whole cluster so that it comes up again without a failover: the monitor first, so that it starts no failover; then the
@@ -72,6 +73,15 @@ function guards(situation: Situation): readonly Check[] {
     ...monitorServesOnlyThis(situation),
     ...(reading === undefined ? [monitorWasStopped(situation)] : checksOfGroups(situation, reading, guardsOfGroup)),
     ...comesBackByItself(all),
+    ...(reading === undefined
+      ? []
+      : [
+          ...monitorWouldStart(situation),
+          ...wouldStart(
+            situation,
+            reading.nodes.map(({name}) => name),
+          ),
+        ]),
   ];
 }
 

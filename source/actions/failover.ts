@@ -2,7 +2,7 @@ import type {MonitorNode, MonitorReading} from '../cluster/snapshot.ts';
 import type {Action, ActionKind, Check, Request, Situation} from './action.ts';
 import {allOf, mayChange, monitorAnswers, unavailable} from './availability.ts';
 import {check} from './check.ts';
-import {monitorOf, primaryOf} from './cluster-facts.ts';
+import {monitorOf, primaryOf, standbysOf} from './cluster-facts.ts';
 import {literal, perform} from './commands.ts';
 import {
   choiceIsCertain,
@@ -19,6 +19,7 @@ import {anotherPrimary, performTimesOut} from './new-primary.ts';
 import {lastReport} from './node-fault.ts';
 import {isAlone, statesOf} from './node-states.ts';
 import {groupIsClear, groupOf, withinGroup} from './one-group.ts';
+import {standbysTakeOver} from './setup/setup-guards.ts';
 import {slotsLeftBehind} from './slots-left-behind.ts';
 
 /**
@@ -64,6 +65,10 @@ function guards(situation: Situation, reading: MonitorReading, primary: MonitorN
     nobodyInMaintenance(reading),
     someoneCanBePromoted(reading, primary),
     ...choiceIsCertain(reading, primary),
+    ...standbysTakeOver(
+      situation,
+      standbysOf(reading, primary).map(({name}) => name),
+    ),
     ...slotsLeftBehind(situation, reading, primary),
   ];
 }

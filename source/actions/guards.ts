@@ -19,6 +19,7 @@ import {
 import {whyAlone} from './missing-standby.ts';
 import {nodeFault, tooLongAgo} from './node-fault.ts';
 import {isAlone, isGivenUp, statesOf} from './node-states.ts';
+import {readyForElection} from './setup/setup-guards.ts';
 import {slotsLeftBehind} from './slots-left-behind.ts';
 
 /** The only check while the monitor does not answer: there is nothing to check by. */
@@ -219,6 +220,7 @@ export function electionGuards(
     ...(target === undefined
       ? [someoneCanBePromoted(reading, primary), ...choiceIsCertain(reading, primary)]
       : [targetCanBePromoted(target)]),
+    ...readyForElection(situation, reading, primary, {target}),
     ...clientsOfPrimary(situation, primary),
     ...slotsLeftBehind(situation, reading, primary),
   ];

@@ -1,3 +1,5 @@
+import {canTakeWrites} from '../cluster/replication-state.ts';
+import {sentence} from '../cluster/sentence.ts';
 import type {MonitorNode} from '../cluster/snapshot.ts';
 import type {Check, Progress, Situation, Step} from './action.ts';
 import {check} from './check.ts';
@@ -84,6 +86,20 @@ export function hasPrimaryToFollow(situation: Situation, group?: number): Check 
   });
 }
 
+/** After a drop the primary applies its new settings, which takes a moment. One that is silent is not waited for. */
+export function primarySettles(situation: Situation, group: number | undefined): Progress {
+  const moving = monitorOf(situation)?.nodes.find(
+    node =>
+      (group === undefined || node.group === group) &&
+      canTakeWrites(node.assignedState) &&
+      (node.reportedState !== node.assignedState || node.assignedState === 'apply_settings') &&
+      !isSilent(situation, node),
+  );
+  return moving === undefined
+    ? {state: 'done', message: 'the primary is in a stable state'}
+    : {state: 'pending', waitingFor: `${moving.name}: ${statesOf(moving)}`};
+}
+
 /** Registered and a secondary on the primary's timeline; or what it does on the way; or that it will never be. */
 export function joined(now: Situation, place: Place): Progress {
   const reading = monitorOf(now);
@@ -99,11 +115,20 @@ export function joined(now: Situation, place: Place): Progress {
   if (primary !== undefined && isCopying(now, primary))
     return {state: 'pending', waitingFor: `the base backup from ${primary.name}`};
   if (doesNotFollow(now, node))
-    return {
-      state: 'unchanged',
-      message: `${node.name} cannot follow ${primary?.name ?? 'any node'}: its data has diverged from the primary's (R28). To copy the data again: :reclone ${node.name}`,
-    };
+    return {state: 'unchanged', message: whyNotFollowing(now, node, primary?.name ?? 'any node')};
   return {state: 'pending', waitingFor: `${node.name}: ${node.reportedState} -> ${node.assignedState}`};
+}
+
+/** Until the monitor lets a node catch up, it has no data that could have diverged. */
+function whyNotFollowing({assessment}: Situation, {name, reportedState}: MonitorNode, primary: string): string {
+  const finding = assessment.findings.find(({node, severity}) => node === name && severity !== 'info');
+  const again = `To copy the data again: :reclone ${name}`;
+  if (finding?.code === 'R28')
+    return `${name} cannot follow ${primary}: its data has diverged from the primary's (R28). ${again}`;
+  const seen = `${finding === undefined ? '' : `${sentence(finding.title)}. `}Its log (l) says why`;
+  return reportedState === 'init' || reportedState === 'wait_standby'
+    ? `${name} has not got its copy of ${primary}. ${seen}`
+    : `${name} does not follow ${primary}. ${seen}. If its data has diverged (R28), copy it again: :reclone ${name}`;
 }
 
 function isCopying(situation: Situation, primary: MonitorNode): boolean {

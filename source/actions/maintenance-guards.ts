@@ -14,6 +14,7 @@ import {standbyIsNotNeeded, waitingCommits} from './failover-ahead.ts';
 import {describe, electionGuards, monitorIsFresh} from './guards.ts';
 import {lastReport} from './node-fault.ts';
 import {isAlone, statesOf} from './node-states.ts';
+import {wouldStart} from './setup/setup-guards.ts';
 
 /** What has to hold before a node goes into maintenance. */
 export function guardsOn(
@@ -111,6 +112,7 @@ function guardsOfStandby(
           },
         ),
     failoverWithout(reading, primary, node),
+    ...wouldStart(situation, [node.name], 'warn'),
   ];
 }
 

@@ -19,6 +19,7 @@ import {guardsOff, guardsOn} from './maintenance-guards.ts';
 import {anotherPrimary, lossOnTheWay} from './new-primary.ts';
 import {aboutToBePrimary, acceptsWrites, becomesPrimary, isAlone, statesOf} from './node-states.ts';
 import {withinGroupOfNode} from './one-group.ts';
+import {startsNow} from './setup/setup-guards.ts';
 
 /**
  * Takes a node out for a while: `pg_autoctl enable maintenance` in its container. On the primary it is a failover that continues after the
@@ -78,7 +79,11 @@ export const maintenanceOff: ActionKind = {
       if (!known.available || node === undefined) return known;
       return isInMaintenance(node) ? known : unavailable(`${node.name} is not in maintenance`);
     },
-    preflight: situation => withNode(situation, request.node, guardsOff),
+    preflight: situation =>
+      withNode(situation, request.node, (reading, node) => [
+        ...guardsOff(reading, node),
+        ...startsNow(situation, node.name),
+      ]),
     plan: situation => ({
       meaning: [
         `${request.node} starts PostgreSQL, catches up with the primary and takes part in elections again`,

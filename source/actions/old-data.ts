@@ -1,9 +1,10 @@
-import {moveAsideScript} from '../docker/move-aside.ts';
+import {canCopyScript, deleteDataScript, moveAsideScript} from '../docker/move-aside.ts';
 import type {Check, Situation, Step} from './action.ts';
 import {nodePlaces, type Place} from './cluster-facts.ts';
 import {inContainer} from './commands.ts';
 import {containerProof} from './container-proof.ts';
 import {onFilesOf} from './joining.ts';
+import {tablespacesFor} from './setup/copy-guards.ts';
 
 /** Where the data of a node waits until its new copy streams. */
 function asideOf(place: Place): string {
@@ -14,6 +15,26 @@ function dataOf({inspected}: Place): string {
   return inspected?.making?.dataDirectory ?? '';
 }
 
+function withFolders(situation: Situation, place: Place, script: string, deleteFirst: boolean): readonly string[] {
+  return [
+    'sh',
+    '-c',
+    script,
+    'sh',
+    dataOf(place),
+    deleteFirst ? '' : asideOf(place),
+    ...tablespacesFor(situation, place),
+  ];
+}
+
+/** Comes before the first change. */
+export function checkFolders(situation: Situation, place: Place, deleteFirst: boolean): Step {
+  return {
+    ...onFilesOf(situation, place, 'none', withFolders(situation, place, canCopyScript, deleteFirst)),
+    title: 'check that the folders can take the copy',
+  };
+}
+
 /** Moves the data of a stopped node aside, or deletes it where the operator has asked for that. */
 export function clearData(
   situation: Situation,
@@ -21,9 +42,7 @@ export function clearData(
   deleteFirst: boolean,
   preflight: (now: Situation) => readonly Check[],
 ): Step {
-  const argv = deleteFirst
-    ? ['find', dataOf(place), '-mindepth', '1', '-delete']
-    : ['sh', '-c', moveAsideScript, 'sh', dataOf(place), asideOf(place)];
+  const argv = withFolders(situation, place, deleteFirst ? deleteDataScript : moveAsideScript, deleteFirst);
   return {
     ...onFilesOf(situation, place, 'none', argv),
     title: deleteFirst ? 'delete the old data' : `keep the old data in ${asideOf(place)} until the new copy streams`,

@@ -6,10 +6,11 @@ import {monitorOf, nodeIn, nodeNamed, type Place, placeOf} from './cluster-facts
 import {literal, monitorFunction} from './commands.ts';
 import {monitorIsFresh, nothingUnderWay, withMonitor} from './guards.ts';
 import {nodeIdentity} from './identity.ts';
-import {hasPrimaryToFollow, joined, joiningGuards, joiningSteps} from './joining.ts';
+import {hasPrimaryToFollow, joined, joiningGuards, joiningSteps, primarySettles} from './joining.ts';
 import {forgetSteps, isGone, isStopped, leavingGuards, leavingSteps, stopContainer} from './leaving.ts';
 import {staysPrimaryAlone} from './left-alone.ts';
-import {clearData, deleteAside} from './old-data.ts';
+import {checkFolders, clearData, deleteAside} from './old-data.ts';
+import {copyGuards} from './setup/copy-guards.ts';
 import {noStalePidfile} from './stale-pidfile.ts';
 
 /**
@@ -70,6 +71,7 @@ function guards(situation: Situation, reading: MonitorReading, place: Place, del
     ...(node === undefined || node.assignedState === 'dropped' ? [] : leavingGuards(situation, reading, node)),
     ...(node === undefined ? [] : staysPrimaryAlone(reading, node)),
     nothingUnderWay(reading, node),
+    ...copyGuards(situation, place),
     warning(
       'data',
       false,
@@ -113,9 +115,13 @@ function steps(situation: Situation, place: Place, deleteFirst: boolean): readon
   const node = nodeIn(situation, place);
   const leaving = node === undefined ? [] : [...leavingSteps(situation, node, place), ...forgetSteps(situation, node)];
   return [
+    checkFolders(situation, place, deleteFirst),
     ...leaving,
     ...(node === undefined && !isStopped(situation, place) ? [stopContainer(situation, place)] : []),
-    clearData(situation, place, deleteFirst, now => mayBeCleared(now, place, node)),
+    {
+      ...clearData(situation, place, deleteFirst, now => mayBeCleared(now, place, node)),
+      ready: now => primarySettles(now, node?.group),
+    },
     ...joiningSteps(situation, place),
     ...(node === undefined ? [] : settingsAgain(situation, node)),
     ...(deleteFirst ? [] : [deleteAside(situation, place)]),

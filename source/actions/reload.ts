@@ -5,6 +5,8 @@ import {check} from './check.ts';
 import {placeOf} from './cluster-facts.ts';
 import {inContainer} from './commands.ts';
 import {nodeIdentity} from './identity.ts';
+import {both} from './procedure.ts';
+import {reloadGuards, reloadResult} from './setup/reload-report.ts';
 
 /** Makes pg_autoctl and PostgreSQL of a node reload their configuration: `pg_autoctl reload` in its container. It works without the monitor. */
 export const reload: ActionKind = {
@@ -30,6 +32,7 @@ export const reload: ActionKind = {
           fault: `the container of ${request.node} is ${state ?? 'not there'}`,
           remedy: `:container start ${request.node}`,
         }),
+        ...(state === 'running' ? reloadGuards(situation, request.node ?? '') : []),
       ];
     },
     plan(situation) {
@@ -42,7 +45,7 @@ export const reload: ActionKind = {
         budgetSeconds: 30,
       };
     },
-    verify: (_before, _now, steps) => byExitStatus(steps),
+    verify: (_before, now, steps) => both(byExitStatus(steps), () => reloadResult(now, request.node ?? '')),
     identity: situation => nodeIdentity(situation, request.node),
   }),
 };

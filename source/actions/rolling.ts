@@ -27,6 +27,7 @@ import {statesOf} from './node-states.ts';
 import {checksOfGroups, groupsIn} from './one-group.ts';
 import {both, canReachAll, nothingMoves, stepsOf} from './procedure.ts';
 import {promotion} from './promotion.ts';
+import {readyForElection} from './setup/setup-guards.ts';
 
 /** A node whose container has to be restarted or recreated: by which command, and how to know that it was. */
 export type Restart = {name: string; place: Place; command: Step; isRestarted(situation: Situation): boolean};
@@ -55,6 +56,7 @@ function guardsOfGroup(situation: Situation, reading: MonitorReading): readonly 
     nothingUnderWay(reading),
     someoneCanBePromoted(reading, primary),
     eachCanRest(reading, primary),
+    ...readyForElection(situation, reading, primary, {restartsFirst: true}),
     ...clientsOfPrimary(situation, primary),
     ...resting.map(node =>
       warning('maintenance', false, `${node.name} is in maintenance`, 'it is restarted', {

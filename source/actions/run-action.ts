@@ -12,6 +12,7 @@ import {lostMessage, watchHosts} from './lost-host.ts';
 import {outageWords, watchDeadlock} from './outage-words.ts';
 import {refusalIn} from './refusal.ts';
 import {clockOf, followStates, measureWrites, writesAreBack} from './run-course.ts';
+import {restsOnSetup, withoutSetup} from './setup/setup-guards.ts';
 import {
   endMessage,
   isRefused,
@@ -36,6 +37,8 @@ export type ActionEdges = {
   record(run: ActionRun): Outcome<void>;
   /** The newest situation. */
   situation(): Situation;
+  /** Resolves when the situation has what the files of the servers say now. */
+  readSetup?(): Promise<unknown>;
   /** Calls the listener at every new snapshot; returns the unsubscriber. */
   subscribe(listener: () => void): () => void;
   now(): number;
@@ -55,6 +58,8 @@ export type RunSignals = {
 const settleMs = 3000;
 /** A monitor that is read no more says nothing after this either. */
 const silenceMs = 30_000;
+/** The monitor checks the health of a node three times in this. */
+const recoveryMs = 15_000;
 const maximumOutputLines = 500;
 
 /**
@@ -91,13 +96,26 @@ export async function runAction(
     return run;
   };
 
-  const refusal = refusedAtStart(run, action.identity(before) === identityConfirmed);
+  const readsAgain = restsOnSetup(run.checks) && !run.forced && edges.readSetup !== undefined;
+  const final = readsAgain ? withoutSetup(run.checks) : run.checks;
+  const refusal = refusedAtStart({...run, checks: final}, action.identity(before) === identityConfirmed);
   if (refusal !== undefined) return refuse(refusal);
   const moves = followStates(before);
   change({phase: 'running', transitions: moves([], before)});
   const lock = await edges.lock();
   if (lock.kind === 'taken' && !run.forced) return refuse(`another console is acting on this formation: ${lock.by}`);
   const release = () => (lock.kind === 'taken' ? undefined : lock.release());
+  if (readsAgain) {
+    change({waitingFor: 'the files of the servers to be read again'});
+    await edges.readSetup?.();
+    const now = edges.situation();
+    change({checks: checksOf(action, opened.plan, now), waitingFor: undefined});
+    const late = refusedAtStart(run, action.identity(now) === identityConfirmed);
+    if (late !== undefined) {
+      release();
+      return refuse(late);
+    }
+  }
   if (signals.stop?.aborted === true || signals.leave?.aborted === true) {
     release();
     return refuse('stopped before the first step');
@@ -202,6 +220,10 @@ async function runSteps(
   lookers: Set<() => void>,
 ): Promise<void> {
   for (const [index, step] of current().plan.steps.entries()) {
+    const {ready} = step;
+    if (ready !== undefined) await untilSettled((_before, now) => ready(now), edges.situation(), edges, lookers);
+    const hasChanged = current().steps.some(({state}) => state === 'succeeded');
+    if (hasChanged && !current().forced) await readSetupFor(step, edges, lookers);
     if (current().stopping || current().phase === 'ended') return;
     const before = edges.situation();
     if (step.holds?.(before) === true) {
@@ -241,6 +263,19 @@ async function runSteps(
       return;
     }
   }
+}
+
+/** The steps before have restarted servers, so their files are read again. A late health check may come during that, and is given time to pass. */
+async function readSetupFor({preflight}: Step, edges: ActionEdges, lookers: Set<() => void>): Promise<void> {
+  if (preflight === undefined || edges.readSetup === undefined) return;
+  const passes = (situation: Situation) => forbidding(withoutSetup(preflight(situation)), false) === undefined;
+  if (!restsOnSetup(preflight(edges.situation())) || !passes(edges.situation())) return;
+  await edges.readSetup();
+  const again = (before: Situation, now: Situation): Progress =>
+    passes(now) || now.now - before.now > recoveryMs
+      ? {state: 'done', message: 'its checks decide'}
+      : {state: 'pending', waitingFor: 'its checks to pass again'};
+  await untilSettled(again, edges.situation(), edges, lookers);
 }
 
 /** Waits until what has to follow a step is seen, or until the monitor was read again and nothing has moved for a while. */

@@ -9,6 +9,7 @@ import {clientsOfPrimary, electionGuards, monitorIsFresh, nothingUnderWay} from 
 import {whyAlone} from './missing-standby.ts';
 import {isAlone} from './node-states.ts';
 import {groupsIn} from './one-group.ts';
+import {isLoaded, monitorWouldStart, wouldStart} from './setup/setup-guards.ts';
 
 /** How a node is stopped, and what that means where it is the primary. */
 type Stopping = {
@@ -36,11 +37,14 @@ export function stoppingGuards(
       writesGoOn(situation, reading, primary, node, stopping),
       // R55: nothing is stopped while another node changes its state.
       nothingUnderWay(reading, node),
+      ...wouldStart(situation, [node.name], stopping.startsAgain ? 'fail' : 'warn'),
     ];
   return isAlone(node)
     ? [
         monitorIsFresh(situation),
         nobodyElseWrites(situation, reading, node, stopping),
+        ...wouldStart(situation, [node.name]),
+        ...isLoaded(situation, node.name),
         ...clientsOfPrimary(situation, node),
       ]
     : [
@@ -192,6 +196,7 @@ export function monitorStoppingGuards(situation: Situation, forHowLong: string):
   return [
     ...(reading === undefined ? [] : [monitorIsFresh(situation), nothingUnderWay(reading)]),
     ...(groups.length > 1 ? groups : [undefined]).flatMap(group => standbyStreams(situation, reading, group)),
+    ...monitorWouldStart(situation),
     warning('failover', false, `there is no failover ${forHowLong}`, 'the monitor is stopped', {
       fault: `there is no failover ${forHowLong} (R18)`,
       remedy: 'no setting can be changed either, and a node that restarts waits for the monitor (R59)',

@@ -56,6 +56,7 @@ export const findingCodes = [
   'configuration',
   'connections',
   'container-missing',
+  'differs-from-primary',
   'docker-down',
   'docker-failed',
   'docker-missing',
@@ -65,6 +66,7 @@ export const findingCodes = [
   'lagging',
   'lock-waits',
   'long-transaction',
+  'loopback-trust',
   'monitor-startup',
   'monitor-unseen',
   'next-failover-blocks',
@@ -75,6 +77,7 @@ export const findingCodes = [
   'not-configured',
   'not-fenced',
   'not-identified',
+  'not-in-effect',
   'not-registered',
   'not-streaming',
   'out-of-memory',
@@ -84,9 +87,13 @@ export const findingCodes = [
   'replay-paused',
   'single',
   'slot-keeps-wal',
+  'small-shared-memory',
+  'sql-ascii',
   'stuck-transition',
   'unsteady',
   'was-cut-off',
+  'would-lock-out',
+  'would-not-start',
 ] as const;
 
 export type FindingCode = (typeof findingCodes)[number];

@@ -16,6 +16,8 @@ import {withReasons} from './reason-findings.ts';
 import {replicationFindings} from './replication-findings.ts';
 import {serverFindings} from './server-findings.ts';
 import {settingsFindings} from './settings-findings.ts';
+import {acuteFlawFindings, isExplainedPause, latentFlawFindings, monitorFlawFindings} from './setup/flaw-findings.ts';
+import {setupFindings} from './setup/setup-findings.ts';
 import type {Situation} from './situation.ts';
 import {slotFindings} from './slot-findings.ts';
 import {standingFindings} from './standing-findings.ts';
@@ -27,7 +29,8 @@ type Rule = (evidence: Evidence, situations: readonly Situation[]) => readonly F
 
 /** In the order of their findings among equals: data path, elections, hosts, nodes. */
 const rules: readonly Rule[] = [
-  ofGroups(replicationFindings),
+  ofGroups(acuteFlawFindings),
+  (evidence, all) => ofGroups(replicationFindings)(evidence, all).filter(found => !isExplainedPause(found, all)),
   ofGroups(electionFindings),
   monitorFindings,
   ofNodes(diskFindings),
@@ -39,6 +42,8 @@ const rules: readonly Rule[] = [
   ofNodes(wrongClusterFindings),
   ofNodes(identityFindings),
   ofGroups(nodeFindings),
+  ofGroups(latentFlawFindings),
+  monitorFlawFindings,
   ofGroups(pastFindings),
   ofGroups(settingsFindings),
 ];
@@ -55,7 +60,10 @@ export function* findingsOf(evidence: Evidence, situations: readonly Situation[]
     yield;
   }
   const isCalm = found.every(({severity}) => severity === 'info');
-  const standing = [...withGroups(standingFindings(evidence, isCalm), situations), ...backupFindings(evidence)];
+  const standing = [
+    ...withGroups([...standingFindings(evidence, isCalm), ...setupFindings(evidence, isCalm)], situations),
+    ...backupFindings(evidence),
+  ];
   const later = consequences(evidence);
   const place = ({severity, code}: Found) => rank[severity] + (later.includes(code) ? 0.5 : 0);
   return withReasons(evidence, situations, [...found, ...standing]).toSorted((a, b) => place(a) - place(b));

@@ -44,6 +44,8 @@ export const actionForms = {
   reclone: 'reclone NAME',
   rejoin: 'rejoin NAME',
   reload: 'reload NAME',
+  restart: 'restart NAME',
+  'rolling-restart': 'rolling-restart',
   switchover: 'switchover',
 } as const;
 

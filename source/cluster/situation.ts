@@ -6,6 +6,8 @@ import type {Evidence} from './evidence.ts';
 import {type Group, type GroupNode, groupsOf} from './group.ts';
 import {type History, historiesOf} from './history.ts';
 import {canTakeWrites, type ReplicationState} from './replication-state.ts';
+import type {Flaw} from './setup/flaw.ts';
+import {flawsOf} from './setup/flaws.ts';
 import {commitsWait, isLost} from './synchronous.ts';
 import {type Redundancy, redundancyOf, reports, toleratedFailures} from './tolerance.ts';
 
@@ -22,6 +24,7 @@ export type Situation = {
   /** The monitor has just started: that it has not heard a node yet says nothing about the node. */
   starting: boolean;
   redundancy: Redundancy;
+  flaws: readonly Flaw[];
   /** null when the monitor is away (nothing fails over then), or when what it says of the standbys is not proven. */
   tolerates: number | null;
   blocked: Blocked | undefined;
@@ -58,6 +61,7 @@ export function situationsOf(evidence: Evidence): readonly Situation[] {
     const excused = starting && group.primary?.row?.health !== 'bad';
     const silence = excused ? undefined : primarySilence(group, monitor);
     const redundancy = redundancyOf(group);
+    const flaws = flawsOf(evidence, group);
     return {
       group,
       history,
@@ -67,7 +71,8 @@ export function situationsOf(evidence: Evidence): readonly Situation[] {
       countdown: demoteTimeout(group) ?? silence?.countdown,
       starting,
       redundancy,
-      tolerates: group.monitorCurrent ? toleratedNow(group, redundancy) : null,
+      flaws,
+      tolerates: group.monitorCurrent ? toleratedNow(group, withoutFlawed(group, redundancy, flaws)) : null,
       blocked: blockedOf(group),
       noWritesSeconds: noWrites(evidence, group, history),
     };
@@ -79,6 +84,15 @@ function isStarting(monitor: Evidence['monitor']): boolean {
   if (monitor?.current !== true) return false;
   const {uptimeSeconds, settings} = monitor.reading;
   return uptimeSeconds + monitor.ageSeconds < settings.startupGracePeriod / 1000;
+}
+
+/** A standby that would not come back from an election, or would not serve after it, only acknowledges commits. */
+function withoutFlawed(group: Group, redundancy: Redundancy, flaws: readonly Flaw[]): Redundancy {
+  if (flaws.length === 0) return redundancy;
+  const nodes = group.nodes.filter(node => node === group.primary || !flaws.some(({name}) => name === node.name));
+  const {quorum, asynchronous, candidates} = redundancyOf({...group, nodes});
+  const acknowledging = redundancy.acknowledging + redundancy.quorum - quorum;
+  return {...redundancy, quorum, asynchronous, candidates, acknowledging};
 }
 
 function toleratedNow(group: Group, redundancy: Redundancy): number | null {

@@ -63,6 +63,7 @@ export async function followAction(
         lock: () => collector.lock(operatorName(operator), by => say([alsoActs(by)])),
         record,
         situation,
+        readSetup: async () => collector.readSetup?.(),
         subscribe: listener => watch(collector, listener),
         now: Date.now,
         onChange: change,

@@ -3,6 +3,7 @@ import {type ActionRun, confirmationOf, mayRun, openAction} from '../actions/act
 import {operatorName} from '../actions/operator.ts';
 import {actionKind} from '../actions/registry.ts';
 import {type ActionEdges, runAction} from '../actions/run-action.ts';
+import {restsOnSetup} from '../actions/setup/setup-guards.ts';
 import {pastedCommand} from '../ssh/quote.ts';
 import type {KeyEvent} from '../terminal/key-decoder.ts';
 import {executeStep} from '../watch/execute-step.ts';
@@ -52,8 +53,14 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
     const run = openAction(action, situation(), forced);
     set({action: run}, true);
     showRun();
+    if (restsOnSetup(run.checks)) void readSetup();
     // The screen says when, so that nobody types in vain.
     setTimeout(() => arm(run), leastMs(run)).unref();
+  }
+
+  async function readSetup(): Promise<void> {
+    await collector.readSetup?.();
+    context.observe(false);
   }
 
   function arm(opened: ActionRun): void {
@@ -71,6 +78,7 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
       lock: () => collector.lock(operatorName(environment.operator)),
       record: recorded => environment.record(recorded),
       situation,
+      readSetup,
       subscribe: listener =>
         store.subscribe((state, before) =>
           state.snapshot === before.snapshot && state.now === before.now ? undefined : listener(),

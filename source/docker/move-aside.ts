@@ -1,13 +1,32 @@
+import {notRun} from './proven-command.ts';
+
+/** The arguments of these scripts: PGDATA, the place for the old data, then the folders of the tablespaces. */
+const withArguments = 'data=$1 aside=$2; shift 2;';
+
+const deleteAll = 'for folder do rm -rf -- "$folder"/PG_* || exit; done; exec find "$data" -mindepth 1 -delete;';
+
+/** Fails where the copy would: pg_basebackup needs empty folders, and room. With '' as the place, the old data is not kept. Changes nothing. */
+export const canCopyScript = [
+  withArguments,
+  'for folder do other=$(ls -A "$folder" 2>/dev/null | grep -v ^PG_ | head -n 1); if [ -n "$other" ]; then',
+  `echo "${notRun}the copy needs $folder for a tablespace alone: move $other out of it" >&2; exit 1; fi; done;`,
+  '[ -n "$aside" ] && [ -e "$data/PG_VERSION" ] || exit 0;',
+  'used() { du -skc "$@" 2>/dev/null | sed -n "$ s/\\s.*//p"; }; need=$(used "$data" "$@");',
+  'free=$(($(stat -f -c "%a * %S / 1024" "$data") + $(used "$aside"))); if [ "$free" -lt $((need + need / 10)) ]; then',
+  `echo "${notRun}there is no room for the old data and the new copy: $((need / 1024)) MB needed, $((free / 1024)) MB free. Make room, or add --delete-first" >&2; exit 1; fi`,
+].join(' ');
+
+export const deleteDataScript = `${withArguments} ${deleteAll}`;
+
 /**
- * Moves $1 to $2 and leaves an empty folder. Without room for both, $1 stays as it is. Where an earlier run has left data in $2, the better copy is
- * kept: pg_autoctl copies a primary into a folder of its own and renames that when it is whole, so what has a PG_VERSION in $1 is whole and newer.
+ * Moves PGDATA aside, with its tablespaces in it, and leaves empty folders. Where an earlier run has left data there, the better copy is kept:
+ * pg_autoctl copies a primary into a folder of its own and renames that when it is whole, so a PGDATA with a PG_VERSION is whole and newer.
  */
 export const moveAsideScript = [
-  'data=$1 aside=$2;',
-  'if [ ! -e "$data/PG_VERSION" ]; then exec find "$data" -mindepth 1 -delete; fi;',
+  withArguments,
+  `if [ ! -e "$data/PG_VERSION" ]; then ${deleteAll} fi;`,
   'rm -rf -- "$aside" || exit;',
-  'need=$(du -sk "$data" | cut -f 1); free=$(df -Pk "$data" | sed -n "2s/^\\S* *[0-9]* *[0-9]* *\\([0-9]*\\).*/\\1/p");',
-  'if [ "$free" -lt $((need + need / 10)) ]; then',
-  'echo "ERROR: there is no room for the old data and the new copy: $((need / 1024)) MB needed, $((free / 1024)) MB free" >&2; exit 1; fi;',
+  'for folder do for old in "$folder"/PG_*; do [ -e "$old" ] || continue;',
+  'kept=$(mktemp -d "$data/tablespace-$(basename "$folder")-XXXX") && chown --reference="$data" "$kept" && mv "$old" "$kept" || exit; done; done;',
   'mv "$data" "$aside" && mkdir -m 700 "$data" && chown --reference="$aside" "$data"',
 ].join(' ');

@@ -122,12 +122,15 @@ export function watchHost(
     }
     const errors = watchServerErrors(options, sample => change({serverErrors: sample}));
     let isFirst = true;
+    let isUp = false;
     let isSilent = false;
     let nodeDisk: DiskWatch | undefined;
     let setup: SetupWatch | undefined;
     const onPostgres = (sample: Sample<PostgresReading>) => {
       change({postgres: sample});
       errors.see(sample);
+      if (isUp && problemOf(sample)?.kind === 'postgres-down') setup?.seeStop();
+      isUp = current(sample) !== undefined;
       const wasSilent = isSilent;
       isSilent = problemOf(sample)?.kind === 'timeout';
       // psql is reached through Docker, which may be what hangs, and sends no event then.

@@ -17,6 +17,8 @@ export type Operator = {
   act(kind: ActionKind, request: Request, options?: {force?: boolean; leaveAfterMs?: number}): Promise<ActionRun>;
   /** Resolves when the console sees it; fails after the deadline. */
   sees(what: string, isSo: (situation: Situation) => boolean, deadlineMs?: number): Promise<void>;
+  /** Resolves when the files of the servers have been read again. */
+  readSetup(): Promise<unknown>;
   close(): Promise<void>;
 };
 
@@ -43,11 +45,13 @@ export async function openOperator(
       unsubscribe();
     };
   };
+  const readSetup = async () => collector.readSetup?.();
   const edges: ActionEdges = {
     execute: (step, onLine, proof) => executeStep(collector.host(step.host), step, onLine, proof),
     lock: () => collector.lock('the tests'),
     record: () => good(undefined),
     situation,
+    readSetup,
     subscribe,
     now: Date.now,
     onChange: () => undefined,
@@ -68,6 +72,7 @@ export async function openOperator(
   return {
     situation,
     sees,
+    readSetup,
     async act(kind, request, {force = false, leaveAfterMs = 100_000} = {}) {
       // A busy machine may have read nothing for longer than an action accepts.
       await sees('a new reading of the monitor', isCurrent);

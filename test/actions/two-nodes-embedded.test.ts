@@ -51,7 +51,7 @@ const endings: readonly (readonly Ending[])[] = [
   ],
   [
     ['restart', standby, 'done', 'pg_node2 is secondary'],
-    ['reload', standby, 'done', 'status 0'],
+    ['reload', standby, 'done', 'has reloaded its files'],
     ['restart', primary, 'done', 'on the monitor'],
   ],
   [['container-restart', standby, 'done', 'pg_node2 is secondary']],

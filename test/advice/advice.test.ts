@@ -35,7 +35,7 @@ test('the comparison finds the harm of bad advice: maintenance of the standbys w
 test('every code that the source gives to a finding is in the list', () => {
   const folder = new URL('../../source/cluster/', import.meta.url);
   const source = readdirSync(folder, {recursive: true, encoding: 'utf8'})
-    .filter(file => /(findings?|skew|reasons|reports)\.ts$/.test(file) && file !== 'findings.ts')
+    .filter(file => /(findings?|skew|reasons|flaws|reports)\.ts$/.test(file) && file !== 'findings.ts')
     .map(file => readFileSync(new URL(file, folder), 'utf8'))
     .join('\n');
   const written = new Set([...source.matchAll(/'(R\d\d)'/g)].map(([, code]) => code));

@@ -11,6 +11,7 @@ import type {
 } from '../../source/cluster/snapshot.ts';
 import type {ObserverOptions} from '../../source/simulator/model/observer.ts';
 import type {World, WorldOptions} from '../../source/simulator/model/world.ts';
+import {accessRules, parameter, type SetupChanges, setupReading} from '../snapshots/setup.ts';
 
 /** How a finding comes about in the simulated cluster: `12 kill pg_node2` is the simulator's own command, 12 s after the begin. */
 export type Staged = {
@@ -199,6 +200,23 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
   connections: {steps: [], seen: withActivity({connections: {used: 97, allowed: 97}})},
   'lock-waits': {steps: [], seen: withActivity({lockWaits: {count: 12, longestSeconds: 400}})},
   'long-transaction': {steps: [], seen: withActivity({oldestTransactionSeconds: 9000})},
+  'would-not-start': {steps: [], seen: withSetup('vm2', {badFiles: [{need: 'data', path: '/data', fault: 'open'}]})},
+  'would-lock-out': {
+    steps: [],
+    seen: withSetup('vm1', {server: {parameters: {default_transaction_read_only: parameter('off', 'on', 'reload')}}}),
+    holds: /not intended/,
+  },
+  'differs-from-primary': {steps: [], seen: withSetup('vm2', {server: {access: accessRules('local all all trust')}})},
+  'not-in-effect': {
+    steps: [],
+    seen: withSetup('vm2', {server: {parameters: {shared_buffers: parameter('16384', '32768', 'restart')}}}),
+  },
+  'loopback-trust': {
+    steps: [],
+    seen: withSetup('vm1', {server: {access: accessRules('host all all 127.0.0.1/32 trust')}}),
+  },
+  'sql-ascii': {steps: [], seen: withSetup('vm1', {server: {databases: [{name: 'shop', encoding: 'SQL_ASCII'}]}})},
+  'small-shared-memory': {steps: [], seen: withSetup('vm1', {sharedMemoryBytes: 64 * 1024 ** 2})},
   'out-of-memory': {
     steps: [],
     seen: withDisk('vm1', {memory: {totalBytes: 8e9, availableBytes: 1e8, killed: 1}}),
@@ -274,6 +292,15 @@ function withDisk(name: string, more: Partial<DiskReading>): (snapshot: Snapshot
     const reading = current(host.nodeDisk);
     if (host.nodeDisk === undefined || reading === undefined) return host;
     return {...host, nodeDisk: {...host.nodeDisk, value: {...reading, ...more}}};
+  });
+}
+
+/** The simulator's servers have no files of their own. */
+function withSetup(name: string, changes: SetupChanges): (snapshot: Snapshot) => Snapshot {
+  return withHost(name, host => {
+    const {postgres} = host;
+    const value = setupReading(current(postgres)?.startedAt ?? 0, changes);
+    return {...host, nodeSetup: {value, at: postgres?.at ?? 0, source: 'the test'}};
   });
 }
 

@@ -1,4 +1,5 @@
 import {parseLsn} from '../../source/cluster/lsn.ts';
+import {current} from '../../source/cluster/sample.ts';
 import {
   type Container,
   type DiskReading,
@@ -10,6 +11,7 @@ import {
   type ReplicationRow,
   type Snapshot,
 } from '../../source/cluster/snapshot.ts';
+import {setupReading} from './setup.ts';
 
 /** A healthy cluster of three at one moment, and small changes to it. */
 export const at = Date.UTC(2026, 0, 15, 3, 12, 47);
@@ -136,6 +138,8 @@ export function container(name: string, more: Partial<Container> = {}): Containe
 
 export function host(id: number, more: Partial<HostSnapshot> = {}): HostSnapshot {
   const containers = id === 3 ? [container('pg_node3'), container('pg_monitor')] : [container(`pg_node${id}`)];
+  const startedAt = current(more.postgres)?.startedAt ?? at - 86_400_000;
+  const setup = {value: setupReading(startedAt), at: at - 12_000, source: `files of vm${id}`};
   return {
     name: `vm${id}`,
     address: `10.0.0.1${id}`,
@@ -150,6 +154,8 @@ export function host(id: number, more: Partial<HostSnapshot> = {}): HostSnapshot
     },
     postgres: {value: postgresReading(id), at: at - 400, source: `psql pg_node${id}@vm${id}`},
     nodeDisk: {value: diskReading(), at: at - 12_000, source: `df pg_node${id}@vm${id}`},
+    nodeSetup: setup,
+    ...(id === 3 ? {monitorSetup: setup} : {}),
     monitorDisk: id === 3 ? {value: diskReading(), at: at - 12_000, source: 'df pg_monitor@vm3'} : undefined,
     ...more,
   };

@@ -10,6 +10,7 @@ import {formationIdentity} from '../../actions/identity.ts';
 import {containerAt} from '../../actions/leaving.ts';
 import {both} from '../../actions/procedure.ts';
 import {type Restart, rollingGuards, rollingProgress, rollingSteps} from '../../actions/rolling.ts';
+import {survivesRecreation} from '../../actions/setup/copy-guards.ts';
 import {composeCommand} from '../files/compose-file.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {Renewal} from '../plan/renewals.ts';
@@ -80,7 +81,13 @@ function guards(situation: Situation, cluster: DesiredCluster, renewals: readonl
   const ofNodes = renewals.some(({container}) => container !== monitor)
     ? withMonitor(situation, reading => rollingGuards(situation, reading))
     : [];
-  return worstFirst([...ofMonitor, ...ofNodes.filter(each => !ofMonitor.some(other => other.id === each.id))]);
+  const places = renewals.flatMap(({container}) => placeOf(situation, container) ?? []);
+  const ofVolumes = places.flatMap(place => survivesRecreation(situation, place));
+  return worstFirst([
+    ...ofVolumes,
+    ...ofMonitor,
+    ...ofNodes.filter(each => !ofMonitor.some(other => other.id === each.id)),
+  ]);
 }
 
 function plan(situation: Situation, {monitor, nodes}: Parts): Plan {

@@ -1,7 +1,7 @@
 import {literal} from '../../actions/commands.ts';
+import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {notedFile, parseNoted} from './noted-parameters.ts';
-import {requiredParameters} from './required-parameters.ts';
 import type {Run} from './run-on-host.ts';
 import {withoutLibraries} from './try-parameters.ts';
 

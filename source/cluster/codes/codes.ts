@@ -6,6 +6,7 @@ import {monitorCodes} from './monitor.ts';
 import {nodeCodes} from './nodes.ts';
 import {serverCodes} from './servers.ts';
 import {settingCodes} from './settings.ts';
+import {setupCodes} from './setup.ts';
 import {startCodes} from './starts.ts';
 
 /** Every code that can stand on a screen or in JSON, by topic. `docs/findings.md`, `pgaf explain` and `:explain` come out of it. */
@@ -16,6 +17,7 @@ export const codeTopics: ReadonlyArray<{title: string; codes: readonly Explained
   {title: 'Nodes and containers', codes: nodeCodes},
   {title: 'Nodes that do not start or connect', codes: startCodes},
   {title: 'PostgreSQL and its clients', codes: serverCodes},
+  {title: 'How the servers are set up', codes: setupCodes},
   {title: 'Hosts, Docker and disks', codes: hostCodes},
   {title: 'Settings and planned work', codes: settingCodes},
 ];

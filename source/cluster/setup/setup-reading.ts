@@ -2,6 +2,9 @@ import type {AccessRule, Login} from './access-rules.ts';
 
 /** How the PostgreSQL of a container is set up, according to its files. The files count at its next start, whatever is in effect now. */
 export type SetupReading = {
+  dataDirectory: string;
+  /** Of the owner of PGDATA. */
+  userId: number;
   /** What `postgres` says when it refuses its configuration files. */
   refusal: readonly string[];
   /** Files and folders that PostgreSQL needs, and could not use. */
@@ -12,6 +15,10 @@ export type SetupReading = {
   memory?: {totalBytes: number; hugeBytes: number};
   /** The folders of its tablespaces. */
   tablespaces: readonly string[];
+  /** The libraries of its PostgreSQL, without `.so`. Only read on a primary. */
+  libraries?: readonly string[];
+  /** While PostgreSQL does not run: the values in its files that must not be lower than on the primary. */
+  stoppedValues?: Readonly<Record<string, string>>;
   /** The one that its configuration names; absent without TLS. */
   certificate?: Certificate;
   /** Why the primary refuses a new replication connection of this standby. */
@@ -20,7 +27,7 @@ export type SetupReading = {
   server?: ServerSetup;
 };
 
-/** `need`: the parameter that names the file, or `data`, `tablespace`, `function` or `leftover`. */
+/** `need`: the parameter that names the file, or `data`, `tablespace`, `leftover`, `function` (its library) or `replay` (the folder of a new tablespace). */
 export type BadFile = {need: string; path: string; fault: FileFault};
 
 export const fileFaults = ['missing', 'unreadable', 'unwritable', 'open', 'foreign', 'invalid', 'mismatch'] as const;
@@ -54,9 +61,9 @@ export type ServerSetup = {
 
 /**
  * Numbers are in the parameter's own unit, and switches are `on` or `off`. A text that may hold a secret is replaced by `#` and a short hash.
- * `waitsFor`: what would put `next` into effect.
+ * `waitsFor`: what would put `next` into effect. `isCustom`: PostgreSQL only keeps it for an application.
  */
-export type Parameter = {now: string; next: string; place?: Place; waitsFor?: 'restart' | 'reload'};
+export type Parameter = {now: string; next: string; place?: Place; waitsFor?: 'restart' | 'reload'; isCustom?: true};
 
 /** A line of a file in the container. */
 export type Place = {file: string; line: number};

@@ -5,16 +5,16 @@ import type {Client, Mistake, Parameter, ServerSetup} from '../../cluster/setup/
 import {number, type Row, records, text, texts} from '../row.ts';
 import {parameterValue} from './parameter-value.ts';
 
-/** What the statements about the setup have answered; undefined when the server has not answered them. */
-export function parseServer(row: Row): ServerSetup | undefined {
+/** What the statements about the setup have answered; undefined when the server has not answered them. `wanted`: more parameters to keep. */
+export function parseServer(row: Row, wanted: readonly string[]): ServerSetup | undefined {
   const startedAt = number(row.started_at);
   if (startedAt === undefined || !('parameters' in row && 'mistakes' in row)) return undefined;
   const accessFile = text(row.access_file) ?? 'pg_hba.conf';
   const all = new Map(records(row.parameters).map(each => [text(each.name) ?? '', parseParameter(each)]));
-  const isKept = ([name, {waitsFor}]: readonly [string, Parameter]) =>
+  const isKept = ([name, {waitsFor, isCustom}]: readonly [string, Parameter]) =>
     waitsFor !== undefined ||
-    name.includes('.') ||
-    [comparedParameters, targetParameters].some(list => list.includes(name));
+    isCustom === true ||
+    [comparedParameters, targetParameters, wanted].some(list => list.includes(name));
   return {
     startedAt,
     owner: text(row.owner) ?? '',
@@ -54,6 +54,7 @@ function parseParameter(row: Row): Parameter {
     next,
     ...(file === undefined || line === undefined ? {} : {place: {file, line}}),
     ...(waitsFor === undefined ? {} : {waitsFor}),
+    ...(row.type === null ? {isCustom: true} : {}),
   };
 }
 

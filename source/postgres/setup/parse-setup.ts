@@ -17,17 +17,30 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
   };
   const count = (subject: string) => Number(said(subject)[0] ?? 0);
   const [block = 0, blocks = 0] = (said('shm')[0] ?? '').split(' ').map(Number);
-  const {certificate, badFiles} = parseCertificate(said);
+  const {certificate, badFiles: ofCertificate} = parseCertificate(said);
+  const badFiles = [...said('bad').flatMap(parseBadFile), ...ofCertificate];
   const replicationRefusal = refusalOfPrimary(said('replication'));
-  const server = parseServer(Object.assign({}, ...said('server').map(parseRow)));
+  const server = parseServer(
+    Object.assign({}, ...said('server').map(parseRow)),
+    badFiles.map(({need}) => need),
+  );
+  const [libraries] = said('libraries');
+  const values = said('value').flatMap(line => {
+    const [, name, value] = /^(\w+) (\d+)$/.exec(line) ?? [];
+    return name === undefined || value === undefined ? [] : [[name, value] as const];
+  });
   const memory = {
     totalBytes: (count('MemTotal') + count('SwapTotal')) * 1024,
     hugeBytes: count('HugePages_Total') * count('Hugepagesize') * 1024,
   };
   return {
+    dataDirectory: said('data')[0] ?? '',
+    userId: count('user'),
     refusal: refusalOfFiles(said('refusal')),
-    badFiles: [...said('bad').flatMap(parseBadFile), ...badFiles],
+    badFiles,
     tablespaces: said('tablespace'),
+    ...(libraries === undefined ? {} : {libraries: libraries.split(' ')}),
+    ...(values.length === 0 ? {} : {stoppedValues: Object.fromEntries(values)}),
     ...(blocks > 0 ? {sharedMemoryBytes: block * blocks} : {}),
     ...(memory.totalBytes > 0 ? {memory} : {}),
     ...(certificate === undefined ? {} : {certificate}),

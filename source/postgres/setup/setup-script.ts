@@ -1,4 +1,5 @@
 import {word} from '../../cluster/exec-command.ts';
+import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
 import {asOwnerOnly} from '../owner-only.ts';
 import {findServingServer} from '../serving-server.ts';
 import {librariesStatement, replicationLogin, setupMark, setupStatements} from './setup-queries.ts';
@@ -6,6 +7,7 @@ import {librariesStatement, replicationLogin, setupMark, setupStatements} from '
 /** `postgres -C` reads the configuration files as a start does, prints one value and ends. It touches nothing in PGDATA. */
 const ofFiles = `
 sed -n -E 's/^(MemTotal|SwapTotal|HugePages_Total|Hugepagesize): *([0-9]+).*/${setupMark} \\1 \\2/p' /proc/meminfo
+printf '%s\\n' "${setupMark} data $data" "${setupMark} user $(id -u)"
 stat -f -c '${setupMark} shm %S %b' /dev/shm
 case $(stat -L -c %a .) in *700 | *750) ;; *) bad open data "$data" ;; esac
 [ -e recovery.conf ] && bad invalid leftover "$data/recovery.conf"
@@ -17,8 +19,17 @@ for link in pg_tblspc/*; do
 done
 read -r program _ <postmaster.opts
 [ -x "$program" ] || program=$(command -v postgres)
-if [ -n "$program" ] && ! said=$("$program" -C port -D "$data" -c lc_messages=C -c log_line_prefix= -c log_destination=stderr -c log_error_verbosity=default -c log_min_messages=warning 2>&1); then
-  printf '%s\\n' "$said" | sed -n 's/^/${setupMark} refusal /p'
+if [ -n "$program" ] && ! words=$("$program" -C port -D "$data" -c lc_messages=C -c log_line_prefix= -c log_destination=stderr -c log_error_verbosity=default -c log_min_messages=warning 2>&1); then
+  printf '%s\\n' "$words" | sed -n 's/^/${setupMark} refusal /p'
+elif ! { sed -n 8p postmaster.pid | grep -q ready && [ -d "/proc/$(sed -n 1p postmaster.pid)" ]; }; then
+  for name in ${requiredParameters.join(' ')}; do
+    echo "${setupMark} value $name $("$program" -C "$name" -D "$data")"
+  done
+  { ls -t log/* | head -n 2; echo startup.log; } | while read -r log; do tail -n 100 "$log"; done |
+    sed -n -E 's/.*FATAL:  (directory|could not set permissions on directory) "(.*)"( does not exist|: .*)$/\\2/p' | sort -u |
+    while read -r folder; do
+      if ! [ -d "$folder" ]; then bad missing replay "$folder"; elif ! [ -O "$folder" ]; then bad foreign replay "$folder"; fi
+    done
 fi`;
 
 /** Looks at what the parameter `$1` names. Of a key it prints only the public half. */
@@ -64,7 +75,7 @@ printf '%s\\n' ${word(setupStatements)} | ask | {
   while read -r word rest; do
     case $word in
       ${setupMark}) printf '%s %s\\n' "$word" "$rest" ;;
-      libraries) libraries=$rest ;;
+      libraries) libraries=$rest; [ -e standby.signal ] || echo "${setupMark} libraries" $(ls "$rest" | sed -n 's/\\.so$//p' | grep -v '_and_') ;;
       database) databases="$databases $rest" ;;
       needs) look "\${rest%% *}" "\${rest#* }" </dev/null ;;
     esac

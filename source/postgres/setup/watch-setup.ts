@@ -15,12 +15,16 @@ export type SetupWatch = {
   lookAgain(): Promise<void>;
   /** The server has said its stamp: looks at once if that is a new one. */
   see(stamp: string): void;
+  /** PostgreSQL has stopped: looks soon, unless it is back by then. */
+  seeStop(): void;
 };
 
 /** The stamp does not show every change, such as a library that is installed. */
 const calmMs = 300_000;
 /** While something is wrong that a repair would not move the stamp for. */
 const soonMs = 30_000;
+/** A restart takes less. */
+const stoppedMs = 4000;
 const deadlineMs = 12_000;
 
 /** Reads the setup of a container's PostgreSQL at once, after every change, and every five minutes. One look at a time. */
@@ -67,6 +71,7 @@ export function watchSetup(options: PostgresOptions, listener: (sample: Sample<S
     sample = outcome.ok
       ? {value: outcome.value, at, source, tookMs: at - began}
       : failed(sample, outcome.problem, at, source);
+    clearTimeout(timer);
     timer = setTimeout(refresh, isCalm(current(sample)) ? calmMs : soonMs);
     listener(sample);
   };
@@ -86,6 +91,10 @@ export function watchSetup(options: PostgresOptions, listener: (sample: Sample<S
     },
     refresh,
     lookAgain,
+    seeStop() {
+      clearTimeout(timer);
+      timer = setTimeout(refresh, stoppedMs);
+    },
     see(next) {
       // The first stamp comes together with the first look.
       const isNew =

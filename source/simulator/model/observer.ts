@@ -4,7 +4,8 @@ import {complaintsIn} from '../../cluster/complaints.ts';
 import {withTrend} from '../../cluster/disk-trend.ts';
 import {parseLsn} from '../../cluster/lsn.ts';
 import type {Problem} from '../../cluster/problem.ts';
-import {failed, latest, type Sample} from '../../cluster/sample.ts';
+import {current, failed, latest, type Sample} from '../../cluster/sample.ts';
+import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import {withSlotTrends} from '../../cluster/slot-trend.ts';
 import type {
   ClusterEvent,
@@ -19,9 +20,11 @@ import type {
 } from '../../cluster/snapshot.ts';
 import {synchronousStandbyNames} from '../../cluster/standby-names.ts';
 import {isInLoop} from '../../docker/restart-loop.ts';
+import {parseSetup} from '../../postgres/setup/parse-setup.ts';
 import {type EventRow, lsnText, type NodeRow} from '../monitor-functions/tables.ts';
 import {diskReading} from './disk-reading.ts';
 import {identityOf} from './identity.ts';
+import {setupText} from './setup-text.ts';
 import {type ContainerView, type HostView, outside, type World} from './world.ts';
 
 /** A console without wires: it looks at a world as the real one does through SSH, Docker, psql and the monitor's database. */
@@ -147,6 +150,8 @@ function lookAtHost(
       : {identity: {value: identityOf(world, host.name, node.name), at: now, source: source('files')}}),
     postgres: node === undefined ? undefined : readPostgres(world, host.name, node.name, before?.postgres),
     ...disks(undefined),
+    ...(node && {nodeSetup: readSetup(world, host.name, node.name, before?.nodeSetup)}),
+    ...(monitor && {monitorSetup: readSetup(world, host.name, monitor.name, before?.monitorSetup)}),
   };
 }
 
@@ -185,6 +190,28 @@ function readPostgres(
     );
   }
   return withSlotTrends(before, withRhythm(before, withCommitStall(before, {value: answer.value, at: now, source})));
+}
+
+/** It changes only when PostgreSQL starts or stops. */
+function readSetup(
+  world: World,
+  host: string,
+  container: string,
+  before: Sample<SetupReading> | undefined,
+): Sample<SetupReading> {
+  const found = world.postgres(host, container);
+  const known = current(before);
+  if (
+    before !== undefined &&
+    known !== undefined &&
+    known.server?.startedAt === (found.ok ? found.value.startedAt : undefined)
+  )
+    return before;
+  const value = parseSetup(setupText(world, host, container).split('\n'));
+  const [at, source] = [world.now(), `files of ${container}@${host}`];
+  return value === undefined
+    ? failed(before, {kind: 'command-failed', message: 'no setup'}, at, source)
+    : {value, at, source};
 }
 
 function readDisk(

@@ -1,5 +1,5 @@
 import {setupMark} from '../../postgres/setup/setup-queries.ts';
-import {dataDirectory} from './places.ts';
+import {dataDirectory, userId} from './places.ts';
 import type {World} from './world.ts';
 
 const access = [
@@ -23,6 +23,12 @@ export function setupText(world: World, host: string, container: string): string
     databases: [...found.value.catalog.databases.keys()].map(name => ({name, encoding: 'UTF8'})),
     default_encoding: 'UTF8',
   };
-  const lines = ['shm 4096 524288', ...(server ? [`server ${JSON.stringify(server)}`] : []), 'end'];
+  const lines = [
+    `data ${dataDirectory}`,
+    `user ${userId}`,
+    'shm 4096 524288',
+    ...(server ? [`server ${JSON.stringify(server)}`] : []),
+    'end',
+  ];
   return lines.map(line => `${setupMark} ${line}\n`).join('');
 }

@@ -1,4 +1,4 @@
-import {moveAsideScript} from '../../../docker/move-aside.ts';
+import {canCopyScript, deleteDataScript, moveAsideScript} from '../../../docker/move-aside.ts';
 import {dataDirectory} from '../../model/places.ts';
 import type {SimulatedProcess} from '../../model/program.ts';
 import type {ContainerView} from '../../model/world.ts';
@@ -29,8 +29,8 @@ export async function dockerRun(process: SimulatedProcess, place: HostPlace, opt
     throw new DockerFailure(`Unable to find image '${image}' locally\ndocker: ${missing}`, 125);
   }
   const [program = '', first = '', ...rest] = argv;
-  if (program === 'find' && rest.join(' ') === '-mindepth 1 -delete') return emptyData(place, container, first);
-  if (rest[0] === moveAsideScript) return emptyData(place, container, rest[2] ?? '');
+  if (rest[0] === canCopyScript) return 0;
+  if (rest[0] === moveAsideScript || rest[0] === deleteDataScript) return emptyData(place, container, rest[2] ?? '');
   if (program === 'sh' && first === '-c' && /\bpg_autoctl create postgres\b/.test(rest.join(' ')))
     return createAgain(process, place, container);
   throw new DockerFailure(`docker: The simulated cluster does not run ${program} in a container of its own`, 127);

@@ -1,0 +1,51 @@
+import {isOnVolume} from '../../cluster/setup/follow-flaws.ts';
+import type {Check, Situation} from '../action.ts';
+import {check} from '../check.ts';
+import {monitorOf, nodeIn, type Place, primaryOf} from '../cluster-facts.ts';
+import {flawChecks, setupsIn} from './setup-guards.ts';
+
+/** The folders that a new copy of the primary fills beside PGDATA. */
+export function tablespacesFor(situation: Situation, place: Place): readonly string[] {
+  const {setups} = setupsIn(situation);
+  const [own, primary] = namesFor(situation, place);
+  return (setups.get(primary) ?? setups.get(own))?.tablespaces ?? [];
+}
+
+/** A copy needs the login for replication, and brings the files of the primary along. */
+export function copyGuards(situation: Situation, place: Place): readonly Check[] {
+  const [own, primary] = namesFor(situation, place);
+  const flaws = setupsIn(situation).flaws.filter(
+    ({name, kind}) => (name === own && kind === 'login') || (name === primary && kind === 'start'),
+  );
+  const title = `a copy of ${primary} would start`;
+  return [
+    ...flawChecks(situation, 'setup-copy', title, flaws, 'fail'),
+    ...(flaws.length === 0 && setupsIn(situation).setups.has(primary)
+      ? [check('setup-copy', true, title, 'its files were checked')]
+      : []),
+    ...tablespacesAreKept(place, tablespacesFor(situation, place)),
+  ];
+}
+
+/** A container that is created again keeps only its volumes. */
+export function survivesRecreation(situation: Situation, place: Place): readonly Check[] {
+  const [own] = namesFor(situation, place);
+  return tablespacesAreKept(place, setupsIn(situation).setups.get(own)?.tablespaces ?? []);
+}
+
+function tablespacesAreKept({container, inspected}: Place, folders: readonly string[]): readonly Check[] {
+  const outside = folders.filter(folder => isOnVolume({container: inspected}, folder) === false).join(', ');
+  if (outside === '') return [];
+  const wrong = {
+    fault: `the tablespace in ${outside} is on no volume of ${container}: its data goes with the container`,
+    remedy: 'move its tables to another tablespace, and drop it',
+  };
+  return [
+    {...check(`setup-volume-${container}`, false, 'every tablespace is on a volume', outside, wrong), absolute: true},
+  ];
+}
+
+function namesFor(situation: Situation, place: Place): readonly [own: string, primary: string] {
+  const [reading, node] = [monitorOf(situation), nodeIn(situation, place)];
+  return [node?.name ?? '', (reading && primaryOf(reading, node?.group))?.name ?? ''];
+}

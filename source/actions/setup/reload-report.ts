@@ -1,0 +1,63 @@
+import {isFatal} from '../../cluster/setup/start-flaws.ts';
+import type {Check, Progress, Situation} from '../action.ts';
+import {check, warning} from '../check.ts';
+import {flawChecks, setupsIn} from './setup-guards.ts';
+
+/** A reload with wrong lines does no harm, because PostgreSQL keeps what it has. One with correct lines can lock everybody out. */
+export function reloadGuards(situation: Situation, name: string): readonly Check[] {
+  const {flaws, setups} = setupsIn(situation);
+  const parameters = setups.get(name)?.server?.parameters;
+  const harmful = flaws.filter(
+    flaw =>
+      flaw.name === name &&
+      (flaw.kind === 'lockout' || flaw.parameter === 'session_preload_libraries') &&
+      parameters?.[flaw.parameter ?? '']?.waitsFor !== 'restart',
+  );
+  const title = `${name} keeps serving its clients`;
+  const refused = refusedBy(situation, name);
+  return [
+    ...(harmful.length > 0 ? flawChecks(situation, 'setup-lockout', title, harmful, 'fail') : []),
+    parameters === undefined
+      ? warning('setup-files', false, 'its files were checked', 'PostgreSQL does not answer', {
+          fault: `pgaf could not check the files of ${name}`,
+        })
+      : refused.length === 0
+        ? check('setup-files', true, 'PostgreSQL accepts its files', '')
+        : warning('setup-files', false, 'PostgreSQL accepts its files', refused.join('; '), {
+            fault: `PostgreSQL will refuse ${refused.join('; ')}`,
+          }),
+  ];
+}
+
+/** What the signal has brought about. The files were read right before it. */
+export function reloadResult(situation: Situation, name: string): Progress {
+  const refused = refusedBy(situation, name);
+  if (refused.length > 0) return {state: 'unchanged', message: `PostgreSQL of ${name} refused ${refused.join('; ')}`};
+  const parameters = Object.entries(setupsIn(situation).setups.get(name)?.server?.parameters ?? {});
+  const waiting = parameters.flatMap(([parameter, {waitsFor}]) => (waitsFor === 'restart' ? parameter : []));
+  const rest = waiting.length === 0 ? '' : `; not in effect until a restart: ${waiting.join(', ')}`;
+  return {state: 'done', message: `${name} has reloaded its files${rest}`};
+}
+
+/** With file and line, and with what stays in effect. */
+function refusedBy(situation: Situation, name: string): readonly string[] {
+  const {flaws, setups} = setupsIn(situation);
+  const {server, refusal = []} = setups.get(name) ?? {};
+  const whole = (file: string, line: number) => `line ${line} of ${file}`;
+  const ofParameters = (server?.mistakes ?? []).map(({file, line, parameter, error}) => {
+    const said =
+      parameter === undefined ? undefined : refusal.find(each => each.toLowerCase().includes(`"${parameter}"`));
+    const why =
+      said?.replace(/ in file ".*" line \d+/, '') ?? (parameter === undefined ? error : `${parameter}: ${error}`);
+    return `${whole(file, line)}: ${why}`;
+  });
+  const ofAccess = (server?.access ?? [])
+    .filter(isFatal)
+    .map(({file, line, error}) => `${whole(file, line)}: ${error ?? 'not a valid rule'} (all old rules stay)`);
+  const ofFiles = flaws.flatMap(flaw =>
+    flaw.name === name && flaw.kind === 'start' && /^(ssl_|hba_file)/.test(flaw.parameter ?? '')
+      ? `a file: ${flaw.cause}`
+      : [],
+  );
+  return [...ofParameters, ...ofAccess, ...ofFiles].slice(0, 5);
+}

@@ -1,0 +1,155 @@
+import {gatherEvidence} from '../../cluster/evidence.ts';
+import {fewNames} from '../../cluster/few-names.ts';
+import {groupsOf} from '../../cluster/group.ts';
+import {memoize} from '../../cluster/memoize.ts';
+import {remedyText} from '../../cluster/remedy.ts';
+import {problemOf} from '../../cluster/sample.ts';
+import {clientParameters} from '../../cluster/setup/compared-parameters.ts';
+import type {Flaw} from '../../cluster/setup/flaw.ts';
+import {flawsOf, flawTitle, monitorFlaws, monitorName, monitorServer, serverOf} from '../../cluster/setup/flaws.ts';
+import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {withTypedDocker} from '../../cluster/typed-docker.ts';
+import type {Check, Situation} from '../action.ts';
+import {check, warning} from '../check.ts';
+import {monitorHost, placeOf, standbysOf} from '../cluster-facts.ts';
+
+/** Whether some of these checks rest on the files of a server, which are then read again right before the change. */
+export function restsOnSetup(checks: readonly Check[]): boolean {
+  return withoutSetup(checks).length < checks.length;
+}
+
+export function withoutSetup(checks: readonly Check[]): readonly Check[] {
+  return checks.filter(({id}) => !id.startsWith('setup-'));
+}
+
+/** The flaws of all servers, and the setups that are known. */
+export const setupsIn = memoize(({snapshot, now}: Situation) => {
+  const evidence = gatherEvidence(snapshot, now);
+  const servers = [...evidence.nodes.map(serverOf), monitorServer(evidence)].filter(each => each !== undefined);
+  return {
+    flaws: [...groupsOf(evidence).flatMap(group => flawsOf(evidence, group)), ...monitorFlaws(evidence)],
+    setups: new Map<string, SetupReading>(servers.map(({name, setup}) => [name, setup])),
+  };
+});
+
+/** The servers come back from a restart, and keep their own clients. `warn`: the action itself does not start them. */
+export function wouldStart(
+  situation: Situation,
+  names: readonly string[],
+  result: 'fail' | 'warn' = 'fail',
+): readonly Check[] {
+  const flaws = setupsIn(situation).flaws.filter(
+    ({name, kind}) => names.includes(name) && ['start', 'login', 'lockout'].includes(kind),
+  );
+  const known = names.filter(name => setupsIn(situation).setups.get(name)?.server !== undefined);
+  const title = `PostgreSQL would start again on ${fewNames(flaws.length === 0 ? known : names)}`;
+  const unknown = names.filter(name => !known.includes(name) && !flaws.some(flaw => flaw.name === name));
+  return [
+    ...flawChecks(situation, 'setup-start', title, flaws, result),
+    ...(flaws.length > 0 || known.length === 0 ? [] : [check('setup-start', true, title, 'its files were checked')]),
+    ...unknown.flatMap(name => notRead(situation, name)),
+  ];
+}
+
+/** The same for a server that may be stopped now, which is no reason for a warning. */
+export function startsNow(situation: Situation, name: string): readonly Check[] {
+  const checks = wouldStart(situation, [name]).filter(({result}) => result !== 'warn');
+  const isRead = setupsIn(situation).setups.has(name);
+  return checks.length === 0 && isRead
+    ? [check('setup-start', true, `PostgreSQL accepts the configuration of ${name}`, '')]
+    : checks;
+}
+
+export function monitorWouldStart(situation: Situation): readonly Check[] {
+  return wouldStart(situation, [monitorName]).map(each => ({...each, id: `${each.id}-monitor`}));
+}
+
+/**
+ * An election restarts PostgreSQL on every node of the group, and one of the standbys then gets the clients. `target`: the one that is promoted.
+ * `restartsFirst`: each standby is restarted before that.
+ */
+export function readyForElection(
+  situation: Situation,
+  reading: MonitorReading,
+  primary: MonitorNode | undefined,
+  {target, restartsFirst = false}: {target?: MonitorNode | undefined; restartsFirst?: boolean} = {},
+): readonly Check[] {
+  if (primary === undefined) return [];
+  const names = [primary, ...standbysOf(reading, primary)].map(({name}) => name);
+  const {flaws, setups} = setupsIn(situation);
+  const counts = ({kind, name}: Flaw) =>
+    kind === 'election' ||
+    (kind === 'paused' && !restartsFirst) ||
+    (kind === 'clients' && (target?.name ?? name) === name);
+  const differences = flaws.filter(flaw => names.includes(flaw.name) && counts(flaw));
+  const title = `${target?.name ?? 'every standby'} would serve the clients of ${primary.name}`;
+  const isCompared = names.every(name => setups.get(name)?.server !== undefined);
+  return [
+    ...wouldStart(situation, names),
+    ...flawChecks(situation, 'setup-clients', title, differences, 'fail'),
+    ...(differences.length === 0 && isCompared
+      ? [check('setup-clients', true, title, 'same access and parameters')]
+      : []),
+    ...isLoaded(situation, primary.name),
+  ];
+}
+
+/** The primary is unhealthy already: a standby that differs from it is still better than none. */
+export function standbysTakeOver(situation: Situation, names: readonly string[]): readonly Check[] {
+  const differences = setupsIn(situation).flaws.filter(
+    ({name, kind}) => names.includes(name) && ['clients', 'election', 'paused'].includes(kind),
+  );
+  const title = 'every standby would serve the clients of the primary';
+  return [...wouldStart(situation, names), ...flawChecks(situation, 'setup-clients', title, differences, 'warn')];
+}
+
+/** Nobody can tell what a change does to clients that are not connected now. A reload shows that, and can be taken back at once. */
+export function isLoaded(situation: Situation, name: string): readonly Check[] {
+  const {isAccessUnloaded = false, parameters = {}} = setupsIn(situation).setups.get(name)?.server ?? {};
+  const changed = [
+    ...(isAccessUnloaded ? ['pg_hba.conf'] : []),
+    ...[...clientParameters, 'ssl'].filter(each => parameters[each]?.waitsFor === 'reload'),
+  ].join(', ');
+  if (changed === '') return [];
+  return [
+    check('setup-loaded', false, `${name} runs with the files that it has`, `changed: ${changed}`, {
+      fault: `${changed} was changed on ${name} and is not in effect yet: it would be tried for the first time`,
+      remedy: `:reload ${name} first, and see that the application still works`,
+    }),
+  ];
+}
+
+/** One check for each server, with its first flaw. */
+export function flawChecks(
+  {snapshot}: Situation,
+  id: string,
+  title: string,
+  flaws: readonly Flaw[],
+  result: 'fail' | 'warn',
+): readonly Check[] {
+  const typed = withTypedDocker(snapshot.hosts);
+  return flaws
+    .filter((flaw, index) => flaws.findIndex(({name}) => name === flaw.name) === index)
+    .map(flaw => ({
+      id: `${id}-${flaw.name.replace(/^the /, '')}`,
+      result,
+      title,
+      evidence: flaw.cause,
+      fault: flawTitle(flaw),
+      remedy: remedyText(typed(flaw.remedy)),
+    }));
+}
+
+/** A warning only: a restart is also the repair for a server that does not answer. */
+function notRead(situation: Situation, name: string): readonly Check[] {
+  const host = name === monitorName ? monitorHost(situation) : placeOf(situation, name)?.host;
+  const sample = name === monitorName ? host?.monitorSetup : host?.nodeSetup;
+  const why =
+    problemOf(sample)?.message ?? (sample === undefined ? 'they were not read' : 'its PostgreSQL does not answer');
+  return [
+    warning(`setup-unknown-${name.replace(/^the /, '')}`, false, `the files of ${name} were checked`, why, {
+      fault: `pgaf could not check all files of ${name}: ${why}`,
+    }),
+  ];
+}

@@ -1,0 +1,92 @@
+import type {ExplainedCode} from './explained-code.ts';
+
+/** What the files of a server say about its next start, and about its time as the primary. */
+export const setupCodes: readonly ExplainedCode[] = [
+  {
+    code: 'would-not-start',
+    name: 'PostgreSQL would not start again',
+    meaning:
+      'PostgreSQL keeps running with files that it would refuse at its next start: a wrong line in its configuration or in pg_hba.conf, a missing library, key or folder, a key that others may read. A standby also does not start with less max_connections, max_worker_processes, max_wal_senders, max_prepared_transactions or max_locks_per_transaction than its primary.',
+    effect:
+      'Writes work until the next restart. A failover restarts every node, so this one does not count as a reserve. Actions that would restart it are refused.',
+    whatToDo: [
+      'Correct what the finding names. It gives the command',
+      'To raise one of the five parameters: set it on every node, then: `:rolling-restart`',
+      'To lower one in a cluster that pgaf created, change the configuration, then: `pgaf bootstrap --rolling`',
+      'To lower one in any other: set it on the primary, give each standby priority 0, then: `:force restart NODE`',
+      'Then set it on the standbys, restart them, and give them their priorities back',
+    ],
+    avoid: ['Do not restart the node, and do not start a switchover, before it is corrected'],
+  },
+  {
+    code: 'would-lock-out',
+    name: 'the files of a server would lock its clients out',
+    meaning:
+      'Somebody is connected whom pg_hba.conf no longer lets in. Or the files of the primary turn writes or TLS off, or allow fewer connections than there are.',
+    effect: 'Open connections stay. New ones fail once the files are loaded, by a reload or a restart.',
+    whatToDo: [
+      'If it is a mistake: correct the line that the finding names, then: `:reload NODE`',
+      'If it is intended, end the sessions of that client, or: `:force reload NODE`',
+    ],
+  },
+  {
+    code: 'differs-from-primary',
+    name: 'a standby is set up otherwise than the primary',
+    meaning:
+      'Replication copies the data, but not pg_hba.conf, the parameters, the libraries or the certificate. Here they differ in a way that clients or the other nodes would notice. Parameters that only tune a machine, such as work_mem, may differ.',
+    effect:
+      'Writes work until this node becomes the primary. It does not count as a reserve, and a switchover that could promote it is refused.',
+    whatToDo: [
+      'Make the same change on every node. The finding gives the command',
+      'If this node should never be the primary: `:set NODE priority 0`',
+    ],
+  },
+  {
+    code: 'not-in-effect',
+    name: 'a change is not yet in effect',
+    meaning: 'A parameter or pg_hba.conf was changed, and PostgreSQL still runs with the old one.',
+    effect: 'Writes work. The change takes effect at the next restart, also at one that nobody has planned.',
+    whatToDo: ['If it waits for a reload: `:reload NODE`', 'If it waits for a restart: `:rolling-restart`'],
+  },
+  {
+    code: 'loopback-trust',
+    name: 'every account on a machine can log in without a password',
+    meaning:
+      'initdb writes `trust` for 127.0.0.1 and ::1 into pg_hba.conf. A container with the network of its host shares these addresses with the whole machine.',
+    effect: 'Writes work. Every account and every program on that machine can be a superuser of PostgreSQL.',
+    whatToDo: [
+      'In a cluster that pgaf created: `pgaf bootstrap --rolling`',
+      'In any other, give a password to each program that connects to 127.0.0.1. pg_autoctl uses the socket, and needs none',
+      'Then replace trust by scram-sha-256 in those lines, with the command of the finding, and: `:reload NODE`',
+    ],
+    avoid: ['Do not change the lines that begin with `local`: pg_autoctl and pgaf connect through them'],
+  },
+  {
+    code: 'sql-ascii',
+    name: 'a database has the encoding SQL_ASCII',
+    meaning:
+      'The cluster was created in a container without a locale. The length of "Müller" is then 7, upper() leaves "ü" alone, and nothing checks that a text is valid.',
+    effect:
+      'Writes work. The encoding of a database cannot be changed, so the repair is a copy, and the application has to pause for it.',
+    whatToDo: [
+      'Stop the application. Create a new database in the container of the primary: `createdb --template template0 --encoding UTF8 --locale C.UTF-8 --owner OWNER NEW`',
+      'Copy the data there. This stops at text that is not valid UTF-8: `pg_dump --encoding UTF8 OLD | psql -v ON_ERROR_STOP=1 --single-transaction NEW`',
+      'Give the new database the old name, in psql: `alter database OLD rename to BEFORE; alter database NEW rename to OLD`',
+      'Repeat the grants and settings of the database itself, and start the application. Drop BEFORE when all is well',
+    ],
+  },
+  {
+    code: 'small-shared-memory',
+    name: 'a container has only the 64 MB of shared memory that Docker gives it',
+    meaning: 'Parallel queries and VACUUM keep their work in /dev/shm.',
+    effect:
+      'Writes work. A large statement fails with "could not resize shared memory segment", although the disk has room.',
+    whatToDo: [
+      'In a cluster that pgaf created: `pgaf bootstrap --rolling`',
+      'In any other, add to the service of each node in its Compose file: `shm_size: 1g`',
+      'For one standby after the other: `:maintenance on NODE`, on its host `docker compose up -d SERVICE`, then `:maintenance off NODE`',
+      'Then `:switchover`, and the same for the old primary',
+    ],
+    avoid: ['Do not create a container again while R16 is shown for it: it would lose its configuration'],
+  },
+];

@@ -1,0 +1,76 @@
+import {memoize} from '../memoize.ts';
+import {type AccessRule, decidingRules, type Login, matches, ruleText} from './access-rules.ts';
+import {isLoopback} from './network.ts';
+import type {Client, ServerSetup} from './setup-reading.ts';
+
+/** A login that the primary lets in by `rule`. The standby decides by `instead`, or has no rule for it. */
+export type AccessDifference = {login: Login; rule: AccessRule; instead: AccessRule | undefined};
+
+/** pg_autoctl writes their rules on each node, and they differ from node to node. */
+const ownRoles = ['pgautofailover_replicator', 'pgautofailover_monitor'];
+const passwordMethods = ['md5', 'scram-sha-256', 'password'];
+/** Each costs a walk through both files. */
+const mostLogins = 400;
+
+/** Where the rules of a standby do not let in whom those of the primary do. Logins from the machine itself do not follow a failover. */
+export const accessDifferences = memoize((primary: ServerSetup) =>
+  memoize((standby: ServerSetup): readonly AccessDifference[] => {
+    const [ofPrimary, ofStandby] = [primary.access, standby.access];
+    if (ofPrimary === undefined || ofStandby === undefined) return [];
+    const [own, others] = [ofPrimary.map(ruleText), ofStandby.map(ruleText)];
+    if (own.join('\n') === others.join('\n')) return [];
+    const onlyOnOne = [
+      ...ofPrimary.filter(rule => !others.includes(ruleText(rule))),
+      ...ofStandby.filter(rule => !own.includes(ruleText(rule))),
+    ];
+    return [...onlyOnOne, ...ofPrimary]
+      .flatMap(loginsOf)
+      .slice(0, mostLogins)
+      .flatMap(login => {
+        const instead = ofStandby.find(each => matches(each, login) === 'yes');
+        // A rule that only the standby has can also shut out a part of `samenet`.
+        const isExtra = instead !== undefined && !own.includes(ruleText(instead));
+        const rule = isExtra
+          ? decidingRules(ofPrimary, login)[0]
+          : ofPrimary.find(each => matches(each, login) === 'yes');
+        return rule === undefined || rule.method === 'reject' || isAsGood(instead, rule)
+          ? []
+          : [{login, rule, instead}];
+      });
+  }),
+);
+
+/** The clients of one server whom the rules of another, or its own, certainly refuse. */
+export const refusedClients = memoize((serving: ServerSetup) =>
+  memoize(({access}: ServerSetup): readonly {client: Client; rule: AccessRule | undefined}[] =>
+    access === undefined
+      ? []
+      : serving.clients.flatMap(client => {
+          const rules = decidingRules(access, client);
+          return rules.every(rule => refuses(rule, client)) ? [{client, rule: rules[0]}] : [];
+        }),
+  ),
+);
+
+export function isOnMachine({address}: Login): boolean {
+  return address === 'local' || isLoopback(address);
+}
+
+function refuses({method}: AccessRule, {password}: Client): boolean {
+  if (method === 'reject') return true;
+  return password === 'none' ? passwordMethods.includes(method) : password === 'md5' && method === 'scram-sha-256';
+}
+
+function isAsGood(rule: AccessRule | undefined, wanted: AccessRule): boolean {
+  if (rule === undefined) return false;
+  const isSame = rule.method === wanted.method || [rule, wanted].every(({method}) => passwordMethods.includes(method));
+  return (isSame || rule.method === 'trust') && rule.options.every(option => wanted.options.includes(option));
+}
+
+/** Logins that stand for all whom a rule is about. */
+function loginsOf({type, databases, users, address}: AccessRule): readonly Login[] {
+  const ways = type === 'hostssl' ? [true] : type === 'hostnossl' ? [false] : [true, false];
+  return databases
+    .flatMap(database => users.flatMap(user => ways.map(isEncrypted => ({database, user, address, isEncrypted}))))
+    .filter(login => !isOnMachine(login) && !ownRoles.includes(login.user));
+}

@@ -1,0 +1,120 @@
+import {act, advice, inCase, type Remedy} from '../remedy.ts';
+import {type AccessDifference, accessDifferences, isOnMachine, refusedClients} from './access-comparison.ts';
+import {type AccessRule, ruleText} from './access-rules.ts';
+import {disableLine, type Flaw, inFiles, placeWords, type Server} from './flaw.ts';
+import type {Client} from './setup-reading.ts';
+import {isFatal} from './start-flaws.ts';
+
+/** More rules than this make a command that nobody reads. The finding comes again for the rest. */
+const mostRules = 4;
+
+/** The pg_hba.conf of a server would refuse a new connection of somebody who is connected to it now. */
+export function lockouts(server: Server): readonly Flaw[] {
+  const own = server.setup.server;
+  if (own === undefined || !isLoadable(own.access)) return [];
+  return refusedClients(own)(own)
+    .slice(0, 1)
+    .map(({client, rule}) => ({
+      kind: 'lockout',
+      code: 'would-lock-out',
+      name: server.name,
+      cause: refusalWords(client, rule),
+      evidence: [
+        `that client is connected now, and ${own.isAccessUnloaded ? 'PostgreSQL has not loaded the file yet' : 'cannot connect again'}`,
+      ],
+      remedy: advice`${admit(server, client, rule)}. Then: ${inCase(act('reload', server.name))}`,
+    }));
+}
+
+/**
+ * A standby would not let in whom the primary does. `isCompared`: whether a client of the primary would come to this standby. `addresses`: those
+ * of the nodes, for which pg_autoctl writes a rule on the first of them only.
+ */
+export function accessFlaws(
+  standby: Server,
+  primary: Server,
+  {isCompared, addresses}: {isCompared(client: Client): boolean; addresses: ReadonlySet<string>},
+): readonly Flaw[] {
+  const [own, serving] = [standby.setup.server, primary.setup.server];
+  if (own === undefined || serving === undefined || !isLoadable(own.access) || !isLoadable(serving.access)) return [];
+  const flaw = (cause: string, evidence: readonly string[], remedy: Remedy): readonly Flaw[] => [
+    {
+      ...{kind: 'clients', code: 'differs-from-primary', name: standby.name, cause, evidence},
+      remedy: advice`${remedy}. Then: ${act('reload', standby.name)}`,
+    },
+  ];
+  const differences = accessDifferences(serving)(own).filter(
+    ({login}) => login.user !== serving.owner || !addresses.has(login.address.replace(/\/(32|128)$/, '')),
+  );
+  const [first] = differences;
+  if (first !== undefined) {
+    const {rule, instead} = first;
+    const evidence = [`${primary.name}, ${placeWords(rule)}: ${ruleText(rule)}`];
+    const texts = serving.access.map(ruleText);
+    if (instead !== undefined && instead.method === 'reject' && !texts.includes(ruleText(instead))) {
+      const remedy = advice`Disable that line, ${disableLine(standby, instead)}`;
+      return flaw(`${placeWords(instead)} is only there: ${ruleText(instead)}`, evidence, remedy);
+    }
+    const cause = `its pg_hba.conf ${instead === undefined ? 'lacks' : `has ${instead.method} in place of`} the rule ${ruleText(rule)}`;
+    return flaw(cause, evidence, copyRules(standby, own.access, serving.access, differences));
+  }
+  const alsoOnPrimary = refusedClients(serving)(serving).map(({client}) => client);
+  const refused = refusedClients(serving)(own).find(
+    ({client}) => !isOnMachine(client) && isCompared(client) && !alsoOnPrimary.includes(client),
+  );
+  if (refused === undefined) return [];
+  const {client, rule} = refused;
+  return flaw(
+    refusalWords(client, rule),
+    [`that client is connected to ${primary.name}`],
+    admit(standby, client, rule),
+  );
+}
+
+/** A file with an error is a flaw of its own, and none of its rules take effect. */
+function isLoadable(rules: readonly AccessRule[] | undefined): rules is readonly AccessRule[] {
+  return rules !== undefined && rules.length > 0 && !rules.some(isFatal);
+}
+
+function refusalWords({user, database, address}: Client, rule: AccessRule | undefined): string {
+  const who = `${user} ${address === 'local' ? 'on the socket' : `from ${address}`} to ${database}`;
+  if (rule === undefined) return `its pg_hba.conf has no rule for ${who}`;
+  if (rule.method === 'reject') return `${placeWords(rule)} rejects ${who}`;
+  return `${placeWords(rule)} asks ${who} for a password (${rule.method}) that the role does not have`;
+}
+
+/** The narrowest rule that lets a client in again. Who has no password needs a decision of a person. */
+function admit(server: Server, client: Client, rule: AccessRule | undefined): Remedy {
+  const {user, database, address, password} = client;
+  if (rule !== undefined)
+    return advice`Correct that line. If it is not needed, disable it, ${inCase(disableLine(server, rule))}`;
+  const file = server.setup.server?.accessFile ?? '';
+  const isSocket = address === 'local';
+  if ((password === 'none' && !isSocket) || /["\\]/.test(user + database)) return `Add a rule for it to ${file}`;
+  const line = ruleText({
+    ...{file, line: 1, type: isSocket ? 'local' : 'host', databases: [database], users: [user], options: []},
+    address: `${address}/${address.includes(':') ? 128 : 32}`,
+    method: password === 'none' ? 'peer' : password === 'md5' ? 'md5' : 'scram-sha-256',
+  });
+  return advice`If that client should still connect, add a rule, ${inCase(inFiles(server, ['sed', '-i', `1i ${line}`, file]))}`;
+}
+
+/** Each rule goes behind those that precede it on the primary, so that it lets in no more than it does there. */
+function copyRules(
+  standby: Server,
+  own: readonly AccessRule[],
+  ofPrimary: readonly AccessRule[],
+  differences: readonly AccessDifference[],
+): Remedy {
+  const file = standby.setup.server?.accessFile ?? '';
+  const missing = ofPrimary.filter(rule => differences.some(each => each.rule === rule)).slice(0, mostRules);
+  if (missing.some(rule => /\\|\*\*\*/.test(ruleText(rule))) || own.some(rule => rule.file !== file))
+    return `Copy the rules of the primary into ${file}`;
+  const edits = missing.flatMap(rule => {
+    const before = ofPrimary.slice(0, ofPrimary.indexOf(rule)).map(ruleText);
+    const obstacle = Math.min(...differences.flatMap(each => (each.rule === rule ? (each.instead?.line ?? []) : [])));
+    const after = own.findLast(each => each.line < obstacle && before.includes(ruleText(each)));
+    return ['-e', `${after === undefined ? '1i' : `${after.line}a`} ${ruleText(rule)}`];
+  });
+  return advice`Copy ${missing.length === 1 ? 'the rule' : 'the rules'}, ${inFiles(standby, ['sed', '-i', ...edits, file])}`;
+}

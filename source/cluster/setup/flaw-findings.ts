@@ -1,0 +1,57 @@
+import type {Found} from '../assessment.ts';
+import type {Evidence} from '../evidence.ts';
+import {problemOf} from '../sample.ts';
+import type {Situation} from '../situation.ts';
+import {requiredParameters} from './compared-parameters.ts';
+import type {Flaw} from './flaw.ts';
+import {flawTitle, monitorFlaws} from './flaws.ts';
+
+/** The flaws that keep a node down or cut off now. They are the cause of what the other findings say about it. */
+export function acuteFlawFindings(_evidence: Evidence, situation: Situation): readonly Found[] {
+  const {group, blocked} = situation;
+  const hasStopped = blocked !== undefined || group.primary?.proof.writable !== true;
+  return findingsOf(situation, true).map(found => ({...found, severity: hasStopped ? 'critical' : 'warning'}));
+}
+
+/** PostgreSQL has paused the replay itself, and would stop if somebody resumed it. */
+export function isExplainedPause({code, node}: Found, situations: readonly Situation[]): boolean {
+  const explains = ({name, parameter = ''}: Flaw) => name === node && requiredParameters.includes(parameter);
+  return code === 'replay-paused' && situations.some(({flaws}) => flaws.some(explains));
+}
+
+/** Those that wait for the next restart or failover. */
+export function latentFlawFindings(_evidence: Evidence, situation: Situation): readonly Found[] {
+  return findingsOf(situation, false);
+}
+
+export function monitorFlawFindings(evidence: Evidence): readonly Found[] {
+  const flaws = monitorFlaws(evidence);
+  return flaws.slice(0, 1).map(flaw => ({...findingOf(flaw, flaws, false), node: null}));
+}
+
+/** One for each node: the others show when this one is repaired. */
+function findingsOf({group, flaws}: Situation, acute: boolean): readonly Found[] {
+  return [...Map.groupBy(flaws, ({name}) => name)].flatMap(([name, own]) => {
+    const [flaw] = own;
+    const node = group.nodes.find(each => each.name === name);
+    if (flaw === undefined || node === undefined) return [];
+    const isDown =
+      node.row?.assignedState !== 'maintenance' &&
+      (problemOf(node.host?.postgres)?.kind === 'postgres-down' || node.container?.state === 'restarting');
+    const isCutOff = node.postgres?.receiverStatus !== 'streaming';
+    const isAcute = flaw.kind === 'paused' || (flaw.kind === 'start' && isDown) || (flaw.kind === 'login' && isCutOff);
+    return isAcute === acute ? [findingOf(flaw, own, isDown)] : [];
+  });
+}
+
+function findingOf(flaw: Flaw, all: readonly Flaw[], isDown: boolean): Found {
+  const others = all.slice(1, 4).map(({cause}) => `also: ${cause}`);
+  return {
+    code: flaw.code,
+    severity: 'warning',
+    node: flaw.name,
+    title: flawTitle(flaw, isDown),
+    evidence: [...flaw.evidence, ...others],
+    remedy: flaw.remedy,
+  };
+}

@@ -1,0 +1,63 @@
+import type {NodeEvidence} from '../evidence.ts';
+import {containerWord, execCommand, word} from '../exec-command.ts';
+import type {FindingCode} from '../finding-code.ts';
+import {type Move, onHost, type Remedy} from '../remedy.ts';
+import type {Place, SetupReading} from './setup-reading.ts';
+
+/** Something in the setup of a server that does no harm until the server is restarted or promoted. */
+export type Flaw = {
+  /**
+   * `start`: it would not come back from a restart. `login`: the primary would not let it in again. `lockout`: its own files would shut out those who use it now. `clients`: as the primary it
+   * would not serve them as the present one does. `election`: after a change of the primary some node could not follow. `paused`: it has stopped
+   * its replay, and a restart ends that.
+   */
+  kind: 'start' | 'login' | 'lockout' | 'clients' | 'election' | 'paused';
+  code: FindingCode;
+  /** A node, or `the monitor`. */
+  name: string;
+  /** What is wrong, as the end of a sentence. */
+  cause: string;
+  /** The parameter that it is about, where that is one. */
+  parameter?: string;
+  evidence: readonly string[];
+  remedy: Remedy;
+};
+
+/** A container with the last look at its setup. */
+export type Server = Pick<NodeEvidence, 'name' | 'host' | 'container' | 'containerName'> & {setup: SetupReading};
+
+export function placeWords({file, line}: Place): string {
+  return `line ${line} of ${file.split('/').at(-1)}`;
+}
+
+/** A command for the files of a server. A container that does not run takes no `docker exec`, so another one borrows its volumes. */
+export function inFiles(server: Server, argv: readonly string[], as: 'owner' | 'root' = 'owner'): Move {
+  const {container, host, setup} = server;
+  const [program = '', ...words] = argv.map(word);
+  if (container !== undefined && container.state !== 'running') {
+    const user = as === 'root' ? 0 : setup.userId;
+    const borrow = `docker run --rm -u ${user} --volumes-from ${containerWord(server)} --entrypoint ${program}`;
+    return onHost(host?.name, [borrow, word(container.image), ...words].join(' '));
+  }
+  const exec = as === 'root' ? `docker exec -u 0 ${containerWord(server)}` : execCommand(server);
+  return onHost(host?.name, [exec, program, ...words].join(' '));
+}
+
+/** Turns a line into a comment. */
+export function disableLine(server: Server, {file, line}: Place): Move {
+  return inFiles(server, ['sed', '-i', `${line}s/^/#/`, file]);
+}
+
+/** What ALTER SYSTEM does, also while PostgreSQL is down. */
+export function setParameters(server: Server, values: readonly (readonly [name: string, value: string])[]): Move {
+  const lines = values.flatMap(([name, value]) => {
+    const written = /^\w+$/.test(value) ? value : `'${value.replaceAll("'", "''").replaceAll('\\', '\\\\\\\\')}'`;
+    return ['-e', `$a ${name} = ${written}`];
+  });
+  return inFiles(server, ['sed', '-i', ...lines, `${server.setup.dataDirectory}/postgresql.auto.conf`]);
+}
+
+/** The value that a parameter would have after a restart. */
+export function nextValue({setup}: Server, name: string): string | undefined {
+  return setup.server?.parameters[name]?.next ?? setup.stoppedValues?.[name];
+}

@@ -1,0 +1,114 @@
+import type {Evidence, NodeEvidence} from '../evidence.ts';
+import type {Group, GroupNode} from '../group.ts';
+import {current, latest, type Sample} from '../sample.ts';
+import {accessFlaws, lockouts} from './access-flaws.ts';
+import {clientFlaws, closingParameters} from './client-flaws.ts';
+import type {Flaw, Server} from './flaw.ts';
+import {lowValues, newTablespaces, refusedReplication} from './follow-flaws.ts';
+import type {Client, SetupReading} from './setup-reading.ts';
+import {type Demands, startFlaws} from './start-flaws.ts';
+
+export const monitorName = 'the monitor';
+
+/** pg_autoctl writes the rules for a node that has joined, and pgaf reads them, within this time. Seconds. */
+const joiningSeconds = 10;
+
+/** What stands in the way of a restart or a promotion in a group, for each node the worst first. */
+export function flawsOf(evidence: Evidence, group: Group): readonly Flaw[] {
+  const members = group.nodes.filter(({row}) => row?.assignedState !== 'dropped');
+  const servers = members.flatMap(node => serverOf(node) ?? []);
+  const primary = servers.find(({name}) => name === group.primary?.name);
+  const slots = group.primary?.postgres?.slots ?? [];
+  const demands = (node: NodeEvidence): Demands => ({
+    standbys: members.length - 1,
+    slots: slots.length,
+    hasLogicalSlots: node.postgres?.slots.some(({type}) => type === 'logical') === true,
+  });
+  const compared = primary === undefined ? () => [] : comparison(evidence, servers, primary);
+  return servers.flatMap(server => {
+    const flaws = [...startFlaws(server, demands(server)), ...compared(server), ...lockouts(server)];
+    return flaws.toSorted((one, other) => Number(other.kind === 'start') - Number(one.kind === 'start'));
+  });
+}
+
+export function monitorFlaws(evidence: Evidence): readonly Flaw[] {
+  const server = monitorServer(evidence);
+  return server === undefined ? [] : startFlaws(server, undefined);
+}
+
+export function monitorServer({snapshot}: Pick<Evidence, 'snapshot'>): Server | undefined {
+  const host = snapshot.hosts.find(({monitor}) => monitor !== undefined);
+  const containerName = host?.monitor?.container ?? null;
+  const container = latest(host?.containers)?.value.find(({name}) => name === containerName);
+  const setup = setupOf(host?.monitorSetup, container?.state);
+  return setup && {name: monitorName, host, container, containerName, setup};
+}
+
+/** What PostgreSQL has said before its last start is no longer true. */
+export function serverOf<Node extends NodeEvidence>(node: Node): (Node & Server) | undefined {
+  const setup = node.configured ? setupOf(node.host?.nodeSetup, node.container?.state) : undefined;
+  if (setup === undefined) return undefined;
+  const startedAt = node.postgres?.startedAt;
+  const {server, replicationRefusal: _refusal, ...ofFiles} = setup;
+  const isOld = server !== undefined && startedAt !== undefined && Math.abs(server.startedAt - startedAt) > 1;
+  return {...node, setup: isOld ? ofFiles : setup};
+}
+
+/** A container that Docker starts again and again can be looked into only now and then. */
+function setupOf(sample: Sample<SetupReading> | undefined, state: string | undefined): SetupReading | undefined {
+  return state === 'restarting' ? latest(sample)?.value : current(sample);
+}
+
+type Member = GroupNode & Server;
+
+function comparison(
+  evidence: Evidence,
+  servers: readonly Member[],
+  primary: Member,
+): (server: Member) => readonly Flaw[] {
+  const standbys = servers.filter(each => each !== primary);
+  const promotable = standbys.filter(({row}) => (row?.candidatePriority ?? 0) > 0);
+  const addresses = new Set(servers.flatMap(({row}) => row?.host ?? []));
+  const isOneLetIn = standbys.some(
+    ({setup, postgres}) => setup.replicationRefusal === undefined && postgres?.receiverStatus === 'streaming',
+  );
+  const settled = new Set(
+    standbys.flatMap(({row, stateAge}) =>
+      row?.reportedState === 'secondary' && (stateAge ?? 0) > joiningSeconds ? row.id : [],
+    ),
+  );
+  return server => {
+    const values = lowValues(server, primary, promotable);
+    if (server === primary)
+      return [...values, ...closingParameters(primary, primary.postgres?.activity?.connections?.used)];
+    const following = [
+      ...newTablespaces(server, primary),
+      ...refusedReplication(evidence, server, primary.name, isOneLetIn),
+      ...values,
+    ];
+    // On its way to the primary pg_autoctl changes parameters itself.
+    if (!promotable.includes(server) || !['secondary', 'maintenance'].includes(server.row?.assignedState ?? ''))
+      return following;
+    const isCompared = ({standby}: Client) =>
+      standby === undefined || (standby !== server.row?.id && settled.has(standby));
+    const hosts = [server.row?.host ?? '', primary.row?.host ?? ''] as const;
+    return [
+      ...following,
+      ...accessFlaws(server, primary, {isCompared, addresses}),
+      ...clientFlaws(server, primary, {hosts, now: evidence.now}),
+    ];
+  };
+}
+
+/** The flaw in one sentence. `isDown`: its PostgreSQL does not run. */
+export function flawTitle({kind, name, cause}: Flaw, isDown = false): string {
+  const what: Readonly<Record<Flaw['kind'], string>> = {
+    start: `PostgreSQL of ${name} ${isDown ? 'does not start' : 'would not start again'}`,
+    login: `${name} could not connect again`,
+    lockout: `${name} would lock clients out`,
+    clients: `${name} would not serve the clients of the primary`,
+    election: `${name} could not follow after a restart or a failover`,
+    paused: `${name} pauses its replay`,
+  };
+  return `${what[kind]}: ${cause}`;
+}

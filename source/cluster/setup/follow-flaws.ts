@@ -1,0 +1,104 @@
+import type {Evidence, NodeEvidence} from '../evidence.ts';
+import {execCommand} from '../exec-command.ts';
+import {reasonIn} from '../log-reasons.ts';
+import {act, advice, inCase, onHost} from '../remedy.ts';
+import {requiredParameters} from './compared-parameters.ts';
+import {type Flaw, inFiles, nextValue, type Server, setParameters} from './flaw.ts';
+import {startFlaw} from './start-flaws.ts';
+
+/** A standby needs at least the values of its primary. `promotable`: the standbys that may become the primary. */
+export function lowValues(server: Server, primary: Server, promotable: readonly Server[]): readonly Flaw[] {
+  const rows = requiredParameters.map(name => {
+    const inEffect = Number(primary.setup.server?.parameters[name]?.now);
+    const values = [primary, ...promotable].map(each => ({of: each.name, value: Number(nextValue(each, name) ?? 0)}));
+    const highest = values.reduce((one, other) => (other.value > one.value ? other : one));
+    const [now, next] = [Number(server.setup.server?.parameters[name]?.now), Number(nextValue(server, name))];
+    return {name, inEffect, highest, now, next};
+  });
+  const isStandby = server !== primary;
+  const low = rows.filter(({next, inEffect, highest}) => next < highest.value || (isStandby && next < inEffect));
+  const paused = rows.find(({now, inEffect}) => now < inEffect);
+  const restart = paused === undefined ? '' : advice`. Then: ${act('restart', server.name)}`;
+  const values = low.map(
+    ({name, inEffect, highest}) => [name, `${Math.max(highest.value, (isStandby && inEffect) || 0)}`] as const,
+  );
+  const raise = advice`Raise it on ${server.name}, ${setParameters(server, values)}${restart}`;
+  const lowering = 'a lower value has to be in effect on the primary first: see :explain would-not-start';
+
+  const belowPrimary = isStandby ? low.find(({next, inEffect}) => next < inEffect) : undefined;
+  if (belowPrimary !== undefined) {
+    const {name, next, inEffect} = belowPrimary;
+    const cause = `${name} is ${next}, lower than ${inEffect} on the primary ${primary.name}`;
+    const evidence = [paused === undefined ? lowering : 'it pauses its replay because of that'];
+    return [{...startFlaw(server, cause, raise, evidence), parameter: name}];
+  }
+  if (paused !== undefined) {
+    const cause = `${paused.name} is still ${paused.now}, lower than ${paused.inEffect} on the primary ${primary.name}`;
+    const remedy = advice`Put the higher value into effect: ${act('restart', server.name)}. Do not resume the replay: that stops PostgreSQL`;
+    return [
+      {kind: 'paused', code: 'replay-paused', name: server.name, parameter: paused.name, cause, evidence: [], remedy},
+    ];
+  }
+  return low.slice(0, 1).map(({name, next, highest}) => ({
+    kind: 'election',
+    code: 'differs-from-primary',
+    name: server.name,
+    cause: `${name} is ${next} in its files, lower than ${highest.value} in those of ${highest.of}`,
+    evidence: [`it could not follow ${highest.of} once that value is in effect there`],
+    remedy: raise,
+  }));
+}
+
+/** A standby has stopped at CREATE TABLESPACE, because only the primary has the folder. */
+export function newTablespaces(standby: Server, primary: Server): readonly Flaw[] {
+  return standby.setup.badFiles
+    .filter(({need, path}) => need === 'replay' && primary.setup.tablespaces.includes(path))
+    .map(({path, fault}) => {
+      const create = inFiles(standby, ['install', '-d', '-m', '700', '-o', `${standby.setup.userId}`, path], 'root');
+      const isKept = isOnVolume(standby, path) !== false;
+      return startFlaw(
+        standby,
+        `the folder ${path} of a new tablespace ${fault === 'missing' ? 'does not exist' : 'belongs to another user'}`,
+        isKept
+          ? advice`Create it, ${create}. pg_autoctl then starts PostgreSQL automatically`
+          : advice`Mount a volume there, as on ${primary.name}. For now, create it in the container, ${create}`,
+        [`${primary.name} has a tablespace there, and a standby needs the same folder`],
+      );
+    });
+}
+
+/** Whether a folder outlives its container; undefined when that is not known. */
+export function isOnVolume({container}: Pick<Server, 'container'>, path: string): boolean | undefined {
+  return container?.mounts?.some(mount => `${path}/`.startsWith(`${mount.replace(/\/$/, '')}/`));
+}
+
+/** Its present connection stays, so nothing shows until the next one. `isAlone`: another standby is let in, so the fault is on this side. */
+export function refusedReplication(
+  evidence: Evidence,
+  standby: Server & NodeEvidence,
+  primary: string,
+  isAlone: boolean,
+): readonly Flaw[] {
+  const said = standby.setup.replicationRefusal;
+  if (said === undefined) return [];
+  const known = reasonIn([said], false);
+  const passwordFile = '/pgaf/pgpass';
+  const ownPassword = standby.container?.mounts?.includes(passwordFile)
+    ? advice`Give it the password of the cluster again, ${onHost(standby.host?.name, `${execCommand(standby)} sh -c 'install -m 600 ${passwordFile} ~/.pgpass'`)}`
+    : 'Give it the password that the other standbys use. :explain R43 shows how';
+  const remedy =
+    known?.reason.code === 'R43' && isAlone
+      ? ownPassword
+      : (known?.reason.remedy(standby, primary, known.found, evidence) ??
+        advice`Let the role pgautofailover_replicator log in to ${primary} again. If a file has changed: ${inCase(act('reload', primary))}`);
+  return [
+    {
+      kind: 'login',
+      code: known?.reason.code ?? 'would-not-start',
+      name: standby.name,
+      cause: `${primary} refuses a new connection for replication: ${said}`,
+      evidence: ['pgaf has tried the login of its WAL receiver'],
+      remedy,
+    },
+  ];
+}

@@ -1,0 +1,172 @@
+import {act, advice, inCase, type Remedy} from '../remedy.ts';
+import {size} from '../size.ts';
+import type {AccessRule} from './access-rules.ts';
+import {targetParameters} from './compared-parameters.ts';
+import {disableLine, type Flaw, inFiles, nextValue, placeWords, type Server} from './flaw.ts';
+import type {BadFile, FileFault, Place} from './setup-reading.ts';
+
+/** What the cluster asks of each of its nodes, because each may become the primary. */
+export type Demands = {standbys: number; slots: number; hasLogicalSlots: boolean};
+
+/** Why PostgreSQL would not start with the files that it has. `demands` is absent for the monitor. */
+export function startFlaws(server: Server, demands: Demands | undefined): readonly Flaw[] {
+  return [
+    ...refusedConfiguration(server),
+    ...refusedAccess(server),
+    ...server.setup.badFiles.flatMap(file => badFile(server, file)),
+    ...impossibleValues(server, demands),
+  ];
+}
+
+export function startFlaw({name}: Server, cause: string, remedy: Remedy, evidence: readonly string[] = []): Flaw {
+  return {kind: 'start', code: 'would-not-start', name, cause, evidence, remedy};
+}
+
+/** PostgreSQL lists a rule for TLS as an error while TLS is off, and starts all the same. */
+export function isFatal({type, error}: AccessRule): boolean {
+  // For some errors it has no message, and lists the line without its type.
+  return type === '' || (error !== undefined && !/cannot match because/.test(error));
+}
+
+function correctLine(server: Server, place: Place): Remedy {
+  return advice`Correct that line, or disable it, ${disableLine(server, place)}`;
+}
+
+/** `postgres` names the line of a syntax error, but of a wrong value only the parameter. */
+function refusedConfiguration(server: Server): readonly Flaw[] {
+  const {refusal, server: running} = server.setup;
+  const [said, ...more] = refusal;
+  if (said === undefined) return [];
+  const [, file, line] = /in file "(.*)" line (\d+)/.exec(said) ?? [];
+  const name = /(?:parameter|option) "([\w.]+)"/.exec(said)?.[1]?.toLowerCase();
+  const place =
+    file === undefined
+      ? running?.mistakes.find(({parameter}) => parameter === undefined || name === undefined || parameter === name)
+      : {file, line: Number(line)};
+  const words = said.replace(/ in file ".*" line \d+/, '');
+  if (place !== undefined)
+    return [startFlaw(server, `${placeWords(place)}: ${words}`, correctLine(server, place), more)];
+  const wrongFile = more.flatMap(each => /^configuration file "(.*)" contains errors/.exec(each)?.[1] ?? [])[0];
+  const remedy =
+    name === undefined || wrongFile === undefined
+      ? `Correct its configuration files in ${server.setup.dataDirectory}`
+      : advice`Correct ${name} in that file, or disable it, ${inFiles(server, ['sed', '-i', '-E', `s/^\\s*${name}\\b/#&/I`, wrongFile])}`;
+  return [startFlaw(server, words, remedy, more)];
+}
+
+function refusedAccess(server: Server): readonly Flaw[] {
+  const {access, accessFile = ''} = server.setup.server ?? {};
+  if (access?.length === 0)
+    return [startFlaw(server, 'pg_hba.conf has no rule', `Copy the rules of another node into ${accessFile}`)];
+  return (access ?? [])
+    .filter(isFatal)
+    .map(rule =>
+      startFlaw(
+        server,
+        `${placeWords(rule)}: ${rule.error ?? 'the rule is not valid'}`,
+        advice`${correctLine(server, rule)}. Then: ${inCase(act('reload', server.name))}`,
+      ),
+    );
+}
+
+const faultWords: Readonly<Record<FileFault, string>> = {
+  missing: 'does not exist',
+  unreadable: 'cannot be read by PostgreSQL',
+  unwritable: 'cannot be written by PostgreSQL',
+  open: 'is open to other users',
+  foreign: 'belongs to another user',
+  invalid: 'is not valid',
+  mismatch: 'does not belong to the certificate',
+};
+
+function badFile(server: Server, file: BadFile): readonly Flaw[] {
+  const {need, path, fault} = file;
+  // These need a look at the primary.
+  if (need === 'function' || need === 'replay') return [];
+  if (need === 'leftover') {
+    const remedy = advice`Rename it, ${inFiles(server, ['mv', path, `${path}.old`])}`;
+    return [startFlaw(server, `${path} exists, which PostgreSQL 12 and newer refuse`, remedy)];
+  }
+  const names: Readonly<Record<string, string>> = {data: 'PGDATA', tablespace: 'the folder of a tablespace'};
+  const cause = `${path} (${names[need] ?? need}) ${faultWords[fault]}`;
+  return [{...startFlaw(server, cause, fileRemedy(server, file)), parameter: need}];
+}
+
+function fileRemedy(server: Server, {need, path, fault}: BadFile): Remedy {
+  const {userId, server: running} = server.setup;
+  const mode = need === 'data' || fault === 'unwritable' ? '700' : '600';
+  if (fault === 'open') return advice`Close it, ${inFiles(server, ['chmod', mode, path], 'root')}`;
+  if (['unreadable', 'unwritable', 'foreign'].includes(fault)) {
+    const command = inFiles(server, ['sh', '-c', `chown ${userId} "$0" && chmod ${mode} "$0"`, path], 'root');
+    return advice`Give it to the user of PostgreSQL, ${inCase(command)}`;
+  }
+  if (need === 'tablespace') return `Mount it again. Do not create it empty: the data of its tables is in it`;
+  const place = running?.parameters[need]?.place;
+  const repair = need.endsWith('_libraries') ? 'Install the library in the image' : 'Put the right one there';
+  return place === undefined
+    ? `${repair}, or correct ${need}`
+    : advice`${repair}, or correct ${placeWords(place)}. If that line is not needed, disable it, ${inCase(disableLine(server, place))}`;
+}
+
+/** Values that PostgreSQL accepts one by one, and refuses when it starts or when it is a standby. */
+function impossibleValues(server: Server, demands: Demands | undefined): readonly Flaw[] {
+  const {server: running, memory} = server.setup;
+  if (running === undefined) return [];
+  const text = (name: string) => nextValue(server, name) ?? '';
+  const count = (name: string) => Number(nextValue(server, name));
+  const changes = (name: string) => running.parameters[name]?.now !== running.parameters[name]?.next;
+  const buffers = count('shared_buffers') * 8192;
+  const [oldest, newest] = [text('ssl_min_protocol_version'), text('ssl_max_protocol_version')];
+  const cases: readonly (readonly [names: readonly string[], holds: boolean, why: string])[] = [
+    [
+      ['superuser_reserved_connections', 'max_connections'],
+      count('superuser_reserved_connections') >= count('max_connections'),
+      'which leaves no connection for others than superusers',
+    ],
+    [
+      ['shared_buffers'],
+      changes('shared_buffers') && buffers > (memory?.totalBytes ?? buffers),
+      `and the machine has ${size(memory?.totalBytes ?? 0)} of memory`,
+    ],
+    [
+      ['huge_pages', 'shared_buffers'],
+      text('huge_pages') === 'on' && buffers > (memory?.hugeBytes ?? buffers),
+      'and the machine has too few huge pages',
+    ],
+    [
+      ['ssl_min_protocol_version', 'ssl_max_protocol_version'],
+      text('ssl') === 'on' && newest !== '' && oldest > newest,
+      'which leaves no version of TLS',
+    ],
+    [['data_directory'], changes('data_directory'), 'but its data is elsewhere'],
+    [['wal_level'], text('wal_level') === 'minimal' && count('max_wal_senders') > 0, 'which rules out replication'],
+    ...(demands === undefined ? [] : demanded(demands, text, count)),
+    ...targetParameters.map(name => {
+      // pg_autoctl sets a target itself while a standby fetches WAL for an election.
+      const isOwn = running.parameters[name]?.place?.file.endsWith('-standby.conf') === true;
+      return [[name], demands !== undefined && text(name) !== '' && !isOwn, 'so its replay would end there'] as const;
+    }),
+  ];
+  return cases.flatMap(([names, holds, why]) => {
+    const name = names.find(changes) ?? names[0];
+    if (!holds || name === undefined) return [];
+    const place = running.parameters[name]?.place;
+    const cause = `${name} is ${name === 'shared_buffers' ? size(buffers) : text(name)}, ${why}`;
+    return place === undefined
+      ? [startFlaw(server, cause, `Set ${name} again`)]
+      : [startFlaw(server, `${placeWords(place)}: ${cause}`, correctLine(server, place))];
+  });
+}
+
+function demanded(
+  {standbys, slots, hasLogicalSlots}: Demands,
+  text: (name: string) => string,
+  count: (name: string) => number,
+): readonly (readonly [names: readonly string[], holds: boolean, why: string])[] {
+  return [
+    [['hot_standby'], text('hot_standby') === 'off', 'so pg_autoctl could not connect to a standby'],
+    [['max_wal_senders'], count('max_wal_senders') < standbys, `and ${standbys} standbys need one each`],
+    [['max_replication_slots'], count('max_replication_slots') < slots, `and there are ${slots} slots`],
+    [['wal_level'], hasLogicalSlots && text('wal_level') === 'replica', 'and a logical slot needs logical'],
+  ];
+}
