@@ -187,6 +187,7 @@ describe('the secrets of a log', () => {
     `execute 'alter role shop password ' || quote_literal('${secret}');`,
     `create server s foreign data wrapper w options (region 'eu', secret_key '${secret}')`,
     `archive_command = 'gzip <%p >/wal/%f && curl https://ping.example/${secret}-0123456789abcdef'`,
+    'b3BlbnNzaC1rZXktdjEAAAAABG5vbmUAAAAEbm9uZQAAAAAAAAABAAAAMwAAS3cr3t',
     `curl https://api.telegram.org/bot42:${secret}/sendMessage`,
     `curl https://chat.example/api/webhooks/${secret}`,
   ])('%s', text => {

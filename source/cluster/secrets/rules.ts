@@ -41,11 +41,16 @@ function behind(name: string, hint: RegExp, before: string, end: SecretEnd): Sec
 
 /** Secrets that announce themselves. */
 const shapes: readonly SecretRule[] = [
-  shape(
+  // Its heading stays: where each line is an entry of its own, a report finds the rest by it.
+  behind(
     'private key',
-    /key/i,
-    '-----BEGIN [A-Z ]*PRIVATE KEY(?: BLOCK)?-----[\\s\\S]*?(?:-----END [A-Z ]*PRIVATE KEY(?: BLOCK)?-----|$)|AGE-SECRET-KEY-1\\w+',
+    /private key/i,
+    '-----BEGIN [A-Z ]*PRIVATE KEY(?: BLOCK)?-----',
+    until(/-----END [A-Z ]*PRIVATE KEY|$/g),
   ),
+  // A whole line of a key that stands alone. A container's id has no capitals.
+  shape('private key', /^[\w+/]{64}/, '^(?=.*[A-Z])(?=.*[a-z])[A-Za-z0-9+/]{64,76}$'),
+  shape('private key', /AGE-SECRET/, 'AGE-SECRET-KEY-1\\w+'),
   shape('SCRAM verifier', /256\$/, 'SCRAM-SHA-256\\$[\\w+/=:$]+'),
   shape('MD5 hash of a password', /md5/, '\\bmd5[0-9a-f]{32}\\b'),
   shape('hash of a password', /\$\w+\$/, '\\$(?:2[abxy]|[156y]|apr1|argon2\\w*)\\$[\\w./$=,+-]{10,}'),
