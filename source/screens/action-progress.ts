@@ -43,8 +43,9 @@ export function progressRows(
   ];
   const gaps = height >= fixed.length + paths.length + commands.length + 5 ? [blankRow] : [];
   const above = [...fixed, ...gaps, ...paths, ...gaps, ...commands];
+  // Errors that pg_autoctl always prints would look like the cause of a problem.
   const output = action.steps
-    .flatMap(step => step.output.filter(line => line.trim() !== ''))
+    .flatMap(step => step.output.filter(line => line.trim() !== '' && !isHarmless(line)))
     .slice(-Math.max(0, height - above.length));
   return [...above, ...(height > above.length ? output : []).map(line => outputRow(line, columns))].slice(0, height);
 }
@@ -163,8 +164,7 @@ function reportedStates(
     .map((transition, index) => `${transition.reportedState}${index === 0 ? '' : time(transition)}`);
 }
 
-/** Errors that pg_autoctl always prints are dimmed, so that they do not look like the cause of a problem. */
 function outputRow(line: string, columns: number): Row {
   const text = truncate(safeLine(line), columns - 3);
-  return [painted(' │ ', 'dim'), isHarmless(line) ? painted(text, 'dim') : {text}];
+  return [painted(' │ ', 'dim'), {text}];
 }
