@@ -1,4 +1,5 @@
 import {clusterClock} from '../cluster/cluster-time.ts';
+import {outagesOf} from '../cluster/history.ts';
 import type {Situation} from './action.ts';
 import type {Transition} from './action-run.ts';
 import {monitorOf} from './cluster-facts.ts';
@@ -30,7 +31,13 @@ export function writesAreBack(before: Situation, situation: Situation): boolean 
   return situation.assessment.verdict.writable === true || before.assessment.verdict.writable !== true;
 }
 
-/** Adds up the time between two snapshots whenever writes were not proven possible at the later one. */
+/** Nodes are asked once a second, and slowly while they change. Milliseconds. */
+const lookingErrorMs = 3000;
+
+/**
+ * Adds up the time between two snapshots whenever writes were not proven possible at the later one. Where the monitor's events explain all of it, their
+ * times count: they are more exact, and every other console and report has the same.
+ */
 export function measureWrites(before: Situation): (situation: Situation) => number | null {
   let total = 0;
   let last = clockOf(before);
@@ -41,8 +48,21 @@ export function measureWrites(before: Situation): (situation: Situation) => numb
       lost = true;
     }
     last = clockOf(situation);
+    const ofEvents = switchedMs(before, situation);
+    if (ofEvents > 0 && situation.assessment.verdict.writable === true && Math.abs(total - ofEvents) <= lookingErrorMs)
+      return ofEvents / 1000;
     return lost ? total / 1000 : null;
   };
+}
+
+/** How long the switchovers since then took, by the monitor's events. */
+function switchedMs(before: Situation, {snapshot: {events}}: Situation): number {
+  const since = before.snapshot.events.at(-1)?.at ?? Number.POSITIVE_INFINITY;
+  const groups = new Set(events.filter(({at}) => at > since).map(({group}) => group));
+  return [...groups]
+    .flatMap(group => outagesOf(events, group).ended)
+    .filter(({beganAt, cause}) => beganAt > since && (cause === 'switchover' || cause === 'maintenance'))
+    .reduce((sum, {writesEndedAt, endedAt}) => sum + endedAt - writesEndedAt, 0);
 }
 
 /** The cluster's own time. That of an embedded cluster may run fast or stand still. */

@@ -81,12 +81,15 @@ const ownCommands: readonly CommandEntry[] = [
     exits: exitMeanings.status,
   },
   {
-    usage: 'report [-o FILE] [--since TIME] [--full] [--no-redact] [--timeout SECONDS]',
-    help: 'write a post-mortem in Markdown: time without writes, who did what, what happened, logs',
+    usage: 'report [-o FILE] [--at TIME] [--since TIME] [--full] [--no-redact] [--timeout SECONDS]',
+    help: 'write a post-mortem of one incident: time without writes, who did what, what happened, logs',
     options: ['output', 'full', 'redact', 'timeout'],
-    optionsOfActions: {since: 'begin at this time, such as 3h or "2026-12-20 03:00" (UTC); default: 24h'},
+    optionsOfActions: {
+      at: 'report the incident at this time, such as 3h or "2026-12-20 03:00" (UTC); default: the newest',
+      since: 'look for incidents since this time; default: 24h',
+    },
     examples: [
-      ['pgaf report -o incident.md --since 3h'],
+      ['pgaf report -o incident.md', 'the newest incident'],
       ['pgaf report --full', 'an archive with every fact, for somebody who cannot reach the cluster'],
     ],
     exits: exitMeanings.report,

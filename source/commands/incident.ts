@@ -66,7 +66,12 @@ export async function withIncident<T>(
 }
 
 /** How far back the person wants to look, in seconds. */
-export function secondsBack(since: string | true | undefined, now: number, usual: string): Outcome<number> {
-  const seconds = secondsSince(typeof since === 'string' ? since : usual, now);
+export function secondsBack(
+  since: string | true | undefined,
+  now: number,
+  usual: string,
+  option = '--since',
+): Outcome<number> {
+  const seconds = secondsSince(typeof since === 'string' ? since : usual, now, option);
   return seconds.ok ? good(Math.max(1, seconds.value)) : seconds;
 }

@@ -268,7 +268,12 @@ async function tell(command: 'triage' | 'report', {flags, actionOptions}: Argume
   const {secondsBack} = await import('./incident.ts');
   const back = secondsBack(actionOptions.get('since'), Date.now(), command === 'triage' ? '1h' : '24h');
   if (!back.ok) return complain(back.problem, usageStatus);
-  const wanted = {...flags, seconds: back.value};
+  const given = actionOptions.get('at');
+  const ago = given === undefined ? undefined : secondsBack(given, Date.now(), '0s', '--at');
+  if (ago?.ok === false) return complain(ago.problem, usageStatus);
+  const at = ago === undefined ? undefined : Date.now() - ago.value * 1000;
+  // An incident may have begun long before the moment that is named.
+  const wanted = {...flags, at, seconds: Math.max(back.value, ago === undefined ? 0 : ago.value + 3600)};
   const say = async (cluster: ClusterConfiguration) => {
     if (command === 'triage') {
       const {triage} = await import('./triage.ts');

@@ -162,7 +162,8 @@ export const demoOptions: readonly OptionName[] = ['scenario', 'speed', 'seed', 
 /** The options that usages of actions name, by the key under which they are parsed; the usage says the rest. */
 export function actionOptions(): ReadonlyMap<string, {name: string; takes: string | undefined}> {
   const named = actionKinds.flatMap(kind => readUsage(kind.usage).options);
-  return new Map(named.map(option => [keyOf(option.name), option]));
+  // `pgaf report --at` goes with `--since`, which an action has too.
+  return new Map([...named, {name: 'at', takes: 'TIME'}].map(option => [keyOf(option.name), option]));
 }
 
 /** As it is typed: `--log-file`; what is on unless it is taken away is typed to take it away. */

@@ -4,6 +4,8 @@ import {appendRecording, packLines, packLinesSoon, pruneRecordings} from '../tri
 
 /** Lines wait this long before they are compressed and written. Milliseconds. */
 const writeMs = 60_000;
+/** After a change of the verdict, somebody may want a report at once. Milliseconds. */
+const soonMs = 5000;
 
 /** Keeps what a console sees in a folder, for `pgaf replay`; returns what ends it. A full disk ends it too, and never the console. */
 export function recordConsole(store: StateChanges, folder: string, now: () => number, owner: number): () => void {
@@ -38,7 +40,7 @@ export function recordConsole(store: StateChanges, folder: string, now: () => nu
     lines.push(encodeSight(sight, before, level));
     before = sight;
     last = {at, level, since: last?.level === level ? last.since : at};
-    if (now() - writtenAt >= writeMs) void write();
+    if (now() - writtenAt >= (last.since > writtenAt ? soonMs : writeMs)) void write();
   });
   return () => {
     unsubscribe();

@@ -1,11 +1,11 @@
 import type {Problem} from '../cluster/problem.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {stateFolder} from '../config/state-folder.ts';
-import {secretsWarning} from '../triage/incident-report.ts';
 import {readFiles} from '../triage/read-files.ts';
 import {recordedSince, recordingFolder} from '../triage/recording-files.ts';
-import {reportArchive, reportText} from '../triage/report-files.ts';
-import {saveReport} from '../triage/save-report.ts';
+import {secretsWarning} from '../triage/report/incident-report.ts';
+import {reportArchive, reportText} from '../triage/report/report-files.ts';
+import {saveReport} from '../triage/report/save-report.ts';
 import {witnessesOf} from '../triage/witnesses.ts';
 import type {CommandIo} from './command-io.ts';
 import {unreachableStatus} from './exit-status.ts';
@@ -19,6 +19,8 @@ export type ReportOptions = {
   timeout: number;
   /** How far back. */
   seconds: number;
+  /** A moment of the incident that is wanted, by this machine's clock; undefined: the newest one. */
+  at?: number | undefined;
   /** A new file; undefined: standard output, or for an archive a name with the cluster and the time. */
   output: string | undefined;
   full: boolean;
@@ -39,7 +41,13 @@ export function report(
       read(options.seconds, readMs),
       options.full ? readFiles(reading) : undefined,
     ]);
-    const facts = {snapshot, assessment, past, witnesses: witnessesOf(snapshot, assessment, past.keepers)};
+    const facts = {
+      snapshot,
+      assessment,
+      past,
+      at: options.at,
+      witnesses: witnessesOf(snapshot, assessment, past.keepers),
+    };
     const status = isReached ? 0 : unreachableStatus;
     const secrets = !options.redact;
     if (secrets) io.stderr(`pgaf: WARNING: ${secretsWarning}\n`);

@@ -12,6 +12,7 @@ import {askReach, provenReach, readReach} from '../triage/read-reach.ts';
 import {correctedAudit, knownSources, type PastPiece, readPieces, withRemembered} from '../triage/read-sources.ts';
 import {storyOf} from '../triage/story.ts';
 import type {Told} from '../triage/story-line.ts';
+import {WriteGaps} from '../triage/write-gaps.ts';
 import type {ConsoleContext} from './console-context.ts';
 import type {PastState} from './past-state.ts';
 
@@ -53,6 +54,7 @@ const againMs = 15_000;
 export function readingPast({store, set, situation, host, audit, clock}: PastContext): ReadingPast {
   const connections = new ConnectionStory();
   const commits = new CommitStory();
+  const writes = new WriteGaps();
   const seen = () => [...connections.told, ...commits.told];
   /** By what was asked. */
   const heard = new Map<string, Heard>();
@@ -77,6 +79,7 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
           known.containers,
         ),
         audit: answers.flatMap((answer): readonly AuditEntry[] => answer.audit ?? []),
+        gaps: writes.gaps,
         // A recording can be played backwards.
         told: [...seen().filter(({at}) => at <= known.now), ...answers.flatMap(({told = []}) => told)],
       },
@@ -136,6 +139,7 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
     const time = () => clocksOf(snapshot).ofThisMachine(now);
     connections.see(time, snapshot.hosts);
     commits.see(time, assessment.verdict.level, () => assessment.verdict.writable === true);
+    writes.see(now, snapshot, assessment, at => clocksOf(snapshot).ofThisMachine(at));
     const screen = screens.at(-1)?.name;
     if (screen !== 'events' && screen !== 'triage') return;
     const isStale = clock.now() - askedAt > againMs && newsOf(snapshot) !== askedOf;

@@ -3,8 +3,8 @@ import {bad, good} from '../cluster/problem.ts';
 import {reachLines} from '../triage/reach.ts';
 import {readFiles} from '../triage/read-files.ts';
 import {type ReadAudit, type ReadRecorded, readPast} from '../triage/read-past.ts';
-import {reportArchive, reportText} from '../triage/report-files.ts';
-import {saveReport} from '../triage/save-report.ts';
+import {reportArchive, reportText} from '../triage/report/report-files.ts';
+import {saveReport} from '../triage/report/save-report.ts';
 import {witnessesOf} from '../triage/witnesses.ts';
 import type {ConsoleContext} from './console-context.ts';
 import type {PromptCommand} from './prompt.ts';
@@ -24,7 +24,7 @@ export function reportCommand(context: TriageContext): PromptCommand {
   return {
     name: 'report',
     parameters: 'FILE [--full]',
-    help: 'write a post-mortem of the last 24 hours to a new file; --full: an archive with all logs and settings',
+    help: 'write a post-mortem of the newest incident to a new file; --full: an archive with all logs and settings',
     complete: before => (before.length === 1 ? ['--full'] : []),
     async run(_words, text) {
       const file = text.replace(/(?:^|\s)--full(?=\s|$)/, '').trim();

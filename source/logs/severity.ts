@@ -58,8 +58,8 @@ export function autoctlLevel(word: string): LogLevel | undefined {
   }
 }
 
-/** "terminated by signal 9" in every language: the kernel or a defect ended a process of the server. */
-const killed = /\(PID \d+\).*(?:signa|señal|segnale|シグナル|시그널|сигнал|სიგნალ|信号)/i;
+/** "terminated by signal 9" in every language: the kernel or a defect ended a process of the server. Behind a colon stand an application's words. */
+const killed = /^(?:[^:："]|"[^"]*"){0,80}\(PID \d+\).*(?:signa|señal|segnale|シグナル|시그널|сигнал|სიგნალ|信号)/i;
 const exited = /^(?!background worker|archiver)[\w /]+ process \(PID \d+\) exited with exit code [1-9]/;
 const unclean =
   /^(?:database system was (?:interrupted|not properly shut down)|terminating any other active server processes|all server processes terminated|archive command failed|aborting startup)/;

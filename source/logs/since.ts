@@ -1,11 +1,11 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {momentOf} from '../text/moment.ts';
 
-/** How many seconds ago the value of `--since` was. */
-export function secondsSince(text: string, now: number): Outcome<number> {
+/** How many seconds ago the value of an option was. */
+export function secondsSince(text: string, now: number, option = '--since'): Outcome<number> {
   const moment = momentOf(text, now);
   if (moment !== undefined) return good(Math.max(0, Math.ceil((now - moment) / 1000)));
-  return bad('configuration', `--since cannot be "${text}"`, {
-    remedy: 'for example --since 15m, --since 03:12 by your clock, --since "2026-12-20 10:00" in UTC',
+  return bad('configuration', `${option} cannot be "${text}"`, {
+    remedy: `for example ${option} 15m, ${option} 03:12 by your clock, ${option} "2026-12-20 10:00" in UTC`,
   });
 }

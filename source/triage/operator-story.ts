@@ -1,6 +1,7 @@
 import type {AuditEntry} from '../actions/audit-entries.ts';
 import {exactDuration} from '../cluster/duration.ts';
 import type {Told} from './story-line.ts';
+import {gapLength} from './time-text.ts';
 
 /** What people did through pgaf, each at the moment when it began. */
 export function operatorStory(entries: readonly AuditEntry[]): readonly Told[] {
@@ -18,7 +19,7 @@ export function operatorStory(entries: readonly AuditEntry[]): readonly Told[] {
 function resultOf({outcome, message, durationSeconds, withoutWritesSeconds}: AuditEntry['line']) {
   const why = message === null ? '' : `, ${message}`;
   const took = durationSeconds === null ? '' : ` after ${exactDuration(durationSeconds)}`;
-  const writes = withoutWritesSeconds === null ? '' : `, no writes for ${exactDuration(withoutWritesSeconds)}`;
+  const writes = withoutWritesSeconds === null ? '' : `, no writes for ${gapLength(withoutWritesSeconds)}`;
   switch (outcome) {
     case 'done':
       return {words: `done${took}${writes}`, tone: 'good' as const};

@@ -7,7 +7,7 @@ import {entryText} from '../logs/entry-text.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import type {Past} from './read-past.ts';
 import {everythingOn, type Missing} from './read-sources.ts';
-import type {TextFile} from './redact.ts';
+import type {TextFile} from './report/redact.ts';
 import {settingsScript} from './settings-script.ts';
 
 type ReadFilesOptions = {

@@ -9,9 +9,16 @@ import {type Missing, type ReadOptions, type ReadSources, readSources} from './r
 import {type Sight, SightReader} from './recording.ts';
 import type {DamageListener} from './recording-files.ts';
 import {type Story, storyOf} from './story.ts';
+import {type WriteGap, writeGapsOf} from './write-gaps.ts';
 
 /** Everything that was read of an incident, and its story. */
-export type Past = ReadSources & {story: Story; reach: readonly Reach[]};
+export type Past = ReadSources & {
+  story: Story;
+  reach: readonly Reach[];
+  gaps: readonly WriteGap[];
+  /** The story from a later moment on, in which no line has begun before it. */
+  storySince(moment: number): Story;
+};
 
 /** The audit log of this machine since a moment of its clock. */
 export type ReadAudit = (since: number) => Promise<Outcome<readonly AuditEntry[]>>;
@@ -27,6 +34,7 @@ type PastOptions = Omit<ReadOptions, 'audit'> & {
 /** Reads what has happened to a cluster. What cannot be read is listed as missing. */
 export async function readPast(options: PastOptions): Promise<Past> {
   const begin = options.clock.now() - options.seconds * 1000;
+  const lookedAt = options.clock.now();
   const reader = new SightReader();
   const damaged: Missing[] = [];
   const lines = options.recorded?.(begin, (path, problem) => damaged.push({what: `the recording ${path}`, problem}));
@@ -44,7 +52,9 @@ export async function readPast(options: PastOptions): Promise<Past> {
     ...read.missing,
     ...damaged,
   ];
-  return {...read, reach, missing, story: storyOf({...read.sources, sights, told}, read.since)};
+  const gaps = writeGapsOf([...recorded, {at: lookedAt, snapshot: options.snapshot}], ofThisMachine);
+  const storySince = (moment: number) => storyOf({...read.sources, sights, told, gaps}, moment);
+  return {...read, reach, missing, gaps, storySince, story: storySince(read.since)};
 }
 
 /** Without a monitor, its events are as old as the last console that saw them. */

@@ -34,7 +34,7 @@ export type ReadOptions = {
 export type Missing = {what: string; problem: Problem};
 
 export type ReadSources = {
-  sources: Required<Omit<StorySources, 'sights' | 'told'>>;
+  sources: Required<Omit<StorySources, 'sights' | 'told' | 'gaps'>>;
   /** By the names of nodes. */
   keepers: ReadonlyMap<string, KeeperState>;
   missing: readonly Missing[];

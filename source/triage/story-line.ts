@@ -21,4 +21,6 @@ export type Told = Omit<StoryLine, 'until' | 'times'> & {
   isTurn?: true;
   /** It happens in every election, and is worth telling only when it lasts for so long. Milliseconds. */
   lastsMs?: number;
+  /** When the last commit that a promoted node has received was made. */
+  committedAt?: number;
 };

@@ -1,5 +1,4 @@
 import type {AuditEntry} from '../actions/audit-entries.ts';
-import {exactDuration} from '../cluster/duration.ts';
 import type {ClusterEvent} from '../cluster/snapshot.ts';
 import {connectionStory} from './connection-story.ts';
 import {containerStory, type NamedContainerEvent} from './container-story.ts';
@@ -10,6 +9,8 @@ import {monitorStory} from './monitor-story.ts';
 import {operatorStory} from './operator-story.ts';
 import type {Sight} from './recording.ts';
 import type {StoryLine, Told} from './story-line.ts';
+import {gapLength} from './time-text.ts';
+import type {WriteGap} from './write-gaps.ts';
 
 /** What an incident left behind. All times are by the same clock: whoever reads a source corrects them. */
 export type StorySources = {
@@ -23,6 +24,7 @@ export type StorySources = {
   sights?: readonly Sight[];
   /** What was told already, of logs that are not kept, and of commits that waited. */
   told?: readonly Told[];
+  gaps?: readonly WriteGap[];
 };
 
 export type Story = {
@@ -33,14 +35,17 @@ export type Story = {
 
 /** One story of what the monitor, Docker, the logs and the operators know, in plain English. Nothing before `since` is told. */
 export function storyOf(sources: StorySources, since = Number.NEGATIVE_INFINITY): Story {
-  const {events, logs = [], containers = [], audit = [], sights = [], told: before = []} = sources;
-  const failovers = failoversOf(events, containers).filter(({endedAt}) => endedAt === null || endedAt >= since);
+  const {events, logs = [], containers = [], audit = [], sights = [], told: before = [], gaps = []} = sources;
+  const logged = logStory(logs);
+  const failovers = failoversOf(events, {containers, gaps, audit, told: [...before, ...logged]}).filter(
+    ({endedAt}) => endedAt === null || endedAt >= since,
+  );
   const told = [
     ...before,
     ...operatorStory(audit),
     ...connectionStory(sights),
     ...containerStory(containers),
-    ...logStory(logs),
+    ...logged,
     ...monitorStory(events),
     ...failovers.flatMap(openedAgain),
   ];
@@ -48,9 +53,10 @@ export function storyOf(sources: StorySources, since = Number.NEGATIVE_INFINITY)
   return {lines, failovers: failovers.map(failover => ({...failover, reason: reasonOf(failover, lines)}))};
 }
 
-function openedAgain({to, endedAt, secondsWithoutWrites, isLeast}: SummedUp): readonly Told[] {
+function openedAgain(failover: SummedUp): readonly Told[] {
+  const {to, endedAt, secondsWithoutWrites} = failover;
   if (to === null || endedAt === null || secondsWithoutWrites === null) return [];
-  const text = `${to} accepts writes, after ${isLeast ? 'at least ' : ''}${exactDuration(secondsWithoutWrites)} without`;
+  const text = `${to} accepts writes, after ${gapLength(secondsWithoutWrites, failover)} without`;
   return [{at: endedAt, source: 'monitor', about: to, text, tone: 'good', isTurn: true}];
 }
 
@@ -62,7 +68,7 @@ function folded(told: readonly Told[]): readonly StoryLine[] {
   const lines: StoryLine[] = [];
   const brief = new Map<number, number>();
   const open = new Map<string, number>();
-  for (const {isTurn = false, lastsMs = 0, ...line} of told) {
+  for (const {isTurn = false, lastsMs = 0, committedAt: _, ...line} of told) {
     if (isTurn) open.clear();
     const key = `${line.source} ${line.text.replaceAll(/(?<![\w.])\d+/g, '0')}`;
     const index = open.get(key) ?? -1;

@@ -1,3 +1,5 @@
+import {exactDuration} from '../cluster/duration.ts';
+
 /** `2026-12-20 03:12:47` in UTC. A host's clock may say anything: what is no time is `?`. */
 export function dayTime(at: number): string {
   return textOf(at).slice(0, 19).replace('T', ' ');
@@ -11,4 +13,12 @@ export function clockTime(at: number): string {
 function textOf(at: number): string {
   const time = new Date(at);
   return Number.isNaN(time.getTime()) ? '?' : time.toISOString();
+}
+
+/** A time without writes, to the second however long it is: `1.9 s`, `at least 44 s`, `12 min 5 s`. */
+export function gapLength(seconds: number, {isLeast, isMost} = {isLeast: false, isMost: false}): string {
+  const whole = Math.round(seconds);
+  const parts = [`${Math.floor(whole / 3600)} h`, `${Math.floor(whole / 60) % 60} min`, `${whole % 60} s`];
+  const length = whole < 120 ? exactDuration(seconds) : parts.filter(part => !part.startsWith('0')).join(' ');
+  return `${isLeast ? 'at least ' : isMost ? 'at most ' : ''}${length}`;
 }

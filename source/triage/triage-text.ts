@@ -8,7 +8,7 @@ import type {PossibleAction} from './possible-actions.ts';
 import {reachLines} from './reach.ts';
 import type {Past} from './read-past.ts';
 import type {StoryLine} from './story-line.ts';
-import {clockTime, dayTime} from './time-text.ts';
+import {clockTime, dayTime, gapLength} from './time-text.ts';
 import type {Witness} from './witnesses.ts';
 
 /** Whether the application can write. */
@@ -110,12 +110,12 @@ export function failoverWords(failover: Failover): {
   phases: readonly string[];
   loss: string;
 } {
-  const {cause, from, to, secondsWithoutWrites, isLeast, phases, dataLoss, reason} = failover;
+  const {cause, from, to, secondsWithoutWrites, phases, dataLoss, reason} = failover;
   const how = cause === 'drop' ? `removal of ${from}` : `${cause} from ${from}`;
   const writes =
     secondsWithoutWrites === null
       ? 'no node accepts writes yet'
-      : `no writes for ${isLeast ? 'at least ' : ''}${exactDuration(secondsWithoutWrites)}`;
+      : `no writes for ${gapLength(secondsWithoutWrites, failover)}`;
   const loss = {
     true: 'Acknowledged commits may be lost',
     false: 'No acknowledged commit is lost',

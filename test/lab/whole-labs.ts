@@ -14,5 +14,6 @@ export const longLabFiles = [
   'test/bootstrap/{bootstrap,interrupted,rebuild}.lab.test.ts',
   'test/commands/act.lab.test.ts',
   'test/lab/{bridge,lab,truth,two}.lab.test.ts',
+  'test/triage/report.lab.test.ts',
   'test/robot/{remote,stalled-terminal}.lab.test.ts',
 ];

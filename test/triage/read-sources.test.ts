@@ -1,6 +1,7 @@
 import {mkdirSync, utimesSync, writeFileSync} from 'node:fs';
 import {expect, onTestFinished, test} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
+import {copyMarks} from '../../source/logs/scripts/postgres-files.ts';
 import {readSources} from '../../source/triage/read-sources.ts';
 import {storyOf} from '../../source/triage/story.ts';
 import {fakeDocker} from '../docker/fake-docker.ts';
@@ -62,5 +63,6 @@ test('a server that died says why, in the log that it left in its stopped contai
   expect(copies.map(argv => argv.slice(-2))).toEqual([
     [`pg_node1:${fake.path('data/current_logfiles')}`, '-'],
     [`pg_node1:${fake.path('data/log/new.log')}`, '-'],
+    ...copyMarks.map(name => [`pg_node1:${fake.path(`data/${name}`)}`, '-']),
   ]);
 });

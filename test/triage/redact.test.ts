@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import {expect, test} from 'vitest';
-import {redact} from '../../source/triage/redact.ts';
+import {redact} from '../../source/triage/report/redact.ts';
 import {plantedSecrets} from './planted-secrets.ts';
 
 const secret = 'S3cr3t-hunter2';

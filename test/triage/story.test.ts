@@ -1,8 +1,10 @@
 import fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {AuditEntry} from '../../source/actions/audit-entries.ts';
+import {complaintsIn} from '../../source/cluster/complaints.ts';
 import {replicationStates} from '../../source/cluster/replication-state.ts';
 import type {ClusterEvent} from '../../source/cluster/snapshot.ts';
+import {levelOfServerLog} from '../../source/logs/severity.ts';
 import {runCommand} from '../../source/simulator/model/command.ts';
 import {commitStory} from '../../source/triage/commit-story.ts';
 import {type Story, storyOf} from '../../source/triage/story.ts';
@@ -154,6 +156,33 @@ test('an unknown fatal message stands as it is, without its password; what happe
   expect(textsOf(storyOf({events: [], logs}))).toEqual([
     'PostgreSQL on pg_node1: cannot use postgres://me:***@db/orders',
   ]);
+});
+
+describe('the words of a log', () => {
+  const told = (message: string, lines: readonly string[] = []) =>
+    textsOf(storyOf({events: [], logs: [{name: 'db', entry: anEntry(1, {message, lines})}]}));
+
+  test.each([
+    ['could not extend file "base/5/16384": No space left on device', 'the disk of db is full'],
+    ['could not write to file "pg_wal/xlogtemp.30": No space left on device', 'the disk of db is full'],
+    ['could not resize shared memory segment "/PostgreSQL.7" to 8388608 bytes: No space left on device', '/dev/shm'],
+    ['background worker "logical replication launcher" (PID 31) was terminated by signal 11: Segfault', 'signal 11'],
+    ["requested timeline 3 is not a child of this server's history", 'their data differs'],
+    ['database system was interrupted', 'recovers from a crash'],
+  ])('%s is told, but not where an application has written it', (message, words) => {
+    expect(told(message)).toEqual([expect.stringContaining(words)]);
+    for (const quoted of [`statement: select $$${message}`, `invalid input syntax for type date: "${message}"`]) {
+      expect(told(quoted)).toEqual([]);
+      expect(levelOfServerLog(quoted)).toBe('info');
+    }
+    expect(told(message, ['CONTEXT:  PL/pgSQL function f() line 3 at RAISE'])).toEqual([]);
+    const statement = `2026-01-15 03:12:10 UTC [7] LOG:  statement: select 'FATAL:  ${message}\n\tPANIC:  ${message}'`;
+    expect(complaintsIn(statement)).toEqual([]);
+  });
+
+  test('semaphores that run out are no full disk', () => {
+    expect(told('could not create semaphores: No space left on device')).toEqual([]);
+  });
 });
 
 const state = fc.constantFrom(...replicationStates);

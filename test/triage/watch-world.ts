@@ -5,7 +5,9 @@ import type {StorySources} from '../../source/triage/story.ts';
 import {entriesOf} from '../logs/read-entries.ts';
 
 /** Collects what a simulated cluster leaves behind from now on: the monitor's events, Docker's, and the logs. */
-export function watchWorld(world: World): {sources(): Required<Omit<StorySources, 'audit' | 'sights' | 'told'>>} {
+export function watchWorld(world: World): {
+  sources(): Required<Omit<StorySources, 'audit' | 'sights' | 'told' | 'gaps'>>;
+} {
   const observer = createObserver(world);
   const containers: NamedContainerEvent[] = [];
   world.listen(happening => {

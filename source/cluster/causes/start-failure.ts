@@ -1,7 +1,7 @@
 import {maskLine} from '../mask-passwords.ts';
 
-/** A line of PostgreSQL's log, also where pg_autoctl repeats it in its own. */
-const entryPattern = /^(.*?)\b(LOG|WARNING|ERROR|FATAL|PANIC|DETAIL|HINT|CONTEXT|STATEMENT|QUERY): {2}(.*)$/;
+/** A line of PostgreSQL's log, also where pg_autoctl repeats it in its own. A tab begins a further line of a statement. */
+const entryPattern = /^(?!\t)(.*?)\b(LOG|WARNING|ERROR|FATAL|PANIC|DETAIL|HINT|CONTEXT|STATEMENT|QUERY): {2}(.*)$/;
 
 /** These end one session or one attempt to connect, and never the server. */
 const ofOneConnection =

@@ -1,11 +1,11 @@
 import {gzipSync} from 'node:zlib';
-import {tar} from '../install/tar.ts';
+import {tar} from '../../install/tar.ts';
+import {possibleActions} from '../possible-actions.ts';
+import {eventFiles, type HostFiles} from '../read-files.ts';
+import {encodeSight} from '../recording.ts';
+import {triageDocument} from '../triage-document.ts';
 import {incidentReport, type ReportFacts, secretsWarning} from './incident-report.ts';
-import {possibleActions} from './possible-actions.ts';
-import {eventFiles, type HostFiles} from './read-files.ts';
-import {encodeSight} from './recording.ts';
 import {redact, type TextFile} from './redact.ts';
-import {triageDocument} from './triage-document.ts';
 
 /** All that a report can have in it. */
 type ReportSources = ReportFacts & {

@@ -1,38 +1,58 @@
-import type {Assessment} from '../cluster/assessment.ts';
-import {exactDuration} from '../cluster/duration.ts';
-import type {Snapshot} from '../cluster/snapshot.ts';
-import {maskEntry} from '../logs/log-entry.ts';
-import {safeLine} from '../text/safe-line.ts';
-import {waitLines} from './commit-story.ts';
-import type {Failover} from './failover-reason.ts';
-import type {NamedEntry} from './log-story.ts';
+import type {Assessment} from '../../cluster/assessment.ts';
+import {exactDuration} from '../../cluster/duration.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
+import {maskEntry} from '../../logs/log-entry.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {waitLines} from '../commit-story.ts';
+import type {Failover} from '../failover-reason.ts';
+import type {NamedEntry} from '../log-story.ts';
+import {reachLines} from '../reach.ts';
+import type {Past} from '../read-past.ts';
+import {clockTime, dayTime, gapLength} from '../time-text.ts';
+import {storyText} from '../triage-text.ts';
+import type {Witness} from '../witnesses.ts';
+import {chooseIncident, type Incident, incidentsOf} from './incidents.ts';
 import {escapeMarkdown} from './markdown.ts';
-import {reachLines} from './reach.ts';
-import type {Past} from './read-past.ts';
-import {clockTime, dayTime} from './time-text.ts';
-import {storyText} from './triage-text.ts';
-import type {Witness} from './witnesses.ts';
+import {causeOf, headlineOf, openingOf} from './opening.ts';
 
-export type ReportFacts = {snapshot: Snapshot; assessment: Assessment; past: Past; witnesses: readonly Witness[]};
+export type ReportFacts = {
+  snapshot: Snapshot;
+  assessment: Assessment;
+  past: Past;
+  witnesses: readonly Witness[];
+  /** A moment of the incident that is wanted, by the clock of the story; undefined: the newest one. */
+  at?: number | undefined;
+};
 
 /**
- * A post-mortem in Markdown, to be completed by a person: what nobody can read from a cluster is left open. With `secrets`, passwords in the
+ * A post-mortem of one incident in Markdown, to be completed by a person: what nobody can read from a cluster is left open. With `secrets`, passwords in the
  * logs are shown, and it says so.
  */
-export function incidentReport({snapshot, assessment, past, witnesses}: ReportFacts, secrets = false): string {
+export function incidentReport({snapshot, assessment, past, witnesses, at}: ReportFacts, secrets = false): string {
   const {cluster} = snapshot;
   const {verdict, findings} = assessment;
-  const {story, missing, since, now, sources} = past;
+  const {missing, now, sources, gaps} = past;
+  const incidents = incidentsOf({story: past.story, gaps, audit: sources.audit, now});
+  const incident = chooseIncident(incidents, at);
+  const {from, until} = incident ?? {from: past.since, until: now};
+  const story = {
+    lines: past.storySince(from).lines.filter(line => line.at <= until),
+    failovers: (incident?.all ?? []).flatMap(each => (each.kind === 'failover' ? each.failover : [])),
+  };
   const waits = waitLines(story.lines);
   const done = story.lines.filter(({source}) => source === 'operator');
+  const others = incidents.filter(each => each !== incident);
   return [
     `# Incident in ${plain(`${cluster.name}/${cluster.formation}`)}`,
-    `From ${dayTime(since)} to ${dayTime(now)}. All times are UTC.`,
     ...(secrets ? [`**${secretsWarning}**`] : []),
+    openingOf(incident, past).map(plain).join('\n'),
     '## Summary',
-    list([...summaryOf(story.failovers), `At the end of this report: ${verdict.level}. ${verdict.summary}`]),
-    '- Impact on users: ',
-    '- Cause: ',
+    list([
+      ...(incident === undefined ? [] : [`Cause, as far as the sources show it: ${causeOf(incident, story.lines)}`]),
+      `Now, at ${dayTime(now)}: ${verdict.level}. ${verdict.summary}`,
+      `This report covers ${dayTime(from)} to ${dayTime(until)}. All times are UTC`,
+      'Impact on users: ',
+    ]),
     '## Writes',
     story.failovers.length === 0
       ? 'The role of primary did not move.'
@@ -58,7 +78,10 @@ export function incidentReport({snapshot, assessment, past, witnesses}: ReportFa
     ),
     ...(past.reach.length === 0 ? [] : [list(reachLines(past.reach).map(line => line.trim()))]),
     '## From the logs',
-    excerpt(sources.logs, story.failovers, since, secrets),
+    excerpt(sources.logs, story.failovers, {from, until}, secrets),
+    ...(others.length === 0
+      ? []
+      : [`## Other incidents and planned work since ${dayTime(past.since)}`, others.map(otherLine).join('\n')]),
     ...(missing.length === 0
       ? []
       : ['## What could not be read', list(missing.map(({what, problem}) => `${what}: ${problem.message}`))]),
@@ -72,22 +95,13 @@ export function incidentReport({snapshot, assessment, past, witnesses}: ReportFa
 /** Stands wherever somebody may be about to pass such a report on. */
 export const secretsWarning = 'This report has passwords and keys in it. Do not pass it on.';
 
-function summaryOf(failovers: readonly Failover[]): readonly string[] {
-  const ended = failovers.flatMap(({secondsWithoutWrites}) => secondsWithoutWrites ?? []);
-  const total = ended.reduce((sum, seconds) => sum + seconds, 0);
-  const isLeast = failovers.some(({isLeast: least}) => least);
-  const lost = failovers.filter(({dataLoss}) => dataLoss.possible === true).length;
-  if (failovers.length === 0) return ['No switchover and no failover'];
-  return [
-    `No node accepted writes for ${isLeast ? 'at least ' : ''}${exactDuration(total)}, in ${failovers.length === 1 ? 'one interruption' : `${failovers.length} interruptions`}`,
-    ...(ended.length < failovers.length ? ['No node accepts writes yet'] : []),
-    lost === 0 ? 'No acknowledged commit is known to be lost' : 'Acknowledged commits may be lost',
-  ];
+function otherLine(incident: Incident): string {
+  return `- ${plain(headlineOf(incident))}. Its report: \`pgaf report --at "${dayTime(incident.first.from)}"\``;
 }
 
-function failoverRow({cause, from, to, writesEndedAt, secondsWithoutWrites, isLeast, dataLoss}: Failover) {
-  const lasted =
-    secondsWithoutWrites === null ? 'not over' : `${isLeast ? 'at least ' : ''}${exactDuration(secondsWithoutWrites)}`;
+function failoverRow(failover: Failover) {
+  const {cause, from, to, writesEndedAt, secondsWithoutWrites, dataLoss} = failover;
+  const lasted = secondsWithoutWrites === null ? 'not over' : gapLength(secondsWithoutWrites, failover);
   const loss = dataLoss.possible === null ? '?' : dataLoss.possible ? 'may be lost' : 'none lost';
   return [from, to ?? '?', dayTime(writesEndedAt), lasted, cause, `${loss}: ${dataLoss.because}`];
 }
@@ -103,7 +117,12 @@ const aroundMs = 30_000;
 const mostEntries = 150;
 
 /** Warnings and worse, those around the failovers if there were any. */
-function excerpt(logs: readonly NamedEntry[], failovers: readonly Failover[], since: number, secrets: boolean): string {
+function excerpt(
+  logs: readonly NamedEntry[],
+  failovers: readonly Failover[],
+  {from, until}: Pick<Incident, 'from' | 'until'>,
+  secrets: boolean,
+): string {
   const isNear = (at: number) =>
     failovers.length === 0 ||
     failovers.some(
@@ -111,7 +130,10 @@ function excerpt(logs: readonly NamedEntry[], failovers: readonly Failover[], si
         at >= writesEndedAt - aroundMs && at <= (endedAt ?? Number.POSITIVE_INFINITY) + aroundMs,
     );
   const found = logs
-    .filter(({entry}) => entry.order >= since && !['debug', 'info'].includes(entry.level) && isNear(entry.order))
+    .filter(
+      ({entry}) =>
+        entry.order >= from && entry.order <= until && !['debug', 'info'].includes(entry.level) && isNear(entry.order),
+    )
     .sort((one, other) => one.entry.order - other.entry.order);
   if (found.length === 0) return 'No warnings and no errors.';
   const shown = found.slice(0, mostEntries).map(({entry, name}) => {

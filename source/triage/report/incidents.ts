@@ -1,0 +1,120 @@
+import type {AuditEntry} from '../../actions/audit-entries.ts';
+import type {Failover} from '../failover-reason.ts';
+import type {Story} from '../story.ts';
+import type {StoryLine} from '../story-line.ts';
+import type {WriteGap} from '../write-gaps.ts';
+
+/** What happened at one time. Times are milliseconds since 1970; `until` is null while it lasts. */
+export type Occurrence = {from: number; until: number | null; isPlanned: boolean} & (
+  | {kind: 'failover'; failover: Failover}
+  /** Nobody could write, and the role of primary did not move. */
+  | {kind: 'gap'; gap: WriteGap}
+  | {kind: 'restore'}
+  /** Something failed, and nothing shows that writes stopped. */
+  | {kind: 'fault'; line: StoryLine}
+);
+
+/** Occurrences that belong together. The lines of a story from `from` to `until` tell of it, and of the recovery. */
+export type Incident = {first: Occurrence; all: readonly Occurrence[]; from: number; until: number};
+
+type IncidentSources = {story: Story; gaps: readonly WriteGap[]; audit: readonly AuditEntry[]; now: number};
+
+/** What follows an interruption this soon is a part of it. Milliseconds. */
+const soonMs = 120_000;
+/** The sources tell of the same moment this far apart. Milliseconds. */
+const marginMs = 15_000;
+/** A shorter time without writes is no incident. Milliseconds. */
+const briefMs = 2000;
+
+/** The incidents of a story, oldest first. Planned work is never a part of a failure. */
+export function incidentsOf(sources: IncidentSources): readonly Incident[] {
+  const incidents: Incident[] = [];
+  for (const occurrence of occurrencesOf(sources)) {
+    const last = incidents.at(-1);
+    const until = Math.min(sources.now, recoveredAt(occurrence, sources) + marginMs);
+    if (last !== undefined && continues(last, occurrence)) {
+      const all = [...last.all, occurrence];
+      const first = all.find(({kind}) => kind !== 'fault') ?? last.first;
+      incidents[incidents.length - 1] = {...last, first, all, until: Math.max(last.until, until)};
+      continue;
+    }
+    if (last !== undefined)
+      incidents[incidents.length - 1] = {...last, until: Math.min(last.until, occurrence.from - 1)};
+    const ended = Math.max(...(last?.all ?? []).map(({until}) => until ?? occurrence.from));
+    const from = Math.min(occurrence.from, Math.max(occurrence.from - marginMs, ended + 1));
+    incidents.push({first: occurrence, all: [occurrence], from, until});
+  }
+  return incidents;
+}
+
+/** The one around a moment, or the next one to it. Without a moment: the newest failure, else the newest planned work. */
+export function chooseIncident(incidents: readonly Incident[], at: number | undefined): Incident | undefined {
+  if (at === undefined) return incidents.findLast(({first}) => !first.isPlanned) ?? incidents.at(-1);
+  // A person names the second in which it began, which is how a report lists it.
+  const distance = ({first, until}: Incident) => Math.max(0, first.from - 1000 - at, at - until);
+  return incidents.toReversed().toSorted((one, other) => distance(one) - distance(other))[0];
+}
+
+function continues({first, all, until}: Incident, next: Occurrence): boolean {
+  if (next.kind === 'fault') return !first.isPlanned && next.from <= until;
+  if (first.isPlanned || next.isPlanned) return false;
+  // A person needs time to decide on a restore, and the cluster stays down until then.
+  if (next.kind === 'restore' && all.some(each => each.kind === 'gap' && !each.gap.sawEnd)) return true;
+  return all.some(each => next.from <= (each.until ?? Number.POSITIVE_INFINITY) + soonMs);
+}
+
+/** When the node that failed was back, or now. */
+function recoveredAt(occurrence: Occurrence, {story, now}: IncidentSources): number {
+  const {kind, from, until} = occurrence;
+  const node = kind === 'failover' ? occurrence.failover.from : kind === 'fault' ? occurrence.line.about : null;
+  if (node === null || until === null) return until ?? now;
+  const isBack = (line: StoryLine) =>
+    line.about === node && line.source === 'monitor' && line.tone === 'good' && line.until > from;
+  const back = story.lines.find(isBack);
+  return back === undefined ? now : Math.max(until, back.at > from ? back.at : back.until);
+}
+
+function occurrencesOf({story, gaps, audit, now}: IncidentSources): readonly Occurrence[] {
+  const runs = audit.flatMap(({line}) => {
+    const until = Date.parse(line.at);
+    const from = until - (line.durationSeconds ?? 0) * 1000;
+    return line.outcome === 'done' ? [{from, until, isRestore: isRestore(line)}] : [];
+  });
+  const isWork = (at: number) => runs.some(({from, until}) => at >= from - briefMs && at <= until);
+  const failovers = story.failovers.map((failover): Occurrence => {
+    const isPlanned =
+      (failover.cause === 'switchover' || failover.cause === 'maintenance') && failover.endedAt !== null;
+    return {kind: 'failover', failover, from: failover.writesEndedAt, until: failover.endedAt, isPlanned};
+  });
+  const restores = runs.filter(run => run.isRestore);
+  const stops = gaps
+    .filter(({from, until, why}) => why !== null && (until === null || until - from >= briefMs))
+    .filter(gap => !failovers.some(failover => overlaps(failover, gap, 0) && !outlasts(gap, failover, now)))
+    .map((gap): Occurrence => ({kind: 'gap', gap, from: gap.from, until: gap.until, isPlanned: isWork(gap.from)}));
+  const known = [
+    ...failovers,
+    ...stops,
+    ...restores.map(({from, until}): Occurrence => ({kind: 'restore', from, until, isPlanned: false})),
+  ];
+  const faults = story.lines
+    .filter(({source, tone, at}) => tone === 'bad' && (source === 'docker' || source === 'monitor') && !isWork(at))
+    .map((line): Occurrence => ({kind: 'fault', line, from: line.at, until: line.until, isPlanned: false}))
+    .filter(({from}) => !known.some(other => other.isPlanned && overlaps(other, {from, until: from}, marginMs)));
+  return [...known, ...faults].sort((one, other) => one.from - other.from);
+}
+
+type Span = {from: number; until: number | null};
+
+function overlaps(one: Span, other: Span, withinMs: number): boolean {
+  const end = ({until}: Span) => (until ?? Number.POSITIVE_INFINITY) + withinMs;
+  return one.from <= end(other) && other.from <= end(one);
+}
+
+/** The application could not write for long before the failover, or after it. */
+function outlasts(gap: Span, failover: Span, now: number): boolean {
+  return gap.from < failover.from - marginMs || (gap.until ?? now) > (failover.until ?? now) + marginMs;
+}
+
+function isRestore({action, options}: AuditEntry['line']): boolean {
+  return action === 'bootstrap' && options.some(option => option.startsWith('restore '));
+}

@@ -1,0 +1,110 @@
+import type {Past} from '../read-past.ts';
+import type {StoryLine} from '../story-line.ts';
+import {dayTime, gapLength} from '../time-text.ts';
+import type {Incident, Occurrence} from './incidents.ts';
+
+/** What failed, how long the application could not write, and what was lost. */
+export function openingOf(incident: Incident | undefined, past: Past): readonly string[] {
+  if (incident === undefined) {
+    return [
+      `pgaf found no failure and no switchover since ${dayTime(past.since)}.`,
+      'Nothing shows that the application could not write.',
+      recreation(past, past.since, past.now) ?? 'Nothing shows that a commit was lost.',
+    ];
+  }
+  return [`${headlineOf(incident)}.`, writesOf(incident, past.now), lossOf(incident, past)];
+}
+
+/** What happened, and when. */
+export function headlineOf({first}: Incident): string {
+  return `At ${dayTime(first.from)}, ${whatHappened(first)}`;
+}
+
+function whatHappened(occurrence: Occurrence): string {
+  switch (occurrence.kind) {
+    case 'failover': {
+      const {cause, from, to} = occurrence.failover;
+      const what = {
+        failover: `the primary ${from} failed`,
+        switchover: `a switchover from ${from} began`,
+        maintenance: `the maintenance of the primary ${from} began`,
+        drop: `the primary ${from} was removed`,
+      }[cause];
+      return `${what}, and ${to === null ? 'no node has taken over yet' : to === from ? 'it came back' : `${to} took over`}`;
+    }
+    case 'gap':
+      return `${occurrence.gap.sawBegin ? 'writes stopped' : 'pgaf found that writes had stopped'}: ${occurrence.gap.why}`;
+    case 'restore':
+      return 'the restore of the cluster from a backup began';
+    case 'fault':
+      return `a part of the cluster failed: ${occurrence.line.text}`;
+  }
+}
+
+function writesOf({all}: Incident, now: number): string {
+  const stops = all.filter(({kind}) => kind !== 'fault');
+  const [first] = stops;
+  if (first === undefined) return 'Nothing shows that the application could not write.';
+  let ms = 0;
+  let end = first.from;
+  for (const {from, until} of stops) {
+    ms += Math.max(0, (until ?? now) - Math.max(from, end));
+    end = Math.max(end, until ?? now);
+  }
+  const isLeast = stops.some(stop => {
+    if (stop.kind === 'restore') return stop === first;
+    return stop.kind === 'gap'
+      ? !stop.gap.sawBegin || !stop.gap.sawEnd
+      : stop.kind === 'failover' && stop.failover.isLeast;
+  });
+  const isMost = stops.some(stop => stop.kind === 'failover' && stop.failover.isMost);
+  const own = stops.length === 1 && first.kind === 'failover' ? first.failover.secondsWithoutWrites : null;
+  const length = gapLength(own ?? ms / 1000, {isLeast, isMost});
+  if (stops.some(({until}) => until === null)) {
+    return ms < 1000 && isLeast
+      ? 'The application cannot write now, and pgaf does not know since when.'
+      : `The application cannot write now, and has not been able to for ${length}.`;
+  }
+  const inParts = ms < end - first.from - 1000 ? ' in total' : '';
+  return `The application could not write for ${length}${inParts}, until ${dayTime(end)}.`;
+}
+
+function lossOf({all, from, until}: Incident, past: Past): string {
+  if (all.some(({kind}) => kind === 'restore'))
+    return 'The cluster was restored from a backup, so every commit after that backup is lost.';
+  const recreated = recreation(past, from, until);
+  if (recreated !== undefined) return recreated;
+  const losses = all.flatMap(each => (each.kind === 'failover' ? each.failover.dataLoss : []));
+  const worst = losses.find(({possible}) => possible) ?? losses.find(({possible}) => possible === null) ?? losses[0];
+  if (worst === undefined) {
+    return all.some(each => each.until === null)
+      ? 'Whether commits are lost is not known yet.'
+      : 'The primary stayed the same, and nothing shows that a commit was lost.';
+  }
+  if (worst.possible === null) return `Whether commits are lost is not known: ${worst.because}.`;
+  return `${worst.possible ? 'Acknowledged commits may be lost' : 'No acknowledged commit was lost'}: ${worst.because}.`;
+}
+
+/** A restore from another machine is in no audit log here. It creates a new monitor, whose events begin at 1. */
+function recreation({sources}: Past, from: number, until: number): string | undefined {
+  const [first] = sources.events;
+  if (first?.id !== 1 || first.at < from || first.at > until) return undefined;
+  return `The monitor was created at ${dayTime(first.at)}: if the cluster was restored from a backup then, every commit after that backup is lost.`;
+}
+
+/** How many facts stand for the cause. */
+const mostFacts = 3;
+
+/** The first signs of an incident, and what Docker reported of the failed node, which is often known only later. These are facts, and no diagnosis. */
+export function causeOf({first}: Incident, lines: readonly StoryLine[]): string {
+  const node = first.kind === 'failover' ? first.failover.from : null;
+  const reason = first.kind === 'failover' ? first.failover.reason : first.kind === 'gap' ? first.gap.why : null;
+  if (first.isPlanned) return `planned work${reason === null ? '' : `: ${reason}`}`;
+  const bad = lines.filter(({tone, text}) => tone === 'bad' && !text.startsWith('failover:'));
+  const signs = bad.filter(
+    ({about, at}) => (node === null || about === node || about === null) && at <= (first.until ?? at),
+  );
+  const ends = bad.filter(({source, about}) => source === 'docker' && about === node).slice(0, 1);
+  const texts = [...[reason ?? []].flat(), ...[...ends, ...signs].map(({text}) => text)];
+  return [...new Set(texts)].slice(0, mostFacts).join('; ') || 'the sources that pgaf could read do not show it';
+}
