@@ -47,7 +47,8 @@ export async function preferredAlgorithms(settings: HostSettings): Promise<Outco
     );
   }
   const name = nameOf(settings);
-  const types = knownKeyTypes(known.value, name);
+  const byAddress = knownKeyTypes(known.value, name);
+  const types = byAddress.length > 0 ? byAddress : knownKeyTypes(known.value, typedNameOf(settings));
   // A host on another port may be known by its usual port's key.
   const usual =
     types.length === 0 && settings.hostKeyAlias === undefined
@@ -89,7 +90,10 @@ async function judge(settings: HostSettings, key: Buffer): Promise<Outcome<HostK
   const lines = await readKnownHosts(settings.knownHostsFiles);
   if (!lines.ok) return lines;
   const verdict = judgeHostKey(lines.value, nameOf(settings), key);
-  const trusted = verdict.kind === 'unknown' && trustedForNow.get(nameOf(settings))?.equals(key) === true;
+  if (verdict.kind !== 'unknown') return good(verdict);
+  const trusted =
+    trustedForNow.get(nameOf(settings))?.equals(key) === true ||
+    judgeHostKey(lines.value, typedNameOf(settings), key).kind === 'known';
   return good(trusted ? {kind: 'known'} : verdict);
 }
 
@@ -197,6 +201,11 @@ function shortFingerprint(key: Buffer): string {
 
 function nameOf(settings: HostSettings): string {
   return knownHostsName(settings.address, settings.port, settings.hostKeyAlias);
+}
+
+/** Somebody who has typed `ssh NAME` has the key under that name, also when the configuration gives the host an address. */
+function typedNameOf({name, port, hostKeyAlias}: HostSettings): string {
+  return knownHostsName(name, port, hostKeyAlias);
 }
 
 function shortType(key: Buffer): string {

@@ -125,6 +125,11 @@ describe.skipIf(!ready)('the host key of a server', () => {
     expect(await firstResult(open(settings(knownHosts, ...global.knownHostsFiles)))).toBeUndefined();
   });
 
+  test('may be known under the name of the host, although the configuration gives its address', async () => {
+    const byName = await known(`[db.04-1]:${sshd.port} ${sshd.hostKeys.ecdsa}\n`);
+    expect(await firstResult(open({...byName, name: 'db.04-1'}))).toBeUndefined();
+  });
+
   test('may be known by an alias', async () => {
     const alias = await known(`bastion ${sshd.hostKeys.ed25519}\n`);
     expect(await firstResult(open({...alias, hostKeyAlias: 'bastion'}))).toBeUndefined();
