@@ -10,15 +10,15 @@ clusters:
     # production puts PROD into the header and asks for typed confirmations.
     environment: production
     # formation: default
-    # image: citusdata/pg_auto_failover:15
+    # image: pgaf-postgres:15                # pgaf builds this one and pgaf-postgres:17; any other is pulled
     # readOnly: true                         # refuse everything that changes the cluster
     # onChange: [/usr/local/bin/tell-the-team]   # run here when the verdict changes; it reads what `pgaf status --json` prints
     #   (or an address that gets the same as JSON: https://example.com/hook; or {environment: PGAF_HOOK}, a variable that holds it)
     # bell: false                            # the console rings no bell when the verdict changes
     # windowTitle: false                     # the console does not show the verdict in the title of its window
-    # How `pgaf bootstrap` creates it. Every key has a default, shown here.
+    # How `pgaf bootstrap` creates it. Every key has a default. Without `bootstrap:` a cluster that exists keeps its settings.
     # bootstrap:
-    #   folder: /opt/pgaf                    # on each host: the Compose file, the start script, the passwords (mode 600)
+    #   folder: /opt/pgaf                    # on each host: the Compose file, the start script, the passwords; without root ~/pgaf/orders
     #   numberSyncStandbys: 1
     #   authentication: scram-sha-256        # or md5, trust
     #   ssl: self-signed                     # or none; verify-ca and verify-full with certificates of your own:
@@ -27,6 +27,9 @@ clusters:
     #   parameters: {shared_buffers: 1GB}    # of PostgreSQL on the data nodes
     #   hba: ['hostssl all all 10.8.0.0/16 scram-sha-256']
     #   database: {name: orders, user: orders, from: [10.0.0.0/8]}
+    #   databases: [{name: billing, user: billing}]   # of further applications
+    #   locale: en_US.UTF-8                  # how new databases sort; default C.UTF-8
+    #   shmSize: 2g                          # /dev/shm; default: half of the memory
     #   memory: 4g                           # limit of each container
     #   patienceSeconds: 60
     # Commands of your own: a key, a word after `:` and after `pgaf`, confirmed by their tier (read, reversible, service, destructive).
@@ -40,6 +43,7 @@ clusters:
       # A name is what ssh takes: an alias of ~/.ssh/config works as is. What is not given here comes from ssh_config.
       - name: ubuntu24.04-1
         address: 10.0.0.11
+        # clusterAddress: 192.168.0.11       # where the other VMs reach it, if not at `address`
         # port: 22
         # user: ubuntu
         # identityFile: ~/.ssh/id_ed25519    # one or a list; relative to this file

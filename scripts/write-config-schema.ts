@@ -1,9 +1,11 @@
 import {execFileSync} from 'node:child_process';
 import {writeFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
+import {dockerfile} from '../source/bootstrap/files/own-image.ts';
 import {configurationSchemaText} from '../source/config/configuration-schema.ts';
 
-// Run after every change of source/config/configuration-schema.ts; a test fails while the file is behind.
+// Run after every change of the schema or of the Dockerfile in source; a test fails while a file is behind.
+writeFileSync(new URL('../config/Dockerfile', import.meta.url), dockerfile);
 const file = fileURLToPath(new URL('../config/cluster.schema.json', import.meta.url));
 writeFileSync(file, configurationSchemaText());
 execFileSync(fileURLToPath(new URL('../node_modules/.bin/biome', import.meta.url)), ['format', '--write', file], {

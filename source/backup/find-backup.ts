@@ -1,9 +1,12 @@
 import {join, resolve} from 'node:path';
-import {bad, type Outcome} from '../cluster/problem.ts';
+import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {listBackups} from './list-backups.ts';
 import {readBackup, type StoredBackup} from './stored-backup.ts';
 
-/** The backup that a word means: its folder, or the name of one in the default folder. */
+/** The backup that a word means: its folder, the name of one in the default folder, or `latest`. */
 export async function findBackup(word: string, defaultFolder: string): Promise<Outcome<StoredBackup>> {
+  const [latest] = word === 'latest' ? (await listBackups(defaultFolder)).backups : [];
+  if (latest !== undefined) return good(latest);
   const folder = word.includes('/') ? resolve(word) : join(defaultFolder, word);
   const found = await readBackup(folder);
   if (found === undefined)

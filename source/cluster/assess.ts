@@ -40,11 +40,15 @@ export function* assessInSteps(snapshot: Snapshot, now: number): Steps<Assessmen
   const reachable = withoutGoneMachine(evidence);
   const findings = found.map(each => written({...each, remedy: typed(typable(reachable(each.remedy)))}));
   yield;
-  return orNothingCreated(snapshot, {
-    verdict: plainVerdict(verdictOf(evidence, situations, findings)),
-    nodes,
-    findings,
-  });
+  return orNothingCreated(
+    snapshot,
+    {
+      verdict: plainVerdict(verdictOf(evidence, situations, findings)),
+      nodes,
+      findings,
+    },
+    now,
+  );
 }
 
 /** In a formation of several groups the nodes of one stand together; else they stay as they are, as those in the configuration do. */

@@ -48,6 +48,10 @@ export type Flags = {
   changeAddresses: boolean;
   rotatePasswords: boolean;
   ssl: boolean;
+  removeAccess: boolean;
+  keepPassword: boolean;
+  details: boolean;
+  database: string | undefined;
   teardown: string | undefined;
   restore: string | undefined;
   rate: string | undefined;

@@ -15,6 +15,8 @@ import {problemLines} from './problem-lines.ts';
 
 export type BootstrapOptions = {
   plan: boolean;
+  /** Every check, file and command is printed, not the short plan. */
+  details?: boolean;
   yes: boolean;
   /** Continue even if the audit log cannot be written, or while another console acts. */
   force: boolean;
@@ -30,16 +32,20 @@ export type BootstrapRecords = ActRecord & {recordBootstrap(record: BootstrapRec
 
 /** The same with the data of a backup. */
 export async function restoring(
-  {cluster, configuration, collector}: Work,
+  {configuration, collector}: Work,
   found: Found,
   word: string,
+  keepPassword?: boolean,
 ): Promise<Outcome<Found>> {
+  const {cluster} = found;
   const backup = await findBackup(word, backupsFolder(cluster.name, process.env));
   if (!backup.ok) return backup;
   const docker = dockerByHost(configuration);
   const restoredFrom = await readRestoredFrom(cluster, collector.host, docker);
   const monitor = current(collector.snapshot().monitor);
-  return good(withRestore(found, cluster, backup.value, {surveys: found.surveys, monitor, docker, restoredFrom}));
+  return good(
+    withRestore(found, cluster, backup.value, {surveys: found.surveys, monitor, docker, restoredFrom, keepPassword}),
+  );
 }
 
 export function complain(problem: Problem, status: number, io: CommandIo): number {

@@ -9,7 +9,16 @@ import {type DesiredCluster, desiredCluster, hostsOf} from '../bootstrap/files/d
 import {makeSecrets} from '../bootstrap/files/secrets.ts';
 import {givenOptions} from '../bootstrap/files/wishes.ts';
 import type {BootstrapPlan} from '../bootstrap/plan/plan.ts';
-import {checkLines, nothingToDo, planLines} from '../bootstrap/plan/plan-text.ts';
+import {inOrder} from '../bootstrap/plan/plan-sentences.ts';
+import {
+  checkMatrix,
+  nothingToDo,
+  planLines,
+  refusedLine,
+  shortMatrix,
+  shortPlanLines,
+  wrongLines,
+} from '../bootstrap/plan/plan-text.ts';
 import {withoutSecrets} from '../bootstrap/plan/shown-step.ts';
 import {notServing} from '../bootstrap/survey/membership.ts';
 import {fewNames} from '../cluster/few-names.ts';
@@ -27,12 +36,12 @@ import {actionDocument} from './action-document.ts';
 import {planLines as actionLines} from './action-text.ts';
 import {apply} from './bootstrap-apply.ts';
 import {type Change, changesOf, makeChanges, openChange, openForgetting, run} from './bootstrap-changes.ts';
-import {hostPrefix, refusalLines} from './bootstrap-refusal.ts';
 import {type BootstrapOptions, type BootstrapRecords, complain, restoring, type Work} from './bootstrap-work.ts';
 import type {CommandIo} from './command-io.ts';
 import {confirmOnTerminal} from './confirm-on-terminal.ts';
-import {configurationStatus, unreachableStatus} from './exit-status.ts';
+import {configurationStatus, unreachableStatus, usageStatus} from './exit-status.ts';
 import {alsoActs} from './follow-action.ts';
+import {newestKnown} from './newest-backup.ts';
 import {teardownCommand} from './teardown.ts';
 
 const {done, refused} = actionStatus;
@@ -53,25 +62,36 @@ export async function bootstrap(
   const io: CommandIo = {...others, stderr: plain(stderr)};
   // The plan is what was asked for, so that it can be piped.
   const print = options.plan && !options.json ? plain(io.stdout) : io.stderr;
+  if (options.keepPassword === true && options.restore === undefined)
+    return complain({kind: 'configuration', message: '--keep-password belongs to --restore BACKUP'}, usageStatus, io);
   const desired = desiredCluster(configuration);
   if (!desired.ok) return complain(desired.problem, configurationStatus, io);
   const cluster = desired.value;
   const {readOnly, teardown} = options;
   if (cluster.misfit !== undefined && teardown !== undefined) return complain(cluster.misfit, configurationStatus, io);
   const collector = collect(configuration, {now: Date.now, random: Math.random, ask: io.ask, readOnly});
-  const {changeAddresses} = options;
+  const {changeAddresses, rolling, removeAccess = false} = options;
   const edges: BootstrapWork['edges'] = {
     host: collector.host,
     snapshot: collector.snapshot,
     subscribe: listener => collector.subscribe(listener),
     ownDocker: ownDocker(process.env),
+    lastBackup: () => newestKnown(configuration),
     random: randomBytes,
     now: Date.now,
     elapsed: () => performance.now(),
     record: record.recordBootstrap,
   };
   const fresh = makeSecrets(randomBytes);
-  const work: Work = {cluster, configuration, collector, fresh, record, changeAddresses, edges};
+  const work: Work = {
+    cluster,
+    configuration,
+    collector,
+    fresh,
+    record,
+    wishes: {changeAddresses, rolling, removeAccess},
+    edges,
+  };
   try {
     io.stderr(`Connecting to ${fewNames(hostsOf(cluster))}\n`);
     await collector.settled(answerMs);
@@ -79,7 +99,10 @@ export async function bootstrap(
     io.stderr('Checking Docker, ports, disks, memory, clocks and the network between the hosts\n');
     const looked = await look(work, options);
     if (looked.misfit !== undefined) return complain(looked.misfit, configurationStatus, io);
-    const restored = options.restore === undefined ? good(looked) : await restoring(work, looked, options.restore);
+    const restored =
+      options.restore === undefined
+        ? good(looked)
+        : await restoring(work, looked, options.restore, options.keepPassword);
     if (!restored.ok) return complain(restored.problem, configurationStatus, io);
     const found = restored.value;
     const {surveys, plan, checks} = found;
@@ -100,7 +123,14 @@ export async function bootstrap(
       const shown = (run: ActionRun) => actionLines(run, situationsOf(configuration, collector)());
       const first = forgetting === undefined ? [] : [...shown(forgetting), ''];
       const last = changes.flatMap(each => ['', ...shown(each)]);
-      print(`${[...checkLines(checks, hostsOf(cluster)), '', ...first, ...planLines(plan), ...last].join('\n')}\n`);
+      const hosts = inOrder(hostsOf(cluster));
+      const matrix = (options.details ? checkMatrix : shortMatrix)(checks, hosts);
+      const steps = options.details ? planLines(plan) : shortPlanLines(plan, hosts);
+      // What has failed stands at the end.
+      const warnings = wrongLines(checks.filter(({result}) => result === 'warn'));
+      const more = options.details || plan.steps.length === 0 ? [] : ['--details shows every check, file and command.'];
+      const lines = [...matrix, ...warnings, '', ...first, ...steps, ...more, ...last];
+      print(`${lines.join('\n')}\n`);
     }
     const allChecks: BootstrapRecord['checks'] = [...checks, ...actions.flatMap(each => each.checks)];
     const what = {options: givenOptions(options), forced: options.force, checks: allChecks, steps: plan.steps};
@@ -110,10 +140,10 @@ export async function bootstrap(
     };
     const refusals = allChecks.filter(check => check.result === 'fail');
     const [first] = refusals;
-    // The plan may be long: what is missing stands at its end again.
-    if (first !== undefined) print(`\n${refusalLines(refusals).join('\n')}\n`);
+    if (first !== undefined) print(`\n${[...wrongLines(refusals), refusedLine(refusals)].join('\n')}\n`);
     if (surveys.every(survey => survey.unreachable !== undefined)) return unreachableStatus;
-    if (first !== undefined) return refuse(`${hostPrefix(first)}${checkSentence(first)}`);
+    if (first !== undefined)
+      return refuse(`${first.host === undefined ? '' : `${first.host}: `}${checkSentence(first)}`);
     const nothing = plan.steps.length === 0 && actions.length === 0;
     const coming = notServing(cluster, current(collector.snapshot().monitor)).map(({container}) => container);
     if (nothing && coming.length === 0) {
@@ -148,7 +178,7 @@ export async function bootstrap(
     };
     const agrees = async (rest: BootstrapPlan) => {
       if (!nothing || rest.steps.length === 0) return true;
-      io.stderr(`The nodes are up. More changes are needed:\n${planLines(rest).join('\n')}\n`);
+      io.stderr(`The nodes are up. More changes are needed:\n${shortPlanLines(rest).join('\n')}\n`);
       return !readOnly && (options.yes || (await confirmed(cluster, io)) === 'yes');
     };
     return await whileLocked(lock, options.force, refuseLocked, () =>

@@ -2,7 +2,7 @@ import type {ClusterConfiguration} from '../config/configuration.ts';
 import {findConnection} from '../connect/find-connection.ts';
 import {type Handover, handoverOf} from '../connect/handover.ts';
 import {handoverDocument} from '../connect/handover-document.ts';
-import {handoverLines, passwordLines} from '../connect/handover-text.ts';
+import {handoverLines} from '../connect/handover-text.ts';
 import type {KnownBackup} from '../connect/last-backup.ts';
 import {safeLine} from '../text/safe-line.ts';
 import {collect} from '../watch/collect.ts';
@@ -15,13 +15,18 @@ import {newestKnown} from './newest-backup.ts';
 /** `pgaf connect`: what an application needs to reach the cluster. 69 when no host is reachable. */
 export async function connect(
   configuration: ClusterConfiguration,
-  {json, showPassword, readOnly}: {json: boolean; showPassword: boolean; readOnly: boolean},
+  {
+    json,
+    showPassword,
+    readOnly,
+    database,
+  }: {json: boolean; showPassword: boolean; readOnly: boolean; database?: string | undefined},
   io: CommandIo,
 ): Promise<number> {
   const collector = collect(configuration, {now: Date.now, random: Math.random, ask: io.ask, readOnly});
   try {
     await collector.settled(answerMs);
-    const handover = await currentHandover(configuration, collector);
+    const handover = await currentHandover(configuration, collector, database);
     const newest = await newestKnown(configuration);
     if (json)
       io.stdout(`${JSON.stringify(handoverDocument(configuration, handover, showPassword, newest), null, 2)}\n`);
@@ -42,8 +47,16 @@ export async function connectLines(
   return shownLines(configuration, handover, await newestKnown(configuration), false);
 }
 
-async function currentHandover(configuration: ClusterConfiguration, collector: Collector) {
-  return handoverOf(configuration, await findConnection(configuration, collector.snapshot(), collector.host));
+async function currentHandover(
+  configuration: ClusterConfiguration,
+  collector: Collector,
+  database?: string,
+): Promise<Handover> {
+  return handoverOf(
+    configuration,
+    await findConnection(configuration, collector.snapshot(), collector.host, database),
+    database,
+  );
 }
 
 /** Hosts and the monitor are the source of most of it, so no line may control the terminal. */
@@ -53,7 +66,5 @@ export function shownLines(
   newest: KnownBackup | undefined,
   showPassword: boolean,
 ): readonly string[] {
-  const secret = showPassword ? passwordLines(handover) : [];
-  const lines = handoverLines(configuration, handover, Date.now(), newest);
-  return [...lines, ...(secret.length === 0 ? [] : ['', ...secret])].map(safeLine);
+  return handoverLines(configuration, handover, Date.now(), newest, showPassword).map(safeLine);
 }

@@ -44,6 +44,8 @@ export type ConsoleOptions = {
   recordSession: RecordSession;
   /** Writes bootstraps down. */
   recordBootstrap(record: BootstrapRecord): Outcome<void>;
+  /** The cluster as its file describes it now; absent where there is no file. */
+  readAgain?: () => Promise<Outcome<ClusterConfiguration>>;
   /** What was done since a moment of this machine's clock. */
   audit?: ReadAudit;
   /** What keys do beside those of the console itself. */
@@ -139,6 +141,8 @@ export async function openConsole(
         random: randomBytes,
         elapsed: () => performance.now(),
         record: options.recordBootstrap,
+        readAgain: options.readAgain,
+        ...(environment.lastBackup && {lastBackup: environment.lastBackup}),
       }),
     probe: probeWrites,
     page: pieces => openPager(pieces, terminal, process.env),

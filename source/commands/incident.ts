@@ -14,6 +14,7 @@ import {collect} from '../watch/collect.ts';
 import type {Collector} from '../watch/collector.ts';
 import {auditFileOf} from './audit-edge.ts';
 import type {CommandIo} from './command-io.ts';
+import {withFormerBackup} from './newest-backup.ts';
 
 /** One look at a cluster, and then at what has happened to it. */
 type Incident = {
@@ -45,8 +46,8 @@ export async function withIncident<T>(
     const giveUpAt = performance.now() + timeout * 1000;
     await collector.settled(timeout * 1000);
     await collector.identified(Math.min(identityMs, Math.max(0, giveUpAt - performance.now())));
+    const snapshot = await withFormerBackup(cluster, collector.snapshot());
     const now = Date.now();
-    const snapshot = collector.snapshot();
     const assessment = assess(snapshot, now);
     return await use({
       ...{snapshot, assessment, now, docker, collector},

@@ -6,9 +6,13 @@ import {size} from '../cluster/size.ts';
 import {findConfiguration} from '../config/find-configuration.ts';
 import {parseHop} from '../config/jump-chain.ts';
 import {type LoadOptions, loadConfiguration, optionsReader} from '../config/load-configuration.ts';
+import {parseConfiguration} from '../config/parse-configuration.ts';
+import {readTextFile} from '../config/read-text-file.ts';
 import {resolveHost} from '../config/resolve-host.ts';
+import {bringConfiguration, portableConfiguration} from '../install/bring-configuration.ts';
 import {archiveName, type HostSurvey, installArchive, surveyForInstallation} from '../install/install-on-host.ts';
 import {programArchive} from '../install/program-archive.ts';
+import type {HostConnection} from '../ssh/host-connection.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
 import {openHost} from '../ssh/keep-connected.ts';
 import {safeLine} from '../text/safe-line.ts';
@@ -46,7 +50,7 @@ export async function installOn(given: InstallOn, io: CommandIo): Promise<number
     const before = survey.value.installed;
     if (before?.name === archiveName(archive.value)) {
       io.stdout(`${given.host} has this version already: pgaf ${safeLine(before.version)}\n`);
-      return 0;
+      return await sendConfiguration(host, given, io);
     }
     const outcome = await installArchive(
       host,
@@ -68,10 +72,40 @@ export async function installOn(given: InstallOn, io: CommandIo): Promise<number
       `start it: ssh -t ${given.host} ${inPath ? 'pgaf' : command}`,
     ];
     io.stdout(`${lines.map(safeLine).join('\n')}\n`);
-    return 0;
+    return await sendConfiguration(host, given, io);
   } finally {
     await host.close();
   }
+}
+
+/** Sends the clusters that have this host, so that pgaf there knows their settings. Gives the exit status. */
+async function sendConfiguration(
+  connection: HostConnection,
+  {host, cluster, load}: InstallOn,
+  io: CommandIo,
+): Promise<number> {
+  const loaded = await loadConfiguration(load);
+  // A configuration that is wrong has ended the command before.
+  if (!loaded.ok) return 0;
+  const {file} = loaded.value;
+  const clusters = loaded.value.clusters.filter(({name, hosts}) =>
+    cluster === undefined ? hosts.some(each => each.name === host) : name === cluster,
+  );
+  if (clusters.length === 0) return 0;
+  const text = await readTextFile(file, file);
+  const parsed = text.ok ? parseConfiguration(text.value, file) : text;
+  const brought = parsed.ok
+    ? await bringConfiguration(connection, portableConfiguration(parsed.value.content, clusters))
+    : parsed;
+  if (!brought.ok) return complain(brought.problem, 1, io);
+  const lines = brought.value.isWritten
+    ? [
+        `the configuration of ${clusters.map(({name}) => name).join(', ')} is in ${brought.value.file} there, without your keys and onChange`,
+        'pgaf there needs an SSH key for the hosts: `ssh -A` lends it those of your agent',
+      ]
+    : [`${brought.value.file} was written or changed there, and stays as it is`];
+  io.stdout(`${lines.map(safeLine).join('\n')}\n`);
+  return 0;
 }
 
 /** By the configuration where it has the host, else as ssh reaches it: this works without any configuration. */

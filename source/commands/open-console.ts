@@ -1,6 +1,6 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {ClusterConfiguration, ConsoleSettings} from '../config/configuration.ts';
-import {openOwnConfiguration} from '../config/load-cluster.ts';
+import {loadCluster, openOwnConfiguration} from '../config/load-cluster.ts';
 import type {OpenedCluster, OpenedConfiguration} from '../config/load-configuration.ts';
 import {selectCluster, withSelection} from '../config/select-cluster.ts';
 import {stateFolder} from '../config/state-folder.ts';
@@ -58,7 +58,7 @@ function withFlags({configuration, withHosts}: OpenedCluster, flags: Flags): Ope
 /** What the console of a cluster is opened with; a problem when its actions or the chosen keys clash. */
 function optionsOf(
   cluster: ClusterConfiguration,
-  {readOnly, color, logFile, config}: Flags,
+  {readOnly, color, logFile, config, formation}: Flags,
   settings: ConsoleSettings,
 ): Outcome<ConsoleOptions & {commands: readonly PromptCommand[]}> {
   const found = kindsWithKeys(cluster, settings);
@@ -67,6 +67,7 @@ function optionsOf(
   return good({
     recordings: recordingFolder(stateFolder(process.env), cluster.name),
     commands: [configCommand(cluster, config)],
+    readAgain: () => loadCluster({config, formation, cluster: cluster.name}),
     ...{readOnly, color, logFile, settings: {...settings, keys}, kinds},
     ...auditEdge(cluster, process.env),
   });

@@ -95,11 +95,23 @@ export const options = {
     default: false,
     help: 'register the nodes and the monitor at the addresses in the configuration',
   },
+  removeAccess: {
+    type: 'boolean',
+    default: false,
+    help: 'lock out applications whose database or addresses are no longer in the configuration',
+  },
+  keepPassword: {
+    type: 'boolean',
+    default: false,
+    help: 'with --restore: the application keeps the password that it has in the backup',
+  },
+  details: {type: 'boolean', default: false, help: 'show every check, file and command of the plan'},
+  database: {type: 'string', takes: 'NAME', help: 'the database of another application than the first'},
   teardown: {type: 'string', takes: 'CLUSTER', help: 'delete that cluster with its data, passwords and files'},
   restore: {
     type: 'string',
     takes: 'BACKUP',
-    help: 'create the cluster with the data of a backup: a name that `pgaf backup list` shows, or a folder',
+    help: 'create the cluster with the data of a backup: latest, a name that `pgaf backup list` shows, or a folder',
   },
   rate: {type: 'string', takes: 'RATE', help: 'copy at most this much per second, such as 50M or 800k'},
   scenario: {

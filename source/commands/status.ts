@@ -6,6 +6,7 @@ import {safeLine} from '../text/safe-line.ts';
 import {collect} from '../watch/collect.ts';
 import type {CommandIo} from './command-io.ts';
 import {exitStatus} from './exit-status.ts';
+import {withFormerBackup} from './newest-backup.ts';
 import {changeHook} from './on-change.ts';
 import {asTypedInShell} from './shell-words.ts';
 import {statusText} from './status-text.ts';
@@ -28,9 +29,9 @@ export async function status(
     cluster.onChange === undefined || !watches
       ? () => undefined
       : changeHook(cluster.onChange, ({message}) => io.stderr(`pgaf: ${safeLine(message)}\n`));
-  const print = () => {
+  const print = async () => {
+    const snapshot = await withFormerBackup(cluster, collector.snapshot());
     const now = Date.now();
-    const snapshot = collector.snapshot();
     const assessment = assess(snapshot, now);
     hook({snapshot, assessment, now});
     const condition = conditionOf(assessment);
@@ -48,10 +49,10 @@ export async function status(
     const giveUpAt = performance.now() + options.timeout * 1000;
     await collector.settled(options.timeout * 1000);
     await collector.identified(Math.min(identityMs, Math.max(0, giveUpAt - performance.now())));
-    let last = print();
+    let last = await print();
     while (watches && !io.signal.aborted) {
       await io.sleep(watchMs);
-      if (!io.signal.aborted) last = print();
+      if (!io.signal.aborted) last = await print();
     }
     return last;
   } finally {

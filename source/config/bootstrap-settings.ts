@@ -4,6 +4,10 @@ import {parameterText} from './server-parameters.ts';
 
 /** What the `bootstrap` section of a cluster comes to. */
 export function bootstrapSettings({
+  folder,
+  locale,
+  shmSize,
+  databases,
   memory,
   mounts,
   certificates,
@@ -14,6 +18,10 @@ export function bootstrapSettings({
   return {
     ...settings,
     parameters: Object.fromEntries(Object.entries(parameters).map(([name, value]) => [name, parameterText(value)])),
+    ...(folder === undefined ? {} : {folder}),
+    ...(locale === undefined ? {} : {locale}),
+    ...(shmSize === undefined ? {} : {shmSize}),
+    ...(databases === undefined ? {} : {databases: databases.map(applicationDatabase)}),
     ...(memory === undefined ? {} : {memory}),
     ...(mounts === undefined ? {} : {mounts}),
     ...(certificates === undefined ? {} : {certificates}),

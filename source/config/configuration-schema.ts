@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import {bootstrapSchema, certificatesSchema, hostPath} from './bootstrap-schema.ts';
+import {defaultImage} from './configuration.ts';
 import {consoleSchema} from './console-schema.ts';
 
 /** What ssh takes as a destination; never an option, never something a shell could read. */
@@ -10,9 +11,6 @@ export const containerNamePattern = /^[A-Za-z0-9][A-Za-z0-9_.-]*$/;
 
 /** The same with `*` for what changes in the name, or a label: `com.docker.swarm.service.name=orders_pg1`. */
 const containerPattern = /^([A-Za-z0-9*][A-Za-z0-9_.*-]*|[A-Za-z0-9][A-Za-z0-9_./-]*=[A-Za-z0-9_./:-]+)$/;
-
-/** The image that is assumed where the file names none. */
-export const defaultImage = 'citusdata/pg_auto_failover:15';
 
 /**
  * The configuration file as a person writes it: the one description that validation, the JSON Schema for editors and `pgaf config schema`
@@ -56,7 +54,13 @@ function cluster() {
       .min(1)
       .default('default')
       .describe('The formation of pg_auto_failover; --formation overrides it.'),
-    image: z.string().min(1).default(defaultImage).describe('The image that the containers of the cluster run.'),
+    image: z
+      .string()
+      .min(1)
+      .optional()
+      .describe(
+        `The image that the containers of the cluster run. pgaf builds pgaf-postgres:15 and pgaf-postgres:17 itself. Default: the image that the cluster has, else ${defaultImage} if a host has it, else pgaf-postgres:15.`,
+      ),
     readOnly: z.boolean().default(false).describe('true: refuse everything that changes the cluster.'),
     onChange: changeReceiver()
       .optional()
@@ -68,7 +72,11 @@ function cluster() {
       .boolean()
       .default(true)
       .describe('false: the console does not show the verdict in the title of its window.'),
-    bootstrap: bootstrapSchema().prefault({}).describe('How `pgaf bootstrap` creates the cluster.'),
+    bootstrap: bootstrapSchema()
+      .optional()
+      .describe(
+        'How `pgaf bootstrap` creates the cluster. Without this key, a cluster that exists keeps its settings.',
+      ),
     hosts: z.array(host()).min(1).describe('The VMs of the cluster.'),
     actions: z
       .array(action())
@@ -98,6 +106,11 @@ function hostKeys() {
     address: hostName()
       .optional()
       .describe('DNS name or IP address to connect to. Default: HostName of ssh_config, else the name.'),
+    clusterAddress: hostName()
+      .optional()
+      .describe(
+        'For the bootstrap: the address at which the other VMs and the application reach this host, such as its private address in a cloud. Default: address.',
+      ),
     port: port().optional().describe('Port of sshd. Default: ssh_config, else 22.'),
     user: z.string().min(1).optional().describe('User to log in as. Default: ssh_config, else the local user.'),
     identityFile: oneOrMore()

@@ -1,45 +1,61 @@
 import {stringify} from 'yaml';
-import type {BootstrapSettings, Certificates} from './configuration.ts';
-import {defaultImage} from './configuration-schema.ts';
+import {type BootstrapSettings, type Certificates, defaultBootstrap} from './configuration.ts';
 
 /** A cluster as `config init` has learnt it: what goes into the file, and nothing that ssh_config says anyway. */
 type ClusterDraft = {
   name: string;
   environment: string;
-  image: string;
+  /** undefined: no container has said which. */
+  image: string | undefined;
+  formation?: string | undefined;
   hosts: readonly HostDraft[];
   bootstrap?: BootstrapDraft | undefined;
 };
 
-/** What is said of a cluster that is to be made. */
-export type BootstrapDraft = Pick<BootstrapSettings, 'authentication' | 'ssl' | 'numberSyncStandbys'> & {
-  certificates: Certificates | undefined;
-  /** `from`: addresses as pg_hba.conf has them; undefined: the network of the VMs. */
-  database: {name: string; user: string; from?: readonly string[] | undefined} | undefined;
+/** The settings of a cluster that is to be created, or that were read back from one. */
+export type BootstrapDraft = Pick<BootstrapSettings, 'authentication' | 'ssl' | 'numberSyncStandbys'> &
+  Partial<Omit<BootstrapSettings, 'certificates' | 'database'>> & {
+    certificates?: Certificates | undefined;
+    /** `from`: addresses as pg_hba.conf has them; undefined: the network of the VMs. */
+    database?: {name: string; user: string; from?: readonly string[] | undefined} | undefined;
+  };
+
+/** A container, with what a bootstrap has given it beside the defaults. */
+type ContainerDraft = {
+  container: string;
+  port: number;
+  candidatePriority?: number;
+  replicationQuorum?: boolean;
+  volume?: string;
+  path?: string;
 };
 
 export type HostDraft = {
   name: string;
   address?: string | undefined;
+  clusterAddress?: string | undefined;
+  certificates?: Partial<Certificates> | undefined;
   port?: number | undefined;
   user?: string | undefined;
   identityFile?: string | undefined;
   jump?: string | undefined;
   docker: readonly string[];
-  nodes?: readonly {container: string; port: number}[] | undefined;
-  monitor?: {container: string; port: number} | undefined;
+  nodes?: readonly ContainerDraft[] | undefined;
+  monitor?: ContainerDraft | undefined;
 };
 
 /** The text of a configuration file with one cluster, with comments for the person who opens it next. */
-export function configurationText({name, environment, image, hosts, bootstrap}: ClusterDraft): string {
+export function configurationText({name, environment, image, formation, hosts, bootstrap}: ClusterDraft): string {
   return [
     '# How pgaf reaches this cluster. Written by `pgaf config init`; after a change run `pgaf config check`.',
     '# All keys: `pgaf config schema`. No secrets in here: passwords come from the environment, a command or a prompt.',
     'clusters:',
     `  - name: ${scalar(name)}`,
     ...(environment === '' ? [] : [`    environment: ${scalar(environment)}`]),
-    ...(image === defaultImage ? [] : [`    image: ${scalar(image)}`]),
-    '    # formation: default',
+    ...(image === undefined ? [] : [`    image: ${scalar(image)}`]),
+    formation === undefined || formation === 'default'
+      ? '    # formation: default'
+      : `    formation: ${scalar(formation)}`,
     '    # readOnly: true                 # refuse everything that changes the cluster',
     ...(bootstrap === undefined ? [] : bootstrapLines(bootstrap)),
     '    hosts:',
@@ -48,31 +64,41 @@ export function configurationText({name, environment, image, hosts, bootstrap}: 
   ].join('\n');
 }
 
-function bootstrapLines({authentication, ssl, certificates, numberSyncStandbys, database}: BootstrapDraft): string[] {
-  const flow = (of: Readonly<Record<string, string>>) =>
-    `{${Object.entries(of)
-      .map(([key, value]) => `${key}: ${scalar(value)}`)
-      .join(', ')}}`;
+function bootstrapLines({
+  authentication,
+  ssl,
+  certificates,
+  numberSyncStandbys,
+  database,
+  ...more
+}: BootstrapDraft): string[] {
+  const usual: Readonly<Record<string, unknown>> = defaultBootstrap;
+  const unusual = Object.entries(more).filter(([key, value]) => flow(value) !== flow(usual[key]));
+  const entries = [...Object.entries({authentication, ssl, certificates, numberSyncStandbys, database}), ...unusual];
   return [
     '    # How `pgaf bootstrap` creates the cluster. There is more: parameters, hba, memory, network, and volume or path of a node.',
     '    bootstrap:',
-    `      authentication: ${authentication}`,
-    `      ssl: ${ssl}`,
-    ...(certificates === undefined ? [] : [`      certificates: ${flow(certificates)}`]),
-    `      numberSyncStandbys: ${numberSyncStandbys}`,
-    ...(database === undefined ? [] : [`      database: ${databaseText(database)}`]),
+    ...entries.flatMap(([key, value]) => (value === undefined ? [] : [`      ${key}: ${flow(value)}`])),
   ];
 }
 
-function databaseText({name, user, from}: NonNullable<BootstrapDraft['database']>): string {
-  const places = from === undefined ? '' : `, from: [${from.map(scalar).join(', ')}]`;
-  return `{name: ${scalar(name)}, user: ${scalar(user)}${places}}`;
-}
-
 function hostLines(host: HostDraft, first: boolean): string[] {
-  const {name, address, port, user, identityFile, jump, docker, nodes = [], monitor} = host;
+  const {
+    name,
+    address,
+    clusterAddress,
+    certificates,
+    port,
+    user,
+    identityFile,
+    jump,
+    docker,
+    nodes = [],
+    monitor,
+  } = host;
   const given: [key: string, value: string | number | undefined][] = [
     ['address', address],
+    ['clusterAddress', clusterAddress],
     ['port', port],
     ['user', user],
     ['identityFile', identityFile],
@@ -83,18 +109,23 @@ function hostLines(host: HostDraft, first: boolean): string[] {
     ...given.filter(([, value]) => value !== undefined).map(([key, value]) => `        ${key}: ${scalar(value)}`),
     ...(jump === undefined ? [] : [`        jump: ${scalar(jump)}`]),
     ...(docker.join(' ') === 'docker' ? [] : [`        docker: [${docker.map(scalar).join(', ')}]`]),
-    ...(nodes.length > 1 ? ['        nodes:', ...nodes.map(node => `          - ${place(node)}`)] : []),
-    ...(nodes.length === 1 ? nodes.map(node => `        node: ${place(node)}`) : []),
-    ...(monitor === undefined ? [] : [`        monitor: ${place(monitor)}`]),
+    ...(certificates === undefined ? [] : [`        certificates: ${flow(certificates)}`]),
+    ...(nodes.length > 1 ? ['        nodes:', ...nodes.map(node => `          - ${flow(node)}`)] : []),
+    ...(nodes.length === 1 ? nodes.map(node => `        node: ${flow(node)}`) : []),
+    ...(monitor === undefined ? [] : [`        monitor: ${flow(monitor)}`]),
   ];
 }
 
-function place({container, port}: {container: string; port: number}): string {
-  return `{container: ${scalar(container)}, port: ${port}}`;
+/** A value with all that is in it, on one line. */
+function flow(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(flow).join(', ')}]`;
+  if (typeof value !== 'object' || value === null) return scalar(value);
+  const entries = Object.entries(value).filter(([, each]) => each !== undefined);
+  return `{${entries.map(([key, each]) => `${scalar(key)}: ${flow(each)}`).join(', ')}}`;
 }
 
 /** One value on one line, quoted where YAML needs it (inside of [] and {} as well). */
-function scalar(value: string | number | undefined): string {
-  const plain = stringify(value, {lineWidth: 0, blockQuote: false}).trim();
+function scalar(value: unknown): string {
+  const plain = stringify(value ?? null, {lineWidth: 0, blockQuote: false}).trim();
   return typeof value === 'string' && /[,[\]{}]/.test(value) && plain === value ? JSON.stringify(value) : plain;
 }

@@ -42,15 +42,20 @@ export type ClusterConfiguration = {
   actions: readonly CustomAction[];
   /** What `pgaf bootstrap` makes of it. */
   bootstrap: BootstrapSettings;
+  /** The keys that the file does not have. A cluster that exists keeps what it has in their place. */
+  omits?: readonly ('image' | 'bootstrap')[];
 };
+
+/** The image that is assumed where the file names none. */
+export const defaultImage = 'citusdata/pg_auto_failover:15';
 
 /** Where every change of the verdict is reported: a command of this machine, an address, or the variable that holds the address. */
 export type ChangeReceiver = readonly string[] | string | {environment: string};
 
 /** How a cluster is made, beside where its containers are. */
 export type BootstrapSettings = {
-  /** The folder on each host that holds the Compose file and what belongs to it; absolute. */
-  folder: string;
+  /** The folder on each host that holds the Compose file and what belongs to it; absolute. Absent: each host has its default. */
+  folder?: string;
   numberSyncStandbys: number;
   authentication: 'trust' | 'md5' | 'scram-sha-256';
   /** verify-ca and verify-full ask for certificates. */
@@ -63,10 +68,16 @@ export type BootstrapSettings = {
   /** Lines for pg_hba.conf of the data nodes. */
   hba: readonly string[];
   database?: ApplicationDatabase;
+  /** Those of further applications. */
+  databases?: readonly ApplicationDatabase[];
+  /** How new databases sort and compare text: `de_DE.UTF-8`. */
+  locale?: string;
   /** Folders of the hosts that the data nodes see at the same path; absolute. */
   mounts?: readonly string[];
   /** As Docker takes it: `2g`. */
   memory?: string;
+  /** The size of /dev/shm, written in the same way. */
+  shmSize?: string;
   /** How long a container waits for the monitor, and for the primary, before it starts anyway. */
   patienceSeconds: number;
 };
@@ -92,7 +103,6 @@ export type Storage = {volume: string} | {path: string};
 
 /** What the file says where it says nothing. */
 export const defaultBootstrap: BootstrapSettings = {
-  folder: '/opt/pgaf',
   numberSyncStandbys: 1,
   authentication: 'scram-sha-256',
   ssl: 'self-signed',
@@ -119,6 +129,8 @@ export type HostConfiguration = {
   ssh: HostSettings;
   /** The argv that stands for `docker`: `['docker']`, `['sudo', '-n', 'docker']`, `['podman']`. */
   docker: string[];
+  /** Where the other VMs reach it, if that is not where ssh does. */
+  clusterAddress?: string;
   node?: NodeConfiguration;
   monitor?: MonitorConfiguration;
   /** Where they are elsewhere on this host, for the bootstrap. */

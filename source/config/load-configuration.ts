@@ -2,14 +2,16 @@ import os from 'node:os';
 import path from 'node:path';
 import {good, type Outcome} from '../cluster/problem.ts';
 import {bootstrapSettings} from './bootstrap-settings.ts';
-import type {
-  Certificates,
-  ClusterConfiguration,
-  Configuration,
-  HostConfiguration,
-  MonitorConfiguration,
-  NodeConfiguration,
-  Storage,
+import {
+  type Certificates,
+  type ClusterConfiguration,
+  type Configuration,
+  defaultBootstrap,
+  defaultImage,
+  type HostConfiguration,
+  type MonitorConfiguration,
+  type NodeConfiguration,
+  type Storage,
 } from './configuration.ts';
 import type {ClusterEntry, HostEntry} from './configuration-schema.ts';
 import {type ConfigurationPlaces, findConfiguration} from './find-configuration.ts';
@@ -180,11 +182,13 @@ async function resolveCluster(
 }
 
 function clusterOf(entry: ClusterEntry, hosts: readonly HostConfiguration[]): ClusterConfiguration {
-  const {name, environment, formation, image, readOnly, onChange, bell, windowTitle} = entry;
+  const {name, environment, formation, image = defaultImage, readOnly, onChange, bell, windowTitle} = entry;
+  const omits = (['image', 'bootstrap'] as const).filter(key => entry[key] === undefined);
   const actions = entry.actions.map(({key, ...action}) => ({...action, ...(key === undefined ? {} : {key})}));
   return {
     ...{name, formation, image, readOnly, bell, windowTitle, hosts, actions},
-    bootstrap: bootstrapSettings(entry.bootstrap),
+    bootstrap: entry.bootstrap === undefined ? defaultBootstrap : bootstrapSettings(entry.bootstrap),
+    ...(omits.length === 0 ? {} : {omits}),
     ...(environment === undefined ? {} : {environment}),
     ...(onChange === undefined ? {} : {onChange}),
   };
@@ -197,6 +201,7 @@ async function resolveEntry(entry: HostEntry, context: ResolutionContext): Promi
     name: entry.name,
     ssh: ssh.value,
     docker: entry.docker,
+    ...(entry.clusterAddress === undefined ? {} : {clusterAddress: entry.clusterAddress}),
     ...(entry.node === undefined ? {} : {node: nodeOf(entry.node)}),
     ...(entry.monitor === undefined ? {} : {monitor: monitorOf(entry.monitor)}),
     ...(entry.certificates === undefined ? {} : {certificates: given(entry.certificates)}),

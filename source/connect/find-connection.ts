@@ -1,4 +1,5 @@
-import {applicationFileName} from '../bootstrap/files/application.ts';
+import {applicationFileName, isApplicationFile} from '../bootstrap/files/application.ts';
+import {surveyFolder} from '../bootstrap/survey/folder.ts';
 import {type HiddenFile, readHostFile} from '../bootstrap/survey/read-host-file.ts';
 import type {Problem} from '../cluster/problem.ts';
 import {latest, problemOf} from '../cluster/sample.ts';
@@ -24,6 +25,10 @@ export type HostFacts = {
   /** Why nothing else is known of it. */
   unreachable: Problem | undefined;
   application: ApplicationSettings | undefined;
+  /** The file that has these settings, or would have them. */
+  path?: string;
+  /** The databases of the other applications that have a file there. */
+  others?: readonly string[];
   /** The file is there, and the SSH user may not read it. */
   hidden: HiddenFile | undefined;
   /** Of the configured node; undefined: Docker does not say. */
@@ -34,18 +39,19 @@ export type HostFacts = {
 
 const deadlineMs = 8000;
 
-/** Asks all hosts at the same time. Nothing there is changed. */
+/** Asks all hosts at the same time. Nothing there is changed. `database`: of which application; without it, of the first. */
 export async function findConnection(
   configuration: ClusterConfiguration,
   {hosts, monitor}: Pick<Snapshot, 'hosts' | 'monitor'>,
   connectionTo: (host: string) => HostConnection | undefined,
+  database?: string,
 ): Promise<ConnectionFacts> {
   const found = configuration.hosts.map(host => {
     const unreachable = problemOf(hosts.find(({name}) => name === host.name)?.link);
     const connection = unreachable === undefined ? connectionTo(host.name) : undefined;
     return connection === undefined
       ? {host: host.name, unreachable, application: undefined, hidden: undefined, storage: undefined}
-      : hostFacts(configuration, host, connection);
+      : hostFacts(configuration, host, connection, database);
   });
   const [facts, uris] = await Promise.all([Promise.all(found), urisOf(configuration, hosts, connectionTo)]);
   const withPorts = facts.map(each => ({...each, ...publishedPort(hosts.find(({name}) => name === each.host))}));
@@ -59,19 +65,39 @@ function publishedPort(host: HostSnapshot | undefined): Pick<HostFacts, 'publish
 }
 
 async function hostFacts(
-  {bootstrap}: ClusterConfiguration,
+  {name: cluster, bootstrap}: ClusterConfiguration,
   {name, docker, node}: HostConfiguration,
   connection: HostConnection,
+  database: string | undefined,
 ): Promise<HostFacts> {
   const run = (argv: readonly string[]) => connection.run(argv, {deadlineMs});
-  const [file, inspected] = await Promise.all([
-    readHostFile(`${bootstrap.folder}/${applicationFileName}`, run),
+  const [folder, inspected] = await Promise.all([
+    surveyFolder({name: cluster, settings: bootstrap}, docker, run),
     node && run([...docker, 'container', 'inspect', '--format', storageFormat, node.container]),
   ]);
+  const names =
+    folder === undefined ? [] : [...new Set([applicationFileName, ...folder.names.filter(isApplicationFile)])];
+  const files = await Promise.all(
+    names.map(async each => {
+      const path = `${folder?.path}/${each}`;
+      const text = await readHostFile(path, run);
+      return {
+        path,
+        hidden: typeof text === 'object' ? text : undefined,
+        settings: typeof text === 'string' ? parseApplicationFile(text) : undefined,
+      };
+    }),
+  );
+  const chosen = files.find(
+    ({settings}) => settings !== undefined && settings.database === (database ?? settings.database),
+  );
+  const path = (chosen ?? files[0])?.path;
   return {
     ...{host: name, unreachable: undefined},
-    application: typeof file === 'string' ? parseApplicationFile(file) : undefined,
-    hidden: typeof file === 'object' ? file : undefined,
+    application: chosen?.settings,
+    ...(path !== undefined && {path}),
+    others: files.flatMap(each => (each === chosen ? [] : (each.settings?.database ?? []))),
+    hidden: files.find(({hidden}) => hidden !== undefined)?.hidden,
     storage:
       inspected?.ok === true && inspected.value.exitCode === 0 ? parseStorage(inspected.value.stdout) : undefined,
   };

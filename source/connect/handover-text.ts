@@ -6,20 +6,24 @@ import {type Handover, urlsOf} from './handover.ts';
 import {type KnownBackup, lastBackupText} from './last-backup.ts';
 import type {NodeStorage} from './node-storage.ts';
 
-/** A line or more for each thing that an application, or its developer, needs. The password is in none of them. */
+/** A line or more for each thing that an application, or its developer, needs. The password is in them only with `showPassword`. */
 export function handoverLines(
   configuration: ClusterConfiguration,
   handover: Handover,
   now: number,
   newest?: KnownBackup,
+  showPassword = false,
 ): readonly string[] {
   const {file, password, data, notes} = handover;
-  const urls = urlsOf(handover);
+  const urls = urlsOf(handover, showPassword ? password : undefined);
   const rows: readonly (readonly [string, readonly string[]])[] = [
     ['Writes', [urls.writes]],
     ['Reads', [urls.reads, 'libpq 16 or newer: add &load_balance_hosts=random to use all standbys']],
     ['Try it', [tryCommand(configuration, handover)]],
-    ['Password', [password === undefined ? 'not known here' : 'pgaf connect --show-password']],
+    [
+      'Password',
+      [password === undefined ? 'not known here' : showPassword ? password : 'pgaf connect --show-password'],
+    ],
     ...(file === undefined
       ? []
       : [
@@ -37,14 +41,6 @@ export function handoverLines(
     values.map((value, index) => `${(index === 0 ? name : '').padEnd(width)}  ${value}`),
   );
   return notes.length === 0 ? lines : [...lines, '', ...notes];
-}
-
-/** The password, and the connection strings with it; nothing where it is not known. */
-export function passwordLines(handover: Handover): readonly string[] {
-  const {password} = handover;
-  if (password === undefined) return [];
-  const {writes, reads} = urlsOf(handover, password);
-  return [`Password  ${password}`, `Writes    ${writes}`, `Reads     ${reads}`];
 }
 
 /** psql with the file of a host, in the container of its node; without such a file, psql with the connection string. */

@@ -5,7 +5,8 @@ import {
   type DatabaseAddress,
   sessions,
 } from '../bootstrap/files/application.ts';
-import type {ClusterConfiguration} from '../config/configuration.ts';
+import {databasesOf, systemFolder} from '../bootstrap/files/desired-cluster.ts';
+import type {ApplicationDatabase, ClusterConfiguration} from '../config/configuration.ts';
 import type {ApplicationSettings} from './application-settings.ts';
 import type {ConnectionFacts} from './find-connection.ts';
 import {type FormationUri, parseFormationUri} from './formation-uri.ts';
@@ -31,32 +32,36 @@ export type Handover = {
 const anyUser = 'USER';
 
 /** The same for `pgaf connect`, `:connect`, `:uri` and the end of a bootstrap. */
-export function handoverOf(configuration: ClusterConfiguration, facts: ConnectionFacts): Handover {
+export function handoverOf(configuration: ClusterConfiguration, facts: ConnectionFacts, database?: string): Handover {
   const {hosts, bootstrap} = configuration;
+  const described = databasesOf(bootstrap).find(({name}) => name === (database ?? name));
   const uri = parseFormationUri(facts.formationUri ?? '');
   const registered = registeredNodes(facts.monitor, uri);
   const withFile = facts.hosts.filter(({application}) => application !== undefined && fits(application, registered));
   const file = withFile[0]?.application;
   const places = file?.nodes.map(placeOf) ?? [];
   const published = (name: string) => facts.hosts.find(({host}) => host === name)?.published;
-  const configured = hosts.flatMap(({name, ssh, node}) =>
-    node ? [{address: ssh.address, port: published(name) ?? node.port}] : [],
+  const configured = hosts.flatMap(({name, ssh, clusterAddress, node}) =>
+    node ? [{address: clusterAddress ?? ssh.address, port: published(name) ?? node.port}] : [],
   );
   const order = (node: Place) => (places.includes(placeOf(node)) ? places.indexOf(placeOf(node)) : places.length);
   const nodes = (registered ?? file?.nodes ?? configured).toSorted((a, b) => order(a) - order(b));
-  const path = `${bootstrap.folder}/${applicationFileName}`;
+  const usualPath = `${bootstrap.folder ?? systemFolder}/${applicationFileName}`;
+  const [path = usualPath] = [...withFile, ...facts.hosts].flatMap(each => each.path ?? []);
+  const others = [...new Set(facts.hosts.flatMap(each => each.others ?? []))];
   const sslMode = file?.sslMode ?? uri?.sslMode ?? 'prefer';
   return {
     nodes,
     database:
       file?.database ??
-      bootstrap.database?.name ??
+      described?.name ??
+      database ??
       facts.monitor?.formation.databaseName ??
       uri?.database ??
       'postgres',
-    user: file?.user ?? bootstrap.database?.user,
+    user: file?.user ?? described?.user,
     sslMode,
-    file: file && {path, hosts: withFile.map(({host}) => host)},
+    file: file && {path, hosts: withFile.filter(each => (each.path ?? path) === path).map(({host}) => host)},
     password: file?.password,
     data: hosts.flatMap(({name, node}) => {
       const storage = facts.hosts.find(({host}) => host === name)?.storage;
@@ -75,7 +80,10 @@ export function handoverOf(configuration: ClusterConfiguration, facts: Connectio
       ...(file !== undefined && nodes.some(node => !places.includes(placeOf(node)))
         ? [`${path} does not name every node yet: \`pgaf bootstrap\` updates it.`]
         : []),
-      ...(file === undefined ? userNotes(configuration, facts, path) : []),
+      ...(file === undefined ? userNotes(described, facts, path) : []),
+      ...(others.length === 0
+        ? []
+        : [`Other databases: ${others.join(', ')}. Type \`pgaf connect --database ${others[0]}\`.`]),
       ...(sslMode.startsWith('verify') ? [certificateNote(configuration, uri?.rootCertificate)] : []),
       ...facts.hosts.flatMap(({host, unreachable}) => (unreachable ? [`${host}: ${unreachable.message}`] : [])),
     ],
@@ -117,15 +125,17 @@ function placeOf({address, port}: Place): string {
   return `${address}:${port}`;
 }
 
-function userNotes({bootstrap}: ClusterConfiguration, {hosts}: ConnectionFacts, path: string): readonly string[] {
+function userNotes(
+  described: ApplicationDatabase | undefined,
+  {hosts}: ConnectionFacts,
+  path: string,
+): readonly string[] {
   const hidden = hosts.flatMap(({host, hidden: file}) =>
     file ? [`${host}: ${file.user} may not read ${file.path}: connect as ${file.owner}.`] : [],
   );
   if (hidden.length > 0) return hidden;
-  if (bootstrap.database !== undefined)
-    return [
-      `No host has ${path}: \`pgaf bootstrap --plan\` shows whether ${bootstrap.database.user} has to be created.`,
-    ];
+  if (described !== undefined)
+    return [`No host has ${path}: \`pgaf bootstrap --plan\` shows whether ${described.user} has to be created.`];
   const isOwn = hosts.some(({storage}) => storage?.isOwn);
   return [
     `${anyUser} stands for the user of your application: pgaf does not know it.`,

@@ -1,5 +1,6 @@
 import {operatorName} from '../actions/operator.ts';
 import {isProduction} from '../cluster/environment-word.ts';
+import {isNothingCreated} from '../cluster/nothing-created.ts';
 import {bad, errorText, type Outcome} from '../cluster/problem.ts';
 import type {ClusterIdentity} from '../cluster/snapshot.ts';
 import type {KeyEvent} from '../terminal/key-decoder.ts';
@@ -124,7 +125,14 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
 
   async function run(confirmed: OpenedBootstrap): Promise<void> {
     const startedAt = now();
-    let progress: BootstrapProgress = {phase: 'running', startedAt, endedAt: undefined, lines: [], outcome: undefined};
+    let progress: BootstrapProgress = {
+      phase: 'running',
+      isFirst: isNothingCreated(store.getState().snapshot),
+      startedAt,
+      endedAt: undefined,
+      lines: [],
+      outcome: undefined,
+    };
     let last: string | undefined;
     const update = (more: Partial<BootstrapProgress>) => {
       // A late line must not bring this bootstrap back to the screen: another one may be there.

@@ -4,42 +4,71 @@ import {resumes} from '../bootstrap/apply/how-to-resume.ts';
 import {type BootstrapWork, carryOut, type Found, look, type WorkEdges, whileLocked} from '../bootstrap/apply/run.ts';
 import {desiredCluster} from '../bootstrap/files/desired-cluster.ts';
 import {makeSecrets} from '../bootstrap/files/secrets.ts';
+import {noWishes} from '../bootstrap/files/wishes.ts';
 import type {BootstrapPlan} from '../bootstrap/plan/plan.ts';
+import {laterSentences, planSentences} from '../bootstrap/plan/plan-sentences.ts';
 import type {BootstrapStep} from '../bootstrap/plan/step.ts';
 import {titleOf} from '../bootstrap/plan/step.ts';
 import {argvOf} from '../bootstrap/plan/step-argv.ts';
 import {maskLine} from '../cluster/mask-passwords.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
-import type {ClusterConfiguration} from '../config/configuration.ts';
+import type {ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
 import {dockerByHost} from '../config/docker-by-host.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {safeLine} from '../text/safe-line.ts';
 import {bootstrapPage} from './bootstrap-page.ts';
-import {planSentences} from './bootstrap-sentences.ts';
 import type {BootstrapFollower, BootstrapSurroundings, OpenedBootstrap} from './bootstrap-state.ts';
 import {followLook} from './follow-look.ts';
 
 /** What a bootstrap needs of the program, beside the console. */
-export type BootstrapProgram = Pick<WorkEdges, 'ownDocker' | 'random' | 'elapsed' | 'record'>;
+export type BootstrapProgram = Pick<WorkEdges, 'ownDocker' | 'random' | 'elapsed' | 'record' | 'lastBackup'> & {
+  /** The cluster as its file describes it now. */
+  readAgain?: (() => Promise<Outcome<ClusterConfiguration>>) | undefined;
+};
 
 /** Looks at the hosts as `pgaf bootstrap` does. What it finds can be shown, and carried out once it is confirmed. */
 export async function openBootstrap(
-  configuration: ClusterConfiguration,
+  opened: ClusterConfiguration,
   surroundings: BootstrapSurroundings,
   signal: AbortSignal,
   program: BootstrapProgram,
 ): Promise<Outcome<OpenedBootstrap>> {
+  const read = (await program.readAgain?.()) ?? good(opened);
+  if (!read.ok) return read;
+  const configuration = read.value;
+  if (watchedBy(configuration) !== watchedBy(opened))
+    return bad('configuration', 'the hosts in the configuration have changed since this console was opened', {
+      remedy: 'quit with q and start pgaf again, or run `pgaf bootstrap`',
+    });
+  if (configuration.readOnly && !opened.readOnly) return bad('configuration', 'the configuration says readOnly now');
   const desired = desiredCluster(configuration);
   if (!desired.ok) return desired;
   const {host, snapshot, subscribe, now} = surroundings;
   const edges: WorkEdges = {...program, host, snapshot, subscribe, now};
   const fresh = makeSecrets(program.random);
-  const work: BootstrapWork = {cluster: desired.value, configuration, fresh, changeAddresses: false, edges};
+  const work: BootstrapWork = {cluster: desired.value, configuration, fresh, wishes: noWishes, edges};
   const looked = await lookAt(work, {say: () => undefined, signal});
   if (!looked.ok) return looked;
   const found = looked.value;
   if (found.misfit !== undefined) return {ok: false, problem: found.misfit};
   return good({page: bootstrapPage(found), run: follower => runConfirmed(work, found, surroundings, follower)});
+}
+
+/** What the connections and watchers of a console were started with. */
+function watchedBy({formation, hosts}: ClusterConfiguration): string {
+  const place = (of: HostConfiguration['node' | 'monitor']) => [of?.pattern ?? of?.container, of?.port];
+  return JSON.stringify([
+    formation,
+    hosts.map(({name, ssh, docker, node, monitor}) => [
+      name,
+      ssh.address,
+      ssh.port,
+      ssh.user,
+      docker,
+      place(node),
+      place(monitor),
+    ]),
+  ]);
 }
 
 function lookAt(work: BootstrapWork, follower: BootstrapFollower): Promise<Outcome<Found>> {
@@ -90,7 +119,8 @@ async function runConfirmed(
         refresh();
       },
       note(each, state) {
-        step = state === 'running' ? each : undefined;
+        // What the check of an image prints is for pgaf.
+        step = state === 'running' && each.kind !== 'check-image' ? each : undefined;
       },
       async agrees(rest) {
         const unseen = unseenSteps(confirmed.plan, rest);
@@ -100,8 +130,12 @@ async function runConfirmed(
         return false;
       },
     });
-    if (end.kind === 'done')
-      return good('All nodes and their monitor are up. Press c to see how an application connects.');
+    if (end.kind === 'done') {
+      const left = laterSentences(end.left).map(sentence => `Still to do: ${sentence}`);
+      return good(
+        ['All nodes and their monitor are up. Press c to see how an application connects.', ...left].join('\n'),
+      );
+    }
     const {remedy, ...problem} = end.problem;
     const again = 'press B again, or run `pgaf bootstrap`, to continue';
     return {ok: false, problem: {...problem, remedy: remedy?.replace(resumes, again) ?? again}};
@@ -117,6 +151,12 @@ export function unseenSteps(shown: BootstrapPlan, rest: BootstrapPlan): readonly
   const started = shown.steps.flatMap(step => (step.kind === 'container' ? [step.container] : []));
   const sentences = new Set(shown.steps.flatMap(step => planSentences({steps: [step]})));
   return rest.steps.filter(step => {
+    // Its present value could not be read before the monitor ran.
+    if (
+      step.kind === 'setting' &&
+      shown.steps.some(each => each.kind === 'setting' && each.what === step.what && each.to === step.to)
+    )
+      return false;
     const isOfStarted = 'argv' in step && step.argv.some(word => started.includes(word));
     return !isOfStarted && !planSentences({steps: [step]}).every(sentence => sentences.has(sentence));
   });

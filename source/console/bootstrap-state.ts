@@ -24,6 +24,8 @@ export type BootstrapQuestion = BootstrapPage & {phase: 'plan'; typed: string; a
 /** Times are in ms of this machine's clock. */
 export type BootstrapProgress = {
   phase: 'running' | 'ended';
+  /** The hosts had nothing of the cluster when it began. */
+  isFirst?: boolean;
   startedAt: number;
   endedAt: number | undefined;
   /** Steps, what they print and what they wait for; newest last. */

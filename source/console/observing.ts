@@ -1,4 +1,5 @@
 import {checksOf} from '../actions/action-run.ts';
+import {asBeingCreated} from '../cluster/nothing-created.ts';
 import {type NotifiedEvent, notYetRead} from '../cluster/notified-event.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {createSchedule} from '../terminal/schedule.ts';
@@ -30,8 +31,10 @@ export function observing({
   /** What was notified after one answer of the monitor. Any other answer replaces it. */
   let unread: {after: Snapshot['monitor']; events: readonly NotifiedEvent[]} = {after: undefined, events: []};
 
-  function show({snapshot, assessment, now: at}: Assessed, urgent: boolean): void {
+  function show({snapshot, assessment: found, now: at}: Assessed, urgent: boolean): void {
     const before = store.getState();
+    const isCreating = before.bootstrap?.phase === 'running' && before.bootstrap.isFirst === true;
+    const assessment = isCreating ? asBeingCreated(found) : found;
     const changes = noteChanges(before.changes, before.assessment, assessment, at);
     const moved = before.assessment.verdict.level !== assessment.verdict.level;
     // The first table is wanted whole as soon as it can be.

@@ -23,6 +23,8 @@ const forms = [
   {blanks: true, matrix: 'full'},
   {blanks: true, matrix: 'short'},
   {blanks: false, matrix: 'short'},
+  // The steps as one paragraph, below what is wrong.
+  {blanks: false, matrix: undefined},
 ] as const;
 
 /** Creating a cluster: the look at its hosts, the plan with its question, then how far it is. At most `height` rows. */
@@ -89,11 +91,15 @@ function questionRows(
 
 function pageRows(page: BootstrapPage, columns: number, {blanks, matrix}: (typeof forms)[number]): readonly Row[] {
   const gap = blanks ? [blankRow] : [];
+  const steps =
+    matrix === undefined
+      ? listed(' ', page.sentences.join(' '), columns)
+      : page.sentences.flatMap((sentence, index) => listed(`${String(index + 1).padStart(3)}. `, sentence, columns));
   return [
-    ...page.matrix[matrix].map((line): Row => [{text: ` ${line}`}]),
+    ...(matrix === undefined ? [] : page.matrix[matrix]).map((line): Row => [{text: ` ${line}`}]),
     ...page.wrong.flatMap(line => wrongRows(line, columns)),
     ...gap,
-    ...page.sentences.flatMap((sentence, index) => listed(`${String(index + 1).padStart(3)}. `, sentence, columns)),
+    ...steps,
     ...page.later.flatMap(sentence => listed('  -  ', sentence, columns)),
   ];
 }
@@ -144,7 +150,7 @@ function progressRows(
     outcome === undefined
       ? []
       : outcome.ok
-        ? [outcome.value]
+        ? outcome.value.split('\n')
         : [outcome.problem.message, ...(outcome.problem.remedy === undefined ? [] : [outcome.problem.remedy])];
   const table = nodeTableRows(state, columns, Math.min(nodeTableHeight(state), Math.max(2, Math.floor(height / 2))));
   const above: readonly Row[] = [

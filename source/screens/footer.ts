@@ -100,7 +100,8 @@ function actionHints({action}: FooterView): readonly KeyHint[] {
 }
 
 function screenHints(view: FooterView, screen: Screen): readonly KeyHint[] {
-  if (screen.name === 'cluster' && chosenIndex(view) !== undefined) return findingHints(view);
+  if (screen.name === 'cluster' && chosenIndex(view) !== undefined) return hintsOf(view, findingLabels);
+  if (screen.name === 'cluster' && view.assessment.verdict.isCreated === false) return hintsOf(view, newLabels);
   const isFiltered = 'filter' in screen && screen.filter !== undefined;
   return (
     view.bindings
@@ -133,18 +134,28 @@ function isCutOff({snapshot: {hosts, monitor}}: FooterView): boolean {
   return problemOf(monitor) !== undefined || hosts.some(({link}) => problemOf(link) !== undefined);
 }
 
-/** While a finding is chosen on the first screen. */
-function findingHints(view: FooterView): readonly KeyHint[] {
+/** These keys of the first screen, in place of its usual ones. */
+function hintsOf(view: FooterView, labels: Labels): readonly KeyHint[] {
   const {bindings} = view;
   const here = bindings.filter(({screens}) => screens.includes('cluster'));
-  return findingLabels.flatMap(([id, label]): readonly KeyHint[] => {
+  return labels.flatMap(([id, label]): readonly KeyHint[] => {
     if (id === 'remedy' && remedyHere(view).action === undefined) return [];
     const key = here.find(binding => binding.id === id)?.keys[0];
     return key === undefined ? [] : [{...hint(keyLabel(key), label), keep: id === 'help'}];
   });
 }
 
-const findingLabels: ReadonlyArray<readonly [id: Command, label: string]> = [
+type Labels = ReadonlyArray<readonly [id: Command, label: string]>;
+
+/** While there is no cluster yet. */
+const newLabels: Labels = [
+  ['bootstrap', 'create the cluster'],
+  ['quit', 'quit'],
+  ['help', 'help'],
+];
+
+/** While a finding is chosen. */
+const findingLabels: Labels = [
   ['open', 'explain'],
   ['remedy', 'start its action'],
   ['logs', 'logs'],

@@ -57,9 +57,7 @@ export function headerRows(view: HeaderView, columns: number, appearance: Appear
   const end = [...ends, stateSpans(view, 'running')].find(each => rowWidth(each) <= room) ?? cutRow(age, room);
   const facts = fittingFacts(factsOf(view, view.snapshot), columns - rowWidth(identity) - rowWidth(end) - 1);
   const first = spread([...identity, ...facts], end, columns);
-  const isBeingCreated = verdict.isCreated === false && view.bootstrap?.phase === 'running';
-  const shown = isBeingCreated ? {...verdict, summary: 'the cluster is being created'} : verdict;
-  const words = alarmRows(view.assessment, columns) ?? summaryRows(shown, columns);
+  const words = alarmRows(view.assessment, columns) ?? summaryRows(verdict, columns);
   return [first, ...words, ...(isAiry && words.length < 2 ? [[]] : [])];
 }
 

@@ -1,4 +1,5 @@
 import {beatOf} from '../cluster/beat.ts';
+import {isNothingCreated} from '../cluster/nothing-created.ts';
 import type {NotifiedEvent} from '../cluster/notified-event.ts';
 import type {ProblemKind} from '../cluster/problem.ts';
 import {current, latest, problemOf, type Sample} from '../cluster/sample.ts';
@@ -105,14 +106,23 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   }
 
   const {lastBackup} = environment;
+  // Only a backup tells hosts that have lost the cluster from new ones.
+  const isEmpty = Promise.withResolvers<void>();
+  listeners.add(() => {
+    if (snapshot.newestBackup === undefined && isNothingCreated(snapshot)) isEmpty.resolve();
+  });
   const {archive_mode: archiving = 'off'} = cluster.bootstrap.parameters;
   // A cluster that archives WAL has its backups elsewhere.
   const stopBackups =
     lastBackup === undefined || archiving !== 'off'
       ? undefined
-      : watchBackups(lastBackup, newestBackup => {
-          if (newestBackup !== snapshot.newestBackup) change({newestBackup});
-        });
+      : watchBackups(
+          lastBackup,
+          newestBackup => {
+            if (newestBackup !== snapshot.newestBackup) change({newestBackup}, true);
+          },
+          isEmpty.promise,
+        );
 
   /** Resolves at the next answer of the monitor. */
   const nextReading = () => {

@@ -2,14 +2,16 @@
 const firstMs = 5000;
 const everyMs = 60_000;
 
-/** Tells when the newest backup on this machine was taken, in milliseconds since 1970, or null where there is none. Returns what ends that. */
+/** Tells when the newest backup on this machine was taken, in milliseconds since 1970, or null where there is none. It looks sooner when `isNeeded` resolves. Returns what ends that. */
 export function watchBackups(
   newest: () => Promise<{at: number} | undefined>,
   tell: (at: number | null) => void,
+  isNeeded?: Promise<void>,
 ): () => void {
   let timer: NodeJS.Timeout;
   let isOver = false;
   const look = async () => {
+    clearTimeout(timer);
     try {
       const found = await newest();
       if (!isOver) tell(found?.at ?? null);
@@ -19,6 +21,7 @@ export function watchBackups(
     if (!isOver) timer = setTimeout(() => void look(), everyMs).unref();
   };
   timer = setTimeout(() => void look(), firstMs).unref();
+  void isNeeded?.then(look);
   return () => {
     isOver = true;
     clearTimeout(timer);

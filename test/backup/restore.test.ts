@@ -25,15 +25,16 @@ const restored = {...halfRestored, isRestoring: false, hasData: true, systemIden
 
 function look(
   surveys: readonly HostSurvey[],
-  more: {restoredFrom?: string; monitor?: MonitorReading; cluster?: DesiredCluster} = {},
+  more: {restoredFrom?: string; monitor?: MonitorReading; cluster?: DesiredCluster; keepPassword?: boolean} = {},
 ) {
-  const {cluster = orders, monitor, restoredFrom} = more;
+  const {cluster = orders, monitor, restoredFrom, keepPassword} = more;
   const found = checksAndPlan(cluster, {surveys, monitor, hosts: []}, noWishes, docker, fresh);
-  const {checks, plan} = withRestore(found, cluster, backup, {surveys, monitor, docker, restoredFrom});
+  const {checks, plan} = withRestore(found, cluster, backup, {surveys, monitor, docker, restoredFrom, keepPassword});
   return {
     faults: checks.filter(({result}) => result === 'fail').map(({evidence}) => evidence),
     titles: plan.steps.map(titleOf),
     steps: plan.steps,
+    notes: plan.notes,
   };
 }
 
@@ -44,10 +45,11 @@ describe('a cluster of a backup', () => {
   test('gets the data into its first node before anything starts', () => {
     const {faults, titles} = look(hosts.map(host => bareHost(host)));
     expect(faults).toEqual([]);
-    expect(titles.slice(-7)).toEqual([
+    expect(titles.slice(-8)).toEqual([
       'vm1: create the volume orders_pg_node1',
       `vm1: restore the backup ${backup.name} into pg_node1`,
       'vm3: start pg_monitor',
+      'vm3: pg_hba.conf of pg_monitor',
       'vm1: start pg_node1',
       'vm2: start pg_node2',
       'vm3: start pg_node3',
@@ -64,8 +66,20 @@ describe('a cluster of a backup', () => {
     );
     const restore = titles.findIndex(title => title.includes('restore the backup'));
     expect(titles.findLastIndex(title => title.includes('how the application connects'))).toBeLessThan(restore);
-    expect(steps[restore]).toMatchObject({application: {user: 'shopper', password: fresh.applicationPassword}});
+    expect(steps[restore]).toMatchObject({applications: [{user: 'shopper', password: fresh.applicationPassword}]});
     expect(JSON.stringify(steps.map(withoutSecrets))).not.toContain(fresh.applicationPassword);
+  });
+
+  test('says that the application gets a new password, unless it should keep the old one', () => {
+    const database = {name: 'shop', user: 'shopper', from: ['samenet']};
+    const cluster = {...orders, settings: {...orders.settings, database}};
+    const bare = hosts.map(host => bareHost(host));
+    expect(look(bare, {cluster}).notes).toEqual([
+      expect.stringMatching(/^shopper gets a new password.*--keep-password/),
+    ]);
+    const {notes, steps} = look(bare, {cluster, keepPassword: true});
+    expect(notes).toEqual([]);
+    expect(JSON.stringify(steps)).not.toContain(fresh.applicationPassword);
   });
 
   test.each([

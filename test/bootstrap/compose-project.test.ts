@@ -18,8 +18,8 @@ describe('the Compose project of a cluster', () => {
 
   test('is named to each version of Compose as that version would write it', () => {
     const cluster = {...orders, name: '_Orders'};
-    expect(composeCommand(cluster, ['docker', 'compose'])).toContain('orders');
-    expect(composeCommand(cluster, ['sudo', 'docker-compose'])).toContain('_orders');
+    expect(composeCommand(cluster, 'vm1', ['docker', 'compose'])).toContain('orders');
+    expect(composeCommand(cluster, 'vm1', ['sudo', 'docker-compose'])).toContain('_orders');
   });
 
   test('does not make a container the cluster’s: that takes a label of pgaf', () => {

@@ -64,7 +64,9 @@ describe('an application.env without URLs', () => {
 
   test('gets them, with the password that it has', () => {
     const there = {databases: new Map([['shop', {owner: 'shopper', isSuperuser: false}]]), roles: ['shopper']};
-    const {steps} = planOf(madeHosts(withDatabase, there).map(survey => ({...survey, application: old})));
+    const {steps} = planOf(
+      madeHosts(withDatabase, there).map(survey => ({...survey, applications: new Map([['application.env', old]])})),
+    );
     expect(steps.map(titleOf)).toEqual(
       hosts.map(host => `${host}: update /opt/pgaf/application.env; the application's password stays the same`),
     );

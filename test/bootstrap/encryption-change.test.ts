@@ -134,7 +134,10 @@ describe('encryption', () => {
     const database = {name: 'shop', user: 'shopper', from: ['10.8.0.0/16']};
     const of = withSsl('self-signed', {database});
     const before = applicationFile(withSsl('none', {database}), database, 'applicationApplication');
-    const surveys = encryptingHosts(() => encrypting('none')).map(survey => ({...survey, application: before}));
+    const surveys = encryptingHosts(() => encrypting('none')).map(survey => ({
+      ...survey,
+      applications: new Map([['application.env', before]]),
+    }));
     const {steps} = opened(of, surveys).plan;
     const rule = steps.find(({title}) => title === rules[1]);
     expect(rule?.input).toContain('hostssl "shop" "shopper" 10.8.0.0/16 scram-sha-256\n');

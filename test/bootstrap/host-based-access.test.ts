@@ -39,8 +39,10 @@ describe('the lines for pg_hba.conf', () => {
     expect(hbaLines(withSettings(settings), node)).toEqual(lines);
   });
 
-  test('the monitor needs some behind a bridge only', () => {
-    expect(hbaLines(withSettings({hba: ['host all all all md5']}), orders.monitor)).toEqual([]);
+  test('the monitor lets each node in, whatever its subnet is', () => {
+    expect(hbaLines(withSettings({hba: ['host all all all md5']}), orders.monitor)).toEqual(
+      [11, 12, 13].map(last => `hostssl pg_auto_failover autoctl_node 10.0.0.${last}/32 trust`),
+    );
     expect(hbaLines(withSettings({network: 'bridge'}), orders.monitor)).toContain(
       'hostssl pg_auto_failover autoctl_node 10.0.0.11/32 trust',
     );

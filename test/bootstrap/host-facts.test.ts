@@ -24,6 +24,7 @@ describe('what a host says of itself', () => {
       freeBytes: 10 * 1024 ** 3,
       memoryBytes: 8 * 1024 ** 3,
       listeningPorts: [22, 5432],
+      networks: [],
       addresses: ['10.0.0.11', 'fe80::1'],
     });
   });
@@ -35,6 +36,7 @@ describe('what a host says of itself', () => {
       freeBytes: undefined,
       memoryBytes: undefined,
       listeningPorts: [],
+      networks: [],
       addresses: [],
     });
   });

@@ -52,6 +52,7 @@ describe('a lost monitor', () => {
       'vm3: pg_node3 continues without a monitor',
       'vm2: pg_node2 continues without a monitor',
       'vm3: start pg_monitor',
+      'vm3: pg_hba.conf of pg_monitor',
       'vm2: register pg_node2 with pg_monitor',
       'vm1: register pg_node1 with pg_monitor',
       'vm3: register pg_node3 with pg_monitor',
@@ -68,6 +69,7 @@ describe('a lost monitor', () => {
         'vm3: pg_node3 continues without a monitor',
         'vm2: pg_node2 continues without a monitor',
         'vm3: start pg_monitor',
+        'vm3: pg_hba.conf of pg_monitor',
       ],
     ],
     [
@@ -104,6 +106,7 @@ describe('a lost monitor', () => {
       all.slice(all.indexOf('vm3: start pg_monitor'), all.indexOf('vm1: register pg_node1 with pg_monitor')),
     ).toEqual([
       'vm3: start pg_monitor',
+      'vm3: pg_hba.conf of pg_monitor',
       'vm3: set the password of autoctl_node',
       'vm2: set the password of pgautofailover_replicator',
       ...[1, 2, 3].map(id => `vm${id}: give pg_node${id} the passwords of the new monitor`),

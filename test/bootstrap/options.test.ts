@@ -59,7 +59,7 @@ describe('what an option adds to the plan', () => {
   const made = (cluster: DesiredCluster, of: Partial<Record<string, Partial<ServerSurvey>>> = {}) =>
     hosts.map(host => ({
       ...madeHostOf(cluster, host),
-      application,
+      applications: new Map([['application.env', application]]),
       servers: new Map(
         cluster.nodes.flatMap(({host: place, container}) =>
           place === host ? [[container, server(cluster, of[container])]] : [],
@@ -76,6 +76,7 @@ describe('what an option adds to the plan', () => {
       ).slice(6),
     ).toEqual([
       'vm3: start pg_monitor',
+      'vm3: pg_hba.conf of pg_monitor',
       'vm1: start pg_node1',
       'vm1: pg_hba.conf of pg_node1',
       ...hosts.map(
@@ -207,14 +208,14 @@ describe('what an option adds to the plan', () => {
   test('a password that a host keeps is used again; a user whose password nobody keeps is left alone', () => {
     const surveys = made(everything, {pg_node1: {databases: new Map()}}).map(survey => ({
       ...survey,
-      application: undefined,
+      applications: new Map(),
     }));
     expect(titles(everything, surveys, reading)).toEqual([
       'vm1: create the user shopper and the database shop; nothing restarts',
     ]);
     const [first, ...others] = made(everything, {pg_node1: {roles: []}});
     if (first === undefined) throw new Error('there are hosts');
-    const steps = planOf(everything, [{...first, application: undefined}, ...others], reading).steps;
+    const steps = planOf(everything, [{...first, applications: new Map()}, ...others], reading).steps;
     expect(steps).toEqual([
       expect.objectContaining({kind: 'application', host: 'vm3', content: application}),
       expect.objectContaining({kind: 'database', host: 'vm1', password: 'keptKeptKeptKept'}),

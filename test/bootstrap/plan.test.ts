@@ -27,6 +27,7 @@ describe('the plan', () => {
     expect(titles(hosts.map(host => bareHost(host)))).toEqual([
       ...hosts.flatMap(host => [`${host}: write /opt/pgaf/gate.sh`, `${host}: write /opt/pgaf/docker-compose.yml`]),
       'vm3: start pg_monitor',
+      'vm3: pg_hba.conf of pg_monitor',
       'vm1: start pg_node1',
       'vm2: start pg_node2',
       'vm3: start pg_node3',
@@ -170,7 +171,7 @@ describe('what has to be made anew', () => {
   });
 
   test.each<[string, DesiredCluster, string]>([
-    ['memory', {...orders, settings: {...orders.settings, memory: '2g'}}, 'mem_limit'],
+    ['memory', {...orders, settings: {...orders.settings, memory: '1g'}}, 'mem_limit'],
     ['patience', {...orders, settings: {...orders.settings, patienceSeconds: 7}}, 'PGAF_PATIENCE'],
   ])('with another %s says so of what it concerns', (_, cluster, key) => {
     const changed = renewals(cluster, hosts.map(madeHost));
@@ -297,8 +298,10 @@ describe('a cluster that asks for passwords', () => {
     const all = plan(hosts.map(host => bareHost(host))).steps.map(titleOf);
     expect(all.slice(all.indexOf('vm3: start pg_monitor'))).toEqual([
       'vm3: start pg_monitor',
+      'vm3: pg_hba.conf of pg_monitor',
       'vm3: set the password of autoctl_node',
       'vm1: start pg_node1',
+      'vm1: pg_hba.conf of pg_node1',
       'vm1: set the password of pgautofailover_replicator',
       'vm2: start pg_node2',
       'vm3: start pg_node3',

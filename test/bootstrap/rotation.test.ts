@@ -64,7 +64,10 @@ describe('new passwords', () => {
     const database = {name: 'orders', user: 'orders_app', from: []};
     const withDatabase = {...asking, settings: {...asking.settings, database}};
     const stepsOf = (application: string | undefined, secrets: Secrets) => {
-      const surveys = surveysWith(secrets, secrets, secrets).map(survey => ({...survey, application}));
+      const surveys = surveysWith(secrets, secrets, secrets).map(survey => ({
+        ...survey,
+        applications: new Map(application === undefined ? [] : [['application.env', application]]),
+      }));
       const made = rotation(withDatabase, surveys, {...fresh, applicationPassword}, random);
       return openAction(made, situationOf(cluster())).plan.steps;
     };

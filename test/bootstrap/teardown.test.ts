@@ -8,7 +8,7 @@ import type {HostConnection} from '../../source/ssh/host-connection.ts';
 import {cluster, situationOf} from '../actions/situation.ts';
 import {orders} from './fixtures.ts';
 
-const nothing = {containers: [], volumes: [], networks: [], files: [], strange: []};
+const nothing = {folder: '/opt/pgaf', containers: [], volumes: [], networks: [], files: [], strange: []};
 
 function whole(host: string, containers: readonly string[]): Remains {
   const volumes = containers.map(container => `orders_${container}`);
@@ -83,12 +83,18 @@ describe('what a host has of a cluster', () => {
     [mounts]: 'pg_node1|orders_pg_node1\nother|others_data\n',
     [`volume ls --format {{.Name}} ${project}`]: 'orders_pg_node1\n',
     [`network ls --format {{.Name}} ${project}`]: 'orders_default\n',
+    'folder orders': 'name docker-compose.yml\nname gate.sh\nname notes.txt\nname secrets.env\nfolder /opt/pgaf\n',
     [compose]: composeFile(orders, 'vm1'),
-    'ls /opt/pgaf': 'docker-compose.yml\ngate.sh\nnotes.txt\nsecrets.env\n',
   };
   const [ownContainers = '', allContainers = '', , volumes = '', networks = ''] = Object.keys(made);
   const whatIsMade = {
-    ...{host: 'vm1', unreachable: undefined, containers: ['pg_node1'], volumes: ['orders_pg_node1']},
+    ...{
+      host: 'vm1',
+      folder: '/opt/pgaf',
+      unreachable: undefined,
+      containers: ['pg_node1'],
+      volumes: ['orders_pg_node1'],
+    },
     ...{networks: ['orders_default'], files: ['gate.sh', 'secrets.env', 'docker-compose.yml'], strange: []},
   };
 

@@ -7,6 +7,7 @@ import {rotation} from '../../source/bootstrap/changes/rotation.ts';
 import {teardown} from '../../source/bootstrap/changes/teardown.ts';
 import {desiredCluster} from '../../source/bootstrap/files/desired-cluster.ts';
 import {makeSecrets} from '../../source/bootstrap/files/secrets.ts';
+import {noWishes} from '../../source/bootstrap/files/wishes.ts';
 import {withoutSecrets} from '../../source/bootstrap/plan/shown-step.ts';
 import {remainsOn} from '../../source/bootstrap/survey/remains.ts';
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';
@@ -58,7 +59,7 @@ async function bootstrapOf(configuration: ClusterConfiguration) {
   const fresh = makeSecrets(randomBytes);
   const {host, snapshot, subscribe} = collector;
   const edges = {...program, host, snapshot, subscribe, now: Date.now, record: program.record};
-  const found: Found = await look({cluster: cluster.value, configuration, fresh, changeAddresses: false, edges});
+  const found: Found = await look({cluster: cluster.value, configuration, fresh, wishes: noWishes, edges});
   return {found, fresh, cluster: cluster.value, collector, situation: situationsOf(configuration, collector)()};
 }
 

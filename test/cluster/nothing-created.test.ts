@@ -11,7 +11,11 @@ const other: Container = {
 };
 
 /** The hosts of the usual cluster with only these containers, and what is said of them. */
-function verdictWith(containers: readonly Container[], more: Partial<HostSnapshot> = {}) {
+function verdictWith(
+  containers: readonly Container[],
+  more: Partial<HostSnapshot> = {},
+  newestBackup: number | null = null,
+) {
   const hosts = snapshot().hosts.map(
     (host): HostSnapshot => ({
       ...host,
@@ -19,7 +23,7 @@ function verdictWith(containers: readonly Container[], more: Partial<HostSnapsho
       ...more,
     }),
   );
-  return assess({...snapshot(), hosts, monitor: missing, events: []}, at).verdict;
+  return assess({...snapshot(), hosts, monitor: missing, events: [], newestBackup}, at).verdict;
 }
 
 test('hosts whose Docker has nothing of a cluster are said to be new, not down', () => {
@@ -27,6 +31,12 @@ test('hosts whose Docker has nothing of a cluster are said to be new, not down',
     isCreated: false,
     summary: expect.stringMatching(/^nothing is created yet: press B/),
   });
+});
+
+test('with a backup on this machine, they have lost the cluster, and the restore is offered', () => {
+  const verdict = verdictWith([], {}, at - 13 * 60_000);
+  expect(verdict).toMatchObject({level: 'down', summary: expect.stringMatching(/gone.* 13 min old.*--restore latest/)});
+  expect(verdict.isCreated).toBeUndefined();
 });
 
 test.each([

@@ -13,7 +13,7 @@ function settings(bootstrap: object) {
   const outcome = parsed(bootstrap);
   if (!outcome.ok) throw new Error(outcome.problem.message);
   const [cluster] = outcome.value.content.clusters;
-  return cluster && bootstrapSettings(cluster.bootstrap);
+  return cluster?.bootstrap && bootstrapSettings(cluster.bootstrap);
 }
 
 describe('the bootstrap section', () => {

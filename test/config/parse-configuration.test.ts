@@ -203,7 +203,6 @@ describe('what is kept', () => {
     expect(cluster).toMatchObject({
       name: 'orders',
       formation: 'default',
-      image: 'citusdata/pg_auto_failover:15',
       readOnly: false,
     });
     expect(cluster?.hosts.map(host => host.node)).toEqual([1, 2, 3].map(n => ({container: `pg_node${n}`, port: 5432})));

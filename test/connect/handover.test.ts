@@ -78,7 +78,7 @@ describe('a cluster with a database of pgaf', () => {
       factsOf({application: {...application, sslMode: '\u001b[2Jrequire'}}),
     );
     const lines = shownLines(clusterOf({database}), handover, undefined, true);
-    expect(lines).toContain(`Password  ${password}`);
+    expect(lines.filter(line => line.startsWith('Password'))).toEqual([`Password     ${password}`]);
     expect(lines.join('\n')).not.toContain('\u001b');
   });
 

@@ -38,7 +38,10 @@ test('the plan says whether the hosts have the image, can pull it, or get it fro
   const linesWith = await pageOf('bare');
   expect(await linesWith(image)).toMatch(/✔ +✔ +✔ +the image citusdata\/pg_auto_failover:15 is there/);
   expect(await linesWith('citusdata/pg_auto_failover:nope')).toMatch(
-    /no host has the image \S+, and it cannot be pulled: no such manifest: docker\.io\/citusdata\/pg_auto_failover:nope\n +correct `image`/,
+    /no host has the image \S+, and it cannot be pulled: no such manifest: docker\.io\/citusdata\/pg_auto_failover:nope\n +the cluster gets pgaf's own image[^$]*vm1: build pgaf-postgres:15/,
+  );
+  expect(await linesWith('citusdata/pg_auto_failover:16')).toMatch(
+    /correct `image`.* or write `image: pgaf-postgres:15`/,
   );
   expect(await linesWith('citusdata/pg_auto_failover:here')).toMatch(
     /vm1: copy citusdata\/pg_auto_failover:here from this machine/,

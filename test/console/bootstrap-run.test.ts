@@ -67,3 +67,24 @@ test('steps that the plan did not show need a new confirmation, except for conta
   const rest = plan(parameters('pg_node2'), parameters('pg_node1'), setting('0'));
   expect(unseenSteps(plan(start, setting('not known yet')), rest)).toEqual([parameters('pg_node1')]);
 });
+
+test('B plans with the file as it is now, and refuses if that has other hosts than the console', async () => {
+  const surroundings: BootstrapSurroundings = {
+    host: () => hostThat(refused),
+    snapshot: () => ({...snapshot(), monitor: undefined, hosts: []}),
+    ...{subscribe: () => () => undefined, refresh: () => undefined, now: () => at},
+    lock: () => Promise.resolve({kind: 'unknown', release: () => undefined}),
+  };
+  const {program} = bootstrapProgram(randomBytes);
+  const openWith = (now: ReturnType<typeof clusterOf>) =>
+    openBootstrap(clusterOf({}), surroundings, new AbortController().signal, {
+      ...program,
+      readAgain: async () => good(now),
+    });
+  const changed = await openWith(clusterOf({parameters: {work_mem: '9MB'}}));
+  expect(changed.ok && changed.value.page.details.join('\n')).toContain("work_mem = '9MB'");
+  const fewer = {...clusterOf({}), hosts: clusterOf({}).hosts.slice(1)};
+  expect(await openWith(fewer)).toMatchObject({
+    problem: {message: expect.stringContaining('hosts in the configuration have changed')},
+  });
+});

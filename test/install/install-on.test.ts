@@ -1,10 +1,22 @@
 import {execFileSync} from 'node:child_process';
-import {chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readlinkSync, rmSync, writeFileSync} from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, afterEach, beforeAll, describe, expect, test} from 'vitest';
 import type {CommandIo} from '../../source/commands/command-io.ts';
 import {installOn} from '../../source/commands/install-on.ts';
+import {parseConfiguration} from '../../source/config/parse-configuration.ts';
 import {programArchive} from '../../source/install/program-archive.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {haveSshd, type Sshd, startSshd} from '../ssh/sshd.ts';
@@ -28,6 +40,7 @@ describe.skipIf(!ready)('install-on, for a user without root', () => {
   let sshd: Sshd;
   let folder = '';
   const prefix = () => join(sshd.directory, '.local');
+  const brought = () => join(sshd.directory, '.config/pgaf/config.yaml');
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'pgaf-install-'));
@@ -36,7 +49,9 @@ describe.skipIf(!ready)('install-on, for a user without root', () => {
     chmodSync(join(folder, 'id'), 0o755);
     sshd = await startSshd([`ForceCommand PATH=${folder}:/usr/bin:/bin exec sh -c "$SSH_ORIGINAL_COMMAND"`]);
   });
-  afterEach(() => rmSync(prefix(), {recursive: true, force: true}));
+  afterEach(() => {
+    for (const path of [prefix(), brought()]) rmSync(path, {recursive: true, force: true});
+  });
   afterAll(async () => {
     await sshd.remove();
     rmSync(folder, {recursive: true, force: true});
@@ -88,6 +103,8 @@ describe.skipIf(!ready)('install-on, for a user without root', () => {
         `pgaf 1.0 is installed on vm2: ${prefix()}/bin/pgaf`,
         `${prefix()}/bin is not in the PATH there.`,
         `start it: ssh -t vm2 ${prefix()}/bin/pgaf`,
+        `the configuration of orders is in ${brought()} there, without your keys and onChange`,
+        'pgaf there needs an SSH key for the hosts: `ssh -A` lends it those of your agent',
         '',
       ],
     });
@@ -98,7 +115,11 @@ describe.skipIf(!ready)('install-on, for a user without root', () => {
   test('copies nothing when the version is there, and replaces another one', async () => {
     const first = await archive(folder, '1.0');
     await install(first);
-    expect(await install(first)).toEqual({status: 0, stdout: 'vm2 has this version already: pgaf 1.0\n', stderr: ''});
+    expect(await install(first)).toEqual({
+      status: 0,
+      stdout: expect.stringMatching(/^vm2 has this version already: pgaf 1.0\n/),
+      stderr: '',
+    });
     const {status, stdout} = await install(await archive(folder, '2.0'));
     expect({status, stdout}).toMatchObject({
       status: 0,
@@ -107,6 +128,23 @@ describe.skipIf(!ready)('install-on, for a user without root', () => {
     expect(installedVersion()).toBe('2.0');
     // The old version is removed, because nobody runs it.
     expect(readdirSync(join(prefix(), 'lib/pgaf'))).toHaveLength(2);
+  });
+
+  test('brings the configuration without the files of this machine, and keeps one that was changed there', async () => {
+    const file = await archive(folder, '1.0');
+    await install(file);
+    const text = readFileSync(brought(), 'utf8');
+    const parsed = parseConfiguration(text, 'config.yaml');
+    expect(parsed).toMatchObject({
+      value: {content: {clusters: [{name: 'orders', hosts: [{name: 'vm2', port: sshd.port}]}]}},
+    });
+    // A `bootstrap:` of defaults would reset the settings of the cluster.
+    expect(text).not.toMatch(/identityFile|knownHostsFile|bootstrap:|image:/);
+    expect(statSync(brought()).mode & 0o777).toBe(0o600);
+    expect((await install(file)).stdout).toContain('the configuration of orders is in');
+    writeFileSync(brought(), `${text}mouse: false\n`);
+    expect((await install(file)).stdout).toContain('was written or changed there, and stays as it is');
+    expect(readFileSync(brought(), 'utf8')).toContain('mouse: false');
   });
 
   test('leaves what works in its place when the new one does not start', async () => {

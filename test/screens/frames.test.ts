@@ -2,6 +2,7 @@ import {describe, expect, it} from 'vitest';
 import {containerRestart} from '../../source/actions/container-restart.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
 import {setPriority} from '../../source/actions/set-priority.ts';
+import {asBeingCreated} from '../../source/cluster/nothing-created.ts';
 import type {BootstrapState} from '../../source/console/bootstrap-state.ts';
 import type {PromptState} from '../../source/console/prompt.ts';
 import {type ConsoleState, createConsoleStore} from '../../source/console/store.ts';
@@ -130,7 +131,11 @@ const frames: ReadonlyArray<readonly [name: string, state: ConsoleState, size: F
   ['cluster-prompt', {...troubled, prompt}, medium],
   ['bootstrap-plan', on(calm, {name: 'bootstrap'}, {bootstrap: bootstrapPlan}), small],
   ['bootstrap-plan', on(calm, {name: 'bootstrap'}, {bootstrap: bootstrapPlan}), medium],
-  ['bootstrap-running', on({...calm, assessment: bareHosts}, {name: 'bootstrap'}, {bootstrap: bootstrapRun}), small],
+  [
+    'bootstrap-running',
+    on({...calm, assessment: asBeingCreated(bareHosts)}, {name: 'bootstrap'}, {bootstrap: bootstrapRun}),
+    small,
+  ],
   ['cluster-quit-asked', {...calm, quitAskedAt: at}, small],
   [
     'cluster-notice',

@@ -1,13 +1,13 @@
-import {duration} from '../../cluster/duration.ts';
 import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
-import {problemOf} from '../../cluster/sample.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {type Proof, provenCommand, refusalIn} from '../../docker/proven-command.ts';
 import {couldNotReadConfiguration, readingTries} from '../../docker/unread-configuration.ts';
 import type {CommandResult, HostConnection} from '../../ssh/host-connection.ts';
 import {shownCommand} from '../../ssh/quote.ts';
+import {imageMistake} from '../checks/software-check.ts';
 import {databaseScript} from '../files/application.ts';
-import {type DesiredCluster, hostsOf} from '../files/desired-cluster.ts';
+import {usualLocale} from '../files/compose-file.ts';
+import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {passwordFile} from '../files/password-file.ts';
 import {scramVerifier, secretsFile} from '../files/secrets.ts';
 import type {BootstrapPlan} from '../plan/plan.ts';
@@ -15,13 +15,16 @@ import type {BootstrapStep} from '../plan/step.ts';
 import {titleOf} from '../plan/step.ts';
 import {argvOf} from '../plan/step-argv.ts';
 import {nodeOf, notServing, serves} from '../survey/membership.ts';
+import {surveySoftware} from '../survey/software.ts';
 import {progressWords} from './base-backups.ts';
+import {buildImage} from './build-image.ts';
 import type {ApplyEdges} from './edges.ts';
-import {type Copies, followCopies} from './follow-copies.ts';
+import {followCopies} from './follow-copies.ts';
 import {handImageOn, imageOn} from './hand-image-on.ts';
 import {resumes} from './how-to-resume.ts';
 import {pullImage} from './pull-image.ts';
 import {restoreBackup} from './restore-edges.ts';
+import {interrupted, lostHost, until} from './until.ts';
 
 const fileDeadlineMs = 30_000;
 const startDeadlineMs = 300_000;
@@ -30,8 +33,6 @@ const monitorDeadlineMs = 120_000;
 const nodeDeadlineMs = 3_600_000;
 /** Since something was seen to change: a base backup takes as long as it takes. */
 const settleDeadlineMs = 300_000;
-/** A host that has been gone for this long will not come back soon. */
-const unreachableDeadlineMs = 60_000;
 
 /** Carries out a plan, one step after the other; stops at the first that fails. A new plan then resumes there. */
 export async function applyPlan(
@@ -49,12 +50,12 @@ export async function applyPlan(
       edges.note(step, outcome.ok ? 'succeeded' : 'failed');
       if (!outcome.ok) return {ok: false, problem: causeOf(outcome.problem, step.host, edges)};
     }
-    const settled = (reading: MonitorReading | undefined) => {
-      const waiting = notServing(cluster, reading);
-      return waiting.length === 0 ? undefined : waiting.map(node => stateOf(reading, node.container)).join(', ');
-    };
     const what = 'there is one primary and every other node is its secondary';
-    return await until(what, settleDeadlineMs, hostsOf(cluster), edges, settled, copies);
+    return await until(
+      cluster,
+      {what, deadlineMs: settleDeadlineMs, missing: reading => notServing(cluster, reading), copies},
+      edges,
+    );
   } finally {
     copies.stop();
   }
@@ -66,16 +67,14 @@ function causeOf(problem: Problem, host: string, edges: ApplyEdges): Problem {
   return lost ?? {...problem, remedy: problem.remedy ?? resumes};
 }
 
-function interrupted(): Outcome<never> {
-  return bad('cancelled', 'it was interrupted', {remedy: resumes});
-}
-
 async function applyStep(cluster: DesiredCluster, step: BootstrapStep, edges: ApplyEdges): Promise<Outcome<void>> {
   const host = edges.host(step.host);
   if (host === undefined) return bad('configuration', `host ${step.host} is not in the configuration`);
   if (step.kind === 'image') return takeImage(step, host, edges);
   if (step.kind === 'own-image') return takeOwnImage(step, host, edges);
   if (step.kind === 'pull') return pullImage(host, step, sayImage(step.image, edges), edges.signal);
+  if (step.kind === 'build') return buildImage(step, host, edges);
+  if (step.kind === 'check-image') return checkImage(step, host);
   if (step.kind === 'restore') return restoreBackup(step, host, edges);
   const argv = argvOf(step, edges.docker);
   if (step.kind === 'file' || step.kind === 'application') return writeFile(host, step.path, argv, step.content);
@@ -87,7 +86,12 @@ async function applyStep(cluster: DesiredCluster, step: BootstrapStep, edges: Ap
   if (step.kind === 'pgpass') return runOnHost(host, argv, settleDeadlineMs, passwordFile(step.passwords));
   if (step.kind === 'database') {
     const verifier = scramVerifier(step.password, edges.random(16));
-    return runOnHost(host, argv, settleDeadlineMs, databaseScript(step.database, verifier));
+    return runOnHost(
+      host,
+      argv,
+      settleDeadlineMs,
+      databaseScript(step.database, verifier, cluster.settings.locale ?? usualLocale),
+    );
   }
   if (step.kind === 'server') return runOnHost(host, argv, settleDeadlineMs, step.input);
   const proof = step.kind === 'command' ? step.proof : undefined;
@@ -99,31 +103,38 @@ async function applyStep(cluster: DesiredCluster, step: BootstrapStep, edges: Ap
     proof,
   );
   if (!ran.ok) return ran;
-  if (step.kind === 'command') return step.serves === undefined ? ran : untilServes(cluster, step, step.serves, edges);
+  if (step.kind === 'command') return step.serves === undefined ? ran : untilNode(cluster, step.serves, 'is up', edges);
   if (step.kind !== 'container' || step.waitsFor === 'nothing') return ran;
-  if (step.waitsFor === 'monitor')
-    return until('the monitor answers', monitorDeadlineMs, [step.host], edges, reading =>
-      reading === undefined ? 'no answer yet' : undefined,
-    );
-  if (step.waitsFor === 'primary') return untilServes(cluster, step, step.container, edges);
-  const hosts = [step.host, cluster.monitor.host];
-  return until(`${step.container} is registered`, nodeDeadlineMs, hosts, edges, reading =>
-    nodeOf(reading, step.container) === undefined ? stateOf(reading, step.container) : undefined,
-  );
+  if (step.waitsFor !== 'monitor')
+    return untilNode(cluster, step.container, step.waitsFor === 'primary' ? 'is up' : 'is registered', edges);
+  const missing = (reading: MonitorReading | undefined) => (reading === undefined ? [cluster.monitor] : []);
+  return until(cluster, {what: 'the monitor answers', deadlineMs: monitorDeadlineMs, missing}, edges);
 }
 
 /** Behind a bridge the monitor may not be allowed to check a node's health yet: then it is enough that the node is registered. */
-function untilServes(
-  {settings, monitor}: DesiredCluster,
-  {host}: BootstrapStep,
+function untilNode(
+  cluster: DesiredCluster,
   container: string,
+  goal: 'is up' | 'is registered',
   edges: ApplyEdges,
 ): Promise<Outcome<void>> {
-  return until(`${container} is up`, nodeDeadlineMs, [host, monitor.host], edges, reading => {
+  const missing = (reading: MonitorReading | undefined) => {
     const node = nodeOf(reading, container);
-    const isThere = settings.network === 'host' ? serves(node) : node !== undefined;
-    return isThere ? undefined : stateOf(reading, container);
-  });
+    const isThere = goal === 'is up' && cluster.settings.network === 'host' ? serves(node) : node !== undefined;
+    return isThere ? [] : cluster.nodes.filter(each => each.container === container);
+  };
+  return until(cluster, {what: `${container} ${goal}`, deadlineMs: nodeDeadlineMs, missing}, edges);
+}
+
+async function checkImage(
+  {argv, needs}: BootstrapStep & {kind: 'check-image'},
+  host: HostConnection,
+): Promise<Outcome<void>> {
+  const software = await surveySoftware(argv, (words, deadlineMs = fileDeadlineMs) => host.run(words, {deadlineMs}));
+  if (!software.ok)
+    return bad('command-failed', `sh cannot be started in the image ${needs.image}: ${software.problem.message}`);
+  const mistake = imageMistake(software.value, needs);
+  return mistake === undefined ? good(undefined) : bad('configuration', mistake.message, {remedy: mistake.remedy});
 }
 
 function takeImage(
@@ -207,76 +218,4 @@ async function runOnHost(
       detail: stderr.trim(),
     },
   );
-}
-
-/**
- * Waits until `missing` returns undefined, and prints what is missing whenever that changes. The deadline starts again when a base backup makes
- * progress; a host of `hosts` that cannot be reached for a minute ends the wait.
- */
-function until(
-  what: string,
-  deadlineMs: number,
-  hosts: readonly string[],
-  edges: ApplyEdges,
-  missing: (reading: MonitorReading | undefined) => string | undefined,
-  copies?: Copies,
-): Promise<Outcome<void>> {
-  const {promise, resolve} = Promise.withResolvers<Outcome<void>>();
-  let said = '';
-  let gone: NodeJS.Timeout | undefined;
-  const look = () => {
-    const now = missing(edges.monitor());
-    if (now === undefined) return resolve(good(undefined));
-    const lost = hosts.flatMap(name => lostHost(name, edges));
-    const words = [now, ...lost.map(({message}) => message)].join('; ');
-    if (words !== said) {
-      said = words;
-      edges.say(`  waiting until ${what}: ${words}`);
-    }
-    const [problem] = lost;
-    if (problem === undefined) {
-      clearTimeout(gone);
-      gone = undefined;
-    } else {
-      gone ??= setTimeout(() => resolve({ok: false, problem}), unreachableDeadlineMs);
-    }
-  };
-  const interrupt = () => resolve(interrupted());
-  const timer = setTimeout(
-    () =>
-      resolve(
-        bad('timeout', `gave up after ${duration(deadlineMs / 1000)} of waiting until ${what} (${said})`, {
-          remedy: `\`docker logs\` of that container shows why; ${resumes}`,
-        }),
-      ),
-    deadlineMs,
-  );
-  const unsubscribe = edges.subscribe(look);
-  const unsubscribeCopies = copies?.subscribe(() => timer.refresh());
-  edges.signal.addEventListener('abort', interrupt, {once: true});
-  look();
-  return promise.finally(() => {
-    clearTimeout(timer);
-    clearTimeout(gone);
-    unsubscribe();
-    unsubscribeCopies?.();
-    edges.signal.removeEventListener('abort', interrupt);
-  });
-}
-
-/** What is wrong with the connection to a host, and that the same command resumes once it is repaired. */
-function lostHost(name: string, edges: ApplyEdges): readonly Problem[] {
-  const problem = problemOf(edges.host(name)?.link());
-  if (problem === undefined) return [];
-  const {message, remedy, ...more} = problem;
-  return [{...more, message: `${name}: ${message}`, remedy: [remedy, resumes].filter(Boolean).join('; ')}];
-}
-
-function stateOf(reading: MonitorReading | undefined, container: string): string {
-  if (reading === undefined) return 'the monitor does not answer';
-  const node = nodeOf(reading, container);
-  if (node === undefined) return `${container} has not registered yet`;
-  const states =
-    node.reportedState === node.assignedState ? node.reportedState : `${node.reportedState} -> ${node.assignedState}`;
-  return `${container} ${states}${node.health === 'good' ? '' : `, health ${node.health}`}`;
 }

@@ -14,7 +14,7 @@ export type ApplyEdges = {
   /** Calls the listener whenever that may have changed; returns the unsubscriber. */
   subscribe(listener: () => void): () => void;
   /** A step begins, waits for something, or is over; or how far it is. */
-  say(line: string, progress?: Progress): void;
+  say(line: string, progress?: Progress | Pick<Progress, 'what'>): void;
   /** A step has begun, or come to its end. */
   note(step: BootstrapStep, state: 'running' | 'succeeded' | 'failed'): void;
   /** Milliseconds, of a clock that nobody sets. */

@@ -1,5 +1,6 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
+import {ownImageAdvice} from '../files/own-image.ts';
 import {refusalOf} from '../survey/registry-answer.ts';
 import {resumes} from './how-to-resume.ts';
 import {followPull} from './pull-progress.ts';
@@ -55,5 +56,7 @@ export async function pullImage(
   if (problem !== undefined) return {ok: false, problem};
   if (exitCode === 0) return good(undefined);
   const {reason, remedy} = refusalOf(pull.lastWords(), image, host.name);
-  return bad('command-failed', `${image} cannot be pulled on ${host.name}: ${reason}`, {remedy});
+  return bad('command-failed', `${image} cannot be pulled on ${host.name}: ${reason}`, {
+    remedy: `${remedy}; or ${ownImageAdvice}`,
+  });
 }

@@ -35,14 +35,13 @@ export async function readRestoredFrom(
 
 /** Sends a backup to the host of the first node, where PGDATA is made of it. */
 export async function restoreBackup(
-  {container, backup, docker, argv, application}: BootstrapStep & {kind: 'restore'},
+  {container, backup, docker, argv, applications}: BootstrapStep & {kind: 'restore'},
   host: HostConnection,
   {say, now, random, signal}: ApplyEdges,
 ): Promise<Outcome<void>> {
-  const statements =
-    application === undefined
-      ? ''
-      : applicationPasswordStatement(application.user, scramVerifier(application.password, random(16)));
+  const statements = applications
+    .map(({user, password}) => applicationPasswordStatement(user, scramVerifier(password, random(16))))
+    .join('');
   const remove = [...docker, 'rm', '--force', restoringContainer(container)];
   // An interrupted one may still be there.
   await host.run(remove, {deadlineMs});

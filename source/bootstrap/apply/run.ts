@@ -1,11 +1,12 @@
 import type {Problem} from '../../cluster/problem.ts';
-import {bad, type Outcome} from '../../cluster/problem.ts';
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {dockerByHost} from '../../config/docker-by-host.ts';
 import type {OwnDocker} from '../../docker/own-docker.ts';
 import type {KeptLock} from '../../monitor/kept-lock.ts';
+import {backupCheck, hasNoData} from '../checks/backup-check.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
 import {type BootstrapWishes, noWishes} from '../files/wishes.ts';
@@ -13,6 +14,7 @@ import {checksAndPlan, type Look} from '../plan/look.ts';
 import type {BootstrapPlan} from '../plan/plan.ts';
 import type {BootstrapStep} from '../plan/step.ts';
 import {surveyAll} from '../survey/all-hosts.ts';
+import {hasNoContainers, withOwnImage} from '../survey/chosen-image.ts';
 import type {HostSurvey} from '../survey/facts.ts';
 import {applyPlan} from './apply.ts';
 import {type BootstrapRecord, recordSteps} from './bootstrap-record.ts';
@@ -25,14 +27,16 @@ export type BootstrapWork = {
   configuration: ClusterConfiguration;
   /** Passwords for a cluster that has none yet, or that gets new ones. */
   fresh: FreshSecrets;
-  /** Registered containers get the addresses in the configuration. */
-  changeAddresses: boolean;
+  /** The options that count for every look at the hosts, also after the first plan. */
+  wishes: Pick<BootstrapWishes, 'changeAddresses' | 'rolling' | 'removeAccess'> & {isPullRefused?: boolean};
   edges: WorkEdges;
 };
 
 export type WorkEdges = Pick<ApplyEdges, 'host' | 'subscribe' | 'random'> & {
   snapshot(): Pick<Snapshot, 'monitor' | 'hosts'>;
   ownDocker: OwnDocker;
+  /** The newest backup of the cluster on this machine. */
+  lastBackup?(): Promise<{at: number; place: string} | undefined>;
   /** Milliseconds since 1970. */
   now(): number;
   /** Milliseconds, of a clock that nobody sets. */
@@ -53,20 +57,24 @@ export type Following = Pick<ApplyEdges, 'say' | 'signal'> & {
   warn(text: string): void;
 };
 
-/** `refused`: nothing was changed. */
-type End = {kind: 'done'} | {kind: 'failed' | 'refused'; problem: Problem};
+/** `refused`: nothing was changed. `left`: what is not in effect yet. */
+type End = {kind: 'done'; left: BootstrapPlan} | {kind: 'failed' | 'refused'; problem: Problem};
 
 /** What the hosts have now, and the plan that follows. */
 export async function look(
-  {cluster, configuration, fresh, changeAddresses, edges}: BootstrapWork,
+  {cluster: configured, configuration, fresh, wishes: lasting, edges}: BootstrapWork,
   options: BootstrapWishes = noWishes,
 ): Promise<Found> {
-  const wishes = {...options, changeAddresses};
+  const wishes = {...options, ...lasting};
   const before = current(edges.snapshot().monitor);
-  const surveys = await surveyAll(cluster, configuration, before, wishes, edges);
+  const {cluster, surveys} = await surveyAll(configured, configuration, before, wishes, edges);
   const {monitor, hosts} = edges.snapshot();
-  const found = {surveys, monitor: current(monitor), hosts};
-  return {surveys, ...checksAndPlan(cluster, found, wishes, dockerByHost(configuration), fresh)};
+  const facts = {surveys, monitor: current(monitor), hosts};
+  const found = {surveys, ...checksAndPlan(cluster, facts, wishes, dockerByHost(configuration), fresh)};
+  const backup = options.restore === undefined && hasNoData(surveys) ? await edges.lastBackup?.() : undefined;
+  return backup === undefined
+    ? found
+    : {...found, checks: [backupCheck(cluster, backup, edges.now()), ...found.checks]};
 }
 
 /** Runs `make` while other consoles are kept from acting on the formation. If another one is acting, `refuse` is called instead. */
@@ -87,11 +95,13 @@ export async function whileLocked<T>(
 /** Carries out a plan, and records that in the audit log. */
 export async function carryOut(
   work: BootstrapWork,
-  {plan, checks}: Found,
+  found: Found,
   what: Pick<BootstrapRecord, 'options' | 'forced'>,
   following: Following,
 ): Promise<End> {
-  const {cluster, edges} = work;
+  const {edges} = work;
+  const {cluster, plan, checks, surveys} = found;
+  let isPullRefused = false;
   const audit = recordSteps({...what, checks, steps: plan.steps}, edges.record, edges.now);
   const begun = audit.begin();
   if (!begun.ok && !what.forced) {
@@ -99,24 +109,42 @@ export async function carryOut(
     return {kind: 'refused', problem: {kind: 'internal', message, remedy: 'correct that, or use --force'}};
   }
   const note: ApplyEdges['note'] = (step, state) => {
+    isPullRefused =
+      step.kind === 'pull' && state === 'failed' && surveys.every(({registry}) => registry?.kind !== 'has-it');
     audit.note(step, state);
     following.note?.(step, state);
   };
-  const outcome = await applyInTwo(work, plan, {...following, note});
-  const ended = audit.end(outcome);
+  const outcome = await applyInTwo(work, found, {...following, note});
+  const ended = audit.end(outcome.ok ? good(undefined) : outcome);
   if (!ended.ok) following.warn(`the audit log could not be written: ${ended.problem.message}`);
-  if (!outcome.ok) return {kind: 'failed', problem: outcome.problem};
-  following.say(`done: ${cluster.nodes.length} nodes and their monitor are up`);
-  return {kind: 'done'};
+  if (outcome.ok) {
+    following.say(`done: ${cluster.nodes.length} nodes and their monitor are up`);
+    return {kind: 'done', left: {...outcome.value, notes: plan.notes ?? []}};
+  }
+  const failure: End = {kind: 'failed', problem: outcome.problem};
+  // The plan has said so: it was not certain that the image can be pulled. Nothing else has been changed yet.
+  if (
+    !isPullRefused ||
+    following.signal.aborted ||
+    !hasNoContainers(surveys) ||
+    what.options.some(each => each.startsWith('restore')) ||
+    withOwnImage(cluster) === undefined
+  )
+    return failure;
+  following.say(`  ${outcome.problem.message}`);
+  const withOwn = {...work, wishes: {...work.wishes, isPullRefused}};
+  const again = await look(withOwn);
+  const isFit = again.cluster.inPlaceOf !== undefined && again.checks.every(({result}) => result !== 'fail');
+  return isFit ? carryOut(withOwn, again, what, following) : failure;
 }
 
-/** Two passes: the settings of a node can be read only after it exists. */
+/** Two passes: the settings of a node can be read only after it exists. Gives the plan that is left after them. */
 async function applyInTwo(
   work: BootstrapWork,
-  plan: BootstrapPlan,
+  {cluster, plan}: Found,
   {say, note, signal, agrees}: Following & Pick<ApplyEdges, 'note'>,
-): Promise<Outcome<void>> {
-  const {cluster, configuration, edges} = work;
+): Promise<Outcome<BootstrapPlan>> {
+  const {configuration, edges} = work;
   const docker = dockerByHost(configuration);
   const applying: ApplyEdges = {
     ...{say, note, signal},
@@ -135,5 +163,8 @@ async function applyInTwo(
   const {plan: found} = await look(work);
   const rest = {...found, steps: found.steps.filter(({kind}) => late.includes(kind))};
   if (!(await agrees(rest))) return bad('cancelled', 'the additional changes were not confirmed', {remedy: resumes});
-  return applyPlan(cluster, rest, applying);
+  const second = await applyPlan(cluster, rest, applying);
+  if (!second.ok) return second;
+  // Parameters that were just set may wait for a restart.
+  return good(rest.steps.some(({kind}) => kind === 'server') ? (await look(work)).plan : found);
 }

@@ -8,7 +8,7 @@ import {monitorPlace} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import {onlyEncrypted, writeHba} from '../files/host-based-access.ts';
 import {writeCommand} from '../files/write-file.ts';
-import {applicationFileSteps} from '../plan/server-steps.ts';
+import {applicationFileSteps} from '../plan/application-steps.ts';
 import {asEncryptedNow, encryptingLess, encryptionNow, serverHas, sslOf} from '../survey/encryption.ts';
 import type {HostSurvey} from '../survey/facts.ts';
 import {allReported, keeperChange} from './every-keeper.ts';

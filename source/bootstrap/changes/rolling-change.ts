@@ -57,7 +57,7 @@ function partsOf(
     // The node of that name may be in another container, and this one may belong to another cluster.
     if (place === undefined || place.host.name !== host || place.container !== container) return [];
     const compose = surveys.find(survey => survey.host === host)?.compose ?? ['docker', 'compose'];
-    const argv = [...composeCommand(cluster, compose), 'up', '-d', '--no-deps', '--force-recreate', container];
+    const argv = [...composeCommand(cluster, host, compose), 'up', '-d', '--no-deps', '--force-recreate', container];
     const isRestarted = (now: Situation) => {
       const is = containerAt(now, place);
       return is !== undefined && is.id !== id && is.state === 'running';

@@ -1,13 +1,10 @@
 import type {Action, Plan, Situation, Step} from '../../actions/action.ts';
 import {monitorOf, nodeNamed, primaryOf} from '../../actions/cluster-facts.ts';
+import type {ApplicationDatabase} from '../../config/configuration.ts';
 import {rotationIsUnderWay} from '../checks/rotation-checks.ts';
-import {
-  applicationFile,
-  applicationFileName,
-  applicationPassword as applicationPasswordIn,
-} from '../files/application.ts';
+import {applicationFileOf, newPasswordOf} from '../files/application.ts';
 import {home} from '../files/compose-file.ts';
-import {type DesiredCluster, type DesiredContainer, hostsOf} from '../files/desired-cluster.ts';
+import {type DesiredCluster, type DesiredContainer, databasesOf, folderOn, hostsOf} from '../files/desired-cluster.ts';
 import {mountedPasswordsCommand, passwordFile, passwordFileCommand} from '../files/password-file.ts';
 import {
   type FreshSecrets,
@@ -19,6 +16,7 @@ import {
   secretsFileName,
 } from '../files/secrets.ts';
 import {writeCommand} from '../files/write-file.ts';
+import {applicationFiles, keptPassword} from '../plan/application-steps.ts';
 import type {HostSurvey} from '../survey/facts.ts';
 import {allReported, keeperChange} from './every-keeper.ts';
 
@@ -60,11 +58,10 @@ function plan({formation, name, settings}: DesiredCluster, steps: readonly Step[
       `the roles autoctl_node and pgautofailover_replicator of ${formation} get new passwords; writes continue`,
       'nothing restarts; for some seconds the nodes cannot report to the monitor',
       'whoever else connects to the monitor as autoctl_node needs the new password',
-      ...(settings.database === undefined
-        ? []
-        : [
-            `the password of ${settings.database.user} changes too, if it is kept in ${applicationFileName}: the application has to read it there again; open connections stay`,
-          ]),
+      ...databasesOf(settings).map(
+        database =>
+          `the password of ${database.user} changes too, if it is kept in ${applicationFileOf(settings, database)}: the application has to read it there again; open connections stay`,
+      ),
       'to resume after an interruption: the same command',
     ],
     steps,
@@ -81,7 +78,6 @@ function stepsOf(
   fresh: FreshSecrets,
   random: (bytes: number) => Buffer,
 ): readonly Step[] {
-  const {database, folder} = cluster.settings;
   const reading = monitorOf(situation);
   const kept = keptSecrets(surveys.map(survey => survey.secrets));
   const primaryName = reading === undefined ? undefined : primaryOf(reading)?.name;
@@ -119,25 +115,23 @@ function stepsOf(
         ...inContainer(node, ['psql', '-X', '-A', '-t', '-c', 'select 1', replicatorAt(primary)]),
         title: `${node.container} may connect to ${primary.container} with the new password`,
       })),
-    ...(database === undefined || applicationPassword === undefined
-      ? []
-      : [
-          role(primary, 'postgres', database.user, applicationPassword),
-          ...hostsOf(cluster).map(host => ({
-            host,
-            argv: writeCommand(
-              `${folder}/${applicationFileName}`,
-              applicationFile(cluster, database, applicationPassword),
-              '077',
-            ),
-            input: applicationFile(cluster, database, applicationPassword),
-            title: `the application finds its new password in ${applicationFileName}`,
-          })),
-        ]),
+    ...keptDatabases(cluster, surveys).flatMap(database => {
+      if (applicationPassword === undefined) return [];
+      const password = newPasswordOf(cluster.settings, database.user, {...next, applicationPassword});
+      return [
+        role(primary, 'postgres', database.user, password),
+        ...applicationFiles(cluster, database, [], password).steps.map(({host, path, content}) => ({
+          host,
+          argv: writeCommand(path, content, '077'),
+          input: content,
+          title: `the application finds its new password in ${applicationFileOf(cluster.settings, database)}`,
+        })),
+      ];
+    }),
     ...hostsOf(cluster).flatMap(host => [
       {
         host,
-        argv: mountedPasswordsCommand(cluster, next, docker(host), home),
+        argv: mountedPasswordsCommand(cluster, host, next, docker(host), home),
         input: passwordFile(next),
         title: 'new containers will use the new passwords',
       },
@@ -146,14 +140,17 @@ function stepsOf(
   ];
 }
 
-/** The application's is changed where it is kept here, and not by somebody else. */
 function newPasswords(
-  {settings}: DesiredCluster,
+  cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
   {applicationPassword, ...fresh}: FreshSecrets,
 ): NextPasswords {
-  const isKept = surveys.some(({application}) => applicationPasswordIn(application ?? '') !== undefined);
-  return settings.database !== undefined && isKept ? {...fresh, applicationPassword} : fresh;
+  return keptDatabases(cluster, surveys).length > 0 ? {...fresh, applicationPassword} : fresh;
+}
+
+/** The password of an application is changed only where the hosts keep it, and not somebody else. */
+function keptDatabases(cluster: DesiredCluster, surveys: readonly HostSurvey[]): readonly ApplicationDatabase[] {
+  return databasesOf(cluster.settings).filter(database => keptPassword(cluster, database, surveys) !== undefined);
 }
 
 /** How a standby reaches the primary; the password is found in ~/.pgpass. */
@@ -161,7 +158,7 @@ function replicatorAt({address, port}: DesiredContainer): string {
   return `host=${address} port=${port} user=pgautofailover_replicator dbname=postgres sslmode=prefer`;
 }
 
-function writeSecrets({settings}: DesiredCluster, host: string, secrets: Secrets, title: string): Step {
+function writeSecrets(cluster: DesiredCluster, host: string, secrets: Secrets, title: string): Step {
   const input = secretsFile(secrets);
-  return {host, argv: writeCommand(`${settings.folder}/${secretsFileName}`, input, '077'), input, title};
+  return {host, argv: writeCommand(`${folderOn(cluster, host)}/${secretsFileName}`, input, '077'), input, title};
 }

@@ -81,13 +81,13 @@ function monitorIsShared(others: string): Check {
   return {...check('other-formations', false, 'the monitor serves only this formation', others, wrong), absolute: true};
 }
 
-function plan({docker}: Situation, {name, monitor, settings}: DesiredCluster, remains: readonly Remains[]): Plan {
+function plan({docker}: Situation, {name, monitor}: DesiredCluster, remains: readonly Remains[]): Plan {
   const monitorLast = remains.toSorted((a, b) => Number(a.host === monitor.host) - Number(b.host === monitor.host));
   return {
     meaning: [
       `deletes every container of ${name}, its volumes with all data, its passwords and its files, permanently`,
     ],
-    steps: monitorLast.flatMap(each => stepsOn(each, docker.get(each.host) ?? ['docker'], settings.folder)),
+    steps: monitorLast.flatMap(each => stepsOn(each, docker.get(each.host) ?? ['docker'])),
     confirmation: name,
     usualSeconds: 10,
     budgetSeconds: 600,
@@ -95,9 +95,8 @@ function plan({docker}: Situation, {name, monitor, settings}: DesiredCluster, re
 }
 
 function stepsOn(
-  {host, containers, volumes, networks, files}: Remains,
+  {host, containers, volumes, networks, folder, files}: Remains,
   docker: readonly string[],
-  folder: string,
 ): readonly Step[] {
   const remove = (what: readonly string[], words: readonly string[]): readonly Step[] =>
     what.length === 0 ? [] : [{host, argv: [...docker, ...words, ...what]}];

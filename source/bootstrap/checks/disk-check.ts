@@ -6,13 +6,15 @@ import {failed, type HostCheck, passed, warned} from './host-check.ts';
 const gibibyte = 1024 ** 3;
 /** A fresh PGDATA with its WAL, and as much again for a later re-clone. */
 const leastFreeBytes = 2 * gibibyte;
+/** pg_autoctl sets wal_keep_size to 8 GB, and PostgreSQL needs max_wal_size on top. */
+const keptWalBytes = 9 * gibibyte;
 
 /**
  * Whether a host has room for what the cluster's databases take: a new node for a copy, and any node for one more beside it, since a re-clone
  * writes the new copy before it removes the old one (pg_basebackup into the backup directory).
  */
 export function diskCheck(
-  {nodes}: DesiredCluster,
+  {nodes, settings}: DesiredCluster,
   {host, freeBytes, containers}: HostSurvey,
   surveys: readonly HostSurvey[],
 ): readonly HostCheck[] {
@@ -29,6 +31,12 @@ export function diskCheck(
   const tooLittle = `only ${size(freeBytes)} of disk space is free${takes}`;
   const remedy = 'delete files or add a disk: copying the data again needs as much free space as the data takes';
   if (freeBytes < Math.max(leastFreeBytes, copies * data)) return [failed(host, 'disk', title, tooLittle, remedy)];
+  // The WAL grows slowly, so such a disk is full only after weeks.
+  if (copies > 0 && !('wal_keep_size' in settings.parameters) && freeBytes < copies * data + keptWalBytes) {
+    const advice =
+      'add a disk, or write a smaller size in the configuration: `bootstrap.parameters: {wal_keep_size: 1GB}`';
+    return [warned(host, 'disk', title, `${tooLittle}, and a node keeps up to 8 GB of WAL beside its data`, advice)];
+  }
   return [
     here.length > 0 && freeBytes < (copies + 1) * data
       ? warned(host, 'disk', title, tooLittle, remedy)

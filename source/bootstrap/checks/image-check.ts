@@ -1,13 +1,17 @@
+import type {DesiredCluster} from '../files/desired-cluster.ts';
+import {ownImageAdvice, ownImageNamed} from '../files/own-image.ts';
+import {hasNoContainers, withOwnImage} from '../survey/chosen-image.ts';
 import type {HostSurvey} from '../survey/facts.ts';
 import {refusalOf} from '../survey/registry-answer.ts';
 import {failed, type HostCheck, passed, warned} from './host-check.ts';
 import {imageSource} from './image-source.ts';
 
 /** Whether a host has the image or can get it, and whether that runs there. */
-export function imageCheck(image: string, survey: HostSurvey, all: readonly HostSurvey[]): HostCheck {
+export function imageCheck(cluster: DesiredCluster, survey: HostSurvey, all: readonly HostSurvey[]): HostCheck {
+  const {image, inPlaceOf} = cluster;
   const {host, architecture, registry} = survey;
   const title = `the image ${image} is there, or can be brought there`;
-  const source = imageSource(survey, all);
+  const source = imageSource(image, survey, all);
   const owner = source.kind === 'host' ? source.from : survey;
   const made = source.kind === 'here' ? [source.architecture] : architecturesOf(owner);
   if (architecture !== undefined && made.length > 0 && !made.some(each => runsOn(each, architecture)))
@@ -20,7 +24,18 @@ export function imageCheck(image: string, survey: HostSurvey, all: readonly Host
         ? `write an image for ${architecture} in the configuration: \`image\``
         : `on ${owner.host}: docker image rm ${image}, then docker pull ${image}`,
     );
+  if (inPlaceOf !== undefined && registry !== undefined)
+    return warned(
+      host,
+      'image',
+      title,
+      `no host has the image ${inPlaceOf}, and it cannot be pulled${registry.kind === 'has-it' ? '' : `: ${registry.reason}`}`,
+      `the cluster gets pgaf's own image ${image} in its place, and keeps it`,
+    );
+  const replaced = hasNoContainers(all) ? withOwnImage(cluster) : undefined;
   switch (source.kind) {
+    case 'build':
+      return passed(host, 'image', title, 'it is built here');
     case 'there':
       return passed(host, 'image', title, made.join(', '));
     case 'host':
@@ -28,7 +43,7 @@ export function imageCheck(image: string, survey: HostSurvey, all: readonly Host
         host,
         'image',
         title,
-        `it is copied from ${owner.host}${owner.image === undefined ? ', which pulls it' : ''}`,
+        `it is copied from ${owner.host}${owner.image === undefined ? `, which ${ownImageNamed(image) ? 'builds' : 'pulls'} it` : ''}`,
       );
     case 'here':
       return passed(host, 'image', title, 'it is copied from this machine');
@@ -40,7 +55,7 @@ export function imageCheck(image: string, survey: HostSurvey, all: readonly Host
             'image',
             title,
             `it is not certain that the image can be pulled: ${source.unclear}`,
-            'pgaf tries the pull before it starts anything',
+            `pgaf tries the pull before it starts anything${replaced === undefined ? '' : `; if it fails, pgaf builds its own image ${replaced.image} and uses that`}`,
           );
     case 'nowhere':
       return registry?.kind === 'refused'
@@ -49,7 +64,7 @@ export function imageCheck(image: string, survey: HostSurvey, all: readonly Host
             'image',
             title,
             `no host has the image ${image}, and it cannot be pulled: ${registry.reason}`,
-            registry.remedy,
+            `${registry.remedy}; or ${ownImageAdvice}`,
           )
         : failed(host, 'image', title, `no host has the image ${image}`, refusalOf('', image, host).remedy);
   }

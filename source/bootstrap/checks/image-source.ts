@@ -1,3 +1,4 @@
+import {type OwnImage, ownImageNamed} from '../files/own-image.ts';
 import type {HostSurvey} from '../survey/facts.ts';
 
 /** Where a host gets the image from. */
@@ -9,13 +10,18 @@ type ImageSource =
   | {kind: 'host'; from: HostSurvey}
   /** The machine that pgaf runs on has it. */
   | {kind: 'here'; architecture: string}
+  /** It builds pgaf's own image. */
+  | {kind: 'build'; own: OwnImage}
   | {kind: 'nowhere'};
 
-/** An image that one host has, or can pull, can be handed on to the others. */
-export function imageSource(survey: HostSurvey, all: readonly HostSurvey[]): ImageSource {
+/** An image that one host has, can pull or has built, can be handed on to the others. */
+export function imageSource(image: string, survey: HostSurvey, all: readonly HostSurvey[]): ImageSource {
   if (survey.image !== undefined) return {kind: 'there'};
   const owner = all.find(each => each.image !== undefined);
   if (owner !== undefined) return {kind: 'host', from: owner};
+  const own = ownImageNamed(image);
+  const [builder = survey] = all;
+  if (own !== undefined) return builder.host === survey.host ? {kind: 'build', own} : {kind: 'host', from: builder};
   const {registry} = survey;
   if (registry?.kind === 'has-it') return {kind: 'registry', unclear: undefined};
   const puller = all.find(each => each.registry?.kind === 'has-it');

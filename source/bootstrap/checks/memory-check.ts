@@ -1,3 +1,4 @@
+import {sizeOf} from '../files/container-memory.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/facts.ts';
 import {failed, type HostCheck, passed, warned} from './host-check.ts';
@@ -52,23 +53,6 @@ export function memoryCheck(
 function tuned(memory: number): number {
   if (memory <= 64 * gibibyte) return memory / 4;
   return (memory <= 256 * gibibyte ? 16 : 32) * gibibyte;
-}
-
-/** Bytes of a size as Docker or PostgreSQL writes it; a plain number of shared_buffers is one of pages. */
-function sizeOf(text: string | undefined): number | undefined {
-  const [, number, unit = ''] = /^'?(\d+)\s*([a-zA-Z]*)'?$/.exec(text?.trim() ?? '') ?? [];
-  const factor = {
-    '': 8192,
-    b: 1,
-    k: 1024,
-    kb: 1024,
-    m: mebibyte,
-    mb: mebibyte,
-    g: gibibyte,
-    gb: gibibyte,
-    tb: 1024 * gibibyte,
-  }[unit.toLowerCase()];
-  return number === undefined || factor === undefined ? undefined : Number(number) * factor;
 }
 
 function shown(bytes: number): string {

@@ -53,8 +53,42 @@ export function peersCheck(
         'peers',
         title,
         `packets from ${host} to ${strange.address} come from ${strange.leavesFrom}, not from ${[...seen].join(' or ')}`,
-        `write the address that the others see: \`address\` of ${host} in the configuration`,
+        `write the address that the others see: \`clusterAddress\` of ${host} in the configuration`,
       );
+}
+
+/**
+ * Whether the address of a host is on one of its own interfaces, as pg_autoctl asks when it creates a server. It is not where the name of a VM
+ * leads to 127.0.1.1 there, or where a cloud translates a public address.
+ */
+export function ownAddressChecks(
+  address: string,
+  {host, peers, addresses}: HostSurvey,
+  surveys: readonly HostSurvey[],
+): readonly HostCheck[] {
+  const resolved = isNumber(address) ? [address] : peers.find(each => each.address === address)?.resolved;
+  if (resolved === undefined || addresses.length === 0) return [];
+  const [id, title] = ['own-address', 'the address of the host is on one of its interfaces'];
+  const own = surveys.length === 1 ? [...addresses, '127.0.0.1', '::1'] : addresses;
+  const found = resolved.find(each => own.includes(each));
+  if (found !== undefined) return [passed(host, id, title, found)];
+  const seen = [...seenAs(address, host, surveys)].find(each => addresses.includes(each));
+  const right =
+    seen ??
+    peers.map(({leavesFrom}) => leavesFrom).find(each => each !== undefined && addresses.includes(each)) ??
+    addresses[0];
+  const fault = isNumber(address)
+    ? `${address} is not on an interface of ${host}`
+    : `its name resolves to ${resolved.join(' and ') || 'nothing'} there, which is not on an interface: pg_autoctl cannot create a server under that name`;
+  return [
+    failed(
+      host,
+      id,
+      title,
+      fault,
+      `write \`${seen === undefined ? 'clusterAddress' : 'address'}: ${right}\` for ${host} in the configuration`,
+    ),
+  ];
 }
 
 /** What the others take a host's address for. */

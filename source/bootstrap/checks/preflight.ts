@@ -3,18 +3,20 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {certificateMistakes} from '../files/certificates.ts';
 import {clusterOfFile, composeFile, isFileOf, signature} from '../files/compose-file.ts';
 import {isOwn} from '../files/compose-project.ts';
-import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
+import {type DesiredCluster, type DesiredContainer, folderOn} from '../files/desired-cluster.ts';
 import {secretsFileName} from '../files/secrets.ts';
 import {type BootstrapWishes, noWishes} from '../files/wishes.ts';
 import type {HostSurvey} from '../survey/facts.ts';
 import {containerChecks} from './container-checks.ts';
 import {diskCheck} from './disk-check.ts';
 import {encryptionChecks} from './encryption-checks.ts';
+import {snapChecks} from './folder-check.ts';
 import {failed, type HostCheck, passed, warned} from './host-check.ts';
 import {imageCheck} from './image-check.ts';
 import {memoryCheck} from './memory-check.ts';
 import {nameCheck} from './name-check.ts';
 import {peersCheck} from './peers-check.ts';
+import {softwareChecks} from './software-check.ts';
 
 const mostSkewSeconds = 2;
 
@@ -77,7 +79,7 @@ function reachable({host, unreachable}: HostSurvey): HostCheck {
 }
 
 function dockerChecks(
-  {image}: DesiredCluster,
+  cluster: DesiredCluster,
   survey: HostSurvey,
   others: readonly HostSurvey[],
 ): readonly HostCheck[] {
@@ -94,11 +96,21 @@ function dockerChecks(
           'compose',
           'Compose is installed',
           'Docker Compose 1.27 or newer is not installed',
-          'install the package docker-compose-plugin or docker-compose',
+          composeAdvice(survey),
         )
       : passed(host, 'compose', 'Compose is installed', compose.join(' ')),
-    imageCheck(image, survey, others),
+    imageCheck(cluster, survey, others),
+    ...softwareChecks(cluster, survey, others),
+    ...snapChecks(cluster, survey),
   ];
+}
+
+/** Docker's own packages have it as docker-compose-plugin everywhere. */
+function composeAdvice({folder}: HostSurvey): string {
+  const own = {ubuntu: 'docker-compose-v2', debian: 'docker-compose'}[folder?.distribution ?? ''];
+  return own === undefined
+    ? 'install the package docker-compose-plugin or docker-compose'
+    : `type there: sudo apt install ${own} (docker-compose-plugin if Docker is from docker.com)`;
 }
 
 function sameArchitecture({host, architecture}: HostSurvey, all: ReadonlySet<string>): HostCheck {
@@ -175,8 +187,8 @@ function passwordsAreLost(cluster: DesiredCluster, surveys: readonly HostSurvey[
   return cluster.settings.authentication !== 'trust' && exists && !mayBeThere;
 }
 
-function lostPasswords({settings}: DesiredCluster, {host}: HostSurvey): HostCheck {
-  const file = `${settings.folder}/${secretsFileName}`;
+function lostPasswords(cluster: DesiredCluster, {host}: HostSurvey): HostCheck {
+  const file = `${folderOn(cluster, host)}/${secretsFileName}`;
   return failed(
     host,
     'passwords',
@@ -210,8 +222,9 @@ function chosenOnce(cluster: DesiredCluster, {host, containers, files}: HostSurv
 }
 
 /** A file that somebody else wrote is never overwritten. */
-function ownFiles({settings}: DesiredCluster, {host, files}: HostSurvey): HostCheck {
-  const title = `${settings.folder} has no files of others`;
+function ownFiles(cluster: DesiredCluster, {host, files}: HostSurvey): HostCheck {
+  const folder = folderOn(cluster, host);
+  const title = `${folder} has no files of others`;
   const strange = [...files].filter(([, content]) => !content.includes(signature)).map(([name]) => name);
   return strange.length === 0
     ? passed(host, 'files', title, files.size === 0 ? 'it is empty' : [...files.keys()].join(', '))
@@ -219,7 +232,7 @@ function ownFiles({settings}: DesiredCluster, {host, files}: HostSurvey): HostCh
         host,
         'files',
         title,
-        `pgaf did not write ${strange.map(name => `${settings.folder}/${name}`).join(' and ')}`,
+        `pgaf did not write ${strange.map(name => `${folder}/${name}`).join(' and ')}`,
         'rename these files, or choose another folder: `bootstrap.folder` in the configuration',
       );
 }
@@ -229,7 +242,7 @@ function filesOfAnother(cluster: DesiredCluster, {host, files}: HostSurvey): rea
   const file = files.get('docker-compose.yml');
   const other = file === undefined ? undefined : clusterOfFile(file);
   if (file === undefined || other === undefined || isFileOf(cluster, file)) return [];
-  const {folder} = cluster.settings;
+  const folder = folderOn(cluster, host);
   return [
     failed(
       host,

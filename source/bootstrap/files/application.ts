@@ -1,11 +1,32 @@
+import {createHmac} from 'node:crypto';
 import {literal} from '../../actions/commands.ts';
-import type {ApplicationDatabase} from '../../config/configuration.ts';
+import type {ApplicationDatabase, BootstrapSettings} from '../../config/configuration.ts';
 import {uriHost} from '../../monitor/connection-string.ts';
 import {sslMode} from './certificates.ts';
 import type {DesiredCluster} from './desired-cluster.ts';
+import type {FreshSecrets} from './secrets.ts';
 
 /** The file on each host with the connection settings of the application, its password included; only its owner may read it. */
 export const applicationFileName = 'application.env';
+
+/** The name of that file for a database: each of `databases` has its own. */
+export function applicationFileOf({database}: BootstrapSettings, {name}: ApplicationDatabase): string {
+  return name === database?.name ? applicationFileName : `application-${name}.env`;
+}
+
+export function isApplicationFile(name: string): boolean {
+  return /^application(-\w+)?\.env$/.test(name);
+}
+
+/**
+ * The new password of an application's user. Those of further users follow from the secrets, so that an interrupted change resumes with the same
+ * ones. No application knows the password of replication, so none can work out that of another.
+ */
+export function newPasswordOf({database}: BootstrapSettings, user: string, secrets: FreshSecrets): string {
+  if (user === database?.user) return secrets.applicationPassword;
+  const key = `${secrets.replicationPassword}${secrets.applicationPassword}`;
+  return createHmac('sha256', key).update(user).digest('hex').slice(0, 32);
+}
 
 /** Seconds for each address: without a limit, a VM without power costs an application two minutes. */
 export const connectTimeout = 3;
@@ -43,6 +64,11 @@ export function applicationPassword(text: string): string | undefined {
   return /^PGPASSWORD=([A-Za-z0-9]{16,})$/m.exec(text)?.[1];
 }
 
+/** The value of a variable in such a file. */
+export function applicationValue(text: string, name: 'PGUSER' | 'PGDATABASE'): string | undefined {
+  return new RegExp(`^${name}=(.+)$`, 'm').exec(text)?.[1];
+}
+
 /** Where a database is, and who connects to it. */
 export type DatabaseAddress = {
   nodes: readonly {address: string; port: number}[];
@@ -66,13 +92,15 @@ export function clusterUrl(
  * Creates the user, unless it exists, and the database. A database that belongs to a superuser, as pg_autoctl creates it, is given to the user. psql
  * reads this from its input, because it contains the verifier.
  */
-export function databaseScript({name, user}: ApplicationDatabase, verifier: string): string {
+export function databaseScript({name, user}: ApplicationDatabase, verifier: string, locale: string): string {
   const role = literal(user);
   const database = literal(name);
+  // Not from template1: in an older cluster that has the encoding SQL_ASCII.
+  const create = `create database "${name}" template template0 encoding 'UTF8' locale ${literal(locale)} owner "${user}"`;
   const isSuperusers = 'datdba in (select oid from pg_roles where rolsuper)';
   return [
     `select ${literal(`create role "${user}" login password ${literal(verifier)}`)} where not exists (select from pg_roles where rolname = ${role}) \\gexec`,
-    `select ${literal(`create database "${name}" owner "${user}"`)} where not exists (select from pg_database where datname = ${database}) \\gexec`,
+    `select ${literal(create)} where not exists (select from pg_database where datname = ${database}) \\gexec`,
     `select ${literal(`alter database "${name}" owner to "${user}"`)} from pg_database where datname = ${database} and ${isSuperusers} \\gexec`,
     // A base backup begins with a checkpoint that takes its time, 0.1 s for each page that is not written yet: a new database is a thousand.
     'checkpoint;',

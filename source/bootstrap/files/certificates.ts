@@ -11,6 +11,13 @@ export function certificateMounts(certificates: Certificates | undefined): reado
   return [`${authority}:${inside.authority}:ro`, `${certificate}:${inside.certificate}:ro`, `${key}:${inside.key}:ro`];
 }
 
+/** The certificates among the mounts of a container; undefined: it has none. */
+export function certificatesIn(mounts: readonly string[]): Certificates | undefined {
+  const source = (target: string) => mounts.find(each => each.endsWith(`:${target}:ro`))?.split(':')[0];
+  const [authority, certificate, key] = [inside.authority, inside.certificate, inside.key].map(source);
+  return authority && certificate && key ? {authority, certificate, key} : undefined;
+}
+
 /**
  * The options of `pg_autoctl create` and `enable ssl` that say how connections are encrypted; `mode`: the sslmode of those that it makes, where
  * that is to be less than what its server has.

@@ -4,7 +4,8 @@ import {gatePath} from '../../docker/container-inspection.ts';
 import {uriHost} from '../../monitor/connection-string.ts';
 import {certificateMounts, sslOptions, sslParameters} from './certificates.ts';
 import {madeOfLabel, projectName} from './compose-project.ts';
-import type {DesiredCluster, DesiredContainer, DesiredNode} from './desired-cluster.ts';
+import {shmSizeOn} from './container-memory.ts';
+import {type DesiredCluster, type DesiredContainer, type DesiredNode, folderOn} from './desired-cluster.ts';
 import {passwordMount} from './password-file.ts';
 import {secretsFileName} from './secrets.ts';
 
@@ -12,8 +13,13 @@ import {secretsFileName} from './secrets.ts';
 export const signature = 'written by `pgaf bootstrap`';
 
 /** A monitor that lets nodes in is complete, and no later start may take it for half made: see `made_here` of the gate. */
-const monitorHealth =
-  'if grep -q autoctl_node "$PGDATA/pg_hba.conf"; then rm -f "$HOME/pgdata-is-being-made"; fi; pg_autoctl status';
+const monitorIsComplete = 'if grep -q autoctl_node "$PGDATA/pg_hba.conf"; then rm -f "$HOME/pgdata-is-being-made"; fi';
+
+/** The key of a Compose file that names the image of the configuration, where the containers run pgaf's own in its place. */
+export const inPlaceOfKey = 'x-pgaf-image-in-place-of';
+
+/** Without a locale, initdb chooses SQL_ASCII. This one sorts by code point, and every image has it. */
+export const usualLocale = 'C.UTF-8';
 
 /** The home of the user that runs pg_autoctl in the image: PGDATA, its configuration and its state are below it. */
 export const home = '/var/lib/postgres';
@@ -34,7 +40,11 @@ export function composeFile(cluster: DesiredCluster, host: string): string {
     ),
   );
   const head = `${fileHead(cluster, host)}\n`;
-  const content = Object.keys(volumes).length === 0 ? {services} : {services, volumes};
+  const content = {
+    ...(cluster.inPlaceOf === undefined ? {} : {[inPlaceOfKey]: cluster.inPlaceOf}),
+    services,
+    ...(Object.keys(volumes).length === 0 ? {} : {volumes}),
+  };
   return head + stringify(scalars(content), {lineWidth: 0});
 }
 
@@ -67,7 +77,7 @@ function fileHead({name}: DesiredCluster, host: string): string {
 }
 
 /** Whether a Compose file was written here for this cluster; its hosts may have had other names then, and Compose does not tell `Orders` from `orders`. */
-export function isFileOf({name}: DesiredCluster, text: string): boolean {
+export function isFileOf({name}: Pick<DesiredCluster, 'name'>, text: string): boolean {
   const written = clusterOfFile(text);
   const project = projectName(name);
   return written !== undefined && (written === name || (project !== '' && projectName(written) === project));
@@ -85,12 +95,12 @@ export function labelsOf(cluster: DesiredCluster, container: string): Labels {
 }
 
 /** Compose on the file of a host, as every call of it begins. */
-export function composeCommand({name, settings}: DesiredCluster, compose: readonly string[]): readonly string[] {
-  const {folder} = settings;
+export function composeCommand(cluster: DesiredCluster, host: string, compose: readonly string[]): readonly string[] {
+  const folder = folderOn(cluster, host);
   return [
     ...compose,
     '-p',
-    projectName(name, compose),
+    projectName(cluster.name, compose),
     '--project-directory',
     folder,
     '-f',
@@ -109,8 +119,15 @@ export function monitorPlace({monitor, settings}: DesiredCluster): string {
   return `${uriHost(monitor.address)}:${monitor.port}/pg_auto_failover?${sslParameters(settings)}&${untilTheMonitorIsDead}`;
 }
 
-/** Variables that are read only when a node registers. After that they are settings on the monitor, or in the node's own configuration. */
-export const registrationOnly: readonly string[] = ['PGAF_PRIORITY', 'PGAF_QUORUM', 'PGAF_MONITOR', 'PGAF_SSL'];
+/** Variables that are read only when a node is created. After that they are settings on the monitor, in the node's own configuration or in its data. */
+export const registrationOnly: readonly string[] = [
+  'PGAF_PRIORITY',
+  'PGAF_QUORUM',
+  'PGAF_MONITOR',
+  'PGAF_SSL',
+  'LC_COLLATE',
+  'LC_CTYPE',
+];
 
 function lasting(key: string, value: unknown): unknown {
   return registrationOnly.includes(key) ? undefined : value;
@@ -131,11 +148,13 @@ function monitorService(cluster: DesiredCluster): Service {
 }
 
 function nodeService(cluster: DesiredCluster, node: DesiredNode): Service {
-  const {network, authentication, database} = cluster.settings;
+  const {network, authentication, database, locale} = cluster.settings;
   return service(cluster, node, {
     PGAF_ROLE: 'node',
     PGAF_HBA: network === 'host' ? `--auth ${authentication} --pg-hba-lan` : `--auth ${authentication}`,
     ...(database === undefined ? {} : {PGAF_DATABASE: database.name}),
+    // Not LANG: PostgreSQL would translate its messages, and pgaf and pg_autoctl read them.
+    ...(locale === undefined ? {} : {LC_COLLATE: locale, LC_CTYPE: locale}),
     PGAF_NAME: node.container,
     PGAF_MONITOR: monitorPlace(cluster),
     PGAF_FORMATION: cluster.formation,
@@ -181,7 +200,11 @@ function contentOf(
     stop_grace_period: '60s',
     tmpfs: ['/tmp'],
     ...(settings.memory === undefined ? {} : {mem_limit: settings.memory}),
+    shm_size: shmSizeOn(cluster, container.host),
+    // Docker allows core files of any size, and PostgreSQL writes them into PGDATA with all of its shared memory.
+    ulimits: {core: 0},
     environment: {
+      LANG: usualLocale,
       PGDATA: `${home}/pgaf`,
       PG_AUTOCTL_DEBUG: '1',
       PGAF_HOSTNAME: container.address,
@@ -200,7 +223,14 @@ function contentOf(
     ],
     entrypoint: ['/bin/sh', gatePath],
     healthcheck: {
-      test: container === cluster.monitor ? ['CMD-SHELL', monitorHealth] : ['CMD', 'pg_autoctl', 'status'],
+      test: [
+        'CMD-SHELL',
+        [
+          ...(container === cluster.monitor ? [monitorIsComplete] : []),
+          `sh ${gatePath} trim-logs`,
+          'pg_autoctl status',
+        ].join('; '),
+      ],
       interval: '10s',
       timeout: '5s',
       retries: 3,

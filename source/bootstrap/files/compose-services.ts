@@ -4,8 +4,13 @@ export type Service = Readonly<Record<string, unknown>>;
 
 /** One service of a Compose file; empty where the file cannot be read, or has no such service. */
 export function serviceIn(file: string, container: string): Service {
+  return recordOf(recordOf(contentOf(file).services)[container]);
+}
+
+/** What a Compose file says; nothing where it cannot be read. */
+export function contentOf(file: string): Service {
   try {
-    return recordOf(recordOf(recordOf(parse(file)).services)[container]);
+    return recordOf(parse(file));
   } catch {
     return {};
   }

@@ -1,5 +1,6 @@
 import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import type {
+  ApplicationDatabase,
   BootstrapSettings,
   Certificates,
   ClusterConfiguration,
@@ -20,7 +21,38 @@ export type DesiredCluster = {
   certificates: ReadonlyMap<string, Certificates>;
   /** Why pgaf creates no cluster like this one. Somebody else may have done so. */
   misfit?: Problem;
+  /** The image of the configuration, where no host could get it and pgaf's own is used in its place. */
+  inPlaceOf?: string;
+  /** By host, what its files depend on. Absent until the hosts were asked. */
+  places?: ReadonlyMap<string, {folder: string; memoryBytes: number | undefined}>;
+  /** Absent until the servers were asked. */
+  access?: FoundAccess;
 };
+
+/** What pg_hba.conf needs beside the lines of the configuration. */
+export type FoundAccess = {
+  /** The networks of the VMs, where they are not all in one. */
+  networks: readonly string[];
+  /** The addresses of registered nodes that the configuration does not name. */
+  strangers: readonly string[];
+  /** Access of applications that a bootstrap gave, and that the configuration does not describe any more. */
+  kept: readonly ApplicationDatabase[];
+  /** The lines of initdb that trust every account of a VM stay: something there may depend on them. */
+  keepsLoopback: boolean;
+};
+
+/** The folder of a cluster's files where the SSH user may write there. */
+export const systemFolder = '/opt/pgaf';
+
+/** The folder with the files of the cluster on a host. */
+export function folderOn({settings, places}: Pick<DesiredCluster, 'settings' | 'places'>, host: string): string {
+  return settings.folder ?? places?.get(host)?.folder ?? systemFolder;
+}
+
+/** The databases of all applications. */
+export function databasesOf({database, databases = []}: BootstrapSettings): readonly ApplicationDatabase[] {
+  return database === undefined ? databases : [database, ...databases];
+}
 
 export type DesiredContainer = {
   host: string;
@@ -54,7 +86,7 @@ export function desiredCluster(cluster: ClusterConfiguration): Outcome<DesiredCl
       : [
           {
             host: host.name,
-            address: host.ssh.address,
+            address: host.clusterAddress ?? host.ssh.address,
             container: host.node.container,
             port: host.node.port,
             storage: host.node.storage ?? volumeFor(cluster, host.node.container),
@@ -66,7 +98,7 @@ export function desiredCluster(cluster: ClusterConfiguration): Outcome<DesiredCl
   if (nodes.length === 0) return bad('configuration', 'no host of the configuration has a data node');
   const monitor = {
     host: first.host.name,
-    address: first.host.ssh.address,
+    address: first.host.clusterAddress ?? first.host.ssh.address,
     container: first.of.container,
     port: first.of.port,
     storage: first.of.storage ?? volumeFor(cluster, first.of.container),
@@ -79,7 +111,7 @@ export function desiredCluster(cluster: ClusterConfiguration): Outcome<DesiredCl
   const certificates = certificatesOf(cluster, [monitor.host, ...nodes.map(node => node.host)]);
   if (!certificates.ok) return certificates;
   const {name, formation, image, bootstrap} = cluster;
-  if (bootstrap.network === 'bridge' && bootstrap.database?.from.includes('samenet') === true)
+  if (bootstrap.network === 'bridge' && databasesOf(bootstrap).some(({from}) => from.includes('samenet')))
     return bad('configuration', 'with bridge networking pgaf cannot tell the network of the application', {
       remedy: 'write where it connects from: `bootstrap.database.from: [10.0.0.0/8]`',
     });

@@ -20,7 +20,17 @@ export const gateScript = `#!/bin/sh
 #               the last primary when it sees a standby, and every commit waits for that one. No node is promoted during that time.
 #   no primary: the node starts, and the monitor may promote it; but not while another standby should be there and does not report.
 # PGAF_SSL and PGAF_HBA are options of pg_autoctl, several words each.
+# With the argument trim-logs, which the health check gives, it only deletes old log files of PostgreSQL.
 set -u
+
+# PostgreSQL deletes none of its log files. The newest always stays, the others for 30 days and up to 500 MB. Files with other names are not touched.
+if [ "\${1:-}" = trim-logs ]; then
+  cd "$PGDATA/log" 2>/dev/null || exit 0
+  stat -c '%Y %s %n' postgresql-????-??-??_??????.log 2>/dev/null | sort -rn |
+    awk -v oldest=$(($(date +%s) - 30 * 86400)) '{sum += $2} NR > 1 && ($1 < oldest || sum > 500e6) {print $3}' | xargs rm -f
+  exit
+fi
+
 trap 'exit 0' TERM INT
 
 configuration="$HOME/.config/pg_autoctl$PGDATA/pg_autoctl.cfg"
@@ -91,9 +101,11 @@ pause() {
   wait $!
 }
 
-ask_monitor() {
-  PGAPPNAME="gate $PGAF_NAME" PGCONNECT_TIMEOUT=3 psql "$PG_AUTOCTL_MONITOR" -X -A -t -q -v ON_ERROR_STOP=1 -v "me=$PGAF_NAME" -v "formation=$PGAF_FORMATION" "$@" 2>/dev/null
+psql_on_monitor() {
+  PGAPPNAME="gate $PGAF_NAME" PGCONNECT_TIMEOUT=3 psql "$PG_AUTOCTL_MONITOR" -X -A -t -q -v ON_ERROR_STOP=1 -v "me=$PGAF_NAME" -v "formation=$PGAF_FORMATION" "$@"
 }
+
+ask_monitor() { psql_on_monitor "$@" 2>/dev/null; }
 
 # A new monitor. The first node to register would become its primary, and that must not be left to chance.
 is_without_nodes() {
@@ -103,7 +115,13 @@ is_without_nodes() {
 # This node runs without a monitor: while that is recreated, or permanently.
 is_disabled() { grep -q '^monitor *= *PG_AUTOCTL_DISABLED' "$configuration" 2>/dev/null; }
 
-monitor_answers() { [ "$(echo 'select 1' | ask_monitor)" = 1 ]; }
+# Logs why it does not, whenever the reason changes.
+monitor_answers() {
+  reason=$(echo 'select 1' | psql_on_monitor 2>&1 >/dev/null) && return
+  [ "$reason" = "\${last_reason:-}" ] || say "the monitor: $(printf %s "$reason" | tr -s '\\n\\t' ' ')"
+  last_reason=$reason
+  return 1
+}
 
 # A node that was dropped and is started again on purpose, or whose data was deleted to be copied again, registers again.
 is_registered() {

@@ -1,4 +1,5 @@
-import type {DesiredCluster, DesiredContainer} from './desired-cluster.ts';
+import type {ApplicationDatabase} from '../../config/configuration.ts';
+import {type DesiredCluster, type DesiredContainer, databasesOf} from './desired-cluster.ts';
 import {receiveFunction} from './write-file.ts';
 
 const begin = '# begin: written by pgaf bootstrap';
@@ -11,16 +12,19 @@ const isMark = /^\s*#+\s*(begin|end)\b.*written by pgaf bootstrap/i;
  * the first line that matches counts, and a line such as `host all all 10.0.0.0/8 scram-sha-256` would lock the monitor's health checks out.
  */
 export function hbaLines(cluster: DesiredCluster, {container}: DesiredContainer): readonly string[] {
-  const {network, hba, database, authentication, ssl} = cluster.settings;
+  const {network, hba, authentication, ssl} = cluster.settings;
   const type = ssl === 'none' ? 'host' : 'hostssl';
+  // pg_autoctl opens the monitor only to its own subnet.
   if (container === cluster.monitor.container)
-    return network === 'host'
-      ? []
-      : sources(cluster, cluster.nodes).map(from => `${type} pg_auto_failover autoctl_node ${from} ${authentication}`);
-  const application = (database?.from ?? []).map(
-    from => `${type} "${database?.name}" "${database?.user}" ${from} scram-sha-256`,
+    return sources(cluster, [...cluster.nodes, ...(cluster.access?.strangers ?? []).map(address => ({address}))]).map(
+      from => `${type} pg_auto_failover autoctl_node ${from} ${authentication}`,
+    );
+  const application = [...describedAccess(cluster), ...(cluster.access?.kept ?? [])].flatMap(({name, user, from}) =>
+    from.map(each => `${type} "${name}" "${user}" ${each} scram-sha-256`),
   );
-  if (network === 'host' && hba.length === 0 && application.length === 0) return [];
+  // On one machine the health checks come by loopback, which needs a password.
+  const isLocal = /^(localhost$|127\.|::1$)/.test(cluster.monitor.address);
+  if (network === 'host' && hba.length === 0 && application.length === 0 && !isLocal) return [];
   return [
     // It has no password, and has to get in with and without TLS.
     ...sources(cluster, [cluster.monitor]).map(from => `host all pgautofailover_monitor ${from} trust`),
@@ -30,6 +34,35 @@ export function hbaLines(cluster: DesiredCluster, {container}: DesiredContainer)
     ...application,
     ...hba.map(line => line.trim()),
   ];
+}
+
+/** The databases of the configuration. `samenet` is only the network of the node that is asked, so those of the other VMs are added. */
+export function describedAccess({settings, access}: DesiredCluster): readonly ApplicationDatabase[] {
+  return databasesOf(settings).map(database =>
+    database.from.includes('samenet')
+      ? {...database, from: [...new Set([...database.from, ...(access?.networks ?? [])])]}
+      : database,
+  );
+}
+
+/** The access that a line gives to an application; undefined: a bootstrap did not write it for one. */
+export function accessIn(line: string): {name: string; user: string; from: string} | undefined {
+  const [, name, user, from] = /^host(?:ssl)? "(\w+)" "(\w+)" (\S+) scram-sha-256$/.exec(line) ?? [];
+  return name === undefined || user === undefined || from === undefined ? undefined : {name, user, from};
+}
+
+/** The lines of initdb that let every account of a VM in, as any role and without a password. sed reads the same pattern with more backslashes. */
+const trustedLoopback = String.raw`^(host +(all|replication) +all +(127\.0\.0\.1/32|::1/128) +)trust *$`;
+
+/** Those lines of a pg_hba.conf. */
+export function trustedLoopbackIn(hba: string): readonly string[] {
+  const pattern = new RegExp(trustedLoopback);
+  return hba.split('\n').flatMap(line => (pattern.test(line) ? [line.replaceAll(/ +/g, ' ')] : []));
+}
+
+/** What sed changes so that they ask for a password. */
+export function loopbackChange({settings}: DesiredCluster): string {
+  return `s,${trustedLoopback.replaceAll(/[()|+]/g, '\\$&')},\\1${settings.authentication},`;
 }
 
 /** The lines between the marks of pgaf in a pg_hba.conf; none where the marks are damaged, see `markMistake`. */
@@ -136,7 +169,7 @@ export const writeHbaScript = [
 ].join('\n');
 
 /** Where these containers' connections come from. Behind a bridge, those of the same VM come from the bridge itself. */
-function sources({settings}: DesiredCluster, containers: readonly DesiredContainer[]): readonly string[] {
+function sources({settings}: DesiredCluster, containers: readonly {address: string}[]): readonly string[] {
   const addresses = [...new Set(containers.map(({address}) => withMask(address)))];
   return settings.network === 'host' ? addresses : [...addresses, 'samenet'];
 }

@@ -1,4 +1,4 @@
-import type {DesiredCluster} from './desired-cluster.ts';
+import {type DesiredCluster, folderOn} from './desired-cluster.ts';
 import type {Passwords} from './secrets.ts';
 import {receiveFunction} from './write-file.ts';
 
@@ -33,14 +33,26 @@ export function passwordFileCommand(passwords: Passwords): readonly string[] {
  * where nobody else can replace it, and then moved to its place.
  */
 export function mountedPasswordsCommand(
-  {settings, image}: Pick<DesiredCluster, 'settings' | 'image'>,
+  cluster: Pick<DesiredCluster, 'settings' | 'image' | 'places'>,
+  host: string,
   passwords: Passwords,
   docker: readonly string[],
   home: string,
 ): readonly string[] {
-  const {folder} = settings;
+  const folder = folderOn(cluster, host);
   const bytes = String(Buffer.byteLength(passwordFile(passwords)));
-  return ['sh', '-c', writeOnHost, 'passwords', folder, `${folder}/${passwordFileName}`, image, home, bytes, ...docker];
+  return [
+    'sh',
+    '-c',
+    writeOnHost,
+    'passwords',
+    folder,
+    `${folder}/${passwordFileName}`,
+    cluster.image,
+    home,
+    bytes,
+    ...docker,
+  ];
 }
 
 const writeInside =

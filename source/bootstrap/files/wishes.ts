@@ -14,6 +14,10 @@ export type BootstrapWishes = {
   changeAddresses: boolean;
   /** A new cluster is made with the data of this backup. */
   restore?: string | undefined;
+  /** The users of applications keep the passwords that they have in that backup. */
+  keepPassword?: boolean;
+  /** Applications that the configuration does not describe any more lose their lines in pg_hba.conf. */
+  removeAccess?: boolean;
 };
 
 export const noWishes: BootstrapWishes = {
@@ -34,6 +38,8 @@ export function givenOptions({
   ssl,
   changeAddresses,
   restore,
+  keepPassword,
+  removeAccess,
 }: BootstrapWishes): readonly string[] {
   const flags = {
     rolling,
@@ -41,6 +47,8 @@ export function givenOptions({
     'rotate-passwords': rotatePasswords,
     ssl,
     'change-addresses': changeAddresses,
+    'keep-password': keepPassword,
+    'remove-access': removeAccess,
   };
   const given = Object.entries(flags).flatMap(([name, isGiven]) => (isGiven ? [name] : []));
   const named = {replace, restore};

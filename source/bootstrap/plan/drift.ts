@@ -1,6 +1,7 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {isOwn} from '../files/compose-project.ts';
-import type {DesiredCluster} from '../files/desired-cluster.ts';
+import {type DesiredCluster, databasesOf} from '../files/desired-cluster.ts';
+import {trustedLoopbackIn} from '../files/host-based-access.ts';
 import type {HostSurvey, Stray} from '../survey/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {nodeOf} from '../survey/membership.ts';
@@ -21,9 +22,39 @@ export function driftOf(
       ({name, from, to}) =>
         `${name} is ${from}, the configuration says ${to}: a standby does not start with less than its primary has, so the primary gets it first: \`pgaf bootstrap --rolling\``,
     ),
+    ...keptAccess(cluster, surveys),
+    ...otherLocales(cluster, surveys),
     ...foreignContainers(cluster, surveys),
     ...strayContainers(surveys, monitor),
   ];
+}
+
+/** Lines of pg_hba.conf that only an option removes, because somebody may still connect by them. */
+function keptAccess({access, settings}: DesiredCluster, surveys: readonly HostSurvey[]): readonly string[] {
+  const isOpen = surveys.some(({servers}) => [...servers.values()].some(({hba}) => trustedLoopbackIn(hba).length > 0));
+  return [
+    ...(access?.kept ?? []).map(
+      ({name, user, from}) =>
+        `${user} may still connect to ${name} from ${from.join(', ')}, which is not in the configuration: \`pgaf bootstrap --remove-access\` locks it out`,
+    ),
+    ...(access?.keepsLoopback === true && isOpen && settings.authentication !== 'trust'
+      ? [
+          'pg_hba.conf lets every account of a VM in without a password, on loopback: `pgaf bootstrap --rolling` closes that',
+        ]
+      : []),
+  ];
+}
+
+function otherLocales({settings, nodes}: DesiredCluster, surveys: readonly HostSurvey[]): readonly string[] {
+  const [server] = nodes.flatMap(({container}) => surveys.flatMap(({servers}) => servers.get(container) ?? []));
+  return databasesOf(settings).flatMap(({name}) => {
+    const locale = server?.databases.get(name)?.locale;
+    return settings.locale === undefined || locale === undefined || locale === settings.locale
+      ? []
+      : [
+          `the database ${name} keeps the locale ${locale}, the configuration says ${settings.locale}: only pg_dump into a new database changes that`,
+        ];
+  });
 }
 
 /** Containers that somebody else created: pgaf replaces none of them. */

@@ -1,9 +1,12 @@
 import {imageSource} from '../checks/image-source.ts';
+import {imageNeeds} from '../checks/software-check.ts';
 import {type DesiredCluster, hostsOf} from '../files/desired-cluster.ts';
+import {buildWords, dockerfile} from '../files/own-image.ts';
 import type {HostSurvey} from '../survey/facts.ts';
+import {lookIntoImage} from '../survey/software.ts';
 import type {BootstrapStep} from './step.ts';
 
-/** What brings the image to the hosts that lack it: who can pull it does so, before it is handed on to the others. */
+/** What brings the image to the hosts that lack it: it is pulled or built, checked, and then copied to the others. */
 export function imageSteps(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
@@ -12,18 +15,34 @@ export function imageSteps(
   const {image} = cluster;
   const ways = hostsOf(cluster).flatMap(host => {
     const survey = surveys.find(each => each.host === host);
-    return survey === undefined ? [] : [{host, source: imageSource(survey, surveys)}];
+    return survey === undefined ? [] : [{host, source: imageSource(image, survey, surveys)}];
+  });
+  const first = ways.flatMap(({host, source}): readonly BootstrapStep[] => {
+    if (source.kind === 'registry') return [{kind: 'pull', host, image, argv: [...docker(host), 'pull', image]}];
+    if (source.kind === 'here') return [{kind: 'own-image', host, image}];
+    if (source.kind !== 'build') return [];
+    return [
+      {
+        kind: 'build',
+        host,
+        image,
+        argv: [...docker(host), ...buildWords(source.own, cluster.settings.locale)],
+        input: dockerfile,
+      },
+    ];
   });
   return [
-    ...ways.flatMap(({host, source}): readonly BootstrapStep[] =>
-      source.kind === 'registry' ? [{kind: 'pull', host, image, argv: [...docker(host), 'pull', image]}] : [],
+    ...first,
+    ...first.slice(0, 1).map(
+      ({host}): BootstrapStep => ({
+        kind: 'check-image',
+        host,
+        needs: imageNeeds(cluster, surveys),
+        argv: lookIntoImage(docker(host), image),
+      }),
     ),
     ...ways.flatMap(({host, source}): readonly BootstrapStep[] =>
-      source.kind === 'host'
-        ? [{kind: 'image', host, from: source.from.host, image}]
-        : source.kind === 'here'
-          ? [{kind: 'own-image', host, image}]
-          : [],
+      source.kind === 'host' ? [{kind: 'image', host, from: source.from.host, image}] : [],
     ),
   ];
 }

@@ -1,14 +1,18 @@
 import type {Problem} from '../../cluster/problem.ts';
 import type {HostSnapshot, MonitorReading} from '../../cluster/snapshot.ts';
+import {folderCheck} from '../checks/folder-check.ts';
 import type {HostCheck} from '../checks/host-check.ts';
 import {lostNodeChecks} from '../checks/lost-node-checks.ts';
 import {memberChecks} from '../checks/member-checks.ts';
+import {ownAddressChecks} from '../checks/peers-check.ts';
 import {hostChecks} from '../checks/preflight.ts';
 import {rotationChecks} from '../checks/rotation-checks.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
 import type {BootstrapWishes} from '../files/wishes.ts';
 import type {HostSurvey} from '../survey/facts.ts';
+import {withFoundAccess} from '../survey/found-access.ts';
+import {neverStarted} from '../survey/never-started.ts';
 import {asRegistered, type OtherAddress, otherAddressLine} from '../survey/registered-addresses.ts';
 import {foreignCheck, foreignContainers, foreignPlan} from './foreign-cluster.ts';
 import {nodesWithoutMonitor} from './monitor-rebuild.ts';
@@ -34,6 +38,8 @@ export type Look = {
   misfit?: Problem | undefined;
 };
 
+const writesFile: readonly string[] = ['file', 'secrets', 'pgpass', 'application'];
+
 /** Every check, and the plan that follows when they hold. */
 export function checksAndPlan(
   configured: DesiredCluster,
@@ -43,7 +49,8 @@ export function checksAndPlan(
   fresh: FreshSecrets,
 ): Look {
   const {replace, rebuildMonitor} = wishes;
-  const {cluster, others} = asRegistered(configured, {surveys, monitor}, wishes);
+  const {cluster: registered, others} = asRegistered(configured, {surveys, monitor}, wishes);
+  const cluster = withFoundAccess(registered, surveys, monitor, wishes);
   const foreign = foreignContainers(cluster, surveys, monitor);
   if (monitor !== undefined && foreign.length > 0)
     return {
@@ -55,10 +62,27 @@ export function checksAndPlan(
   const withoutMonitor = nodesWithoutMonitor(cluster, surveys, monitor, hosts);
   const down = downNodeChecks(cluster, surveys, monitor);
   const plan = planBootstrap(cluster, surveys, monitor, docker, fresh, rebuildMonitor ? withoutMonitor : []);
+  const stuck = neverStarted(cluster, surveys, monitor);
+  /** That of a host where a server is still to be created, or may move. Behind a bridge, no container has it on an interface. */
+  const newAddresses = ({host, containers}: HostSurvey) =>
+    [cluster.monitor, ...cluster.nodes]
+      .filter(each => each.host === host && cluster.settings.network === 'host')
+      .filter(({container}) => wishes.changeAddresses || !containers.has(container) || stuck.includes(container))
+      .slice(0, 1)
+      .map(({address}) => address);
   return {
     ...{cluster, others, misfit: cluster.misfit},
     checks: [
       ...hostChecks(cluster, surveys, monitor, wishes),
+      ...surveys
+        .filter(({docker}) => docker !== undefined && 'version' in docker)
+        .flatMap(survey => [
+          folderCheck(
+            survey,
+            plan.steps.some(step => step.host === survey.host && writesFile.includes(step.kind)),
+          ),
+          ...newAddresses(survey).flatMap(address => ownAddressChecks(address, survey, surveys)),
+        ]),
       ...memberChecks(cluster, hosts, monitor),
       ...rotationChecks(cluster, surveys, wishes, withoutMonitor.length + down.length > 0),
       ...lostNodeChecks(cluster, surveys, monitor, replace),

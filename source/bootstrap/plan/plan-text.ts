@@ -1,32 +1,101 @@
+import type {Check} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/check.ts';
+import {fewNames} from '../../cluster/few-names.ts';
 import {shownCommand} from '../../ssh/quote.ts';
-import type {HostCheck} from '../checks/host-check.ts';
+import {type HostCheck, passed} from '../checks/host-check.ts';
 import type {BootstrapPlan} from './plan.ts';
+import {inOrder, laterSentences, planSentences} from './plan-sentences.ts';
 import type {BootstrapStep} from './step.ts';
 import {titleOf} from './step.ts';
 
 const marks = {pass: '✔', warn: '!', fail: '✖'} as const;
 
+/** A check, of a host or of an action. */
+type ShownCheck = Check & {host?: string};
+
 /** A row for each check, a column for each host, and below them what is wrong and how to fix it. */
 export function checkLines(checks: readonly HostCheck[], hosts: readonly string[]): readonly string[] {
-  const titles = [...new Set(checks.map(check => check.title))];
+  return [...checkMatrix(checks, hosts), ...wrongLines(checks)];
+}
+
+export function checkMatrix(checks: readonly HostCheck[], hosts: readonly string[]): readonly string[] {
   const cell = (text: string, host: string) => text.padEnd(Math.max(host.length, 4));
-  const head = hosts.map(host => cell(host, host)).join('  ');
-  const rows = titles.map(title => {
+  const rows = titlesOf(checks).map(title => {
     const cells = hosts.map(host => {
       const check = checks.find(each => each.host === host && each.title === title);
       return cell(check === undefined ? '' : marks[check.result], host);
     });
     return `${cells.join('  ')}  ${title}`;
   });
-  const wrong = checks.filter(check => check.result !== 'pass');
   return [
-    head.trimEnd(),
+    hosts
+      .map(host => cell(host, host))
+      .join('  ')
+      .trimEnd(),
     ...rows,
-    ...wrong.flatMap(check => [
-      `${marks[check.result]} ${check.host}: ${checkSentence(check)}`,
-      ...(check.remedy === undefined ? [] : [`  ${check.remedy}`]),
-    ]),
+  ];
+}
+
+/** The same, where the checks that passed on every host share one row. */
+export function shortMatrix(checks: readonly HostCheck[], hosts: readonly string[]): readonly string[] {
+  const wrong = titlesOf(checks.filter(({result}) => result !== 'pass'));
+  const others = titlesOf(checks).length - wrong.length;
+  const title = `${others} ${wrong.length === 0 ? '' : 'other '}checks passed`;
+  const rows = [
+    ...checks.filter(check => wrong.includes(check.title)),
+    ...(others === 0 ? [] : hosts.map(host => passed(host, 'others', title, ''))),
+  ];
+  return checkMatrix(rows, hosts);
+}
+
+function titlesOf(checks: readonly HostCheck[]): readonly string[] {
+  return [...new Set(checks.map(({title}) => title))];
+}
+
+/** What is wrong, each followed by what to do. What several hosts have in common is said once. */
+export function wrongLines(checks: readonly ShownCheck[]): readonly string[] {
+  return sameFaults(checks).flatMap(({hosts, check}) => [
+    `${marks[check.result]} ${hosts.length === 0 ? '' : `${fewNames(inOrder(hosts))}: `}${checkSentence(check)}`,
+    ...(check.remedy === undefined ? [] : [`  ${check.remedy}`]),
+  ]);
+}
+
+/** The checks that did not pass. Those that differ only in the name of their host are one, which says HOST in its place. */
+export function sameFaults(checks: readonly ShownCheck[]): readonly {hosts: readonly string[]; check: ShownCheck}[] {
+  const general = (check: ShownCheck): ShownCheck => {
+    const {host, remedy} = check;
+    const anyHost = (text: string) =>
+      host === undefined
+        ? text
+        : text
+            .split(' ')
+            .map(word => (word.replace(/[:,;]$/, '') === host ? word.replace(host, 'HOST') : word))
+            .join(' ');
+    return {...check, fault: anyHost(checkSentence(check)), ...(remedy !== undefined && {remedy: anyHost(remedy)})};
+  };
+  const wrong = checks.filter(({result}) => result !== 'pass');
+  const groups = Map.groupBy(wrong, check => {
+    const {result, fault, remedy} = general(check);
+    return `${result} ${fault} ${remedy}`;
+  });
+  return [...groups.values()].flatMap(all =>
+    all
+      .slice(0, 1)
+      .map(check => ({hosts: all.flatMap(({host}) => host ?? []), check: all.length === 1 ? check : general(check)})),
+  );
+}
+
+/** How many different things are wrong, and that nothing has happened. */
+export function refusedLine(checks: readonly ShownCheck[]): string {
+  const count = sameFaults(checks.filter(({result}) => result === 'fail')).length;
+  return `Refused: ${count === 1 ? 'one check' : `${count} checks`} failed. Nothing was changed.`;
+}
+
+/** The plan in numbered sentences, and what it leaves to other commands. */
+export function shortPlanLines(plan: BootstrapPlan, hosts?: readonly string[]): readonly string[] {
+  return [
+    ...planSentences(plan, hosts).map((sentence, index) => `${String(index + 1).padStart(3)}. ${sentence}`),
+    ...laterSentences(plan).map(sentence => `  -  ${sentence}`),
   ];
 }
 
@@ -39,7 +108,7 @@ export function nothingToDo({renewals, drift}: BootstrapPlan): string {
 }
 
 /** What exists, what would be created or changed and how, which containers have to be replaced, and other differences. */
-export function planLines({exists, steps, renewals, drift}: BootstrapPlan): readonly string[] {
+export function planLines({exists, steps, renewals, drift, notes = []}: BootstrapPlan): readonly string[] {
   return [
     ...exists.map(what => `  = ${what}`),
     ...steps.flatMap((step, index) => [
@@ -47,7 +116,7 @@ export function planLines({exists, steps, renewals, drift}: BootstrapPlan): read
       ...detailLines(step, steps.slice(0, index)),
     ]),
     ...renewals.map(({host, container, reason}) => `  ! ${host}: ${container} needs a new container: ${reason}`),
-    ...drift.map(line => `  ? ${line}`),
+    ...[...notes, ...drift].map(line => `  ? ${line}`),
   ];
 }
 
@@ -60,8 +129,13 @@ function detailLines(step: BootstrapStep, before: readonly BootstrapStep[]): rea
     return same === undefined ? differenceLines(step.before, step.content) : [`      the same as on ${same.host}`];
   }
   if (!('argv' in step)) return [];
-  const input = step.kind === 'server' ? step.input.split('\n').filter(line => line !== '') : [];
-  return [`      ${shownCommand(step.argv)}`, ...input.map(line => `      + ${line}`)];
+  const losses = step.kind === 'server' ? (step.losses ?? []) : [];
+  const input = 'input' in step ? step.input.split('\n').filter(line => line !== '') : [];
+  return [
+    `      ${shownCommand(step.argv)}`,
+    ...losses.map(loss => `      - ${loss}`),
+    ...input.map(line => `      + ${line}`),
+  ];
 }
 
 /** The lines that go and those that come, in their order; a file that is new whole. */

@@ -3,19 +3,21 @@ import {literal} from '../../actions/commands.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {composeCommand, composeFile, home} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
-import {hostsOf} from '../files/desired-cluster.ts';
+import {folderOn, hostsOf} from '../files/desired-cluster.ts';
 import {gateScript} from '../files/gate-script.ts';
 import {mountedPasswordsCommand, passwordFileCommand} from '../files/password-file.ts';
 import {type FreshSecrets, keptSecrets, type Secrets, sameSecrets, secretsFileName} from '../files/secrets.ts';
 import {asEncryptedNow} from '../survey/encryption.ts';
 import type {HostSurvey} from '../survey/facts.ts';
 import {isMember, nodeOf} from '../survey/membership.ts';
+import {neverStarted} from '../survey/never-started.ts';
+import {databaseSteps} from './application-steps.ts';
 import {followPrimarySteps, moveNodeSteps, reachMonitorSteps} from './changes-in-place.ts';
 import {driftOf, strayRemovals} from './drift.ts';
 import {imageSteps} from './image-steps.ts';
 import {leavingSteps, type MadeNode, registeringSteps} from './monitor-rebuild.ts';
 import {type Renewal, renewalsOf} from './renewals.ts';
-import {databaseSteps, folderSteps, formationSteps, hbaSteps, type Part, parameterSteps} from './server-steps.ts';
+import {folderSteps, formationSteps, hbaSteps, type Part, parameterSteps} from './server-steps.ts';
 import type {BootstrapStep, WaitsFor} from './step.ts';
 
 /** What is there already, and what has to be done, in its order. Nothing to do: the cluster is as it is described. */
@@ -26,6 +28,8 @@ export type BootstrapPlan = {
   renewals: readonly Renewal[];
   /** What is otherwise than described and left alone, each with what would mend it. */
   drift: readonly string[];
+  /** What a person has to know before the steps begin, and after them. */
+  notes?: readonly string[];
 };
 
 /**
@@ -45,25 +49,26 @@ export function planBootstrap(
   const steps: BootstrapStep[] = [];
   const surveyOf = (host: string) => surveys.find(survey => survey.host === host);
   const dockerOn = (host: string) => docker.get(host) ?? ['docker'];
-  const {folder} = cluster.settings;
+  const stuck = neverStarted(cluster, surveys, monitor);
   const secrets: Secrets = keptSecrets(surveys.map(survey => survey.secrets)) ?? fresh;
   const asks = cluster.settings.authentication !== 'trust';
+  // First, so that no Compose file names an image that is missing or unfit.
+  steps.push(...imageSteps(cluster, surveys, dockerOn));
   for (const host of hostsOf(cluster)) {
     for (const [name, content] of filesOf(wanted, host)) {
       const before = surveyOf(host)?.files.get(name);
-      const path = `${folder}/${name}`;
+      const path = `${folderOn(cluster, host)}/${name}`;
       if (before === content) exists.push(`${host}: ${path}`);
       else steps.push({kind: 'file', host, path, content, before});
     }
   }
-  steps.push(...imageSteps(cluster, surveys, dockerOn));
   for (const host of asks ? hostsOf(cluster) : []) {
-    const path = `${folder}/${secretsFileName}`;
+    const path = `${folderOn(cluster, host)}/${secretsFileName}`;
     const kept = surveyOf(host)?.secrets;
     const isKept = kept !== undefined && sameSecrets(kept, secrets);
     // First, so that passwords that are kept are also those that containers read.
     if (!isKept || surveyOf(host)?.hasPasswordFile !== true) {
-      const argv = mountedPasswordsCommand(cluster, secrets, dockerOn(host), home);
+      const argv = mountedPasswordsCommand(cluster, host, secrets, dockerOn(host), home);
       steps.push({kind: 'pgpass', host, argv, passwords: secrets});
     }
     if (isKept) exists.push(`${host}: ${path}`);
@@ -77,20 +82,21 @@ export function planBootstrap(
   };
   const start = (container: DesiredContainer, waitsFor: WaitsFor) => {
     const survey = surveyOf(container.host);
-    const state = survey?.containers.get(container.container)?.state;
+    const {state, isCurrent} = survey?.containers.get(container.container) ?? {};
+    const isRecreated = isCurrent === false && stuck.includes(container.container);
     const isNode = waitsFor === 'node' || waitsFor === 'primary';
     const isThere = isNode ? isMember(monitor, container) : monitor !== undefined;
-    if (state === 'running' && isThere) exists.push(`${container.host}: ${container.container} runs`);
+    if (state === 'running' && isThere && !isRecreated) exists.push(`${container.host}: ${container.container} runs`);
     else
       steps.push({
         kind: 'container',
         host: container.host,
         container: container.container,
         argv: [
-          ...composeCommand(cluster, survey?.compose ?? ['docker', 'compose']),
+          ...composeCommand(cluster, container.host, survey?.compose ?? ['docker', 'compose']),
           'up',
           '-d',
-          '--no-recreate',
+          isRecreated ? '--force-recreate' : '--no-recreate',
           container.container,
         ],
         waitsFor,
@@ -133,7 +139,7 @@ export function planBootstrap(
     // Before a second one wants to stream from it; what is replicated holds for all.
     if (asks && !others.every(node => isMade(node) || isMember(monitor, node)))
       password(primary, 'postgres', 'pgautofailover_replicator', secrets.replicationPassword);
-    add(databaseSteps(cluster, primary, found, fresh.applicationPassword));
+    add(databaseSteps(cluster, primary, found, fresh));
     add(parameterSteps(cluster, primary, found));
   }
   for (const node of others) {
@@ -158,7 +164,7 @@ export function planBootstrap(
   return {
     exists,
     steps,
-    renewals: renewalsOf(wanted, surveys, monitor),
+    renewals: renewalsOf(wanted, surveys, monitor).filter(({container}) => !stuck.includes(container)),
     drift: driftOf(cluster, surveys, monitor),
   };
 }

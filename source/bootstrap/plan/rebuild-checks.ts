@@ -21,7 +21,7 @@ export function downNodeChecks(
     const survey = surveys.find(each => each.host === host);
     if (survey?.volumes.get(container)?.isMade !== true) return [];
     const found = survey.containers.get(container);
-    const compose = composeCommand(cluster, survey.compose ?? ['docker', 'compose']);
+    const compose = composeCommand(cluster, host, survey.compose ?? ['docker', 'compose']);
     return [
       failed(
         host,

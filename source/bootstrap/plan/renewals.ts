@@ -50,7 +50,13 @@ function reasonOf(
   if (file !== undefined && file !== wanted) {
     const serviceOf = (text: string) => withoutPasswords(serviceIn(text, container));
     const changed = differences(serviceOf(file), serviceOf(wanted));
-    if (changed.length > 0) return `its ${changed.join(', ')} changed`;
+    const {mem_limit: memory, shm_size: shm} = serviceOf(file);
+    const old = new Map([
+      ['mem_limit', memory],
+      ['shm_size', shm],
+    ]);
+    const was = (key: string) => (typeof old.get(key) === 'string' ? `${key} (was ${old.get(key)})` : key);
+    if (changed.length > 0) return `its ${changed.map(was).join(', ')} changed`;
   }
   if (found.isCurrent === false) return 'it was created from an older file';
   // A node that is alone is restarted by the plan itself.

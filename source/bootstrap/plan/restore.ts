@@ -5,11 +5,14 @@ import {size} from '../../cluster/size.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {interruptedRestoreId} from '../checks/container-checks.ts';
 import {failed, type HostCheck, passed} from '../checks/host-check.ts';
+import {expectedVersions} from '../checks/software-check.ts';
 import {home} from '../files/compose-file.ts';
 import {projectName} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
+import {ownImages} from '../files/own-image.ts';
 import type {HostSurvey} from '../survey/facts.ts';
 import {isMember} from '../survey/membership.ts';
+import {keptPassword} from './application-steps.ts';
 import type {BootstrapPlan} from './plan.ts';
 import {restoreScript} from './restore-script.ts';
 import type {BootstrapStep} from './step.ts';
@@ -21,6 +24,8 @@ type RestoreFacts = {
   docker: ReadonlyMap<string, readonly string[]>;
   /** The backup that the data of the first node was made of; undefined: it was not made of one, or there is none. */
   restoredFrom: string | undefined;
+  /** The users of the applications keep the passwords that they have in the backup. */
+  keepPassword?: boolean | undefined;
 };
 
 /** Tells a backup from all others, wherever it is copied. */
@@ -46,7 +51,9 @@ export function withRestore<Found extends {checks: readonly HostCheck[]; plan: B
   const checks = [
     ...others,
     emptyCheck(cluster, first, facts, isOurs, hasData),
-    ...(hasData ? [] : roomChecks(cluster, backup, facts.surveys)),
+    ...(hasData
+      ? []
+      : [...versionChecks(cluster, first, backup, facts.surveys), ...roomChecks(cluster, backup, facts.surveys)]),
   ];
   return {...found, checks, plan: hasData ? found.plan : planWithRestore(found.plan, cluster, first, backup, facts)};
 }
@@ -81,6 +88,21 @@ function emptyCheck(
   return failed(taken.host, id, title, `there is ${taken.what}: a backup is restored only into a new cluster`, remedy);
 }
 
+function versionChecks(
+  cluster: DesiredCluster,
+  {host}: DesiredNode,
+  {description}: StoredBackup,
+  surveys: readonly HostSurvey[],
+): readonly HostCheck[] {
+  const wanted = Number.parseInt(description.version, 10);
+  const {postgres = wanted} = expectedVersions(cluster, surveys) ?? {};
+  if (postgres === wanted) return [];
+  const own = ownImages.find(each => each.postgres === wanted);
+  const fault = `the backup is of PostgreSQL ${wanted}, and the image ${cluster.image} has PostgreSQL ${postgres}`;
+  const remedy = `write an \`image\` with PostgreSQL ${wanted} in the configuration${own === undefined ? '' : `, such as ${own.name}`}`;
+  return [failed(host, 'restore-version', 'the image can read the backup', fault, remedy)];
+}
+
 function roomChecks(
   {nodes}: DesiredCluster,
   backup: StoredBackup,
@@ -99,12 +121,16 @@ function roomChecks(
 
 /** The files by which the application connects come before the data: whenever it is interrupted, the password in them is that of the data. */
 function planWithRestore(
-  plan: BootstrapPlan,
+  whole: BootstrapPlan,
   cluster: DesiredCluster,
   first: DesiredNode,
   backup: StoredBackup,
-  {surveys, docker}: RestoreFacts,
+  {surveys, docker, keepPassword}: RestoreFacts,
 ): BootstrapPlan {
+  // A user that the backup lacks is created once the cluster runs.
+  const plan = keepPassword
+    ? {...whole, steps: whole.steps.filter(({kind}) => kind !== 'application' && kind !== 'database')}
+    : whole;
   const {host, container, storage} = first;
   const isApplication = ({kind}: BootstrapStep) => kind === 'application';
   const others = plan.steps.filter(step => !isApplication(step));
@@ -126,15 +152,18 @@ function planWithRestore(
             ],
           },
         ];
-  const application = after.find(step => step.kind === 'database');
+  const databases = after.filter(step => step.kind === 'database');
   const restore: BootstrapStep = {
     ...{kind: 'restore', host, container, backup, docker: prefix},
     argv: restoreArgv(cluster, first, backup, prefix),
-    ...(application === undefined
-      ? {}
-      : {application: {user: application.database.user, password: application.password}}),
+    applications: databases.map(({database, password}) => ({user: database.user, password})),
   };
-  return {...plan, steps: [...before, ...plan.steps.filter(isApplication), ...volume, restore, ...after]};
+  const renewed = databases.filter(({database}) => keptPassword(cluster, database, surveys) === undefined);
+  const notes = [...new Set(renewed.map(({database}) => database.user))].map(
+    user =>
+      `${user} gets a new password, which the application needs: \`pgaf connect --show-password\` shows it. If the application still has the old one, \`--keep-password\` keeps that`,
+  );
+  return {...plan, notes, steps: [...before, ...plan.steps.filter(isApplication), ...volume, restore, ...after]};
 }
 
 /** The container that unpacks a backup; there is never more than one. */

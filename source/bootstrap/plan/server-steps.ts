@@ -1,9 +1,7 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
-import type {ApplicationDatabase} from '../../config/configuration.ts';
-import {applicationFile, applicationFileName, applicationPassword} from '../files/application.ts';
 import {home} from '../files/compose-file.ts';
-import {type DesiredCluster, type DesiredContainer, type DesiredNode, hostsOf} from '../files/desired-cluster.ts';
-import {hbaLines, linesIn, writeHba} from '../files/host-based-access.ts';
+import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
+import {hbaLines, linesIn, loopbackChange, trustedLoopbackIn, writeHba} from '../files/host-based-access.ts';
 import type {HostSurvey} from '../survey/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {notedText, notesFor, setParametersScript} from '../survey/noted-parameters.ts';
@@ -16,7 +14,7 @@ import type {BootstrapStep} from './step.ts';
 export type Part = {exists: readonly string[]; steps: readonly BootstrapStep[]};
 
 /** What was found, and how docker is called on each host. */
-type Found = {
+export type Found = {
   surveys: readonly HostSurvey[];
   monitor: MonitorReading | undefined;
   docker: ReadonlyMap<string, readonly string[]>;
@@ -63,12 +61,21 @@ export function hbaSteps(cluster: DesiredCluster, container: DesiredContainer, f
   const lines = hbaLines(cluster, container);
   const server = serverOf(found, container);
   const what = `pg_hba.conf of ${container.container}`;
-  if (server !== undefined && sameLines(linesIn(server.hba), lines))
+  if (server === undefined && !isToCome(cluster, container, found)) return nothing;
+  const mayClose =
+    cluster.settings.authentication !== 'trust' && (server === undefined || cluster.access?.keepsLoopback !== true);
+  const trusted = mayClose ? trustedLoopbackIn(server?.hba ?? '') : [];
+  const closes = server === undefined ? mayClose : trusted.length > 0;
+  const before = linesIn(server?.hba ?? '');
+  if (sameLines(before, lines) && !closes)
     return {exists: lines.length === 0 ? [] : [`${what} has its ${lines.length} lines`], steps: []};
-  if (server === undefined && (lines.length === 0 || !isToCome(cluster, container, found))) return nothing;
-  const written = writeHba(cluster, container);
+  const written = writeHba(cluster, container, closes ? loopbackChange(cluster) : '');
+  const losses = [
+    ...before.filter(line => !lines.includes(line)).map(line => `remove \`${line}\``),
+    ...(trusted.length === 0 ? [] : [`ask for a password on loopback (was \`${trusted[0]}\`)`]),
+  ];
   const argv = [...dockerOn(found.docker, container.host), 'exec', '-i', container.container, ...written.argv];
-  return {exists: [], steps: [{kind: 'server', host: container.host, what, argv, input: written.input}]};
+  return {exists: [], steps: [{kind: 'server', host: container.host, what, argv, input: written.input, losses}]};
 }
 
 /**
@@ -102,6 +109,10 @@ export function parameterSteps(cluster: DesiredCluster, node: DesiredNode, found
   ];
   const set: BootstrapStep = {
     ...{kind: 'server', host: node.host, what: was.length === 0 ? what : `${what} (${was.join(', ')})`},
+    losses: [
+      ...changed.flatMap(({name, from, to}) => (from === undefined ? [] : [`change ${name} to ${to} (was ${from})`])),
+      ...reset.map(({name, from}) => `reset ${name} (was ${from})`),
+    ],
     argv: [
       ...[...exec, 'sh', '-c', setParametersScript, 'parameters', String(node.port)],
       ...[notedText(before), notedText(after), configurationLines(changed), ...reset.map(({name}) => name)],
@@ -112,7 +123,7 @@ export function parameterSteps(cluster: DesiredCluster, node: DesiredNode, found
       'select pg_reload_conf();\n',
     ].join(''),
   };
-  const waits = !isSet || server?.waiting.some(name => names.includes(name)) === true;
+  const waits = !isSet || (server?.waiting ?? []).some(name => names.includes(name));
   const restart: BootstrapStep = {
     ...{kind: 'server', host: node.host, what: `restart PostgreSQL of ${node.container} if they need it`, input: ''},
     argv: [...exec, 'sh', '-c', restartForParametersScript, 'restart', String(node.port), ...names],
@@ -123,80 +134,18 @@ export function parameterSteps(cluster: DesiredCluster, node: DesiredNode, found
   };
 }
 
-/** The application's database and user on the primary, and on every host the file by which it connects. */
-export function databaseSteps(cluster: DesiredCluster, primary: DesiredNode, found: Found, fresh: string): Part {
-  const {database} = cluster.settings;
-  if (database === undefined) return nothing;
-  const server = serverOf(found, primary);
-  // Of data that is there already only its server can tell whether it has the user: that is looked at once it runs.
-  const hasData = found.surveys.find(({host}) => host === primary.host)?.volumes.get(primary.container)?.hasData;
-  if (server === undefined && (hasData === true || !isToCome(cluster, primary, found))) return nothing;
-  const hasUser = server?.roles.includes(database.user) === true;
-  const kept = keptPassword(found.surveys);
-  const exists: string[] = [];
-  const steps: BootstrapStep[] = [];
-  // Somebody else gave that user its password: it stays.
-  if (hasUser && kept === undefined) exists.push(`user ${database.user}, whose password is kept elsewhere`);
-  else {
-    const files = applicationFiles(cluster, database, found.surveys, kept ?? fresh);
-    exists.push(...files.exists);
-    steps.push(...files.steps);
-  }
-  const owner = server?.databases.get(database.name);
-  if (hasUser && owner !== undefined && !owner.isSuperuser) exists.push(`database ${database.name} of ${owner.owner}`);
-  else {
-    const psql = ['psql', '-X', '-q', '-v', 'ON_ERROR_STOP=1', '-p', String(primary.port), '-d', 'postgres'];
-    const argv = [...dockerOn(found.docker, primary.host), 'exec', '-i', primary.container, ...psql];
-    const later = server === undefined ? {} : {later: true};
-    steps.push({kind: 'database', host: primary.host, argv, database, password: kept ?? fresh, ...later});
-  }
-  return {exists, steps};
-}
-
-/** What the files by which the application connects lack, where a bootstrap has written them. */
-export function applicationFileSteps(
-  cluster: DesiredCluster,
-  surveys: readonly HostSurvey[],
-): readonly ApplicationFileStep[] {
-  const {database} = cluster.settings;
-  const kept = keptPassword(surveys);
-  return database === undefined || kept === undefined ? [] : applicationFiles(cluster, database, surveys, kept).steps;
-}
-
-type ApplicationFileStep = BootstrapStep & {kind: 'application'};
-
-function applicationFiles(
-  cluster: DesiredCluster,
-  database: ApplicationDatabase,
-  surveys: readonly HostSurvey[],
-  password: string,
-): {exists: readonly string[]; steps: readonly ApplicationFileStep[]} {
-  const path = `${cluster.settings.folder}/${applicationFileName}`;
-  const content = applicationFile(cluster, database, password);
-  const hosts = hostsOf(cluster);
-  const found = (host: string) => surveys.find(survey => survey.host === host)?.application;
-  const isThere = (host: string) => found(host) === content;
-  const keeps = (host: string) => (applicationPassword(found(host) ?? '') === password ? {keepsPassword: true} : {});
-  return {
-    exists: hosts.filter(isThere).map(host => `${host}: ${path}`),
-    steps: hosts
-      .filter(host => !isThere(host))
-      .map(host => ({kind: 'application', host, path, content, ...keeps(host)})),
-  };
-}
-
-function keptPassword(surveys: readonly HostSurvey[]): string | undefined {
-  return surveys.flatMap(({application}) => applicationPassword(application ?? '') ?? [])[0];
-}
-
 const nothing: Part = {exists: [], steps: []};
 
-function serverOf({surveys}: Found, {host, container}: DesiredContainer): ServerSurvey | undefined {
+export function serverOf({surveys}: Found, {host, container}: DesiredContainer): ServerSurvey | undefined {
   return surveys.find(survey => survey.host === host)?.servers.get(container);
 }
 
 /** Whether a server is made before the step runs. Others that do not answer are looked at the next time; new standbys get all of it by their base backup. */
-function isToCome(cluster: DesiredCluster, {host, container}: DesiredContainer, {surveys, monitor}: Found): boolean {
+export function isToCome(
+  cluster: DesiredCluster,
+  {host, container}: DesiredContainer,
+  {surveys, monitor}: Found,
+): boolean {
   if (container === cluster.monitor.container) return monitor === undefined;
   const isMade = surveys.find(survey => survey.host === host)?.containers.has(container) === true;
   return container === cluster.nodes[0]?.container && (monitor?.nodes.length ?? (isMade ? 1 : 0)) === 0;
@@ -210,7 +159,7 @@ function isAlone({nodes}: DesiredCluster, node: DesiredNode, found: Found): bool
   return monitor?.nodes.every(({name}) => name === node.container) ?? serverOf(found, node) === undefined;
 }
 
-function dockerOn(docker: Found['docker'], host: string): readonly string[] {
+export function dockerOn(docker: Found['docker'], host: string): readonly string[] {
   return docker.get(host) ?? ['docker'];
 }
 

@@ -1,12 +1,17 @@
 import type {StoredBackup} from '../../backup/stored-backup.ts';
 import type {ApplicationDatabase} from '../../config/configuration.ts';
 import type {Proof} from '../../docker/proven-command.ts';
+import type {ImageNeeds} from '../checks/software-check.ts';
 import type {Passwords, Secrets} from '../files/secrets.ts';
 
 /** One thing that a bootstrap makes or changes. */
 export type BootstrapStep =
   | {kind: 'file'; host: string; path: string; content: string; before: string | undefined}
   | {kind: 'pull'; host: string; image: string; argv: readonly string[]}
+  /** pgaf's own image; the Dockerfile is the input of the command. */
+  | {kind: 'build'; host: string; image: string; argv: readonly string[]; input: string}
+  /** An image that has just arrived is looked at before anything uses it. */
+  | {kind: 'check-image'; host: string; needs: ImageNeeds; argv: readonly string[]}
   /** An image that another host has. */
   | {kind: 'image'; host: string; from: string; image: string}
   /** An image that the machine pgaf runs on has. */
@@ -20,7 +25,7 @@ export type BootstrapStep =
   | {kind: 'container'; host: string; container: string; argv: readonly string[]; waitsFor: WaitsFor}
   /** A folder for data becomes the image's user's. */
   | {kind: 'folder'; host: string; path: string; argv: readonly string[]}
-  /** The data of a backup, for a node that has none; the password is that of the application's user from then on. */
+  /** The data of a backup, for a node that has none; the users of the applications have these passwords from then on. */
   | {
       kind: 'restore';
       host: string;
@@ -28,10 +33,10 @@ export type BootstrapStep =
       backup: StoredBackup;
       docker: readonly string[];
       argv: readonly string[];
-      application?: {user: string; password: string};
+      applications: readonly {user: string; password: string}[];
     }
-  /** Something that PostgreSQL of a container gets; what it reads is shown. */
-  | {kind: 'server'; host: string; what: string; argv: readonly string[]; input: string}
+  /** Something that PostgreSQL of a container gets; what it reads is shown. `losses`: what it removes or replaces, with the old value. */
+  | {kind: 'server'; host: string; what: string; argv: readonly string[]; input: string; losses?: readonly string[]}
   /** The application's database and user; `later`: in a cluster that runs already. */
   | {
       kind: 'database';
@@ -59,6 +64,10 @@ export function titleOf(step: BootstrapStep): string {
       return `${step.host}: ${step.before === undefined ? 'write' : 'change'} ${step.path}`;
     case 'pull':
       return `${step.host}: pull ${step.image}`;
+    case 'build':
+      return `${step.host}: build ${step.image} from the packages of Debian`;
+    case 'check-image':
+      return `${step.host}: check what ${step.needs.image} has`;
     case 'own-image':
       return `${step.host}: copy ${step.image} from this machine`;
     case 'image':
@@ -72,7 +81,7 @@ export function titleOf(step: BootstrapStep): string {
         ? `${step.host}: write the file that its containers read their passwords from`
         : `${step.host}: give ${step.container} the passwords of the new monitor`;
     case 'container':
-      return `${step.host}: start ${step.container}`;
+      return `${step.host}: ${step.argv.includes('--force-recreate') ? 'recreate' : 'start'} ${step.container}`;
     case 'folder':
       return `${step.host}: give ${step.path} to the user of the image`;
     case 'restore':

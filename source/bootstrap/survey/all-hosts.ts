@@ -2,13 +2,16 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import type {OwnDocker} from '../../docker/own-docker.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
-import {type DesiredCluster, hostsOf} from '../files/desired-cluster.ts';
+import {type DesiredCluster, desiredCluster, hostsOf} from '../files/desired-cluster.ts';
+import {ownImageNamed} from '../files/own-image.ts';
 import type {BootstrapWishes} from '../files/wishes.ts';
 import {askRegistry} from './ask-registry.ts';
+import {hasNoContainers, withKeptImage, withOwnImage} from './chosen-image.ts';
 import type {ContainerSurvey, HostSurvey} from './facts.ts';
 import {notConnected, surveyHost} from './host.ts';
 import {isMadeOf} from './made-of.ts';
 import {surveyNeighbours} from './neighbours.ts';
+import {readBack} from './read-back.ts';
 import {asRegistered} from './registered-addresses.ts';
 
 /** What a survey needs of the program around it. */
@@ -20,21 +23,54 @@ type SurveyEdges = {
 
 const deadlineMs = 15_000;
 
+/** `configuration` and `cluster` have what the hosts add to the file. */
+export type Surveyed = {configuration: ClusterConfiguration; cluster: DesiredCluster; surveys: readonly HostSurvey[]};
+
 /**
- * Surveys every host of a cluster at the same time. Where none has the image, each is asked whether it can pull it; where none is sure to, the
- * machine that pgaf runs on is asked whether it has it.
+ * Surveys every host of a cluster. What the file leaves out is taken from the cluster that exists. Where no host has the image, each is asked
+ * whether it can pull it, and then the machine that pgaf runs on. A new cluster gets pgaf's own image if nobody has it, or if `isPullRefused`.
  */
 export async function surveyAll(
+  configured: DesiredCluster,
+  file: ClusterConfiguration,
+  monitor: MonitorReading | undefined,
+  wishes: BootstrapWishes & {isPullRefused?: boolean},
+  edges: SurveyEdges,
+): Promise<Surveyed> {
+  const hosts = file.hosts.filter(host => hostsOf(configured).includes(host.name));
+  const survey = (cluster: DesiredCluster) => surveyHosts(cluster, hosts, monitor, wishes, edges);
+  const first = await survey(configured);
+  const configuration =
+    (file.omits?.includes('bootstrap') ? readBack(file, first.surveys, monitor) : undefined) ?? file;
+  const described = configuration === file ? undefined : desiredCluster(configuration);
+  const cluster = withKeptImage(described?.ok === true ? described.value : configured, file, first.surveys);
+  // The image is looked at, and the certificates with it. The other settings only change how the facts are judged.
+  const isSame = cluster.image === configured.image && cluster.certificates.size === configured.certificates.size;
+  const found = isSame ? compared(cluster, first.surveys, monitor, wishes) : await survey(cluster);
+  const isThere = found.surveys.some(({image}) => image !== undefined);
+  if (isThere || ownImageNamed(cluster.image) !== undefined) return {configuration, ...found};
+  const surveys = await withImageSources(cluster, hosts, found.surveys, edges);
+  const isNowhere = surveys.every(({registry, ownImage}) => registry?.kind === 'refused' && ownImage === undefined);
+  const replaced = hasNoContainers(surveys) && (isNowhere || wishes.isPullRefused) ? withOwnImage(cluster) : undefined;
+  if (replaced === undefined) return {configuration, cluster: found.cluster, surveys};
+  const again = await survey(replaced);
+  // What the registry said stays, as the reason.
+  const withReasons = again.surveys.map((each, index) => {
+    const registry = surveys[index]?.registry;
+    return registry === undefined ? each : {...each, registry};
+  });
+  return {configuration, cluster: again.cluster, surveys: withReasons};
+}
+
+async function surveyHosts(
   cluster: DesiredCluster,
-  {hosts}: ClusterConfiguration,
+  hosts: ClusterConfiguration['hosts'],
   monitor: MonitorReading | undefined,
   wishes: BootstrapWishes,
   edges: SurveyEdges,
-): Promise<readonly HostSurvey[]> {
-  const wanted = hostsOf(cluster);
-  const here = hosts.filter(host => wanted.includes(host.name));
+): Promise<Omit<Surveyed, 'configuration'>> {
   const found = await Promise.all(
-    here.map(host => {
+    hosts.map(host => {
       const connection = edges.host(host.name);
       return connection === undefined ? notConnected(host.name) : surveyHost(cluster, host, connection, edges.now);
     }),
@@ -49,10 +85,21 @@ export async function surveyAll(
       return {...survey, ...(await surveyNeighbours(cluster, registered, survey.host, run))};
     }),
   );
-  const compared = comparedWith(asRegistered(cluster, {surveys, monitor}, wishes).cluster, surveys);
-  return compared.some(survey => survey.image !== undefined)
-    ? compared
-    : withImageSources(cluster, here, compared, edges);
+  return compared(cluster, surveys, monitor, wishes);
+}
+
+/** The cluster with the folder and the memory of each host, and the surveys with what follows for the containers. */
+function compared(
+  configured: DesiredCluster,
+  surveys: readonly HostSurvey[],
+  monitor: MonitorReading | undefined,
+  wishes: BootstrapWishes,
+): Omit<Surveyed, 'configuration'> {
+  const places = surveys.flatMap(({host, folder, memoryBytes}) =>
+    folder === undefined ? [] : [[host, {folder: folder.path, memoryBytes}] as const],
+  );
+  const cluster = {...configured, places: new Map(places)};
+  return {cluster, surveys: comparedWith(asRegistered(cluster, {surveys, monitor}, wishes).cluster, surveys)};
 }
 
 /** Which containers were created from the present file: it has the addresses that the cluster is registered with. */

@@ -1,11 +1,13 @@
-import type {Problem} from '../../cluster/problem.ts';
+import type {Outcome, Problem} from '../../cluster/problem.ts';
 import type {CertificateSurvey} from '../files/certificates.ts';
 import type {Secrets} from '../files/secrets.ts';
 import {findConfiguration} from './autoctl-configuration.ts';
+import type {FolderSurvey} from './folder.ts';
 import {isLoopback, type PeerSight} from './peers.ts';
 import type {HiddenFile} from './read-host-file.ts';
 import type {RegistryAnswer} from './registry-answer.ts';
 import type {ServerSurvey} from './server.ts';
+import type {Software} from './software.ts';
 
 /** How a container encrypts, as its PostgreSQL and its pg_autoctl say. */
 export type Encryption = {
@@ -37,11 +39,15 @@ export type HostSurvey = {
   listeners?: ReadonlyMap<number, string>;
   /** Its own IP addresses, without those of the loopback interface. */
   addresses: readonly string[];
+  /** The same with the lengths of their networks: `10.0.0.11/24`. */
+  networks?: readonly string[];
+  /** undefined: the host did not say. */
+  folder: FolderSurvey | undefined;
   docker: {version: string} | {problem: Problem} | undefined;
   /** The argv that stands for Compose here; undefined: there is none. */
   compose: readonly string[] | undefined;
   /** Of the image; undefined: it is not there. */
-  image: {id: string; architecture: string} | undefined;
+  image: {id: string; architecture: string; software?: Outcome<Software>} | undefined;
   /** Absent: a host has the image, so no registry was asked. */
   registry?: RegistryAnswer;
   /** The architecture that the machine pgaf runs on has the image for. It was asked when neither a host nor a registry was sure to have it. */
@@ -64,8 +70,8 @@ export type HostSurvey = {
   secrets: Secrets | undefined;
   /** Whether the file is there that containers read their passwords from. */
   hasPasswordFile?: boolean;
-  /** What is kept there for the application, its password among it; not for showing. */
-  application: string | undefined;
+  /** By name, the files for applications, with their passwords; not for showing. */
+  applications: ReadonlyMap<string, string>;
   /** `address:port` of the others that swallow what is sent to them. A refusal is an answer. */
   cutOff: readonly string[];
   /** How it finds the hosts of the cluster, itself as well; empty: not known. */
@@ -92,6 +98,8 @@ export type ContainerSurvey = {
   registration?: Registration;
   /** Of one that runs and whose PostgreSQL answers. */
   encryption?: Encryption;
+  /** Of one that runs. */
+  software?: Software;
 };
 
 /** Where the configuration of a node says that its monitor is (`disabled`: it goes on without one), and whether one answers there. */
@@ -102,6 +110,8 @@ export type VolumeSurvey = {
   exists: boolean;
   systemIdentifier: string | undefined;
   hasData: boolean;
+  /** The major version of PostgreSQL that wrote the data. */
+  postgres?: number;
   /** False: the user of the image may not write there. */
   isOwn: boolean;
   isEmpty: boolean;
@@ -124,6 +134,7 @@ export const hostFactsScript = [
   'echo "memory $(awk \'$1 == "MemTotal:" {print $2}\' /proc/meminfo)"',
   'awk \'$4 == "0A" {split($2, at, ":"); print "port", at[2]}\' /proc/net/tcp /proc/net/tcp6 2>/dev/null',
   '{ ip -o address | awk \'{print $4}\'; hostname -I | tr " " "\\n"; } 2>/dev/null | sed -n "s|^\\([0-9a-f][^/]*\\).*|address \\1|p"',
+  'ip -o address 2>/dev/null | awk \'{print "network", $4}\'',
 ].join('\n');
 
 /** The facts in what the script printed. `askedAt` and `answeredAt` are this machine's clock in milliseconds. */
@@ -133,7 +144,7 @@ export function parseHostFacts(
   answeredAt: number,
 ): Pick<
   HostSurvey,
-  'architecture' | 'memoryBytes' | 'freeBytes' | 'clockSkewSeconds' | 'listeningPorts' | 'addresses'
+  'architecture' | 'memoryBytes' | 'freeBytes' | 'clockSkewSeconds' | 'listeningPorts' | 'addresses' | 'networks'
 > {
   const facts = output.split('\n').map(line => line.split(' '));
   const value = (name: string) => facts.find(([each]) => each === name)?.[1];
@@ -150,6 +161,7 @@ export function parseHostFacts(
   );
   return {
     addresses: [...new Set(addresses)],
+    networks: facts.flatMap(([name, network]) => (name === 'network' && network !== undefined ? [network] : [])),
     architecture: /^\w+$/.exec(value('architecture') ?? '')?.[0],
     memoryBytes: kilobytes('memory'),
     freeBytes: kilobytes('free'),
@@ -183,7 +195,7 @@ export function parseRegistration(output: string): Registration | undefined {
 export const volumeFactsScript = [
   'if [ "$(stat -c %u /volume)" = "$(id -u)" ]; then echo own; fi',
   'if [ -r /volume ] && [ -z "$(ls -A /volume)" ]; then echo empty; fi',
-  'if [ -f "/volume/$1/PG_VERSION" ]; then echo data; fi',
+  'if [ -f "/volume/$1/PG_VERSION" ]; then echo data; echo "postgres $(cat "/volume/$1/PG_VERSION")"; fi',
   'if [ -f /volume/.pgpass ]; then echo passwords; fi',
   'if [ -e "/volume/$1.restoring" ]; then echo restoring; fi',
   'kept="pg_autoctl$2/$1/pg_autoctl"',
@@ -193,8 +205,10 @@ export const volumeFactsScript = [
 
 export function parseVolumeFacts(output: string): VolumeSurvey {
   const lines = output.split('\n').map(line => line.trim());
+  const postgres = /^postgres (\d+)/m.exec(output)?.[1];
   return {
     exists: true,
+    ...(postgres !== undefined && {postgres: Number(postgres)}),
     hasData: lines.includes('data'),
     isOwn: lines.includes('own'),
     isEmpty: lines.includes('empty'),

@@ -5,19 +5,21 @@ import {dockerProblem} from '../../docker/docker-problem.ts';
 import {identityOutside} from '../../docker/identify.ts';
 import {parseIdentity} from '../../docker/node-identity.ts';
 import type {CommandResult, HostConnection} from '../../ssh/host-connection.ts';
-import {applicationFileName} from '../files/application.ts';
+import {isApplicationFile} from '../files/application.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {passwordFileName} from '../files/password-file.ts';
 import {parseSecrets, secretsFileName} from '../files/secrets.ts';
 import {surveyCertificates} from './certificate-files.ts';
 import {containerOf, encryptionOf, registrationOf} from './container.ts';
 import {type ContainerSurvey, type HostSurvey, hostFactsScript, parseHostFacts, type VolumeSurvey} from './facts.ts';
+import {type FolderSurvey, surveyFolder} from './folder.ts';
 import {listenerOn} from './listener.ts';
 import {projectOn} from './project-on-host.ts';
 import {type HiddenFile, readHostFile} from './read-host-file.ts';
 import type {Run} from './run-on-host.ts';
 import type {ServerSurvey} from './server.ts';
 import {surveyServer} from './server.ts';
+import {lookIntoContainer, lookIntoImage, surveySoftware} from './software.ts';
 import {surveyStorage} from './storage.ts';
 
 /** The files that a bootstrap keeps in its folder on a host. */
@@ -42,22 +44,22 @@ export async function surveyHost(
   const folders = [
     ...storageFolders(nodes.length > 0 ? nodes : here),
     '/var/lib/docker/volumes',
+    '/var/snap/docker/common',
     '/var/lib/docker',
     '/',
   ];
   const facts = await run(['sh', '-c', hostFactsScript, 'survey', ...folders]);
   if (!facts.ok) return unreachableHost(name, problemOf(connection.link()) ?? facts.problem);
   const answeredAt = now();
-  const [version, files, hasPasswordFile, image, compose] = await Promise.all([
+  const [version, files, image, compose] = await Promise.all([
     run([...docker, 'version', '--format', '{{.Server.Version}}']),
-    filesOf(cluster, run),
-    hasPasswords(cluster, run),
+    surveyFolder(cluster, docker, run).then(folder => filesOf(folder, run)),
     imageOf(cluster.image, docker, run),
     composeOf(docker, run),
   ]);
   const known = {...unreachableHost(name, undefined), ...parseHostFacts(facts.value.stdout, askedAt, answeredAt)};
   const dockerVersion = versionOf(version, name, docker);
-  if ('problem' in dockerVersion) return {...known, docker: dockerVersion, ...files, hasPasswordFile};
+  if ('problem' in dockerVersion) return {...known, docker: dockerVersion, ...files};
 
   const containers = new Map<string, ContainerSurvey>();
   const volumes = new Map<string, VolumeSurvey>();
@@ -76,13 +78,19 @@ export async function surveyHost(
       volumes.set(container, await surveyStorage(cluster.image, storage, docker, image !== undefined, run));
       return;
     }
-    const [server, registration, encryption] = await Promise.all([
-      surveyServer(cluster, each, docker, run),
+    const [server, registration, encryption, software] = await Promise.all([
+      surveyServer(each, docker, run),
       registrationOf(container, docker, run),
       encryptionOf(each, docker, run),
+      surveySoftware(lookIntoContainer(docker, container), run),
     ]);
     if (server !== undefined) servers.set(container, server);
-    containers.set(container, {...found, ...(registration && {registration}), ...(encryption && {encryption})});
+    containers.set(container, {
+      ...found,
+      ...(registration && {registration}),
+      ...(encryption && {encryption}),
+      ...(software.ok && {software: software.value}),
+    });
   };
   const lookForFormerMonitor = async () => {
     // One that is to move has to be stopped where it was.
@@ -115,7 +123,6 @@ export async function surveyHost(
     servers,
     certificates,
     ...files,
-    hasPasswordFile,
   };
 }
 
@@ -146,8 +153,8 @@ function unreachableHost(host: string, unreachable: Problem | undefined): HostSu
     ...{strays: [], strayVolumes: []},
     volumes: new Map(),
     servers: new Map(),
-    ...{files: new Map(), hidden: []},
-    ...{certificates: undefined, secrets: undefined, application: undefined},
+    ...{folder: undefined, files: new Map(), hidden: []},
+    ...{certificates: undefined, secrets: undefined, applications: new Map()},
   };
 }
 
@@ -186,7 +193,7 @@ async function imageOf(image: string, docker: readonly string[], run: Run): Prom
   const answer = await run([...docker, 'image', 'inspect', '--format', '{{.ID}} {{.Architecture}}', image]);
   if (!answer.ok || answer.value.exitCode !== 0) return undefined;
   const [id = '', architecture = ''] = answer.value.stdout.trim().split(' ');
-  return {id, architecture};
+  return {id, architecture, software: await surveySoftware(lookIntoImage(docker, image), run)};
 }
 
 /** Whose data a container has, whether it runs or not. */
@@ -224,35 +231,32 @@ async function straysOf(
 
 /** The files of the cluster's folder, those with passwords apart. */
 async function filesOf(
-  {settings}: DesiredCluster,
+  folder: FolderSurvey | undefined,
   run: Run,
-): Promise<Pick<HostSurvey, 'files' | 'secrets' | 'application' | 'hidden'>> {
+): Promise<Pick<HostSurvey, 'folder' | 'files' | 'secrets' | 'applications' | 'hidden' | 'hasPasswordFile'>> {
   const hidden: HiddenFile[] = [];
-  const read = async (name: string) => {
-    const found = await readHostFile(`${settings.folder}/${name}`, run);
-    if (typeof found === 'object') hidden.push(found);
-    return typeof found === 'string' ? found : undefined;
+  const read = async (names: readonly string[]) => {
+    const texts = new Map<string, string>();
+    if (folder === undefined) return texts;
+    const found = await Promise.all(names.map(name => readHostFile(`${folder.path}/${name}`, run)));
+    for (const [index, name] of names.entries()) {
+      const text = found[index];
+      if (typeof text === 'string') texts.set(name, text);
+      else if (text !== undefined) hidden.push(text);
+    }
+    return texts;
   };
-  const [secrets, application, ...texts] = await Promise.all([
-    read(secretsFileName),
-    settings.database === undefined ? undefined : read(applicationFileName),
-    ...fileNames.map(read),
+  const names = folder?.names ?? [];
+  const [files, secrets, applications] = await Promise.all([
+    read(fileNames),
+    read([secretsFileName]),
+    read(names.filter(isApplicationFile)),
   ]);
-  const files = fileNames.flatMap((name, index) => {
-    const text = texts[index];
-    return text === undefined ? [] : [[name, text] as const];
-  });
   return {
-    files: new Map(files),
-    secrets: secrets === undefined ? undefined : parseSecrets(secrets),
-    application,
-    hidden,
+    ...{folder, files, applications, hidden},
+    secrets: parseSecrets(secrets.get(secretsFileName) ?? ''),
+    hasPasswordFile: names.includes(passwordFileName),
   };
-}
-
-async function hasPasswords({settings}: DesiredCluster, run: Run): Promise<boolean> {
-  const answer = await run(['test', '-f', `${settings.folder}/${passwordFileName}`]);
-  return answer.ok && answer.value.exitCode === 0;
 }
 
 /** A host that is not connected, as its survey says it. */

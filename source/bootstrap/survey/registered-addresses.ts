@@ -1,3 +1,4 @@
+import {isIP} from 'node:net';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {recordOf, serviceIn} from '../files/compose-services.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
@@ -5,6 +6,7 @@ import type {BootstrapWishes} from '../files/wishes.ts';
 import type {HostSurvey} from './facts.ts';
 import {lostNodes} from './lost-nodes.ts';
 import {nodeOf} from './membership.ts';
+import {neverStarted} from './never-started.ts';
 import {isLoopback} from './peers.ts';
 
 /** A container whose address in the configuration leads elsewhere than the one that the cluster knows. */
@@ -16,7 +18,7 @@ type Found = {surveys: readonly HostSurvey[]; monitor: MonitorReading | undefine
 /**
  * The cluster with the addresses that it is registered with. The configuration says how this machine reaches a VM, and the same file gives other
  * names and addresses elsewhere, on one of the VMs for example. An address of a registered container changes only when that is asked for
- * (`--change-addresses`), and never to another name for the same address. `others`: what would change then.
+ * (`--change-addresses`), and never to another name for the same address. A container that never started is not registered. `others`: what would change then.
  */
 export function asRegistered(
   cluster: DesiredCluster,
@@ -25,9 +27,11 @@ export function asRegistered(
 ): {cluster: DesiredCluster; others: readonly OtherAddress[]} {
   const {surveys, monitor} = found;
   const others: OtherAddress[] = [];
+  const unregistered = neverStarted(cluster, surveys, monitor);
   const resolve = ({host, container, address}: DesiredContainer, registered: string | undefined): string => {
-    if (registered === undefined || registered === address || isSame(surveys, registered, address))
-      return registered ?? address;
+    if (registered === undefined || unregistered.includes(container)) return address;
+    if (changeAddresses && isIP(address) !== 0) return address;
+    if (registered === address || isSame(surveys, registered, address)) return registered;
     if (changeAddresses) return address;
     const survey = surveys.find(each => each.host === host);
     if (survey?.unreachable === undefined && !isAt(surveys, survey, registered))
@@ -92,7 +96,7 @@ function isAt(surveys: readonly HostSurvey[], survey: HostSurvey | undefined, ad
 }
 
 /** The IP addresses that a name stands for on the VMs. Debian gives a machine's own name a loopback address, which says nothing to others. */
-function numbersOf(surveys: readonly HostSurvey[], address: string): readonly string[] {
+export function numbersOf(surveys: readonly HostSurvey[], address: string): readonly string[] {
   const resolved = surveys
     .flatMap(({peers}) => peers.filter(each => each.address === address))
     .flatMap(each => each.resolved);

@@ -66,7 +66,11 @@ const causes: readonly (readonly [RegExp, Cause])[] = [
 /** Why an image cannot be pulled, in Docker's words in a line, and what helps. */
 export function refusalOf(words: string, image: string, host: string): {cause: Cause; reason: string; remedy: string} {
   const last = words.split('\n').findLast(line => line.trim() !== '') ?? 'it does not say why';
-  const reason = last.trim().replace(/^.*(Error response from daemon: |Get "[^"]*": )(dial tcp:? )?/, '');
+  // The local port of a failed question to DNS is another one each time.
+  const reason = last
+    .trim()
+    .replace(/^.*(Error response from daemon: |Get "[^"]*": )(dial tcp:? )?/, '')
+    .replace(/read udp \S+ /, '');
   const cause = causes.find(([pattern]) => pattern.test(words))?.[1] ?? 'unreachable';
   const registry = registryOf(image);
   const login = `on ${host}: docker login${registry === undefined ? '' : ` ${registry}`}`;

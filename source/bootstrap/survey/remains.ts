@@ -2,11 +2,12 @@ import {bad, type Problem} from '../../cluster/problem.ts';
 import {problemOf} from '../../cluster/sample.ts';
 import type {HostConfiguration} from '../../config/configuration.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
-import {applicationFileName} from '../files/application.ts';
+import {isApplicationFile} from '../files/application.ts';
 import {isFileOf} from '../files/compose-file.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {passwordFileName} from '../files/password-file.ts';
 import {secretsFileName} from '../files/secrets.ts';
+import {surveyFolder} from './folder.ts';
 import {projectOn} from './project-on-host.ts';
 import {readHostFile} from './read-host-file.ts';
 import type {Run} from './run-on-host.ts';
@@ -19,20 +20,20 @@ export type Remains = {
   containers: readonly string[];
   volumes: readonly string[];
   networks: readonly string[];
+  folder: string;
   /** Below the folder; the Compose file, which marks the others as the cluster's, is the last. */
   files: readonly string[];
   /** What looks like the cluster's and stays, because it may be somebody else's. */
   strange: readonly string[];
 };
 
-/** Every file that a bootstrap may have written into its folder. */
-const fileNames = ['gate.sh', secretsFileName, passwordFileName, applicationFileName, 'docker-compose.yml'].flatMap(
-  name => [
-    // Left by a write that was killed.
-    `${name}.new`,
-    name,
-  ],
-);
+/** Whether a bootstrap may have written a file of this name into its folder. A write that was killed leaves NAME.new. */
+function isOwnFile(file: string): boolean {
+  const name = file.replace(/\.new$/, '');
+  return ['gate.sh', secretsFileName, passwordFileName, composeFileName].includes(name) || isApplicationFile(name);
+}
+
+const composeFileName = 'docker-compose.yml';
 
 const deadlineMs = 15_000;
 
@@ -44,18 +45,18 @@ export async function remainsOn(
 ): Promise<Remains> {
   const run: Run = argv =>
     connection?.run(argv, {deadlineMs}) ?? Promise.resolve(bad('not-connected', `${host} is not connected`));
-  const {folder} = cluster.settings;
-  const [project, all, file, listed] = await Promise.all([
+  const found = await surveyFolder(cluster, docker, run);
+  const folder = found?.path ?? '';
+  const [project, all, file] = await Promise.all([
     projectOn(cluster, docker, run),
     run([...docker, 'ps', '--all', '--no-trunc', '--format', '{{.Names}}|{{.Mounts}}']),
-    readHostFile(`${folder}/docker-compose.yml`, run),
-    run(['ls', folder]),
+    readHostFile(`${folder}/${composeFileName}`, run),
   ]);
   // What could not be listed may still be there.
-  if (!project.answers || !all.ok || all.value.exitCode !== 0) {
+  if (found === undefined || !project.answers || !all.ok || all.value.exitCode !== 0) {
     const message = `Docker on ${host} does not answer`;
     const unreachable = problemOf(connection?.link()) ?? {kind: 'not-connected' as const, message};
-    return {host, unreachable, containers: [], volumes: [], networks: [], files: [], strange: []};
+    return {host, folder, unreachable, containers: [], volumes: [], networks: [], files: [], strange: []};
   }
   const mounts = linesOf(all.value.stdout).map(line => {
     const [container = '', volumes = ''] = line.split('|');
@@ -77,10 +78,12 @@ export async function remainsOn(
   };
   const volumes = project.volumes.filter(isOwnVolume);
   const networks = strangers.length === 0 && (isOurs || own.length > 0) ? project.networks : [];
-  const files = listed.ok && listed.value.exitCode === 0 ? linesOf(listed.value.stdout) : [];
+  const files = found.names
+    .filter(isOwnFile)
+    .toSorted((a, b) => Number(a === composeFileName) - Number(b === composeFileName));
   return {
-    ...{host, unreachable: undefined, containers, volumes, networks},
-    files: isOurs ? fileNames.filter(each => files.includes(each)) : [],
+    ...{host, folder, unreachable: undefined, containers, volumes, networks},
+    files: isOurs ? files : [],
     strange: [
       ...mounts
         .filter(({container}) => isDescribed(container) && !own.includes(container))

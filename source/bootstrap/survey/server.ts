@@ -1,6 +1,6 @@
 import {literal} from '../../actions/commands.ts';
 import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
-import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
+import type {DesiredContainer} from '../files/desired-cluster.ts';
 import {notedFile, parseNoted} from './noted-parameters.ts';
 import type {Run} from './run-on-host.ts';
 import {withoutLibraries} from './try-parameters.ts';
@@ -18,7 +18,7 @@ export type ServerSurvey = {
   /** Parameters that wait for a restart of PostgreSQL. */
   waiting: readonly string[];
   /** The owner of each database, and whether that is a superuser. */
-  databases: ReadonlyMap<string, {owner: string; isSuperuser: boolean}>;
+  databases: ReadonlyMap<string, {owner: string; isSuperuser: boolean; locale?: string}>;
   roles: readonly string[];
   /** What all its databases take on disk. */
   bytes: number;
@@ -26,15 +26,12 @@ export type ServerSurvey = {
   follows?: string | undefined;
 };
 
-/** Asks the PostgreSQL of a container that runs; undefined: nothing of it has to be known, or it does not answer. */
+/** Asks the PostgreSQL of a container that runs; undefined: it does not answer. */
 export async function surveyServer(
-  {settings, monitor}: DesiredCluster,
   {container, port}: DesiredContainer,
   docker: readonly string[],
   run: Run,
 ): Promise<ServerSurvey | undefined> {
-  // Of a node also what it has and is not described any more.
-  if (settings.network === 'host' && container === monitor.container) return undefined;
   const psql = ['psql', '-X', '-A', '-t', '-q', '-p', String(port), '-d', 'postgres', '-c', serverSurveyQuery];
   const answer = await run([...docker, 'exec', '-e', withoutLibraries, container, ...psql]);
   return answer.ok && answer.value.exitCode === 0 ? parseServerSurvey(answer.value.stdout) : undefined;
@@ -47,7 +44,7 @@ export const serverSurveyQuery = `select json_build_object(
   'noted', pg_read_file('${notedFile}', 0, 1000000, true),
   'required', (select json_object_agg(name, setting::int) from pg_settings where name in (${requiredParameters.map(literal).join(', ')})),
   'waiting', (select coalesce(json_agg(name), '[]') from pg_settings where pending_restart),
-  'databases', (select json_object_agg(datname, json_build_array(rolname, rolsuper)) from pg_database join pg_authid on pg_authid.oid = datdba),
+  'databases', (select json_object_agg(datname, json_build_array(rolname, rolsuper, datcollate)) from pg_database join pg_authid on pg_authid.oid = datdba),
   'follows', case when pg_is_in_recovery() then substring(current_setting('primary_conninfo') from 'host=''?([^ '']+)') end,
   'roles', (select json_agg(rolname) from pg_authid where rolcanlogin),
   'bytes', (select sum(pg_database_size(oid)) from pg_database))`;
@@ -58,8 +55,11 @@ export function parseServerSurvey(output: string): ServerSurvey | undefined {
   if (!isRecord(value) || typeof value.hba !== 'string') return undefined;
   const {hba, parameters, noted, required, waiting, databases, roles, follows, bytes} = value;
   const owners = Object.entries(isRecord(databases) ? databases : {}).map(([name, of]) => {
-    const [owner, isSuperuser] = Array.isArray(of) ? of : [];
-    return [name, {owner: String(owner), isSuperuser: isSuperuser === true}] as const;
+    const [owner, isSuperuser, locale] = Array.isArray(of) ? of : [];
+    return [
+      name,
+      {owner: String(owner), isSuperuser: isSuperuser === true, ...(typeof locale === 'string' && {locale})},
+    ] as const;
   });
   return {
     hba,

@@ -1,7 +1,6 @@
 import {rm} from 'node:fs/promises';
 import path from 'node:path';
 import {good, type Outcome} from '../../cluster/problem.ts';
-import {defaultImage} from '../../config/configuration-schema.ts';
 import {configurationText} from '../../config/configuration-text.ts';
 import {type LoadOptions, loadConfiguration} from '../../config/load-configuration.ts';
 import {stateFolder} from '../../config/state-folder.ts';
@@ -16,6 +15,7 @@ import {askForBootstrap} from './init-bootstrap.ts';
 import {askForHosts, type HostEnvironment} from './init-hosts.ts';
 import {askForMonitor} from './init-monitor.ts';
 import {askForUnseenNodes} from './init-nodes.ts';
+import {readCluster} from './init-read-back.ts';
 import {type Answers, keepAnswers, readAnswers, writeAnswers} from './kept-answers.ts';
 import {keptConnections} from './kept-connections.ts';
 import {DialogEnded, type Questions, questions} from './questions.ts';
@@ -114,12 +114,16 @@ async function dialogue(plain: Questions, answers: Answers, environment: InitEnv
   const hosts = await askForHosts(ask, cluster, environment);
   const created = isBare(hosts) ? await askForBootstrap(ask, cluster, hosts) : undefined;
   const found = created ?? (await askForCluster(ask, cluster, hosts));
+  const drafts = hostDrafts(found.hosts, found.monitor);
+  const read = created
+    ? undefined
+    : await ask.during(readCluster(found.hosts, drafts, found.monitor, environment.edges));
+  if (read !== undefined)
+    ask.say(`\n\`pgaf bootstrap\` created this cluster as ${safeLine(read.name)}: the file gets its settings.\n`);
   const text = configurationText({
-    name: found.name,
-    environment: environmentName,
-    image: found.image,
-    hosts: hostDrafts(found.hosts, found.monitor),
-    bootstrap: created?.bootstrap,
+    ...{name: found.name, environment: environmentName, image: found.image},
+    ...{hosts: drafts, bootstrap: created?.bootstrap},
+    ...read,
   });
   ask.say(`\n${text}\n`);
   // Whether a file may be overwritten is asked without an earlier answer.
@@ -142,5 +146,5 @@ async function askForCluster(ask: Questions, name: string, found: readonly Found
   const chosen = hosts.flatMap(({containers = [], nodes}) =>
     containers.filter(each => nodes.some(({container}) => container === each.name)),
   );
-  return {name, hosts, monitor, image: chosen[0]?.image ?? defaultImage};
+  return {name, hosts, monitor, image: chosen[0]?.image};
 }

@@ -1,7 +1,7 @@
-import {isIP} from 'node:net';
 import {isNode} from '../../cluster/match-nodes.ts';
 import type {MonitorNode, NodeIdentity} from '../../cluster/snapshot.ts';
 import type {FoundContainer, FoundHost} from './found-host.ts';
+import {hasDomain} from './portable-address.ts';
 
 type MonitorPlace = {host: FoundHost; container: FoundContainer};
 
@@ -55,9 +55,12 @@ export function isAt({name, settings, given}: FoundHost, address: string): boole
   return [name, settings?.address, given.address].some(own => own !== undefined && isSameName(own, address));
 }
 
+/** The same name, or one with a domain behind it. `ubuntu24.04-1` and `ubuntu24.04-2` have a dot, and no domain. */
 export function isSameName(one: string, other: string): boolean {
-  if (one === other) return true;
-  return isIP(one) === 0 && isIP(other) === 0 && one.split('.')[0] === other.split('.')[0];
+  const [short = '', long = ''] = [one, other].map(name => name.toLowerCase()).sort((a, b) => a.length - b.length);
+  return (
+    short === long || (long.startsWith(`${short}.`) && hasDomain(long) && /^[a-z]/.test(long.slice(short.length + 1)))
+  );
 }
 
 /** Whether one of the host's containers is this node, by its own files. */

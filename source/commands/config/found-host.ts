@@ -23,7 +23,7 @@ export type FoundContainer = {
 };
 
 /** How a host is reached, as far as it goes into the file. */
-export type Given = Pick<HostDraft, 'address' | 'port' | 'user' | 'identityFile' | 'jump'>;
+export type Given = Pick<HostDraft, 'address' | 'clusterAddress' | 'port' | 'user' | 'identityFile' | 'jump'>;
 
 export type ChosenContainer = {container: string; port: number};
 export type ChosenMonitor = ChosenContainer & {host: string};
@@ -38,6 +38,8 @@ export type FoundHost = {
   containers: readonly FoundContainer[] | undefined;
   /** The names of all its containers. */
   names: readonly string[];
+  /** Of a host without such containers: its own IP addresses, and those that its address stands for there. */
+  network?: {addresses: readonly string[]; resolved: readonly string[]};
   /** The data nodes that the person has chosen. */
   nodes: readonly ChosenContainer[];
 };

@@ -1,8 +1,9 @@
 import {isIP} from 'node:net';
+import {ownImages} from '../../bootstrap/files/own-image.ts';
 import {isLoopback} from '../../bootstrap/survey/peers.ts';
 import {hostPath} from '../../config/bootstrap-schema.ts';
 import {type BootstrapSettings, defaultBootstrap} from '../../config/configuration.ts';
-import {defaultImage, hostNamePattern} from '../../config/configuration-schema.ts';
+import {hostNamePattern} from '../../config/configuration-schema.ts';
 import type {BootstrapDraft} from '../../config/configuration-text.ts';
 import {isPlainName} from '../../config/plain-name.ts';
 import type {ChosenMonitor, FoundHost} from './found-host.ts';
@@ -40,8 +41,15 @@ export async function askForBootstrap(
   const {hosts, monitor} = await askForPlaces(ask, await askForAddresses(ask, found));
   const numberSyncStandbys = await askForStandbys(ask, hosts.filter(({nodes}) => nodes.length > 0).length);
   const database = await askForDatabase(ask, name);
+  const version = await oneOf(
+    ask,
+    'Version of PostgreSQL',
+    ownImages.map(({postgres}) => String(postgres)),
+    '15',
+  );
+  const own = ownImages.find(({postgres}) => String(postgres) === version)?.name ?? '';
   const isUsual = !(await ask.yes('Change the image, the authentication, TLS or the database user?', false));
-  const {image, ...security} = isUsual ? usual : await askForDetails(ask);
+  const {image, ...security} = isUsual ? {...usual, image: own} : await askForDetails(ask, own);
   const user =
     isUsual || database === undefined ? {} : {user: await ask.text('Database user', database.name, nameMistake)};
   return {
@@ -55,24 +63,34 @@ export async function askForBootstrap(
 }
 
 const usual = {
-  image: defaultImage,
   authentication: defaultBootstrap.authentication,
   ssl: defaultBootstrap.ssl,
   certificates: undefined,
 };
 
-/** The nodes are registered at the addresses in the file: `localhost` would lead each VM to itself. */
+/**
+ * The nodes are registered at the addresses in the file, and each has to be on an interface of its VM. `localhost` would lead each VM to itself,
+ * Ubuntu gives the name of a VM 127.0.1.1 there, and a cloud translates the public address.
+ */
 async function askForAddresses(ask: Questions, hosts: readonly FoundHost[]): Promise<readonly FoundHost[]> {
   const complete: FoundHost[] = [];
   for (const host of hosts) {
     const address = host.given.address ?? host.settings?.address ?? host.name;
-    const isOpen = hosts.length > 1 && (address === 'localhost' || isLoopback(address));
+    const {addresses = [], resolved = []} = host.network ?? {};
+    const isLocal = address === 'localhost' || isLoopback(address);
+    const isOpen = isLocal
+      ? hosts.length > 1
+      : addresses.length > 0 && !resolved.some(each => addresses.includes(each));
     const other = isOpen
-      ? await ask.text(`Address at which the other VMs reach ${host.name} (- to write it later)`, '-', answer =>
-          answer === '-' || hostNamePattern.test(answer) ? undefined : 'expected a DNS name or an address',
+      ? await ask.text(
+          `Address at which the other VMs reach ${host.name} (- to write it later)`,
+          addresses[0] ?? '-',
+          answer => (answer === '-' || hostNamePattern.test(answer) ? undefined : 'expected a DNS name or an address'),
         )
       : '-';
-    complete.push(other === '-' ? host : {...host, given: {...host.given, address: other}});
+    // A port of this machine may be a tunnel: only sshd's own port says that this machine is the VM.
+    const key = isLocal && (host.settings?.port ?? 22) === 22 ? 'address' : 'clusterAddress';
+    complete.push(other === '-' ? host : {...host, given: {...host.given, [key]: other}});
   }
   return complete;
 }
@@ -147,8 +165,9 @@ function networksIn(text: string): readonly string[] | undefined {
 
 async function askForDetails(
   ask: Questions,
-): Promise<Omit<BootstrapDraft, 'numberSyncStandbys' | 'database'> & {image: string}> {
-  const image = await ask.text('Image', defaultImage, answer =>
+  own: string,
+): Promise<Pick<BootstrapDraft, 'authentication' | 'ssl' | 'certificates'> & {image: string}> {
+  const image = await ask.text('Image', own, answer =>
     /^[\w./:@-]+$/.test(answer) ? undefined : 'expected the name of an image, as docker pull takes it',
   );
   const authentication = await oneOf(

@@ -1,3 +1,6 @@
+import {hostFactsScript, parseHostFacts} from '../../bootstrap/survey/facts.ts';
+import {surveyPeers} from '../../bootstrap/survey/peers.ts';
+import type {Run} from '../../bootstrap/survey/run-on-host.ts';
 import type {Problem} from '../../cluster/problem.ts';
 import type {Container, NodeIdentity} from '../../cluster/snapshot.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
@@ -18,14 +21,28 @@ export async function lookAtHost(
   connection: HostConnection,
   settings: HostSettings,
   edges: ConnectionEdges,
-): Promise<Pick<FoundHost, 'docker' | 'containers' | 'names'>> {
+): Promise<Pick<FoundHost, 'docker' | 'containers' | 'names' | 'network'>> {
   const {docker, all} = await findDocker(ask, connection, edges);
   if (all === undefined) return {docker, containers: undefined, names: []};
   const place = {connection, settings, docker, edges};
   const likely = candidateContainers(all);
   const containers = await ask.during(Promise.all(likely.map(container => examine(container, place))));
-  if (containers.length === 0) ask.say('  it has no containers of pg_auto_failover\n');
-  return {docker, containers, names: all.map(({name}) => name)};
+  const found = {docker, containers, names: all.map(({name}) => name)};
+  if (containers.length > 0) return found;
+  ask.say('  it has no containers of pg_auto_failover\n');
+  return {...found, network: await ask.during(networkOf(connection, settings.address))};
+}
+
+async function networkOf(connection: HostConnection, address: string): Promise<NonNullable<FoundHost['network']>> {
+  const run: Run = argv => connection.run(argv, {deadlineMs: 15_000});
+  const [facts, [own]] = await Promise.all([
+    run(['sh', '-c', hostFactsScript, 'survey', '/']),
+    surveyPeers([address], run),
+  ]);
+  return {
+    addresses: facts.ok ? parseHostFacts(facts.value.stdout, 0, 0).addresses : [],
+    resolved: own?.resolved ?? [address],
+  };
 }
 
 type FoundDocker = {docker: readonly string[]; all: readonly Container[] | undefined};

@@ -1,3 +1,4 @@
+import {isIP} from 'node:net';
 import {good, type Outcome} from '../../cluster/problem.ts';
 import type {GivenHost} from '../../config/resolve-host.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
@@ -39,10 +40,15 @@ export async function resolvePortably(
 
 /** A name without a domain. */
 export function isLocalName(address: string): boolean {
-  return !/[.:]/.test(address);
+  return isIP(address) === 0 && !address.includes(':') && !hasDomain(address);
 }
 
-function asGiven({identityFile, jump, ...others}: Given): GivenHost {
+/** The last part of a domain begins with a letter: `ubuntu24.04-1` has none. */
+export function hasDomain(name: string): boolean {
+  return /\.[a-z][\w-]*\.?$/i.test(name);
+}
+
+function asGiven({identityFile, jump, clusterAddress: _, ...others}: Given): GivenHost {
   return {
     ...others,
     ...(identityFile === undefined ? {} : {identityFiles: [identityFile]}),

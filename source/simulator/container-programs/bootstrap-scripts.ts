@@ -2,6 +2,7 @@ import {writeHbaScript} from '../../bootstrap/files/host-based-access.ts';
 import {encryptionScript} from '../../bootstrap/survey/encryption.ts';
 import {registrationScript} from '../../bootstrap/survey/facts.ts';
 import {serverSurveyQuery} from '../../bootstrap/survey/server.ts';
+import {softwareScript} from '../../bootstrap/survey/software.ts';
 import {overlayPath} from '../model/container-files.ts';
 import {makeFolders, parentOf} from '../model/files.ts';
 import {dataDirectory} from '../model/places.ts';
@@ -19,6 +20,10 @@ export async function runBootstrapScript(
   const {out} = outputOf(process);
   if (script === writeHbaScript) {
     writeFile(place, hbaFile, await readAll(process.stdin));
+    return 0;
+  }
+  if (script === softwareScript) {
+    await out(softwareFacts);
     return 0;
   }
   if (script === registrationScript) {
@@ -52,6 +57,12 @@ export function serverSurvey(place: ContainerPlace, commands: readonly string[])
     bytes: 24_000_000,
   })}\n`;
 }
+
+/** What the one image of the simulated hosts has. */
+export const softwareFacts = [
+  ...['user 1000 docker', 'home /var/lib/postgres', 'postgres (PostgreSQL) 15.13', '"pgautofailover": "2.0"'],
+  ...['glibc 2.36', 'locales C C.utf8 POSIX en_US.utf8', ''],
+].join('\n');
 
 const hbaFile = `${dataDirectory}/pg_hba.conf`;
 

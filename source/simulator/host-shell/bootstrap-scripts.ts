@@ -1,5 +1,7 @@
+import {systemFolder} from '../../bootstrap/files/desired-cluster.ts';
 import {mountedPasswordsCommand} from '../../bootstrap/files/password-file.ts';
 import {writeCommand} from '../../bootstrap/files/write-file.ts';
+import {folderScript} from '../../bootstrap/survey/folder.ts';
 import {readScript} from '../../bootstrap/survey/read-host-file.ts';
 import {defaultBootstrap} from '../../config/configuration.ts';
 import {makeFolders} from '../model/files.ts';
@@ -10,7 +12,7 @@ import type {HostPlace} from './host-place.ts';
 
 const writeScript = writeCommand('/', '', '022')[2];
 const nobody = {monitorPassword: '', replicationPassword: ''};
-const passwordsScript = mountedPasswordsCommand({settings: defaultBootstrap, image: ''}, nobody, [], '')[2];
+const passwordsScript = mountedPasswordsCommand({settings: defaultBootstrap, image: ''}, '', nobody, [], '')[2];
 
 /** How the script begins by which `pgaf bootstrap --teardown` removes files, and their folder when it is empty. */
 const removeBegin = 'folder=$1 && shift && rm -f "$@"';
@@ -18,6 +20,17 @@ const removeBegin = 'folder=$1 && shift && rm -f "$@"';
 /** The scripts by which `pgaf bootstrap` reads and writes files of a host. undefined: the command is another one. */
 export async function runHostScript(process: SimulatedProcess, {world, host}: HostPlace): Promise<number | undefined> {
   const [, option, script, , folder = '', file = '', mask] = process.argv;
+  if (script === folderScript) {
+    const path = process.argv[6] || systemFolder;
+    const names = world
+      .files(host)
+      .names(path)
+      .map(name => `name ${name}\n`);
+    await outputOf(process).out(
+      `writable yes\n${names.join('')}user root\nhome /root\ndistribution debian\nfolder ${path}\n`,
+    );
+    return 0;
+  }
   if (option === '-c' && script === readScript) {
     const found = world.files(host).entry(folder);
     await outputOf(process).out(found?.content ?? '');

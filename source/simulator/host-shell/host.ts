@@ -71,7 +71,7 @@ export function createHost(place: HostPlace): SimulatedHost {
 
 /** Loads what the scripts of a bootstrap mean only when one may have come: they are called by these names. */
 async function bootstrapScript(process: SimulatedProcess, place: HostPlace): Promise<number | undefined> {
-  if (!['read', 'write', 'passwords', 'remove'].includes(process.argv[3] ?? '')) return undefined;
+  if (!['folder', 'read', 'write', 'passwords', 'remove'].includes(process.argv[3] ?? '')) return undefined;
   const {runHostScript} = await import('./bootstrap-scripts.ts');
   return runHostScript(process, place);
 }

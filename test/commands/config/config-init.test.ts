@@ -85,6 +85,7 @@ describe('a cluster that does not exist yet', () => {
       'Synchronous standbys [1]:',
       'Database of the application (- for none) [orders]:',
       'Where the application runs [in the network of the VMs]:',
+      'Version of PostgreSQL (15, 17) [15]:',
       'Change the image, the authentication, TLS or the database user? [y/N]:',
     ]);
     expect(said).toContain('1: no acknowledged write is lost with one VM\n');
@@ -117,7 +118,7 @@ describe('a cluster that does not exist yet', () => {
     const {questions} = await init(bare, {'A data node on': 'n'});
     expect(written().cluster?.hosts[2]).toMatchObject({name: 'vm3', monitor: {port: 5432}});
     expect(written().cluster?.hosts[2]).not.toHaveProperty('node');
-    expect(written().cluster?.bootstrap.numberSyncStandbys).toBe(0);
+    expect(written().cluster?.bootstrap?.numberSyncStandbys).toBe(0);
     expect(questions.some(question => question.startsWith('Synchronous'))).toBe(false);
   });
 

@@ -77,7 +77,9 @@ export const inspectImageOptions: OptionTable = {flags: [], valued: ['format'], 
 export async function inspectImages(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
   const format = options.value('format');
   const template = format === undefined || format === 'json' ? undefined : parseTemplate(format);
-  const names = isThere(place) ? [knownImage, imageId(knownImage), imageId(knownImage).slice(7, 19)] : [];
+  const names = isThere(place)
+    ? [knownImage, 'pgaf-postgres:15', imageId(knownImage), imageId(knownImage).slice(7, 19)]
+    : [];
   const isKnown = (name: string) => names.includes(name);
   const missing = options.words.filter(word => !isKnown(word));
   const found = options.words.filter(isKnown).map(() => inspection());

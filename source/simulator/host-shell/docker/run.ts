@@ -20,6 +20,11 @@ export const runOptions = {
  */
 export async function dockerRun(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
   const [image = '', ...argv] = options.words;
+  if (argv[2] === 'software') {
+    const {softwareFacts} = await import('../../container-programs/bootstrap-scripts.ts');
+    await outputOf(process).out(softwareFacts);
+    return 0;
+  }
   const from = options.value('volumes-from');
   if (from === undefined || !options.has('rm'))
     throw new DockerFailure('docker: The simulated cluster runs no container of its own', 125);

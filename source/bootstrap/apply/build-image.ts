@@ -1,0 +1,67 @@
+import {createInterface} from 'node:readline';
+import {stripVTControlCharacters} from 'node:util';
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import type {BootstrapStep} from '../plan/step.ts';
+import type {ApplyEdges} from './edges.ts';
+import {resumes} from './how-to-resume.ts';
+
+const startDeadlineMs = 30_000;
+/** apt prints a line for each package: without one for so long, the build stands still. */
+const silenceDeadlineMs = 600_000;
+const sayEveryMs = 3000;
+
+/** `docker build` on a host. Every few seconds it says the newest line of the output. */
+export async function buildImage(
+  {argv, input, image}: BootstrapStep & {kind: 'build'},
+  host: HostConnection,
+  {say, signal}: Pick<ApplyEdges, 'say' | 'signal'>,
+): Promise<Outcome<void>> {
+  const silence = new AbortController();
+  const session = await host.session(argv, {
+    deadlineMs: startDeadlineMs,
+    signal: AbortSignal.any([signal, silence.signal]),
+    afterLoss: ['true'],
+  });
+  if (!session.ok) return session;
+  const {stdin, stdout, stderr, ended} = session.value;
+  const timer = setTimeout(() => silence.abort(), silenceDeadlineMs);
+  let lines: readonly string[] = [];
+  let said = '';
+  for (const output of [stdout, stderr])
+    createInterface({input: output}).on('line', line => {
+      timer.refresh();
+      // Without colors, and without BuildKit's numbers of the step and its seconds.
+      const plain = stripVTControlCharacters(line)
+        .replace(/^#\d+ ([\d.]+ )?/, '')
+        .trim();
+      if (plain !== '') lines = [...lines.slice(-200), plain];
+    });
+  const saying = setInterval(() => {
+    const newest = lines.at(-1) ?? said;
+    if (newest !== said) say(`  ${newest.slice(0, 100)}`, {what: image});
+    said = newest;
+  }, sayEveryMs);
+  stdin.end(input);
+  const {exitCode, problem} = await ended;
+  clearTimeout(timer);
+  clearInterval(saying);
+  if (signal.aborted) return bad('cancelled', 'it was interrupted', {remedy: resumes});
+  if (problem !== undefined && !silence.signal.aborted) return {ok: false, problem};
+  if (exitCode === 0) return good(undefined);
+  const reason = silence.signal.aborted
+    ? `it has printed nothing for ${silenceDeadlineMs / 60_000} minutes`
+    : buildFault(lines);
+  return bad('command-failed', `${image} cannot be built on ${host.name}: ${reason}`, {
+    remedy: `the build needs Docker Hub, a mirror of Debian and 1 GB of disk on ${host.name}. Without them, build config/Dockerfile elsewhere and type: docker save ${image} | ssh ${host.name} docker load; ${resumes}`,
+    detail: lines.slice(-15).join('\n'),
+  });
+}
+
+/** Docker ends with the command that failed. apt's first complaint says why. */
+export function buildFault(lines: readonly string[]): string {
+  const line =
+    lines.find(each => /^(E|W): |no space left/i.test(each)) ??
+    lines.findLast(each => /error|failed|denied/i.test(each));
+  return (line ?? lines.at(-1) ?? 'Docker does not say why').slice(0, 300);
+}

@@ -1,0 +1,116 @@
+import {duration} from '../../cluster/duration.ts';
+import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {problemOf} from '../../cluster/sample.ts';
+import type {MonitorReading} from '../../cluster/snapshot.ts';
+import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
+import {nodeOf} from '../survey/membership.ts';
+import {containerTroubles, type Trouble} from './container-trouble.ts';
+import type {ApplyEdges} from './edges.ts';
+import type {Copies} from './follow-copies.ts';
+import {resumes} from './how-to-resume.ts';
+
+/** A host that has been gone for this long will not come back soon. */
+const unreachableDeadlineMs = 60_000;
+/** A server that starts logs errors for some seconds, which mean nothing. */
+const askEveryMs = 15_000;
+
+/** Something that a bootstrap waits for. */
+type Wait = {
+  what: string;
+  deadlineMs: number;
+  /** The containers that are not there yet; none: the wait is over. */
+  missing(reading: MonitorReading | undefined): readonly DesiredContainer[];
+  /** The deadline starts again when one of these makes progress. */
+  copies?: Copies;
+};
+
+/**
+ * Waits, and prints what is missing whenever that changes, with what its log complains of. A host that cannot be reached for a minute ends the
+ * wait, and so does a container that will not come up.
+ */
+export function until(
+  cluster: DesiredCluster,
+  {what, deadlineMs, missing, copies}: Wait,
+  edges: ApplyEdges,
+): Promise<Outcome<void>> {
+  const {promise, resolve} = Promise.withResolvers<Outcome<void>>();
+  let said = '';
+  let gone: NodeJS.Timeout | undefined;
+  let troubles: readonly Trouble[] = [];
+  let isOver = false;
+  const look = () => {
+    const reading = edges.monitor();
+    const containers = missing(reading);
+    if (containers.length === 0) return resolve(good(undefined));
+    const causes = troubles.filter(
+      each => reading === undefined || containers.some(({container}) => container === each.container),
+    );
+    const final = causes.find(({isFinal}) => isFinal);
+    if (final !== undefined) {
+      const remedy = `\`pgaf logs ${final.container}\` shows more; when the cause is repaired, ${resumes}`;
+      return resolve(bad('command-failed', `on ${final.host}, ${final.words}`, {remedy}));
+    }
+    const lost = [...new Set([...containers, cluster.monitor].map(({host}) => host))].flatMap(name =>
+      lostHost(name, edges),
+    );
+    const states = [...new Set(containers.map(({container}) => stateOf(reading, container)))].join(', ');
+    const words = [states, ...causes.map(each => each.words), ...lost.map(({message}) => message)].join('; ');
+    if (words !== said) {
+      said = words;
+      edges.say(`  waiting until ${what}: ${words}`);
+    }
+    const [problem] = lost;
+    if (problem === undefined) {
+      clearTimeout(gone);
+      gone = undefined;
+    } else {
+      gone ??= setTimeout(() => resolve({ok: false, problem}), unreachableDeadlineMs);
+    }
+  };
+  const troubleOf = containerTroubles(edges);
+  const asking = setInterval(async () => {
+    const reading = edges.monitor();
+    const found = await Promise.all((reading === undefined ? [cluster.monitor] : missing(reading)).map(troubleOf));
+    troubles = found.filter(each => each !== undefined);
+    if (!isOver) look();
+  }, askEveryMs);
+  const interrupt = () => resolve(interrupted());
+  const timer = setTimeout(() => {
+    const message = `gave up after ${duration(deadlineMs / 1000)} of waiting until ${what} (${said})`;
+    resolve(bad('timeout', message, {remedy: `\`docker logs\` of that container shows why; ${resumes}`}));
+  }, deadlineMs);
+  const unsubscribe = edges.subscribe(look);
+  const unsubscribeCopies = copies?.subscribe(() => timer.refresh());
+  edges.signal.addEventListener('abort', interrupt, {once: true});
+  look();
+  return promise.finally(() => {
+    isOver = true;
+    clearTimeout(timer);
+    clearTimeout(gone);
+    clearInterval(asking);
+    unsubscribe();
+    unsubscribeCopies?.();
+    edges.signal.removeEventListener('abort', interrupt);
+  });
+}
+
+export function interrupted(): Outcome<never> {
+  return bad('cancelled', 'it was interrupted', {remedy: resumes});
+}
+
+/** What is wrong with the connection to a host, and that the same command resumes once it is repaired. */
+export function lostHost(name: string, edges: ApplyEdges): readonly Problem[] {
+  const problem = problemOf(edges.host(name)?.link());
+  if (problem === undefined) return [];
+  const {message, remedy, ...more} = problem;
+  return [{...more, message: `${name}: ${message}`, remedy: [remedy, resumes].filter(Boolean).join('; ')}];
+}
+
+function stateOf(reading: MonitorReading | undefined, container: string): string {
+  if (reading === undefined) return 'the monitor does not answer';
+  const node = nodeOf(reading, container);
+  if (node === undefined) return `${container} has not registered yet`;
+  const states =
+    node.reportedState === node.assignedState ? node.reportedState : `${node.reportedState} -> ${node.assignedState}`;
+  return `${container} ${states}${node.health === 'good' ? '' : `, health ${node.health}`}`;
+}

@@ -1,0 +1,26 @@
+import {basename} from 'node:path';
+import {duration} from '../../cluster/duration.ts';
+import type {DesiredCluster} from '../files/desired-cluster.ts';
+import {hasNoContainers} from '../survey/chosen-image.ts';
+import type {HostSurvey} from '../survey/facts.ts';
+import {type HostCheck, warned} from './host-check.ts';
+
+/** Whether a bootstrap would create an empty cluster. */
+export function hasNoData(surveys: readonly HostSurvey[]): boolean {
+  return hasNoContainers(surveys) && surveys.every(({volumes}) => [...volumes.values()].every(({hasData}) => !hasData));
+}
+
+/** Somebody whose VMs have lost their data wants the backup, not an empty cluster of the same name. */
+export function backupCheck(
+  {name, monitor}: DesiredCluster,
+  {at, place}: {at: number; place: string},
+  now: number,
+): HostCheck {
+  return warned(
+    monitor.host,
+    'backup',
+    'the cluster is new',
+    `${name} has existed before, and this plan creates it empty`,
+    `to get its data of ${duration((now - at) / 1000)} ago back, type instead: pgaf bootstrap --restore ${basename(place)}`,
+  );
+}

@@ -1,0 +1,66 @@
+import type {DesiredCluster} from '../files/desired-cluster.ts';
+import type {HostSurvey} from '../survey/facts.ts';
+import {failed, type HostCheck, passed, warned} from './host-check.ts';
+
+/** What is not there, or cannot be read by root, when Docker starts the containers after a reboot. */
+const comesLate = /^(nfs|cifs|smb|ecryptfs|tmpfs|fuse$)/;
+
+/** Whether the files of the cluster can be written on a host, and are there after a reboot. `writes`: the plan writes one. */
+export function folderCheck({host, folder}: HostSurvey, writes: boolean): HostCheck {
+  const [id, title] = ['folder', 'the folder for the files of the cluster can be written'];
+  if (folder === undefined)
+    return failed(host, id, title, 'pgaf could not find out where the files of the cluster are', 'try again');
+  const {path, isWritable, fileSystem, user, names} = folder;
+  const another = 'write another folder as `bootstrap.folder` in the configuration';
+  if (writes && !isWritable)
+    return failed(
+      host,
+      id,
+      title,
+      `${user} may not write ${path}`,
+      `type there: sudo install -d -o ${user} ${path}${names.length > 0 ? '' : `; or ${another}`}`,
+    );
+  if (comesLate.test(fileSystem))
+    return warned(
+      host,
+      id,
+      title,
+      `${path} is on ${fileSystem}, where Docker may not find the start script after a reboot`,
+      `${another}, on a disk of the VM`,
+    );
+  return passed(host, id, title, path);
+}
+
+/**
+ * Docker as a snap has a root file system of its own, with the homes in it. Another folder either cannot be mounted, or is created in memory and is
+ * gone after a reboot.
+ */
+export function snapChecks(
+  {monitor, nodes, settings, certificates}: DesiredCluster,
+  {host, folder, containers}: HostSurvey,
+): readonly HostCheck[] {
+  if (folder?.isSnap !== true) return [];
+  const [id, title] = ['snap', 'Docker sees the folders of the cluster'];
+  const here = [monitor, ...nodes].filter(each => each.host === host);
+  const paths = [
+    folder.path,
+    ...here.flatMap(({storage}) => ('path' in storage ? [storage.path] : [])),
+    ...(here.some(each => each !== monitor) ? (settings.mounts ?? []) : []),
+    ...Object.values(certificates.get(host) ?? {}),
+  ];
+  const isSeen = (path: string) => /^\/(root|home\/[^/]+|var\/snap\/docker\/common)\/[^.]/.test(path);
+  const unseen = paths.filter(path => !isSeen(path));
+  if (unseen.length === 0)
+    return [
+      warned(
+        host,
+        id,
+        title,
+        'Docker is a snap, and every update of it restarts all containers',
+        'stop automatic updates there: sudo snap refresh --hold docker',
+      ),
+    ];
+  const fault = `Docker is a snap, and does not see ${unseen.join(' and ')}: what it writes there can be gone after a reboot`;
+  const remedy = `use a volume for data and folders below ${folder.home}, or install Docker with apt: docker.io and docker-compose-v2`;
+  return [(here.every(({container}) => containers.has(container)) ? warned : failed)(host, id, title, fault, remedy)];
+}

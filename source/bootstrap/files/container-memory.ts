@@ -1,0 +1,32 @@
+import type {DesiredCluster} from './desired-cluster.ts';
+
+const mebibyte = 1024 ** 2;
+const gibibyte = 1024 ** 3;
+
+/**
+ * The size of /dev/shm for Compose: half of the memory, as Linux has it outside a container. It is a limit, and takes no memory until it is used.
+ * Docker's 64 MB are too little for a parallel VACUUM or join.
+ */
+export function shmSizeOn({settings, places}: Pick<DesiredCluster, 'settings' | 'places'>, host: string): string {
+  // A kernel reports a little less than the VM has, and another kernel a little more: that must not change the file.
+  const ofHost = 2 ** Math.ceil(Math.log2(places?.get(host)?.memoryBytes ?? gibibyte) - 0.1);
+  const half = (sizeOf(settings.memory) ?? ofHost) / 2;
+  return settings.shmSize ?? `${Math.max(512, Math.round(half / mebibyte))}m`;
+}
+
+/** Bytes of a size as Docker or PostgreSQL writes it; a plain number of shared_buffers is one of pages. */
+export function sizeOf(text: string | undefined): number | undefined {
+  const [, number, unit = ''] = /^'?(\d+)\s*([a-zA-Z]*)'?$/.exec(text?.trim() ?? '') ?? [];
+  const factor = {
+    '': 8192,
+    b: 1,
+    k: 1024,
+    kb: 1024,
+    m: mebibyte,
+    mb: mebibyte,
+    g: gibibyte,
+    gb: gibibyte,
+    tb: 1024 * gibibyte,
+  }[unit.toLowerCase()];
+  return number === undefined || factor === undefined ? undefined : Number(number) * factor;
+}

@@ -1,0 +1,52 @@
+/** The versions of PostgreSQL that pgaf's own image can have: the release of Debian that brings each, and its pg_auto_failover. */
+export const ownImages: readonly OwnImage[] = [
+  {name: 'pgaf-postgres:15', postgres: 15, debian: 12, extension: '2.0'},
+  {name: 'pgaf-postgres:17', postgres: 17, debian: 13, extension: '2.2'},
+];
+
+/** No registry is ever asked for its name: whatever one has under it is somebody else's. */
+export type OwnImage = {name: string; postgres: number; debian: number; extension: string};
+
+export function ownImageNamed(image: string): OwnImage | undefined {
+  return ownImages.find(({name}) => name === image);
+}
+
+/** pgaf's image in place of one that cannot be had; undefined: the name asks for a version of PostgreSQL that pgaf does not build. */
+export function ownImageFor(image: string): OwnImage | undefined {
+  const [, tag = ''] = /:([\w.-]+)$/.exec(image) ?? [];
+  const [, version] = /(?:^|pg|postgres)(1\d)(?!\d)/.exec(tag) ?? [];
+  return version === undefined ? ownImages[0] : ownImages.find(({postgres}) => postgres === Number(version));
+}
+
+/** What to write in the configuration for an image that works. */
+export const ownImageAdvice = `write ${ownImages.map(({name}) => `\`image: ${name}\``).join(' or ')} in the configuration, which pgaf builds itself`;
+
+/** The words after `docker` that build it from the Dockerfile on standard input. With the host's network, because its names and proxy work there. */
+export function buildWords({name, postgres, debian}: OwnImage, locale?: string): readonly string[] {
+  const values = [`DEBIAN=${debian}`, `POSTGRES=${postgres}`];
+  if (locale !== undefined && !locale.startsWith('C.')) values.push(`LOCALE=${locale}`);
+  return ['build', '--network', 'host', '--tag', name, ...values.flatMap(value => ['--build-arg', value]), '-'];
+}
+
+/** config/Dockerfile is a copy of this. */
+export const dockerfile = String.raw`# The image of pgaf: Debian with its own packages, in the layout of the image that pg_auto_failover has published.
+# "pgaf bootstrap" builds it. By hand, on amd64 or arm64:
+#   docker build --tag pgaf-postgres:15 - <Dockerfile
+#   docker build --tag pgaf-postgres:17 --build-arg DEBIAN=13 --build-arg POSTGRES=17 - <Dockerfile
+ARG DEBIAN=12
+FROM debian:$DEBIAN-slim
+ARG POSTGRES=15
+ARG LOCALE=en_US.UTF-8
+RUN set -e; export DEBIAN_FRONTEND=noninteractive; \
+    mkdir -p /etc/postgresql-common/createcluster.d; \
+    echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.d/pgaf.conf; \
+    apt-get update; \
+    apt-get install -y --no-install-recommends postgresql-$POSTGRES postgresql-$POSTGRES-auto-failover \
+      pg-auto-failover-cli pgbackrest haproxy locales openssl ca-certificates procps less nano vim-tiny; \
+    rm -rf /var/lib/apt/lists/* /etc/ssl/private/ssl-cert-snakeoil.key; \
+    for each in en_US.UTF-8 $LOCALE; do localedef -i "$(echo "$each" | cut -d. -f1)" -f UTF-8 "$each"; done; \
+    useradd --uid 1000 --gid postgres --home-dir /var/lib/postgres --create-home --shell /bin/bash docker
+ENV PATH=/usr/lib/postgresql/$POSTGRES/bin:$PATH PGDATA=/var/lib/postgres/pgaf PG_AUTOCTL_DEBUG=1 LANG=C.UTF-8
+USER docker
+WORKDIR /var/lib/postgres
+`;

@@ -1,0 +1,105 @@
+import type {ApplicationDatabase} from '../../config/configuration.ts';
+import {
+  applicationFile,
+  applicationFileOf,
+  applicationPassword,
+  applicationValue,
+  newPasswordOf,
+} from '../files/application.ts';
+import {type DesiredCluster, type DesiredNode, databasesOf, folderOn, hostsOf} from '../files/desired-cluster.ts';
+import type {FreshSecrets} from '../files/secrets.ts';
+import type {HostSurvey} from '../survey/facts.ts';
+import {dockerOn, type Found, isToCome, type Part, serverOf} from './server-steps.ts';
+import type {BootstrapStep} from './step.ts';
+
+type ApplicationFileStep = BootstrapStep & {kind: 'application'};
+
+/** The databases and users of the applications on the primary, and on every host the files by which they connect. */
+export function databaseSteps(cluster: DesiredCluster, primary: DesiredNode, found: Found, fresh: FreshSecrets): Part {
+  const exists: string[] = [];
+  const steps: BootstrapStep[] = [];
+  const server = serverOf(found, primary);
+  // Of data that is there already only its server can tell whether it has the user: that is looked at once it runs.
+  const hasData = found.surveys.find(({host}) => host === primary.host)?.volumes.get(primary.container)?.hasData;
+  if (server === undefined && (hasData === true || !isToCome(cluster, primary, found))) return {exists, steps};
+  for (const database of databasesOf(cluster.settings)) {
+    const hasUser = server?.roles.includes(database.user) === true;
+    const kept = keptPassword(cluster, database, found.surveys);
+    const password = kept ?? newPasswordOf(cluster.settings, database.user, fresh);
+    // Somebody else gave that user its password: it stays.
+    if (hasUser && kept === undefined) exists.push(`user ${database.user}, whose password is kept elsewhere`);
+    else {
+      const files = applicationFiles(cluster, database, found.surveys, password);
+      exists.push(...files.exists);
+      steps.push(...files.steps);
+    }
+    const owner = server?.databases.get(database.name);
+    if (hasUser && owner !== undefined && !owner.isSuperuser)
+      exists.push(`database ${database.name} of ${owner.owner}`);
+    else {
+      const psql = ['psql', '-X', '-q', '-v', 'ON_ERROR_STOP=1', '-p', String(primary.port), '-d', 'postgres'];
+      const argv = [...dockerOn(found.docker, primary.host), 'exec', '-i', primary.container, ...psql];
+      const later = server === undefined ? {} : {later: true};
+      steps.push({kind: 'database', host: primary.host, argv, database, password, ...later});
+    }
+  }
+  return {exists, steps};
+}
+
+/** What the files by which the applications connect lack, where a bootstrap has written them. */
+export function applicationFileSteps(
+  cluster: DesiredCluster,
+  surveys: readonly HostSurvey[],
+): readonly ApplicationFileStep[] {
+  return databasesOf(cluster.settings).flatMap(database => {
+    const kept = keptPassword(cluster, database, surveys);
+    return kept === undefined ? [] : applicationFiles(cluster, database, surveys, kept).steps;
+  });
+}
+
+/** The file of a database on every host, with this password. */
+export function applicationFiles(
+  cluster: DesiredCluster,
+  database: ApplicationDatabase,
+  surveys: readonly HostSurvey[],
+  password: string,
+): {exists: readonly string[]; steps: readonly ApplicationFileStep[]} {
+  const name = applicationFileOf(cluster.settings, database);
+  const content = applicationFile(cluster, database, password);
+  const files = hostsOf(cluster).map(host => ({
+    host,
+    path: `${folderOn(cluster, host)}/${name}`,
+    before: surveys.find(survey => survey.host === host)?.applications.get(name) ?? '',
+  }));
+  return {
+    exists: files.filter(({before}) => before === content).map(({host, path}) => `${host}: ${path}`),
+    steps: files
+      .filter(({before}) => before !== content)
+      .map(({host, path, before}) => ({
+        kind: 'application',
+        host,
+        path,
+        content,
+        ...(applicationPassword(before) === password && {keepsPassword: true}),
+      })),
+  };
+}
+
+/**
+ * The password that the hosts keep for the user of a database: in its own file, unless that is now another application's, or in another file of the
+ * same user.
+ */
+export function keptPassword(
+  {settings}: DesiredCluster,
+  database: ApplicationDatabase,
+  surveys: readonly HostSurvey[],
+): string | undefined {
+  const userIn = (text: string) => applicationValue(text, 'PGUSER');
+  const own = surveys.flatMap(({applications}) => applications.get(applicationFileOf(settings, database)) ?? []);
+  const all = surveys.flatMap(({applications}) => [...applications.values()]);
+  const texts = [
+    ...[...own, ...all].filter(text => userIn(text) === database.user),
+    ...own.filter(text => databasesOf(settings).every(({user}) => user !== userIn(text))),
+  ];
+  return texts.flatMap(text => applicationPassword(text) ?? [])[0];
+}

@@ -1,0 +1,141 @@
+import {posix} from 'node:path';
+import {fewNames} from '../../cluster/few-names.ts';
+import type {BootstrapPlan} from './plan.ts';
+import type {BootstrapStep} from './step.ts';
+
+/** The steps of a plan in about ten sentences, for somebody who has to decide. Files and commands are in `planLines`. */
+export function planSentences(
+  {steps}: Pick<BootstrapPlan, 'steps'>,
+  allHosts: readonly string[] = [],
+): readonly string[] {
+  return [...Map.groupBy(steps, groupOf).values()].flatMap(([first, ...others]) =>
+    first === undefined ? [] : [sentenceOf(first, [first, ...others], allHosts), ...lossSentences([first, ...others])],
+  );
+}
+
+/** What steps remove or replace, each once with all of its containers. */
+function lossSentences(steps: readonly BootstrapStep[]): readonly string[] {
+  const losses = steps.flatMap(step =>
+    step.kind === 'server'
+      ? (step.losses ?? []).map(loss => ({loss, container: partOf(step.what).container ?? step.host}))
+      : [],
+  );
+  return [...Map.groupBy(losses, ({loss}) => loss)].map(
+    ([loss, all]) => `On ${fewNames(all.map(({container}) => container))}: ${loss}.`,
+  );
+}
+
+/** What a bootstrap leaves to another command, which each line names. */
+export function laterSentences({
+  renewals,
+  drift,
+  notes = [],
+}: Pick<BootstrapPlan, 'renewals' | 'drift' | 'notes'>): readonly string[] {
+  return [
+    ...notes,
+    ...[...Map.groupBy(renewals, ({reason}) => reason)].map(
+      ([reason, all]) =>
+        `${fewNames(all.map(({container}) => container))} ${all.length === 1 ? 'needs a new container' : 'need new containers'} (${reason}): \`pgaf bootstrap --rolling\``,
+    ),
+    ...drift,
+  ];
+}
+
+/** Names as a person counts them: vm2 before vm10. */
+export function inOrder(names: readonly string[]): readonly string[] {
+  return names.toSorted((one, other) => one.localeCompare(other, 'en', {numeric: true}));
+}
+
+/** Steps of one group share a sentence. */
+function groupOf(step: BootstrapStep): string {
+  switch (step.kind) {
+    case 'file':
+      return step.before === undefined ? 'new files' : 'changed files';
+    case 'secrets':
+    case 'pgpass':
+    case 'password':
+      return 'passwords';
+    case 'pull':
+    case 'build':
+    case 'own-image':
+    case 'check-image':
+      return 'new image';
+    case 'database':
+      return `database ${step.database.name}`;
+    case 'image':
+      return `image from ${step.from}`;
+    case 'container':
+      return `container ${step.waitsFor}`;
+    case 'server':
+      return partOf(step.what).what;
+    case 'command':
+      return `${step.host} ${step.title}`;
+    default:
+      return step.kind;
+  }
+}
+
+function sentenceOf(first: BootstrapStep, steps: readonly BootstrapStep[], allHosts: readonly string[]): string {
+  const names = inOrder([...new Set(steps.map(({host}) => host))]);
+  const hosts = names.length > 1 && names.length === allHosts.length ? 'every host' : fewNames(names);
+  const each = <T>(value: (step: BootstrapStep) => readonly T[]) => [...new Set(steps.flatMap(value))];
+  const paths = () => inFolders(each(step => ('path' in step ? [step.path] : [])));
+  const containers = fewNames(each(step => (step.kind === 'container' ? [`${step.container} on ${step.host}`] : [])));
+  switch (first.kind) {
+    case 'file':
+      return `${first.before === undefined ? 'Write' : 'Change'} ${paths()} on ${hosts}.`;
+    case 'build':
+      return `Build ${first.image} on ${hosts}, in a few minutes.`;
+    case 'check-image':
+      return `Check ${first.needs.image}.`;
+    case 'pull':
+      return `Pull ${first.image} on ${hosts}, and check it.`;
+    case 'image':
+      return `Copy ${first.image} from ${first.from} to ${names.length > 1 && names.length === allHosts.length - 1 ? 'the other hosts' : hosts}.`;
+    case 'own-image':
+      return `Copy ${first.image} from this machine to ${hosts}, and check it.`;
+    case 'secrets':
+    case 'pgpass':
+    case 'password':
+      return `Set the passwords of the cluster, and keep them on ${hosts}.`;
+    case 'container':
+      if (first.argv.includes('--force-recreate')) return `Recreate ${containers}, which has never started.`;
+      if (first.waitsFor === 'primary') return `Start ${containers}, and wait until it accepts writes.`;
+      if (first.waitsFor === 'node') return `Start ${containers}, which join as standbys.`;
+      return `Start the monitor, ${containers}.`;
+    case 'folder':
+      return `Give ${paths()} on ${hosts} to the user of the image.`;
+    case 'restore':
+      return `Restore the backup ${first.backup.name} into ${first.container} on ${first.host}.`;
+    case 'server': {
+      const {what} = partOf(first.what);
+      const of = each(step => (step.kind === 'server' ? [partOf(step.what).container] : [])).filter(
+        container => container !== undefined,
+      );
+      return of.length === 0 ? `On ${hosts}: ${what}.` : `${what} of ${fewNames(of)}.`;
+    }
+    case 'database':
+      return `Create the user ${first.database.user} and the database ${first.database.name}.`;
+    case 'application':
+      return `Write ${paths()} for the application on ${hosts}.`;
+    case 'command':
+      return `On ${first.host}: ${first.title}.`;
+    case 'setting':
+      return `Set ${fewNames(each(step => (step.kind === 'setting' ? [`${step.what} to ${step.to}${step.from === 'not known yet' ? '' : ` (was ${step.from})`}`] : [])))}.`;
+  }
+}
+
+/** Files of one folder name it once. */
+function inFolders(paths: readonly string[]): string {
+  const [folder, ...others] = new Set(paths.map(each => posix.dirname(each)));
+  return paths.length > 1 && others.length === 0
+    ? `${fewNames(paths.map(each => posix.basename(each)))} in ${folder}`
+    : fewNames(paths);
+}
+
+/** What is changed of PostgreSQL, and in which container. */
+function partOf(what: string): {what: string; container: string | undefined} {
+  const [, part, container] = /^(pg_hba\.conf|parameters) of (\S+)/.exec(what) ?? [];
+  if (container === undefined) return {what, container};
+  return {what: part === 'parameters' ? 'Set the parameters' : 'Write the lines for pg_hba.conf', container};
+}

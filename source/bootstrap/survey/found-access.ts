@@ -1,0 +1,64 @@
+import {isIPv4} from 'node:net';
+import type {MonitorReading} from '../../cluster/snapshot.ts';
+import type {DesiredCluster, FoundAccess} from '../files/desired-cluster.ts';
+import {accessIn, describedAccess, linesIn} from '../files/host-based-access.ts';
+import type {BootstrapWishes} from '../files/wishes.ts';
+import type {HostSurvey} from './facts.ts';
+import {numbersOf} from './registered-addresses.ts';
+
+/** The cluster with what its pg_hba.conf needs beside the configuration, so that a bootstrap locks nobody out by surprise. */
+export function withFoundAccess(
+  cluster: DesiredCluster,
+  surveys: readonly HostSurvey[],
+  monitor: MonitorReading | undefined,
+  {rolling, removeAccess}: Pick<BootstrapWishes, 'rolling' | 'removeAccess'>,
+): DesiredCluster {
+  const {nodes, settings} = cluster;
+  const isOlder = surveys.some(({containers}) => [...containers.values()].some(({isCurrent}) => isCurrent === false));
+  const access: FoundAccess = {
+    networks: otherNetworks(
+      nodes.map(({address}) => address),
+      surveys,
+    ),
+    strangers: (monitor?.nodes ?? [])
+      .filter(({name}) => nodes.every(({container}) => container !== name))
+      .map(({host}) => host),
+    kept: [],
+    keepsLoopback: isOlder && !rolling,
+  };
+  if (removeAccess === true) return {...cluster, access};
+  const described = describedAccess({...cluster, access});
+  const lines = nodes.flatMap(({host, container}) =>
+    linesIn(surveys.find(each => each.host === host)?.servers.get(container)?.hba ?? ''),
+  );
+  const undescribed = lines
+    .filter(line => !settings.hba.some(each => each.trim() === line))
+    .flatMap(line => accessIn(line) ?? [])
+    .filter(
+      ({name, user, from}) =>
+        !described.some(each => each.name === name && each.user === user && each.from.includes(from)),
+    );
+  const kept = [...Map.groupBy(undescribed, ({name, user}) => `${name} ${user}`).values()].flatMap(rules =>
+    rules.slice(0, 1).map(({name, user}) => ({name, user, from: [...new Set(rules.map(({from}) => from))]})),
+  );
+  return {...cluster, access: {...access, kept}};
+}
+
+/** The networks of the VMs with these addresses, sorted; none where they are all in one. */
+export function otherNetworks(addresses: readonly string[], surveys: readonly HostSurvey[]): readonly string[] {
+  const numbers = addresses.flatMap(address => numbersOf(surveys, address));
+  const own = surveys.flatMap(({networks = []}) => networks).filter(each => numbers.includes(each.split('/')[0] ?? ''));
+  const networks = [...new Set(own.flatMap(networkOf))].sort((a, b) => a.localeCompare(b, 'en'));
+  return networks.length > 1 ? networks : [];
+}
+
+/** `10.0.1.0/24` for `10.0.1.13/24`; nothing for IPv6, where VMs seldom share a network with their applications. */
+function networkOf(text: string): readonly string[] {
+  const [address = '', length] = text.split('/');
+  if (!isIPv4(address)) return [];
+  const bits = Number(length ?? 32);
+  const bytes = address
+    .split('.')
+    .map((byte, index) => Number(byte) & (0xff00 >> Math.min(8, Math.max(0, bits - 8 * index))));
+  return [`${bytes.join('.')}/${bits}`];
+}

@@ -1,0 +1,156 @@
+import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {
+  type ApplicationDatabase,
+  type BootstrapSettings,
+  type ClusterConfiguration,
+  defaultBootstrap,
+  type HostConfiguration,
+  type Storage,
+} from '../../config/configuration.ts';
+import {applicationFileName, applicationValue} from '../files/application.ts';
+import {certificatesIn} from '../files/certificates.ts';
+import {home, isFileOf} from '../files/compose-file.ts';
+import {recordOf, type Service, serviceIn} from '../files/compose-services.ts';
+import {shmSizeOn} from '../files/container-memory.ts';
+import {accessIn, linesIn} from '../files/host-based-access.ts';
+import {sslOf, strengthOf} from './encryption.ts';
+import type {HostSurvey} from './facts.ts';
+import {otherNetworks} from './found-access.ts';
+import {nodeOf} from './membership.ts';
+import type {ServerSurvey} from './server.ts';
+
+/**
+ * The configuration with the settings that a bootstrap has given the cluster: from its Compose files, its servers and its monitor. What the
+ * configuration says of a single node stays. undefined: no host has a Compose file of this cluster.
+ */
+export function readBack(
+  configuration: ClusterConfiguration,
+  surveys: readonly HostSurvey[],
+  monitor: MonitorReading | undefined,
+): ClusterConfiguration | undefined {
+  const serviceOf = (host: string, container: string | undefined): Service => {
+    const file = surveys.find(each => each.host === host)?.files.get('docker-compose.yml') ?? '';
+    return container !== undefined && isFileOf(configuration, file) ? serviceIn(file, container) : {};
+  };
+  const nodes = configuration.hosts.flatMap(({name, node}) => {
+    const survey = surveys.find(each => each.host === name);
+    const service = serviceOf(name, node?.container);
+    return node === undefined || survey === undefined || !('image' in service) ? [] : [{...node, survey, service}];
+  });
+  const [first] = nodes;
+  if (first === undefined) return undefined;
+  const servers = nodes.flatMap(({survey, container}) => survey.servers.get(container) ?? []);
+  const encryptions = nodes.flatMap(({survey, container}) => survey.containers.get(container)?.encryption ?? []);
+  const [ssl = sslIn(first.service)] = encryptions.map(sslOf).toSorted((a, b) => strengthOf(a) - strengthOf(b));
+  const bootstrap: BootstrapSettings = {
+    ...containerSettings(first.service, first.survey),
+    ...accessSettings(servers, surveys, monitor),
+    ssl,
+    numberSyncStandbys:
+      monitor === undefined || monitor.nodes.length < 3
+        ? defaultBootstrap.numberSyncStandbys
+        : monitor.formation.numberSyncStandbys,
+    parameters: Object.fromEntries(servers.toReversed().flatMap(notedParameters)),
+  };
+  const hosts = configuration.hosts.map((host): HostConfiguration => {
+    const {name, node, monitor: ofMonitor} = host;
+    const containers = surveys.find(each => each.host === name)?.containers;
+    const stored = (container: string) =>
+      storageOf(containers?.get(container)?.storage, `${configuration.name}_${container}`);
+    const row = node && nodeOf(monitor, node.container);
+    const certificates = certificatesIn(volumesOf(serviceOf(name, (node ?? ofMonitor)?.container)));
+    return {
+      ...(certificates && {certificates}),
+      ...host,
+      ...(ofMonitor && {monitor: {...stored(ofMonitor.container), ...ofMonitor}}),
+      ...(node && {
+        node: {
+          ...(row && {candidatePriority: row.candidatePriority, replicationQuorum: row.replicationQuorum}),
+          ...stored(node.container),
+          ...node,
+        },
+      }),
+    };
+  });
+  return {...configuration, bootstrap, hosts};
+}
+
+/** Nothing for the volume that a container gets by default. */
+function storageOf(found: string | undefined, usual: string): {storage?: Storage} {
+  if (found === undefined || found === usual) return {};
+  return {storage: found.startsWith('/') ? {path: found} : {volume: found}};
+}
+
+function containerSettings(service: Service, {host, memoryBytes}: HostSurvey): BootstrapSettings {
+  const {PGAF_AUTHENTICATION: method, PGAF_PATIENCE: patience, LC_COLLATE: locale} = recordOf(service.environment);
+  const {mem_limit: memory, shm_size: shmSize} = service;
+  const mounts = volumesOf(service)
+    .flatMap(each => /^(\/[^:]+):\1$/.exec(each)?.[1] ?? [])
+    .filter(each => each !== home);
+  const settings: BootstrapSettings = {
+    ...defaultBootstrap,
+    ...((method === 'trust' || method === 'md5') && {authentication: method}),
+    network: service.network_mode === 'host' ? 'host' : 'bridge',
+    patienceSeconds: Number(patience ?? defaultBootstrap.patienceSeconds),
+    ...(typeof locale === 'string' && {locale}),
+    ...(typeof memory === 'string' && {memory}),
+    ...(mounts.length > 0 && {mounts}),
+  };
+  const usual = shmSizeOn({settings, places: new Map([[host, {folder: '', memoryBytes}]])}, host);
+  return typeof shmSize === 'string' && shmSize !== usual ? {...settings, shmSize} : settings;
+}
+
+function volumesOf({volumes}: Service): readonly string[] {
+  return Array.isArray(volumes) ? volumes.map(String) : [];
+}
+
+/** What the Compose file says, for a cluster of which no node runs. */
+function sslIn(service: Service): BootstrapSettings['ssl'] {
+  const options = String(recordOf(service.environment).PGAF_SSL);
+  if (options.includes('--no-ssl')) return 'none';
+  return (['verify-ca', 'verify-full'] as const).find(mode => options.includes(mode)) ?? 'self-signed';
+}
+
+/** Those that a bootstrap has set, with the values that they have now. */
+function notedParameters({noted, parameters}: ServerSurvey): readonly (readonly [string, string])[] {
+  return [...noted].flatMap(([name, value]) => {
+    const now = parameters.get(name);
+    return value === null || now === undefined ? [] : [[name, now] as const];
+  });
+}
+
+/** The lines that pg_auto_failover needs, which a bootstrap works out again each time. */
+const isForCluster = /^host(ssl)? (all pgautofailover_monitor|all,replication pgautofailover_replicator) /;
+
+/** The databases and the other lines of pg_hba.conf. A line counts as a database's only if its user owns that database. */
+function accessSettings(
+  servers: readonly ServerSurvey[],
+  surveys: readonly HostSurvey[],
+  monitor: MonitorReading | undefined,
+): Pick<BootstrapSettings, 'hba' | 'database' | 'databases'> {
+  const lines = [...new Set(servers.flatMap(({hba}) => linesIn(hba)))].filter(line => !isForCluster.test(line));
+  const ownedIn = (line: string) => {
+    const access = accessIn(line);
+    const isOwner = servers.some(
+      ({databases}) => access !== undefined && databases.get(access.name)?.owner === access.user,
+    );
+    return access !== undefined && isOwner ? [access] : [];
+  };
+  const networks = otherNetworks(monitor?.nodes.map(({host}) => host) ?? [], surveys);
+  const all = [...Map.groupBy(lines.flatMap(ownedIn), ({name}) => name)].map(([name, rules]): ApplicationDatabase => {
+    const from = rules.map(rule => rule.from);
+    return {
+      name,
+      user: rules[0]?.user ?? name,
+      from: from.includes('samenet') ? from.filter(each => !networks.includes(each)) : from,
+    };
+  });
+  const [file = ''] = surveys.flatMap(({applications}) => applications.get(applicationFileName) ?? []);
+  const database = all.find(({name}) => name === applicationValue(file, 'PGDATABASE'));
+  const databases = all.filter(each => each !== database);
+  return {
+    hba: lines.filter(line => ownedIn(line).length === 0),
+    ...(database && {database}),
+    ...(databases.length > 0 && {databases}),
+  };
+}

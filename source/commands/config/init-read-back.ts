@@ -1,0 +1,97 @@
+import {clusterOfFile} from '../../bootstrap/files/compose-file.ts';
+import {madeOfLabel, projectName} from '../../bootstrap/files/compose-project.ts';
+import {recordOf, serviceIn} from '../../bootstrap/files/compose-services.ts';
+import {desiredCluster, systemFolder} from '../../bootstrap/files/desired-cluster.ts';
+import {surveyHost} from '../../bootstrap/survey/host.ts';
+import {readBack} from '../../bootstrap/survey/read-back.ts';
+import {readHostFile} from '../../bootstrap/survey/read-host-file.ts';
+import {type ClusterConfiguration, defaultBootstrap, type HostConfiguration} from '../../config/configuration.ts';
+import type {BootstrapDraft, HostDraft} from '../../config/configuration-text.ts';
+import type {ConnectionEdges} from './connection-edges.ts';
+import type {ChosenMonitor, FoundHost} from './found-host.ts';
+
+/** What a cluster that pgaf created adds to its configuration. */
+export type ReadBack = {name: string; formation: string; bootstrap: BootstrapDraft; hosts: readonly HostDraft[]};
+
+/** Reads the settings back from a cluster. undefined: pgaf did not create it, or a host does not say all that it has. */
+export async function readCluster(
+  found: readonly FoundHost[],
+  drafts: readonly HostDraft[],
+  monitor: ChosenMonitor | undefined,
+  edges: ConnectionEdges,
+): Promise<ReadBack | undefined> {
+  const hosts = found.flatMap(({name, settings, docker, containers, nodes: [node]}): readonly HostConfiguration[] => {
+    if (settings === undefined || containers === undefined) return [];
+    const ofMonitor = monitor?.host === name && {
+      monitor: {container: monitor.container, port: monitor.port, database: 'pg_auto_failover'},
+    };
+    return [{name, ssh: settings, docker: [...docker], ...(node && {node}), ...ofMonitor}];
+  });
+  const made = await madeAs(hosts, edges);
+  if (made === undefined || hosts.length < found.length) return undefined;
+  const {name, formation, folder} = made;
+  const configuration: ClusterConfiguration = {
+    name,
+    formation,
+    image: made.image,
+    readOnly: false,
+    actions: [],
+    bootstrap: defaultBootstrap,
+    hosts,
+  };
+  const cluster = desiredCluster(configuration);
+  const ofMonitor = hosts.find(host => host.monitor !== undefined);
+  if (!cluster.ok || ofMonitor === undefined) return undefined;
+  const [answer, surveys] = await Promise.all([
+    edges.monitor(edges.open(ofMonitor.ssh), ofMonitor, formation),
+    Promise.all(hosts.map(host => surveyHost(cluster.value, host, edges.open(host.ssh), Date.now))),
+  ]);
+  // What a silent server has would be missing from the file, and the next bootstrap would remove it.
+  const isWhole = cluster.value.nodes.some(({container}) => surveys.some(({servers}) => servers.has(container)));
+  const read = answer.ok && isWhole ? readBack(configuration, surveys, answer.value.reading) : undefined;
+  if (read === undefined) return undefined;
+  const isUsual = folder === systemFolder || folder.endsWith(`/pgaf/${projectName(name)}`);
+  return {
+    ...{name, formation},
+    bootstrap: {...read.bootstrap, ...(!isUsual && {folder})},
+    hosts: drafts.map(draft =>
+      withSettings(
+        draft,
+        read.hosts.find(host => host.name === draft.name),
+      ),
+    ),
+  };
+}
+
+/** What the Compose file of the first node says of its cluster. */
+async function madeAs(
+  hosts: readonly HostConfiguration[],
+  edges: ConnectionEdges,
+): Promise<{name: string; formation: string; image: string; folder: string} | undefined> {
+  const host = hosts.find(({node}) => node !== undefined);
+  if (host?.node === undefined) return undefined;
+  const run = (argv: readonly string[]) => edges.open(host.ssh).run(argv, {deadlineMs: 15_000});
+  const format = `{{if index .Config.Labels "${madeOfLabel}"}}{{index .Config.Labels "com.docker.compose.project.working_dir"}}{{end}}`;
+  const answer = await run([...host.docker, 'container', 'inspect', '--format', format, host.node.container]);
+  const folder = answer.ok ? answer.value.stdout.trim() : '';
+  const file = folder.startsWith('/') ? await readHostFile(`${folder}/docker-compose.yml`, run) : undefined;
+  const name = typeof file === 'string' ? clusterOfFile(file) : undefined;
+  if (typeof file !== 'string' || name === undefined) return undefined;
+  const {image, environment} = serviceIn(file, host.node.container);
+  return {name, folder, image: String(image), formation: String(recordOf(environment).PGAF_FORMATION ?? 'default')};
+}
+
+function withSettings(draft: HostDraft, read: HostConfiguration | undefined): HostDraft {
+  const {candidatePriority = 50, replicationQuorum = true, storage} = read?.node ?? {};
+  const more = {
+    ...(candidatePriority !== 50 && {candidatePriority}),
+    ...(!replicationQuorum && {replicationQuorum}),
+    ...storage,
+  };
+  return {
+    ...draft,
+    certificates: read?.certificates,
+    nodes: draft.nodes?.map(node => (node.container === read?.node?.container ? {...node, ...more} : node)),
+    monitor: draft.monitor && {...draft.monitor, ...read?.monitor?.storage},
+  };
+}

@@ -1,0 +1,63 @@
+import {createHash} from 'node:crypto';
+import {stringify} from 'yaml';
+import {bad, good, type Outcome} from '../cluster/problem.ts';
+import type {ClusterConfiguration} from '../config/configuration.ts';
+import type {ClusterEntry, ConfigurationFile, HostEntry} from '../config/configuration-schema.ts';
+import type {HostConnection} from '../ssh/host-connection.ts';
+
+/**
+ * The configuration of these clusters for another machine. What ssh_config says of a host is written out. Key files, jump hosts, `onChange` and
+ * commands for passwords belong to this machine, and stay here.
+ */
+export function portableConfiguration(content: ConfigurationFile, clusters: readonly ClusterConfiguration[]): string {
+  const portable = content.clusters.flatMap(({onChange: _, ...entry}): readonly ClusterEntry[] => {
+    const cluster = clusters.find(({name}) => name === entry.name);
+    return cluster === undefined ? [] : [{...entry, hosts: entry.hosts.map(host => portableHost(host, cluster))}];
+  });
+  const body = stringify({...content, clusters: portable}, {lineWidth: 0, aliasDuplicateObjects: false});
+  const sum = createHash('sha256').update(body).digest('hex').slice(0, 16);
+  return `# Written by \`pgaf install-on\`, which replaces this file unless you change it: ${sum}\n${body}`;
+}
+
+function portableHost(
+  {identityFile: _key, identitiesOnly: _only, knownHostsFile: _known, jump: _jump, monitor, ...host}: HostEntry,
+  {hosts}: ClusterConfiguration,
+): HostEntry {
+  const ssh = hosts.find(({name}) => name === host.name)?.ssh;
+  return {
+    ...host,
+    // Beside a public address or a tunnel, sshd has its usual port.
+    ...(host.clusterAddress === undefined
+      ? {address: ssh?.address, port: ssh?.port}
+      : {address: host.clusterAddress, port: undefined}),
+    user: ssh?.user,
+    ...(monitor && {monitor: monitor.password?.command === undefined ? monitor : {...monitor, password: undefined}}),
+  };
+}
+
+/** Its argument is the number of bytes of its input. Prints `written` or `kept`, and the file. */
+export const bringScript = [
+  'set -e; umask 077; folder=$XDG_CONFIG_HOME; [ -n "$folder" ] || folder=$HOME/.config; file=$folder/pgaf/config.yaml',
+  'if [ -e "$file" ] && [ "$(tail -n +2 "$file" | sha256sum | cut -c 1-16)" != "$(head -n 1 "$file" | sed "s/.* //")" ]; then',
+  '  cat >/dev/null; echo "kept $file"; exit',
+  'fi',
+  'mkdir -p "$folder/pgaf"; cat >"$file.new"',
+  '[ "$(wc -c <"$file.new")" -eq "$1" ] || { rm "$file.new"; echo "the connection broke" >&2; exit 1; }',
+  'mv "$file.new" "$file"; echo "written $file"',
+].join('\n');
+
+/** Writes the configuration on a host, unless somebody has written or changed one there. */
+export async function bringConfiguration(
+  host: HostConnection,
+  text: string,
+): Promise<Outcome<{file: string; isWritten: boolean}>> {
+  const answer = await host.run(['sh', '-c', bringScript, 'configuration', String(Buffer.byteLength(text))], {
+    deadlineMs: 60_000,
+    stdin: text,
+  });
+  if (!answer.ok) return answer;
+  const [, how, file] = /^(written|kept) (.+)$/m.exec(answer.value.stdout) ?? [];
+  return file === undefined
+    ? bad('command-failed', `the configuration cannot be written on ${host.name}: ${answer.value.stderr.trim()}`)
+    : good({file, isWritten: how === 'written'});
+}
