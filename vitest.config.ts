@@ -33,7 +33,7 @@ const startPrograms = [
   'test/**/*-embedded.test.ts',
   'test/{terminal/terminal,simulator/troubled-life}.test.ts',
   'test/{monitor/monitor,postgres/postgres,contract/contract,logs/postgres-files,logs/damaged-log,logs/tar-archive,triage/read-sources}.test.ts',
-  'test/{console/bootstrap-page,connect/application-page,commands/act-cut-off,bootstrap/container-scripts,bootstrap/gate-script}.test.ts',
+  'test/{console/bootstrap-page,connect/application-page,commands/act-cut-off,bootstrap/container-scripts,bootstrap/host-scripts,bootstrap/gate-script}.test.ts',
 ];
 
 /** Tests that count every timer of their process. In a shared worker, a deadline that another file has set would be counted too. */
@@ -43,7 +43,7 @@ const countTimers = ['test/{console/follow-look,config/kept-ssh-options}.test.ts
 const raiseOwnLabs = [
   'test/lab/*.lab.test.ts',
   'test/backup/*.lab.test.ts',
-  'test/bootstrap/{bootstrap,interrupted,rebuild,whole-way}.lab.test.ts',
+  'test/bootstrap/{bootstrap,interrupted,rebuild,released,ubuntu}.lab.test.ts',
 ];
 
 /** unit: what starts no program, which is all of `npm run test:quick`; programs: servers on loopback, shells, terminals; robot: the built console in a PTY; lab: the real cluster, a lab for each worker; own-lab: files that raise a lab of their own. */

@@ -28,7 +28,13 @@ beforeAll(async () => {
     node: {container: `pg_node${index + 1}`, port: 5432},
     ...(index === 2 ? {monitor: {container: 'pg_monitor', port: 6000}} : {}),
   }));
-  writeCluster({name: 'orders', environment: 'lab', hosts, bootstrap: {database: {name: 'orders', user: 'orders'}}});
+  writeCluster({
+    name: 'orders',
+    environment: 'lab',
+    image: lab.image,
+    hosts,
+    bootstrap: {database: {name: 'orders', user: 'orders'}},
+  });
   const entries = hosts.map(
     host =>
       `Host ${host.name}\n  HostName ${host.address}\n  User root\n  IdentityFile ${key.identityFile}\n  UserKnownHostsFile ${key.knownHostsFile}\n`,

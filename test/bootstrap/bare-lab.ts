@@ -13,6 +13,8 @@ import {waitUntil} from '../lab/wait.ts';
 /** Three machines with Docker and the image, on which a cluster is made. */
 export type BareLab = {
   lab: Lab;
+  /** The configuration with that `bootstrap:` section. */
+  configFile: string;
   /** Starts `pgaf bootstrap`; who starts it waits for its end. */
   start(...more: readonly string[]): ChildProcess;
   /** The same with other users on some hosts. */
@@ -36,7 +38,7 @@ const configurationDocument = z.object({
 });
 
 /** A lab of its own, for a cluster with such a `bootstrap:` section; with PGAF_TEST_BARE_LAB=NAME one that stands already and is left standing, stripped first. */
-export async function bareLab(bootstrap: object): Promise<BareLab> {
+export async function bareLab(bootstrap: object, otherKeys: object = {}): Promise<BareLab> {
   const standing = process.env.PGAF_TEST_BARE_LAB;
   const own = standing === undefined || standing === '';
   const lab = own ? await raiseLab({name: `bare-${process.pid}`, bare: true, owner: process.pid}) : openLab(standing);
@@ -49,14 +51,17 @@ export async function bareLab(bootstrap: object): Promise<BareLab> {
   if (!own) await strip();
   let said = '';
   const {clusters} = configurationDocument.parse(parse(readFileSync(lab.configFile, 'utf8')));
-  const spawnOne = (users: Readonly<Record<string, string>>, argv: readonly string[]) => {
+  const file = join(lab.directory, 'bootstrap.yaml');
+  const configure = (users: Readonly<Record<string, string>>) => {
     const configured = clusters.map(cluster => ({
-      ...cluster,
-      bootstrap,
+      ...{...cluster, ...otherKeys, bootstrap},
       hosts: cluster.hosts.map(host => (users[host.name] === undefined ? host : {...host, user: users[host.name]})),
     }));
-    const file = join(lab.directory, 'bootstrap.yaml');
     writeFileSync(file, stringify({clusters: configured}));
+  };
+  configure({});
+  const spawnOne = (users: Readonly<Record<string, string>>, argv: readonly string[]) => {
+    configure(users);
     const program = spawnPgaf(home, '--config', file, '--log-file', join(home, 'pgaf.log'), ...argv);
     for (const stream of [program.stdout, program.stderr])
       stream?.on('data', chunk => {
@@ -66,6 +71,7 @@ export async function bareLab(bootstrap: object): Promise<BareLab> {
   };
   return {
     lab,
+    configFile: file,
     start: (...more) => spawnOne({}, ['bootstrap', ...more]),
     startAs: (users, ...more) => spawnOne(users, ['bootstrap', ...more]),
     run: (...argv) => ended(spawnOne({}, argv)),

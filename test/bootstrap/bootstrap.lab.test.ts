@@ -240,7 +240,7 @@ describe('three bare machines', () => {
   test(
     'another image reaches every container, one after the other, and no row is lost',
     async () => {
-      const image = 'citusdata/pg_auto_failover:15.changed';
+      const image = 'pgaf-postgres:15.changed';
       const {clusters} = parse(readFileSync(configFile, 'utf8'));
       for (const host of lab.hosts()) await lab.exec(host.name, ['docker', 'tag', clusters[0].image, image]);
       writeFileSync(configFile, stringify({clusters: clusters.map((each: object) => ({...each, image}))}));

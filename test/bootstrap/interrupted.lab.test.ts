@@ -39,7 +39,7 @@ async function inside(host: string, script: string): Promise<string> {
 
 describe('three bare machines', () => {
   test('what a bootstrap cannot do is refused with what to do about it, and nothing is made', async () => {
-    const image = 'citusdata/pg_auto_failover:15';
+    const image = 'pgaf-postgres:15';
     const listener = '$s = IO::Socket::INET->new(LocalPort => 5432, Listen => 1); sleep 600';
     await inside('vm1', 'mount -t tmpfs -o size=1g tmpfs /var/lib/docker/volumes');
     await inside('vm2', `perl -MIO::Socket::INET -e '${listener}' >/dev/null 2>&1 & echo $! > /run/taken`);
@@ -54,7 +54,7 @@ describe('three bare machines', () => {
     expect(exitCode).toBe(4);
     for (const words of [
       /vm1: only 1\.0 GB of disk space is free.*\n.*delete files or add a disk/,
-      /vm1: no host has the image .*, and it cannot be pulled: lookup .*\n.*docker pull .*docker save .* \| ssh vm1 docker load/,
+      /Build pgaf-postgres:15 on vm1/,
       /vm2: port 5432, needed by pg_node2, is already in use by perl \(process \d+\)\n.*stop it/,
       /vm3: no permission.*\n.*usermod -aG docker/,
       /Nothing was changed/,
@@ -65,12 +65,12 @@ describe('three bare machines', () => {
 
   test("another cluster's data in the volume of a node is left alone", async () => {
     const volume = `${bare.lab.name}_pg_node2`;
-    const initdb = `docker run --rm --user root -v ${volume}:/v --entrypoint sh citusdata/pg_auto_failover:15 -c`;
+    const initdb = `docker run --rm --user root -v ${volume}:/v --entrypoint sh pgaf-postgres:15 -c`;
     await inside('vm2', `${initdb} 'chown docker /v && su docker -c "/usr/lib/postgresql/15/bin/initdb -D /v/pgaf"'`);
     const {exitCode, stderr} = await ended(bare.start('--yes'));
     const data = await inside(
       'vm2',
-      `docker run --rm -v ${volume}:/v --entrypoint cat citusdata/pg_auto_failover:15 /v/pgaf/PG_VERSION`,
+      `docker run --rm -v ${volume}:/v --entrypoint cat pgaf-postgres:15 /v/pgaf/PG_VERSION`,
     );
     await inside('vm2', `docker volume rm ${volume}`);
     expect([exitCode, stderr]).toEqual([

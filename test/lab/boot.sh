@@ -1,13 +1,14 @@
 #!/bin/bash
 # The first process of a virtual machine. Runs in namespaces of its own (mount, uts, pid, ipc; the network one is entered before).
 # From the environment: VM_NAME, VM_DISK (folder), VM_ETC (files that go over a copy of /etc), VM_REPOSITORY, VM_IMAGE (seed of
-# /var/lib/docker), VM_STORAGE_DRIVER, VM_CGROUP, VM_ROOT (another root file system than this machine's, or nothing).
+# /var/lib/docker, or nothing), VM_MIRROR (folder for mirror.sh, or nothing), VM_STORAGE_DRIVER, VM_CGROUP, VM_ROOT (another root file system than this machine's, or nothing).
 set -eu
 mount --make-rprivate /
 
 if [ -n "$VM_ROOT" ]; then
   mount --bind "$VM_ROOT" "$VM_ROOT"
-  for path in /proc /sys /dev "$VM_REPOSITORY" "$VM_DISK" "$VM_ETC" "$VM_IMAGE"; do
+  for path in /proc /sys /dev "$VM_REPOSITORY" "$VM_DISK" "$VM_ETC" "$VM_IMAGE" "$VM_MIRROR"; do
+    [ -n "$path" ] || continue
     mkdir -p "$VM_ROOT$path"
     mount --rbind "$path" "$VM_ROOT$path"
   done
@@ -31,6 +32,11 @@ mount -t tmpfs -o mode=755 tmpfs /run
 mkdir -p /run/machine/repository /run/machine/disk /run/sshd /run/lock
 mount --bind "$VM_REPOSITORY" /run/machine/repository
 mount --rbind "$VM_DISK" /run/machine/disk
+if [ -n "$VM_MIRROR" ]; then
+  mkdir /run/machine/mirror
+  mount --bind "$VM_MIRROR" /run/machine/mirror
+  bash /run/machine/repository/test/lab/mirror.sh /run/machine/mirror
+fi
 
 cp -a /etc /run/machine/etc
 rm -rf /run/machine/etc/docker /run/machine/etc/ssh/ssh_host_* /run/machine/etc/ssh/sshd_config.d /run/machine/etc/resolv.conf
@@ -41,7 +47,7 @@ chmod 440 /run/machine/etc/sudoers.d/*
 mount --bind /run/machine/etc /etc
 
 mount -t tmpfs -o mode=1777 tmpfs /tmp
-mount -t tmpfs -o mode=755 tmpfs /home
+mount --bind /run/machine/disk/home /home
 mount -t tmpfs -o mode=755 tmpfs /var/log
 touch /var/log/lastlog /var/log/wtmp /var/log/btmp
 mount --bind /run/machine/disk/root /root
@@ -58,8 +64,11 @@ fi
 for user in oncall nodocker operator ops; do
   mkdir -p "/home/$user/.ssh"
   cp /root/.ssh/authorized_keys "/home/$user/.ssh/"
-  chown -R "$user" "/home/$user"
-  chmod -R go= "/home/$user"
+  # Not the files of a bootstrap: some belong to the user of the image.
+  chown -R "$user" "/home/$user"/.[!.]*
+  chown "$user" "/home/$user"
+  chmod -R go= "/home/$user/.ssh"
+  chmod go= "/home/$user"
 done
 # What people have in such files, whichever their shell is: it greets every command that comes by ssh, too.
 mkdir -p /home/ops/.config/fish

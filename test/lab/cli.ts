@@ -18,6 +18,7 @@ const usage = [
   '                       --shape two: two data nodes, and the monitor on a machine of its own;',
   '                       --shape foreign: four machines with a cluster that was made by hand, not by pgaf;',
   '                       --shape bridge: one machine, on which a cluster has a network of Docker’s and published ports;',
+  '                       --shape ubuntu: three VMs as people get them, without an image, and a laptop;',
   '                       --suite trixie: machines and containers of Debian 13, with newer versions of everything;',
   '                       --suite forky: the same of Debian testing;',
   '                       --bare: three machines with Docker and the image, for a bootstrap; --machines 4: four of them',

@@ -11,7 +11,13 @@ import {imageOf} from './suite.ts';
 /** Writes the configuration, by which the cluster is made and the console finds it, and that of ssh. */
 export function writeClusterFiles(plan: Plan): void {
   const directory = labDirectory(plan.name);
-  const texts = {three: configuration, two: configuration, foreign: foreignConfiguration, bridge: bridgeConfiguration};
+  const texts = {
+    three: configuration,
+    two: configuration,
+    ubuntu: configuration,
+    foreign: foreignConfiguration,
+    bridge: bridgeConfiguration,
+  };
   writeFileSync(configurationFile(plan.name), texts[plan.shape](plan));
   if (plan.shape === 'foreign')
     writeFileSync(join(directory, 'monitor-password'), `${foreignPasswords.monitor}\n`, {mode: 0o600});
@@ -27,11 +33,12 @@ function configuration(plan: Plan): string {
   const directory = labDirectory(plan.name);
   const {nodes, monitor} = shapeOf(plan);
   const place = ({container, port}: Server) => ({container, port});
-  const hosts = machinesOf(plan).map(index => ({
+  const used = machinesOf(plan).filter(index => [monitor, ...nodes].some(({machine}) => machine === index));
+  const hosts = used.map(index => ({
     name: hostName(plan, index),
     address: portOf(networkOf(plan), index).address,
     port: 22,
-    user: 'root',
+    user: accessTo(plan, index).user,
     identityFile: join(directory, 'id_ed25519'),
     knownHostsFile: join(directory, 'known_hosts'),
     ...Object.fromEntries(nodes.filter(({machine}) => machine === index).map(node => ['node', place(node)])),

@@ -1,26 +1,25 @@
 import {createHash} from 'node:crypto';
 import {existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync} from 'node:fs';
-import {dirname, join} from 'node:path';
+import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {must, plainEnvironment, run} from './command.ts';
 import {withLock} from './lock.ts';
 import {proxies} from './packages.ts';
-import {cacheDirectory, stateRoot} from './places.ts';
+import {cacheDirectory, repositoryDirectory, stateRoot} from './places.ts';
 import type {SuiteName} from './plan.ts';
 import {killProcesses} from './processes.ts';
-import {imageOf, imagePackages, machinePackages, postgresVersion} from './suite.ts';
+import {buildArguments, imageOf, imagePackages, machinePackages} from './suite.ts';
 
-/** The container image as a dockerd keeps it: `data` is a folder to be /var/lib/docker. */
+/** The container image as a dockerd keeps it: `data` is a folder to be /var/lib/docker. The folder `mirror` beside it has what it was built from. */
 type Image = {data: string; storageDriver: 'overlay2' | 'vfs'};
 
 // No lab can have such a name.
 const makersOf = (suite: SuiteName) => ({PGAF_LAB: `.image-${suite}`, PGAF_LAB_ROLE: 'image'});
 /** The images of different releases are made beside each other. */
 const lockOf = (suite: SuiteName) => (suite === 'bookworm' ? 'image' : `image-${suite}`);
-// No machine of a lab reaches a mirror: what people install on top of the image is in it.
-const companions = ['openssl', 'procps', 'ca-certificates', 'less', 'vim-tiny', 'pgbackrest'];
+const dockerfile = join(repositoryDirectory, 'config/Dockerfile');
 
-/** Gives the image from the cache, or makes it (a minute) when there is none of the packages' present versions. */
+/** Gives the image from the cache, or builds it (two minutes) when there is none of the packages' present versions. */
 export async function prepareImage(suite: SuiteName, say: (line: string) => void): Promise<Image> {
   return withLock(lockOf(suite), async () => {
     const storageDriver = await storageDriverFor(stateRoot);
@@ -31,11 +30,13 @@ export async function prepareImage(suite: SuiteName, say: (line: string) => void
     await killProcesses(makersOf(suite).PGAF_LAB, () => true);
     rmSync(folder, {recursive: true, force: true});
     mkdirSync(folder, {recursive: true});
-    say('making the container image from Debian packages');
-    const tar = join(folder, 'image.tar');
-    await makeImageFiles(suite, tar);
-    say('importing the container image');
-    await importImage(suite, tar, join(folder, 'unfinished'), storageDriver, join(folder, 'dockerd.log'));
+    say('fetching the base image and its packages from Debian');
+    const tar = join(folder, 'base.tar');
+    const packages = join(folder, 'mirror/packages');
+    mkdirSync(join(packages, 'partial'), {recursive: true});
+    await debootstrap(suite, baseCommand(suite, tar, packages), folder);
+    say('building the container image from config/Dockerfile');
+    await buildImage(suite, folder, storageDriver);
     rmSync(tar);
     renameSync(join(folder, 'unfinished'), data);
     return {data, storageDriver};
@@ -67,10 +68,33 @@ export async function prepareRoot(suite: SuiteName, say: (line: string) => void)
   });
 }
 
+/** Gives the program of Compose 2, which Debian 12 does not have: that of Debian 13 runs on it too. */
+export async function prepareCompose(say: (line: string) => void): Promise<string> {
+  return withLock('compose', async () => {
+    const program = join(cacheDirectory(), 'docker-compose-2');
+    if (existsSync(program)) return program;
+    say('fetching Compose 2 from Debian');
+    const unfinished = `${program}.unfinished`;
+    rmSync(unfinished, {recursive: true, force: true});
+    await debootstrap(
+      'trixie',
+      ['mmdebstrap', '--quiet', '--variant=extract', '--include=docker-compose', 'trixie', unfinished],
+      cacheDirectory(),
+    );
+    renameSync(join(unfinished, 'usr/libexec/docker/cli-plugins/docker-compose'), program);
+    rmSync(unfinished, {recursive: true});
+    return program;
+  });
+}
+
 // The packages' versions and how the image is made of them: what changes one of these makes another image.
 async function versionKey(suite: SuiteName): Promise<string> {
   const versions = suite === 'bookworm' ? await packageVersions(imagePackages(suite)) : [];
-  return keyOf([versions.join(' '), readFileSync(scriptFile(), 'utf8'), ...imageCommand(suite, '')]);
+  return keyOf([
+    versions.join(' '),
+    ...[scriptFile(), dockerfile].map(file => readFileSync(file, 'utf8')),
+    ...baseCommand(suite, '', ''),
+  ]);
 }
 
 function keyOf(recipe: readonly string[]): string {
@@ -96,10 +120,6 @@ function candidates(policy: string): string[] {
   );
 }
 
-function makeImageFiles(suite: SuiteName, tar: string): Promise<void> {
-  return debootstrap(suite, imageCommand(suite, tar), dirname(tar));
-}
-
 /** Runs mmdebstrap with this machine's way to its mirrors; `temporary` is a folder with space. */
 async function debootstrap(suite: SuiteName, argv: readonly string[], temporary: string): Promise<void> {
   const env = {...plainEnvironment, ...proxies(), ...makersOf(suite), TMPDIR: temporary};
@@ -110,18 +130,17 @@ async function debootstrap(suite: SuiteName, argv: readonly string[], temporary:
   });
 }
 
-function imageCommand(suite: SuiteName, tar: string): string[] {
+/** Debian as its official image has it, and into the folder `packages` all that the Dockerfile installs on top. No machine of a lab reaches a mirror. */
+function baseCommand(suite: SuiteName, tar: string, packages: string): string[] {
+  const fetch = `apt-get install -qq --download-only --no-install-recommends -o Dir::Cache::archives=${packages} -o APT::Sandbox::User=root`;
   return [
     'mmdebstrap',
     '--quiet',
-    '--variant=apt',
-    ...withPackages([...imagePackages(suite), ...companions]),
-    // Debian's PostgreSQL keeps its sockets in a folder that a package makes and mmdebstrap would clean away.
-    '--skip=cleanup/run',
-    '--customize-hook=chroot "$1" install -d -o postgres -g postgres -m 2775 /run/postgresql',
-    '--customize-hook=chroot "$1" useradd --home-dir /var/lib/postgres --create-home --gid postgres --shell /bin/bash docker',
-    // A build on top of the image would wait for mirrors that it cannot reach.
-    '--customize-hook=rm -r "$1"/etc/apt/sources.list*',
+    '--variant=minbase',
+    ...withPackages(['apt']),
+    `--customize-hook=APT_CONFIG="$MMDEBSTRAP_APT_CONFIG" ${fetch} ${imagePackages(suite).join(' ')}`,
+    '--customize-hook=rm -rf "$1"/etc/apt/sources.list* "$1"/etc/apt/apt.conf.d/99mmdebstrap',
+    '--customize-hook=echo "deb [trusted=yes] http://127.0.0.1:8080 ./" >"$1"/etc/apt/sources.list',
     suite,
     tar,
   ];
@@ -174,16 +193,15 @@ function bookwormSources(): string[] {
   return debian;
 }
 
-async function importImage(suite: SuiteName, tar: string, data: string, driver: string, log: string): Promise<void> {
+async function buildImage(suite: SuiteName, folder: string, driver: string): Promise<void> {
   const env = {
     ...plainEnvironment,
     ...makersOf(suite),
-    IMAGE_TAR: tar,
+    ...buildArguments(suite),
+    IMAGE_FOLDER: folder,
     IMAGE_NAME: imageOf(suite),
-    IMAGE_POSTGRES: String(postgresVersion(suite)),
-    IMAGE_DATA: data,
+    IMAGE_DOCKERFILE: dockerfile,
     IMAGE_STORAGE_DRIVER: driver,
-    IMAGE_LOG: log,
   };
   const namespaces = [
     'unshare',
@@ -196,7 +214,7 @@ async function importImage(suite: SuiteName, tar: string, data: string, driver: 
     '--mount-proc',
     '--kill-child',
   ];
-  await must([...namespaces, 'bash', scriptFile()], {env, timeout: 300_000});
+  await must([...namespaces, 'bash', scriptFile()], {env, timeout: 1_800_000});
 }
 
 // overlay2 needs a file system that can be the upper layer of an overlay; where it cannot (an overlay itself), vfs copies.

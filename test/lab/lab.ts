@@ -14,7 +14,7 @@ import {configurationFile, writeClusterFiles} from './cluster-files.ts';
 import type {CommandOptions, CommandResult} from './command.ts';
 import {injectFault, machineNamed} from './faults.ts';
 import {describeFaults, faultsInPlace} from './faults-in-place.ts';
-import {prepareImage, prepareRoot} from './image.ts';
+import {prepareCompose, prepareImage, prepareRoot} from './image.ts';
 import {userKey} from './keys.ts';
 import {type LoadProgress, loadProgress} from './load.ts';
 import {withLock} from './lock.ts';
@@ -26,6 +26,8 @@ import {machinesOf, type Plan, readPlan, type ShapeName, type SuiteName, writePl
 import {claim, removeLab, removeRemains} from './remove.ts';
 import {restore} from './restore.ts';
 import {type Application, containerArgv, hostName, type Server, serverName, shapeOf} from './shape.ts';
+import {imageOf} from './suite.ts';
+import {prepareAccounts} from './ubuntu.ts';
 import {waitUntil} from './wait.ts';
 import {startWatchdog} from './watchdog.ts';
 
@@ -46,6 +48,8 @@ export type Lab = {
   nodes: readonly LabServer[];
   monitor: LabServer;
   application: Application;
+  /** The name of the image on its machines. */
+  image: string;
   hosts(): LabHost[];
   /** Runs argv in a machine as root, without ssh or the network. */
   exec(host: string, argv: readonly string[], options?: CommandOptions): Promise<CommandResult>;
@@ -130,6 +134,7 @@ export function openLab(name: string): Lab {
     nodes: nodes.map(describeServer),
     monitor: describeServer(monitor),
     application,
+    image: imageOf(plan.suite),
     hosts: () => machinesOf(plan).map(index => describeHost(plan, index)),
     exec,
     argvInside: (host, argv) => {
@@ -167,7 +172,7 @@ export function planOf(name: string): Plan {
 }
 
 /** How many machines a lab has, unless it is a bare one that is told so. */
-const usualMachines: Readonly<Record<ShapeName, number>> = {three: 3, two: 3, foreign: 4, bridge: 1};
+const usualMachines: Readonly<Record<ShapeName, number>> = {three: 3, two: 3, foreign: 4, bridge: 1, ubuntu: 4};
 
 async function planFor(
   {name, fast = false, shape, suite, bare = false, machines = usualMachines[shape ?? 'three']}: RaiseOptions,
@@ -196,8 +201,9 @@ async function planFor(
   const chosen = suite ?? 'bookworm';
   const image = await prepareImage(chosen, say);
   const root = await prepareRoot(chosen, say);
+  const ubuntu = shape === 'ubuntu' ? {bare: true, compose: await prepareCompose(say)} : {};
   const {number} = await createNetwork(name);
-  const layout = {shape: shape ?? 'three', suite: chosen, bare, machines};
+  const layout = {shape: shape ?? 'three', suite: chosen, bare, machines, ...ubuntu};
   const made: Plan = {name, networkNumber: number, fast, ...layout, image, ...(root === undefined ? {} : {root})};
   writePlan(made);
   return made;
@@ -209,6 +215,7 @@ async function prepareMachines(plan: Plan): Promise<void> {
   const key = await userKey(directory);
   const knownHosts = await Promise.all(machinesOf(plan).map(index => prepareMachine(plan, index, key)));
   writeFileSync(join(directory, 'known_hosts'), `${knownHosts.flat().join('\n')}\n`);
+  if (plan.shape === 'ubuntu') prepareAccounts(plan, knownHosts);
 }
 
 function describeHost(plan: Plan, index: number): LabHost {

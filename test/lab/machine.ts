@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import {request} from 'node:http';
 import {connect} from 'node:net';
-import {join} from 'node:path';
+import {dirname, join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {accountFiles} from './accounts.ts';
 import {type CommandOptions, type CommandResult, must, plainEnvironment, run} from './command.ts';
@@ -21,7 +21,7 @@ import {cutCable, type Network, plugIn, portOf, unplug} from './network.ts';
 import {labDirectory, repositoryDirectory, stateDirectory} from './places.ts';
 import {machinesOf, type Plan} from './plan.ts';
 import {firstChild, killProcesses, labProcesses, leader, marks, readProcess} from './processes.ts';
-import {accessTo, hostName, shapeOf} from './shape.ts';
+import {accessTo, distantMachine, hostName, personsMachine, shapeOf} from './shape.ts';
 import {waitUntil} from './wait.ts';
 
 /** The numbers that the machines of any lab can have. */
@@ -35,18 +35,21 @@ function machineName(index: number): string {
 /** Makes a machine's disk, accounts and keys, unless they are there. Gives its known_hosts lines. */
 export async function prepareMachine(plan: Plan, index: number, authorizedKey: string): Promise<string[]> {
   const etc = etcDirectory(plan, index);
-  for (const folder of ['ssh', 'sudoers.d']) mkdirSync(join(etc, folder), {recursive: true});
+  for (const folder of ['ssh', 'sudoers.d', 'docker']) mkdirSync(join(etc, folder), {recursive: true});
   const {address} = portOf(networkOf(plan), index);
   const {port, jump, loginShell} = accessTo(plan, index);
   const from = jump === undefined ? undefined : portOf(networkOf(plan), jump).address;
   const files = {
     ...accountFiles(loginShell),
     hostname: `${hostName(plan, index)}\n`,
-    hosts: hostsFile(plan),
+    hosts: hostsFile(plan, index),
+    ...(isBareVm(plan, index) && {
+      'docker/daemon.json': JSON.stringify({'registry-mirrors': ['http://127.0.0.1:5000']}),
+    }),
     // No name server: a question for a name fails at once instead of after the resolver's patience.
     'resolv.conf': '\n',
     motd: '',
-    'ssh/sshd_config': sshdConfiguration({port, from}),
+    'ssh/sshd_config': sshdConfiguration({port, from}) + (isBareVm(plan, index) ? 'RekeyLimit 1M\n' : ''),
     // Debian's sudo reads this folder.
     'sudoers.d/ops': 'ops ALL=(root) NOPASSWD: /usr/bin/docker, /usr/local/bin/docker\n',
   };
@@ -166,7 +169,7 @@ export function anyMachineRuns(lab: string): boolean {
 
 /** The network of a lab that was raised. */
 export function networkOf(plan: Plan): Network {
-  return {lab: plan.name, number: plan.networkNumber};
+  return {lab: plan.name, number: plan.networkNumber, ...(plan.shape === 'ubuntu' && {distant: distantMachine})};
 }
 
 /** What a machine said while it booted, and what its sshd and dockerd said since, is beside it in the lab's folder. */
@@ -187,7 +190,8 @@ function startFirstProcess(plan: Plan, index: number, namespace: string): ChildP
     VM_DISK: diskDirectory(plan, index),
     VM_ETC: etcDirectory(plan, index),
     VM_REPOSITORY: repositoryDirectory,
-    VM_IMAGE: plan.image.data,
+    VM_IMAGE: isBareVm(plan, index) ? '' : plan.image.data,
+    VM_MIRROR: isBareVm(plan, index) ? join(dirname(plan.image.data), 'mirror') : '',
     VM_STORAGE_DRIVER: plan.image.storageDriver,
     VM_CGROUP: `/${controlGroup(plan.name, index)}`,
     VM_ROOT: plan.root ?? '',
@@ -202,9 +206,11 @@ function startFirstProcess(plan: Plan, index: number, namespace: string): ChildP
 
 async function prepareDisk(plan: Plan, index: number, authorizedKey: string): Promise<void> {
   const disk = diskDirectory(plan, index);
-  for (const folder of ['root/.ssh', 'opt']) mkdirSync(join(disk, folder), {recursive: true, mode: 0o700});
+  mkdirSync(join(disk, 'root/.ssh'), {recursive: true, mode: 0o700});
+  for (const folder of ['opt', 'home']) mkdirSync(join(disk, folder), {recursive: true, mode: 0o755});
   writeFileSync(join(disk, 'root/.ssh/authorized_keys'), `${authorizedKey}\n`, {mode: 0o600});
   const docker = join(disk, 'docker');
+  if (isBareVm(plan, index)) mkdirSync(docker, {recursive: true});
   if (existsSync(docker)) return;
   const unfinished = `${docker}.unfinished`;
   rmSync(unfinished, {recursive: true, force: true});
@@ -221,16 +227,22 @@ async function copyWithoutLayers(from: string, to: string): Promise<void> {
   await must(['bash', '-c', script, 'copy', from, to, layers], {timeout: 300_000});
 }
 
-function hostsFile(plan: Plan): string {
+/** A VM of the shape ubuntu: it has no image, and a mirror from which it can build one. */
+function isBareVm(plan: Plan, index: number): boolean {
+  return plan.shape === 'ubuntu' && index !== personsMachine;
+}
+
+function hostsFile(plan: Plan, own: number): string {
   const {domain} = shapeOf(plan);
   const others = machinesOf(plan).map(index => {
     const name = hostName(plan, index);
+    if (index === own && isBareVm(plan, own)) return `127.0.1.1 ${name}`;
     return `${portOf(networkOf(plan), index).address} ${domain === undefined ? name : `${name}.${domain} ${name}`}`;
   });
   return ['127.0.0.1 localhost', '::1 localhost ip6-localhost ip6-loopback', ...others, ''].join('\n');
 }
 
-function diskDirectory(plan: Plan, index: number): string {
+export function diskDirectory(plan: Plan, index: number): string {
   return join(stateDirectory(plan.name), machineName(index));
 }
 

@@ -1,8 +1,8 @@
 import {existsSync} from 'node:fs';
 import {must, run} from './command.ts';
 
-/** The network of a lab: 10.77.N.0/24 on a bridge of its own. */
-export type Network = {lab: string; number: number};
+/** The network of a lab: 10.77.N.0/24 on a bridge of its own. With `distant`, that machine is in its upper half, and each half is a subnet. */
+export type Network = {lab: string; number: number; distant?: number};
 
 /** How one machine is tied to it; `index` counts from 1. */
 type Port = {namespace: string; interface: string; address: string};
@@ -19,7 +19,7 @@ export function portOf(network: Network, index: number): Port {
   return {
     namespace: `pgaf-${network.lab}-vm${index}`,
     interface: `pgaf${network.number}-${index}`,
-    address: `10.77.${network.number}.${10 + index}`,
+    address: `10.77.${network.number}.${(index === network.distant ? 210 : 10) + index}`,
   };
 }
 
@@ -62,7 +62,16 @@ export async function plugIn(network: Network, index: number): Promise<Port> {
   const inside = ['ip', '-n', port.namespace];
   await must([...inside, 'link', 'set', 'lo', 'up']);
   await must([...inside, 'link', 'set', 'eth0', 'up']);
-  await must([...inside, 'address', 'add', `${port.address}/24`, 'dev', 'eth0']);
+  await must([
+    ...inside,
+    'address',
+    'add',
+    `${port.address}/${network.distant === undefined ? 24 : 25}`,
+    'dev',
+    'eth0',
+  ]);
+  if (network.distant !== undefined)
+    await must([...inside, 'route', 'add', `10.77.${network.number}.0/24`, 'dev', 'eth0']);
   return port;
 }
 

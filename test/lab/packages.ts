@@ -14,6 +14,7 @@ const packageOfCommand: ReadonlyArray<readonly [command: string, debianPackage: 
   ['nsenter', 'util-linux'],
   ['pkill', 'procps'],
   ['mmdebstrap', 'mmdebstrap'],
+  ['apt-ftparchive', 'apt-utils'],
   ['python3', 'python3'],
   ['tmux', 'tmux'],
   ['docker-registry', 'docker-registry'],

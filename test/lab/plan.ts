@@ -4,7 +4,7 @@ import {z} from 'zod';
 import {labDirectory} from './places.ts';
 
 /** The shapes that a lab's cluster can have, see shape.ts. */
-export const shapeNames = ['three', 'two', 'foreign', 'bridge'] as const;
+export const shapeNames = ['three', 'two', 'foreign', 'bridge', 'ubuntu'] as const;
 
 /** The releases of Debian from which a lab's machines and containers can come, see suite.ts. */
 export const suiteNames = ['bookworm', 'trixie', 'forky'] as const;
@@ -23,6 +23,8 @@ const schema = z.object({
   image: z.object({data: z.string(), storageDriver: z.enum(['overlay2', 'vfs'])}),
   /** The root file system of its machines, where that is not this machine's own. */
   root: z.string().optional(),
+  /** The program of Compose 2, where the machines get it beside their own Compose. */
+  compose: z.string().optional(),
 });
 
 export type ShapeName = (typeof shapeNames)[number];

@@ -44,34 +44,43 @@ export const foreignPasswords = {
 /**
  * The shape of a lab. `three`: a data node on each machine, and the monitor beside the third one. `two`: the third machine has the monitor
  * alone. `foreign`: as people make a cluster by hand, see foreign-cluster.ts. `bridge`: all of it on one machine, see bridge-cluster.ts.
+ * `ubuntu`: three VMs as people get them, without an image, and the machine at which the person sits.
  */
 export function shapeOf(plan: Plan): Shape {
   if (plan.shape === 'foreign') return foreign;
   if (plan.shape === 'bridge') return bridge;
-  const machines = machinesOf(plan);
+  const isUbuntu = plan.shape === 'ubuntu';
+  const machines = machinesOf(plan).filter(machine => !isUbuntu || machine !== personsMachine);
   const server = (machine: number, container: string, port: number) => {
     return {machine, container, port, volume: `${plan.name}_${container}`};
   };
   const monitor = server(3, 'pg_monitor', 6000);
   return {
-    hosts: machines.map(machine => `vm${machine}`),
+    hosts: isUbuntu
+      ? [...machines.map(machine => `ubuntu24.04-${machine}`), 'laptop']
+      : machines.map(machine => `vm${machine}`),
     domain: undefined,
     nodes: machines
-      .filter(machine => plan.shape === 'three' || machine !== monitor.machine)
+      .filter(machine => plan.shape !== 'two' || machine !== monitor.machine)
       .map(machine => server(machine, `pg_node${machine}`, 5432)),
     monitor,
     application: {user: 'docker', password: 'load', database: 'postgres'},
   };
 }
 
+/** In the shape ubuntu: the machine of the person and of the application, and the VM that is in another subnet. */
+export const personsMachine = 4;
+export const distantMachine = 2;
+
 /** The name of a machine. */
 export function hostName(plan: Plan, machine: number): string {
   return shapeOf(plan).hosts[machine - 1] ?? `vm${machine}`;
 }
 
-/** How people get into a machine. */
+/** How people get into a machine. Only the bare labs and the shape bridge use root, whose cluster has its files in /opt. */
 export function accessTo(plan: Plan, machine: number): Access {
-  return shapeOf(plan).access?.[machine - 1] ?? {user: 'root', port: 22, loginShell: '/bin/bash', docker: ['docker']};
+  const user = plan.shape === 'bridge' || (plan.bare && plan.shape !== 'ubuntu') ? 'root' : 'oncall';
+  return shapeOf(plan).access?.[machine - 1] ?? {user, port: 22, loginShell: '/bin/bash', docker: ['docker']};
 }
 
 /** Argv that runs argv in a server's container as pg_autoctl runs there. */

@@ -1,7 +1,8 @@
+import {dockerfile} from '../../source/bootstrap/files/own-image.ts';
 import type {SuiteName} from './plan.ts';
 
-/** What a release of Debian has for a lab: the major version of PostgreSQL, and what the machines need where they run that release too. */
-type Suite = {postgres: number; machinePackages: readonly string[] | undefined};
+/** What a release of Debian has for a lab: its tag on Docker Hub, the major version of PostgreSQL, and what the machines need where they run that release too. */
+type Suite = {debian: string; postgres: number; machinePackages: readonly string[] | undefined};
 
 /** The machines of the usual lab run this machine's own programs; those of a newer release need all of these. The last three are login shells. */
 const ownPrograms = [
@@ -10,15 +11,15 @@ const ownPrograms = [
 ];
 
 const suites: Readonly<Record<SuiteName, Suite>> = {
-  bookworm: {postgres: 15, machinePackages: undefined},
-  trixie: {postgres: 17, machinePackages: ownPrograms},
-  forky: {postgres: 18, machinePackages: [...ownPrograms, 'mount']},
+  bookworm: {debian: '12', postgres: 15, machinePackages: undefined},
+  trixie: {debian: '13', postgres: 17, machinePackages: ownPrograms},
+  forky: {debian: 'forky', postgres: 18, machinePackages: [...ownPrograms, 'mount']},
 };
 
-/** The packages of the container image. */
+/** The packages that pgaf's Dockerfile installs. */
 export function imagePackages(suite: SuiteName): readonly string[] {
-  const {postgres} = suites[suite];
-  return [`postgresql-${postgres}`, `postgresql-${postgres}-auto-failover`, 'pg-auto-failover-cli'];
+  const [, names = ''] = /--no-install-recommends ([^;]+);/.exec(dockerfile) ?? [];
+  return names.replaceAll('$POSTGRES', String(suites[suite].postgres)).split(/[\s\\]+/);
 }
 
 /** The packages of the machines' own root file system; undefined: they share this machine's. */
@@ -26,11 +27,12 @@ export function machinePackages(suite: SuiteName): readonly string[] | undefined
   return suites[suite].machinePackages;
 }
 
-export function postgresVersion(suite: SuiteName): number {
-  return suites[suite].postgres;
+/** The arguments of pgaf's Dockerfile. */
+export function buildArguments(suite: SuiteName): {DEBIAN: string; POSTGRES: string} {
+  return {DEBIAN: suites[suite].debian, POSTGRES: String(suites[suite].postgres)};
 }
 
-/** The tag under which the field knows the image that is made here from Debian's packages. */
+/** The name of the image that is built from pgaf's Dockerfile. */
 export function imageOf(suite: SuiteName): string {
-  return `citusdata/pg_auto_failover:${suites[suite].postgres}`;
+  return `pgaf-postgres:${suites[suite].postgres}`;
 }

@@ -11,7 +11,7 @@ export const shortLabs = !wholeLabs && process.env.PGAF_SHORT_LABS !== undefined
 export const longLabFiles = [
   'test/actions/members.lab.test.ts',
   'test/backup/*.lab.test.ts',
-  'test/bootstrap/{bootstrap,interrupted,rebuild}.lab.test.ts',
+  'test/bootstrap/{bootstrap,interrupted,rebuild,released}.lab.test.ts',
   'test/commands/act.lab.test.ts',
   'test/lab/{bridge,lab,truth,two}.lab.test.ts',
   'test/triage/report.lab.test.ts',

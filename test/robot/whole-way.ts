@@ -5,10 +5,10 @@ type Connection = {writes: string; reads: string};
 
 /**
  * What a person does on bare machines, in a console that has just been started: Enter until it is there, B, what the plan asks for, and c. Resolves
- * with what the last page says.
+ * with what the last page says. `hosts` are typed where no ssh_config proposes them.
  */
-export async function createAndConnect(robot: Robot): Promise<Connection> {
-  await acceptProposals(robot);
+export async function createAndConnect(robot: Robot, hosts: readonly string[] = []): Promise<Connection> {
+  await answerQuestions(robot, hosts, isConsole);
   await createCluster(robot);
   robot.press('c');
   await robot.waitFor(/^ Writes +postgresql:[\s\S]*^ Reads +postgresql:[\s\S]*^ Try it/m);
@@ -18,7 +18,7 @@ export async function createAndConnect(robot: Robot): Promise<Connection> {
 /** Creates the cluster, or the rest of it, and waits for the end. */
 export async function createCluster(robot: Robot): Promise<void> {
   await startBootstrap(robot);
-  await robot.waitFor(/^ (✔ done|✖ failed) after/m, 280_000);
+  await robot.waitFor(/^ (✔ done|✖ failed) after/m, 1_200_000);
 }
 
 /** B, and what the plan asks for. */
@@ -33,13 +33,19 @@ export async function startBootstrap(robot: Robot): Promise<void> {
   robot.press('enter');
 }
 
-/** Presses Enter at every question of `pgaf config init`, until the console says that there is no cluster yet. */
-async function acceptProposals(robot: Robot): Promise<void> {
+/** Types the hosts, and presses Enter at every question of `pgaf config init`, until the screen says that it is over. */
+export async function answerQuestions(
+  robot: Robot,
+  hosts: readonly string[],
+  isOver: (screen: string) => boolean,
+): Promise<void> {
   for (let answered = 0; ; ) {
     const lines = () => robot.transcript().filter(byte => byte === 10).length;
-    await robot.waitFor(screen => isConsole(screen) || (lines() > answered && isQuestion(robot)));
-    if (isConsole(robot.screen())) return;
+    await robot.waitFor(screen => isOver(screen) || (lines() > answered && isQuestion(robot)));
+    if (isOver(robot.screen())) return;
     answered = lines();
+    const [, number] = /^Host (\d)/.exec(robot.row(robot.cursor().y)) ?? [];
+    robot.type(hosts[Number(number) - 1] ?? '');
     robot.press('enter');
   }
 }

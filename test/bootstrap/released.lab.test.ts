@@ -1,0 +1,121 @@
+import {mkdtempSync, rmSync, symlinkSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {afterAll, beforeAll, expect, test} from 'vitest';
+import {defaultImage} from '../../source/config/configuration.ts';
+import {must, plainEnvironment} from '../lab/command.ts';
+import {repositoryDirectory} from '../lab/places.ts';
+import {type BareLab, bareLab} from './bare-lab.ts';
+
+const minutes = 60_000;
+const folder = mkdtempSync(join(tmpdir(), 'pgaf-released-'));
+let bare: BareLab;
+
+beforeAll(async () => {
+  bare = await bareLab({database: {name: 'shop', user: 'shop'}}, {image: undefined});
+  // The released versions know only this name.
+  for (const {name} of bare.lab.hosts()) await bare.lab.exec(name, ['docker', 'tag', bare.lab.image, defaultImage]);
+}, 20 * minutes);
+afterAll(async () => {
+  rmSync(folder, {recursive: true, force: true});
+  await bare.down();
+});
+
+/** Builds pgaf as it was at a commit. */
+async function released(commit: string): Promise<string> {
+  const source = join(folder, commit);
+  await must([
+    'sh',
+    '-c',
+    'mkdir "$3" && git -C "$1" archive "$2" | tar -x -C "$3"',
+    'unpack',
+    repositoryDirectory,
+    commit,
+    source,
+  ]);
+  symlinkSync(join(repositoryDirectory, 'node_modules'), join(source, 'node_modules'));
+  await must([process.execPath, join(source, 'scripts/build.ts')], {timeout: 10 * minutes});
+  return join(source, 'dist/cli.js');
+}
+
+const onEach = (words: (server: {container: string; port: number}) => readonly string[]) =>
+  Promise.all(
+    [...bare.lab.nodes, bare.lab.monitor].map(async server => {
+      const {stdout, stderr} = await bare.lab.exec(server.host, ['docker', ...words(server)]);
+      return `${stdout}${stderr}`.trim();
+    }),
+  );
+const inspected = (format: string) => onEach(({container}) => ['inspect', '--format', format, container]);
+const byLoopback = () =>
+  onEach(({container, port}) => [
+    'exec',
+    container,
+    'psql',
+    '-wAt',
+    '-h',
+    '127.0.0.1',
+    '-p',
+    String(port),
+    '-d',
+    'postgres',
+    '-c',
+    'select 1',
+  ]);
+
+/** What the application gets for a statement. It runs in a container of its own, which no bootstrap recreates. */
+function query(sql: string) {
+  const psql = ['psql', '-XqAt', '-c', sql];
+  return bare.lab.exec('vm1', [
+    'docker',
+    'run',
+    '--rm',
+    '--network',
+    'host',
+    '--env-file',
+    '/opt/pgaf/application.env',
+    bare.lab.image,
+    ...psql,
+  ]);
+}
+
+test.each(['b19d5d4', 'eb9a361'])(
+  'a cluster of %s is stopped only by --rolling, which repairs /dev/shm and the loopback without losing a row',
+  async commit => {
+    await bare.strip();
+    const env = {...plainEnvironment, HOME: folder};
+    await must([process.execPath, await released(commit), 'bootstrap', '--yes', '--config', bare.configFile], {
+      env,
+      timeout: 20 * minutes,
+    });
+    await query('create table sold (id int primary key)');
+    const lives = await inspected('{{.ID}} {{.State.StartedAt}}');
+
+    const plain = await bare.run('bootstrap', '--yes');
+    expect(plain, plain.stderr).toMatchObject({
+      status: 0,
+      stderr: expect.stringMatching(/Still to do:[\s\S]*new container[\s\S]*on loopback/),
+    });
+    expect(await inspected('{{.ID}} {{.State.StartedAt}}')).toEqual(lives);
+    expect(await byLoopback()).toEqual(['1', '1', '1', '1']);
+
+    const acknowledged: number[] = [];
+    let isOver = false;
+    const writing = (async () => {
+      for (let id = 1; !isOver; id++)
+        if ((await query(`insert into sold values (${id})`)).exitCode === 0) acknowledged.push(id);
+    })();
+    const rolling = await bare.run('bootstrap', '--rolling', '--yes').finally(() => {
+      isOver = true;
+    });
+    await writing;
+    expect(rolling, rolling.stderr).toMatchObject({status: 0});
+    expect(acknowledged.length).toBeGreaterThan(0);
+    expect((await query(`select count(*) from sold where id in (${acknowledged})`)).stdout.trim()).toBe(
+      String(acknowledged.length),
+    );
+    for (const size of await inspected('{{.HostConfig.ShmSize}}')) expect(Number(size)).toBeGreaterThan(64 * 1024 ** 2);
+    for (const answer of await byLoopback()) expect(answer).toContain('no password supplied');
+    expect((await bare.run('bootstrap', '--plan')).stdout).toContain('Nothing to do');
+  },
+  40 * minutes,
+);

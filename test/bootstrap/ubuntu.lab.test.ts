@@ -1,0 +1,122 @@
+import {join} from 'node:path';
+import {afterAll, beforeAll, expect, inject, test} from 'vitest';
+import {type Lab, openLab, planOf, raiseLab} from '../lab/lab.ts';
+import {removeLab} from '../lab/remove.ts';
+import {waitUntil} from '../lab/wait.ts';
+import {closeRobotsAfterEach} from '../robot/close-robots.ts';
+import {consoleProgram} from '../robot/console-program.ts';
+import {openRobot} from '../robot/robot.ts';
+import {answerQuestions, createAndConnect} from '../robot/whole-way.ts';
+
+const name = `ubuntu-${process.pid}`;
+const minutes = 60_000;
+const vms = ['ubuntu24.04-1', 'ubuntu24.04-2', 'ubuntu24.04-3'] as const;
+const pgaf = `env LANG=C.UTF-8 ${consoleProgram.node} ${consoleProgram.bundle}`;
+let lab: Lab;
+
+closeRobotsAfterEach();
+beforeAll(async () => {
+  const standing = inject('labs').find(each => planOf(each).shape === 'ubuntu');
+  lab = standing === undefined ? await raiseLab({name, shape: 'ubuntu', owner: process.pid}) : openLab(standing);
+}, 30 * minutes);
+afterAll(() => removeLab(name));
+
+/** Runs a command as the ordinary account, in its home. */
+function typed(host: string, command: string) {
+  return lab.exec(host, ['su', '-', 'oncall', '-c', command], {timeout: 10 * minutes});
+}
+
+async function output(host: string, command: string): Promise<string> {
+  const {exitCode, stdout, stderr} = await typed(host, command);
+  if (exitCode !== 0) throw new Error(`${command}: ${stdout}${stderr}`);
+  return stdout.trim();
+}
+
+/** What an application on the laptop gets for a statement. */
+async function query(url: string, sql: string): Promise<string> {
+  const psql = ['docker', 'run', '--rm', '--network', 'host', lab.image, 'psql', url, '-XqAt', '-c', sql];
+  const {stdout, stderr} = await lab.exec('laptop', psql);
+  return `${stdout}${stderr}`.trim();
+}
+
+test(
+  'the names of three VMs, Enter, B and one typed name lead to an application that writes and reads, also after a switchover',
+  async () => {
+    const startedAt = performance.now();
+    const robot = openRobot({
+      command: 'ssh',
+      args: ['-F', join(lab.directory, 'ssh_config'), '-tt', 'laptop', `exec ${pgaf}`],
+    });
+    const shown = await createAndConnect(robot, vms);
+    expect(String(robot.transcript())).not.toContain('DOWN');
+    const {password, writes, reads} = JSON.parse(await output('laptop', `${pgaf} connect --json --show-password`));
+    // The page on the screen has the URLs without the password.
+    expect([shown.writes, shown.reads]).toEqual([writes, reads].map(url => url.replace(`:${password}@`, '@')));
+    const isRead = (rows: number) => async () =>
+      (await query(reads, 'select count(*), min(name), min(length(name)), pg_is_in_recovery() from customer')) ===
+      `${rows}|Müller|6|t`;
+    expect(await query(writes, "create table customer (name text); insert into customer values ('Müller')")).toBe('');
+    await waitUntil('a standby has the row', minutes, isRead(1));
+
+    robot.press('escape');
+    await robot.waitFor(/^ ✔ done after/m);
+    robot.press('escape');
+    await robot.waitFor(/HEALTHY[\s\S]*pg_node1 +primary/, 2 * minutes);
+    robot.press('S');
+    await robot.waitFor(/Type \S+ and press enter/);
+    await robot.waitUntilGone('(read it first)');
+    const [, word = ''] = /Type (\S+) and press enter/.exec(robot.screen()) ?? [];
+    robot.type(word);
+    await robot.waitFor(new RegExp(`: +${word}`));
+    robot.press('enter');
+    await robot.waitFor(/✔ done/, 3 * minutes);
+    robot.press('escape');
+    await robot.waitFor(/HEALTHY[\s\S]*pg_node[23] +primary/, 2 * minutes);
+    expect(await query(writes, String.raw`insert into customer values ('"M\u00fcller"'::jsonb #>> '{}')`)).toBe('');
+    await waitUntil('a standby has the second row', minutes, isRead(2));
+    console.log(
+      `from bare VMs to a row after a switchover in ${((performance.now() - startedAt) / 1000).toFixed(0)} s`,
+    );
+
+    // Each node lets the application in, also the one in the other subnet.
+    for (const {address} of lab.hosts().slice(0, 3))
+      expect(await query(`postgresql://orders:${password}@${address}/orders`, 'select 1')).toBe('1');
+  },
+  30 * minutes,
+);
+
+test('no account of a VM gets in without a password, and a VACUUM has its shared memory', async () => {
+  for (const {host, container, port} of [...lab.nodes, lab.monitor]) {
+    const {stderr} = await typed(
+      host,
+      `docker run --rm --network host ${lab.image} psql -w -h 127.0.0.1 -p ${port} -d postgres -c ''`,
+    );
+    expect(stderr).toContain('no password supplied');
+    expect(
+      Number(await output(host, `docker inspect --format '{{.HostConfig.ShmSize}}' ${container}`)),
+    ).toBeGreaterThanOrEqual(512 * 1024 ** 2);
+  }
+});
+
+test(
+  'on a VM, a file without `bootstrap:` changes nothing, and `config init` reads the settings back',
+  async () => {
+    const file = await output('laptop', 'cat pgaf.yaml');
+    const withoutSettings = file.replace(/^ {4}(image|bootstrap):.*\n( {6}\S.*\n)*/gm, '');
+    expect(withoutSettings).not.toContain('database');
+    const copy = `install -m 600 -o oncall ${lab.directory}/id_ed25519 ${lab.directory}/known_hosts /home/oncall/.ssh/`;
+    await lab.exec(vms[0], ['sh', '-c', `${copy} && cat >/home/oncall/short.yaml`], {input: `${withoutSettings}\n`});
+    expect(await output(vms[0], `${pgaf} bootstrap --plan --config short.yaml`)).toContain('Nothing to do');
+
+    const robot = openRobot({
+      command: 'ssh',
+      args: ['-F', join(lab.directory, 'ssh_config'), '-tt', vms[0], `exec ${pgaf} config init`],
+    });
+    await answerQuestions(robot, [vms[0]], screen => screen.includes('now every connection is tried'));
+    expect(await output(vms[0], 'cat pgaf.yaml')).toMatch(
+      /image: pgaf-postgres:15[\s\S]*database: \{name: orders, user: orders, from: \[samenet\]\}/,
+    );
+    expect(await output(vms[0], `${pgaf} bootstrap --plan`)).toContain('Nothing to do');
+  },
+  10 * minutes,
+);
