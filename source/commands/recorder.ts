@@ -1,3 +1,4 @@
+import {withShortSetups} from '../cluster/setup/recorded-setups.ts';
 import type {StateChanges} from '../console/store.ts';
 import {encodeSight, isWorthRecording, type Recorded, type Sight} from '../triage/recording.ts';
 import {appendRecording, packLines, packLinesSoon, pruneRecordings} from '../triage/recording-files.ts';
@@ -36,7 +37,7 @@ export function recordConsole(store: StateChanges, folder: string, now: () => nu
   const unsubscribe = store.subscribe(({snapshot, assessment, now: at}) => {
     const {level} = assessment.verdict;
     if (isBroken || !isWorthRecording(last, {at, level})) return;
-    const sight = {at, snapshot};
+    const sight = {at, snapshot: withShortSetups(snapshot, at)};
     lines.push(encodeSight(sight, before, level));
     before = sight;
     last = {at, level, since: last?.level === level ? last.since : at};

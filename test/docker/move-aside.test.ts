@@ -2,7 +2,7 @@ import {spawnSync} from 'node:child_process';
 import {existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
-import {moveAsideScript} from '../../source/docker/move-aside.ts';
+import {canCopyScript, deleteDataScript, moveAsideScript} from '../../source/docker/move-aside.ts';
 import {temporaryFolder} from '../robot/console-program.ts';
 
 /** Runs the script on folders with these files; tells what they hold after it. */
@@ -34,4 +34,43 @@ test('keeps the old data when an interrupted run has no whole copy yet', () => {
 test('keeps the new copy when only the deletion of the old data was lost', () => {
   const data = {PG_VERSION: '15', row: 'new'};
   expect(moveAside({data, aside: {PG_VERSION: '15', row: 'old'}})).toEqual({status: 0, data: {}, aside: data});
+});
+
+/** PGDATA and the folder of a tablespace, with a script to run on them. */
+function withTablespace() {
+  const folder = temporaryFolder();
+  const [data, aside, space] = [join(folder, 'data'), join(folder, 'aside'), join(folder, 'a space')];
+  mkdirSync(data);
+  mkdirSync(join(space, 'PG_15_1'), {recursive: true});
+  writeFileSync(join(data, 'PG_VERSION'), '15');
+  writeFileSync(join(space, 'PG_15_1/row'), 'a');
+  const run = (script: string) => spawnSync('sh', ['-c', script, 'sh', data, aside, space], {encoding: 'utf8'});
+  return {data, aside, space, run};
+}
+
+test('a tablespace is kept with the old data, and its folder is left empty', () => {
+  const {aside, space, run} = withTablespace();
+  expect([run(canCopyScript).status, run(moveAsideScript).status]).toEqual([0, 0]);
+  expect(readdirSync(space)).toEqual([]);
+  expect(readdirSync(aside, {recursive: true})).toContainEqual(
+    expect.stringMatching(/^tablespace-a space-.*\/PG_15_1\/row$/),
+  );
+});
+
+test('files of somebody else in the folder of a tablespace refuse the copy, and are never deleted', () => {
+  const {data, space, run} = withTablespace();
+  writeFileSync(join(space, 'notes'), '');
+  expect(run(canCopyScript)).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(/^refused: .* move notes out of it/),
+  });
+  expect(run(deleteDataScript).status).toBe(0);
+  expect([readdirSync(data), readdirSync(space)]).toEqual([[], ['notes']]);
+});
+
+test('too little room for both copies is found before anything is moved', () => {
+  const {data, run} = withTablespace();
+  const full = run(`stat() { echo 0; }; ${canCopyScript}`);
+  expect(full).toMatchObject({status: 1, stderr: expect.stringMatching(/^refused: there is no room/)});
+  expect(readdirSync(data)).toEqual(['PG_VERSION']);
 });

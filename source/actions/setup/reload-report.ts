@@ -10,7 +10,7 @@ export function reloadGuards(situation: Situation, name: string): readonly Check
   const harmful = flaws.filter(
     flaw =>
       flaw.name === name &&
-      (flaw.kind === 'lockout' || flaw.parameter === 'session_preload_libraries') &&
+      (flaw.kind === 'lockout' || ['session_preload_libraries', 'statement_timeout'].includes(flaw.parameter ?? '')) &&
       parameters?.[flaw.parameter ?? '']?.waitsFor !== 'restart',
   );
   const title = `${name} keeps serving its clients`;

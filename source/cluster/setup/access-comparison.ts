@@ -10,7 +10,8 @@ export type AccessDifference = {login: Login; rule: AccessRule; instead: AccessR
 const ownRoles = ['pgautofailover_replicator', 'pgautofailover_monitor'];
 const passwordMethods = ['md5', 'scram-sha-256', 'password'];
 /** Each costs a walk through both files. */
-const mostLogins = 400;
+const mostLogins = 1000;
+const mostExtra = 20;
 
 /** Where the rules of a standby do not let in whom those of the primary do. Logins from the machine itself do not follow a failover. */
 export const accessDifferences = memoize((primary: ServerSetup) =>
@@ -19,24 +20,22 @@ export const accessDifferences = memoize((primary: ServerSetup) =>
     if (ofPrimary === undefined || ofStandby === undefined) return [];
     const [own, others] = [ofPrimary.map(ruleText), ofStandby.map(ruleText)];
     if (own.join('\n') === others.join('\n')) return [];
-    const onlyOnOne = [
-      ...ofPrimary.filter(rule => !others.includes(ruleText(rule))),
-      ...ofStandby.filter(rule => !own.includes(ruleText(rule))),
-    ];
-    return [...onlyOnOne, ...ofPrimary]
+    const lacking = ofPrimary.filter(rule => !others.includes(ruleText(rule))).flatMap(loginsOf);
+    const extra = ofStandby
+      .filter(rule => !own.includes(ruleText(rule)))
       .flatMap(loginsOf)
-      .slice(0, mostLogins)
-      .flatMap(login => {
-        const instead = ofStandby.find(each => matches(each, login) === 'yes');
-        // A rule that only the standby has can also shut out a part of `samenet`.
-        const isExtra = instead !== undefined && !own.includes(ruleText(instead));
-        const rule = isExtra
-          ? decidingRules(ofPrimary, login)[0]
-          : ofPrimary.find(each => matches(each, login) === 'yes');
-        return rule === undefined || rule.method === 'reject' || isAsGood(instead, rule)
-          ? []
-          : [{login, rule, instead}];
-      });
+      .slice(0, mostExtra);
+    const usual = ofPrimary.flatMap(loginsOf);
+    const narrowed = extra.flatMap(login => usual.map(other => bothOf(login, other)));
+    return [...lacking, ...extra, ...usual, ...narrowed].slice(0, mostLogins).flatMap(login => {
+      const instead = ofStandby.find(each => matches(each, login) === 'yes');
+      // A rule that only the standby has can also shut out a part of `samenet`.
+      const isExtra = instead !== undefined && !own.includes(ruleText(instead));
+      const rule = isExtra
+        ? decidingRules(ofPrimary, login)[0]
+        : ofPrimary.find(each => matches(each, login) === 'yes');
+      return rule === undefined || rule.method === 'reject' || isAsGood(instead, rule) ? [] : [{login, rule, instead}];
+    });
   }),
 );
 
@@ -65,6 +64,12 @@ function isAsGood(rule: AccessRule | undefined, wanted: AccessRule): boolean {
   if (rule === undefined) return false;
   const isSame = rule.method === wanted.method || [rule, wanted].every(({method}) => passwordMethods.includes(method));
   return (isSame || rule.method === 'trust') && rule.options.every(option => wanted.options.includes(option));
+}
+
+/** Where one stands for all databases or roles, it takes those of the other. */
+function bothOf(one: Login, other: Login): Login {
+  const {database, user} = one;
+  return {...one, database: database === 'all' ? other.database : database, user: user === 'all' ? other.user : user};
 }
 
 /** Logins that stand for all whom a rule is about. */

@@ -12,18 +12,18 @@ const mostRules = 4;
 export function lockouts(server: Server): readonly Flaw[] {
   const own = server.setup.server;
   if (own === undefined || !isLoadable(own.access)) return [];
-  return refusedClients(own)(own)
-    .slice(0, 1)
-    .map(({client, rule}) => ({
-      kind: 'lockout',
-      code: 'would-lock-out',
-      name: server.name,
-      cause: refusalWords(client, rule),
-      evidence: [
-        `that client is connected now, and ${own.isAccessUnloaded ? 'PostgreSQL has not loaded the file yet' : 'cannot connect again'}`,
-      ],
-      remedy: advice`${admit(server, client, rule)}. Then: ${inCase(act('reload', server.name))}`,
-    }));
+  const refused = refusedClients(own)(own);
+  const withoutRule = refused.flatMap(({client, rule}) => (rule === undefined ? client : []));
+  return refused.slice(0, 1).map(({client, rule}) => ({
+    kind: 'lockout',
+    code: 'would-lock-out',
+    name: server.name,
+    cause: refusalWords(client, rule),
+    evidence: [
+      `that client is connected now, and ${own.isAccessUnloaded ? 'PostgreSQL has not loaded the file yet' : 'cannot connect again'}`,
+    ],
+    remedy: advice`${admit(server, withoutRule, rule)}. Then: ${inCase(act('reload', server.name))}`,
+  }));
 }
 
 /**
@@ -67,7 +67,7 @@ export function accessFlaws(
   return flaw(
     refusalWords(client, rule),
     [`that client is connected to ${primary.name}`],
-    admit(standby, client, rule),
+    admit(standby, [client], rule),
   );
 }
 
@@ -83,20 +83,23 @@ function refusalWords({user, database, address}: Client, rule: AccessRule | unde
   return `${placeWords(rule)} asks ${who} for a password (${rule.method}) that the role does not have`;
 }
 
-/** The narrowest rule that lets a client in again. Who has no password needs a decision of a person. */
-function admit(server: Server, client: Client, rule: AccessRule | undefined): Remedy {
-  const {user, database, address, password} = client;
+/** The narrowest rules that let clients in again, unless `rule` is in their way. Who has no password needs a decision of a person. */
+function admit(server: Server, clients: readonly Client[], rule: AccessRule | undefined): Remedy {
   if (rule !== undefined)
     return advice`Correct that line. If it is not needed, disable it, ${inCase(disableLine(server, rule))}`;
   const file = server.setup.server?.accessFile ?? '';
-  const isSocket = address === 'local';
-  if ((password === 'none' && !isSocket) || /["\\]/.test(user + database)) return `Add a rule for it to ${file}`;
-  const line = ruleText({
-    ...{file, line: 1, type: isSocket ? 'local' : 'host', databases: [database], users: [user], options: []},
-    address: `${address}/${address.includes(':') ? 128 : 32}`,
-    method: password === 'none' ? 'peer' : password === 'md5' ? 'md5' : 'scram-sha-256',
+  // In pg_hba.conf another name could mean more than this role or database.
+  const isPlain = (name: string) => /^(?!(all|same(user|role|group))$)[\w.-]+$/.test(name);
+  const isClear = ({user, database, address, password}: Client) =>
+    isPlain(user) && isPlain(database) && (password !== 'none' || address === 'local');
+  if (clients.length > mostRules || !clients.every(isClear)) return `Put the rules for its clients back into ${file}`;
+  const lines = clients.map(({user, database, address, password, isEncrypted}) => {
+    const method = password === 'none' ? 'peer' : password === 'md5' ? 'md5' : 'scram-sha-256';
+    if (address === 'local') return `local ${database} ${user} ${method}`;
+    return `${isEncrypted ? 'hostssl' : 'host'} ${database} ${user} ${address}/${address.includes(':') ? 128 : 32} ${method}`;
   });
-  return advice`If that client should still connect, add a rule, ${inCase(inFiles(server, ['sed', '-i', `1i ${line}`, file]))}`;
+  const edits = [...new Set(lines)].flatMap(line => ['-e', `1i ${line}`]);
+  return advice`If that is not intended, let it in again, ${inCase(inFiles(server, ['sed', '-i', ...edits, file]))}`;
 }
 
 /** Each rule goes behind those that precede it on the primary, so that it lets in no more than it does there. */

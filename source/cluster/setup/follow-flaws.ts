@@ -1,7 +1,7 @@
 import type {Evidence, NodeEvidence} from '../evidence.ts';
-import {execCommand} from '../exec-command.ts';
+import {execCommand, psqlCommand} from '../exec-command.ts';
 import {reasonIn} from '../log-reasons.ts';
-import {act, advice, inCase, onHost} from '../remedy.ts';
+import {act, advice, onHost, type Remedy} from '../remedy.ts';
 import {requiredParameters} from './compared-parameters.ts';
 import {type Flaw, inFiles, nextValue, type Server, setParameters} from './flaw.ts';
 import {startFlaw} from './start-flaws.ts';
@@ -90,7 +90,10 @@ export function refusedReplication(
     known?.reason.code === 'R43' && isAlone
       ? ownPassword
       : (known?.reason.remedy(standby, primary, known.found, evidence) ??
-        advice`Let the role pgautofailover_replicator log in to ${primary} again. If a file has changed: ${inCase(act('reload', primary))}`);
+        otherRefusal(
+          said,
+          evidence.nodes.find(({name}) => name === primary),
+        ));
   return [
     {
       kind: 'login',
@@ -101,4 +104,12 @@ export function refusedReplication(
       remedy,
     },
   ];
+}
+
+/** The commit must not wait for a standby, which may be unable to connect before it. */
+function otherRefusal(said: string, primary: NodeEvidence | undefined): Remedy {
+  if (primary === undefined || !/not permitted to log in|replication role|WAL sender/.test(said))
+    return 'Correct what this message names, before its connection ends';
+  const statements = ['set synchronous_commit = local', 'alter role pgautofailover_replicator login replication'];
+  return advice`Give the role its rights again, ${onHost(primary.host?.name, psqlCommand(primary, statements))}`;
 }

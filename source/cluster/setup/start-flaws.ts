@@ -8,6 +8,8 @@ import type {BadFile, FileFault, Place} from './setup-reading.ts';
 /** What the cluster asks of each of its nodes, because each may become the primary. */
 export type Demands = {standbys: number; slots: number; hasLogicalSlots: boolean};
 
+const shortestTimeoutMs = 100;
+
 /** Why PostgreSQL would not start with the files that it has. `demands` is absent for the monitor. */
 export function startFlaws(server: Server, demands: Demands | undefined): readonly Flaw[] {
   return [
@@ -102,7 +104,14 @@ function fileRemedy(server: Server, {need, path, fault}: BadFile): Remedy {
   }
   if (need === 'tablespace') return `Mount it again. Do not create it empty: the data of its tables is in it`;
   const place = running?.parameters[need]?.place;
-  const repair = need.endsWith('_libraries') ? 'Install the library in the image' : 'Put the right one there';
+  const isFolder = /_director/.test(need);
+  const repair = need.endsWith('_libraries')
+    ? 'Install the library in the image'
+    : isFolder
+      ? 'Create the folder'
+      : need.endsWith('_file')
+        ? 'Put the right file there'
+        : 'Choose another value';
   return place === undefined
     ? `${repair}, or correct ${need}`
     : advice`${repair}, or correct ${placeWords(place)}. If that line is not needed, disable it, ${inCase(disableLine(server, place))}`;
@@ -138,6 +147,11 @@ function impossibleValues(server: Server, demands: Demands | undefined): readonl
       text('ssl') === 'on' && newest !== '' && oldest > newest,
       'which leaves no version of TLS',
     ],
+    [
+      ['statement_timeout'],
+      count('statement_timeout') > 0 && count('statement_timeout') < shortestTimeoutMs,
+      'which counts in milliseconds and ends the statements of pg_autoctl',
+    ],
     [['data_directory'], changes('data_directory'), 'but its data is elsewhere'],
     [['wal_level'], text('wal_level') === 'minimal' && count('max_wal_senders') > 0, 'which rules out replication'],
     ...(demands === undefined ? [] : demanded(demands, text, count)),
@@ -154,7 +168,7 @@ function impossibleValues(server: Server, demands: Demands | undefined): readonl
     const cause = `${name} is ${name === 'shared_buffers' ? size(buffers) : text(name)}, ${why}`;
     return place === undefined
       ? [startFlaw(server, cause, `Set ${name} again`)]
-      : [startFlaw(server, `${placeWords(place)}: ${cause}`, correctLine(server, place))];
+      : [{...startFlaw(server, `${placeWords(place)}: ${cause}`, correctLine(server, place)), parameter: name}];
   });
 }
 

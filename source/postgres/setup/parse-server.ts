@@ -44,8 +44,8 @@ function parseParameter(row: Row): Parameter {
   const [file, line] = [text(row.file), number(row.line)];
   const isComputed = row.source === 'override' || row.source === 'environment variable';
   const next = file !== undefined ? value(row.written) : isComputed ? now : value(row.default);
-  // The session, its role and its database can have values of their own.
-  const isOfServer = [null, 'default', 'configuration file'].some(source => source === row.source);
+  // The role and the database of the session can have values of their own.
+  const isOfServer = [null, 'session', 'default', 'configuration file'].some(source => source === row.source);
   const isUnloaded =
     row.unloaded === true && row.context !== 'postmaster' && isOfServer && now.toLowerCase() !== next.toLowerCase();
   const waitsFor = row.pending === true ? 'restart' : isUnloaded ? 'reload' : undefined;

@@ -41,7 +41,7 @@ select jsonb_build_object('mistakes', jsonb_agg(jsonb_build_object(
 const parametersQuery = `
 select jsonb_build_object('parameters', jsonb_agg(jsonb_build_object(
     'name', coalesce(w.name, lower(s.name)), 'type', s.vartype, 'unit', s.unit, 'source', s.source, 'context', s.context,
-    'now', ${shown('coalesce(s.setting, current_setting(w.name, true))')},
+    'now', ${shown("coalesce(case when s.source = 'session' then s.reset_val end, s.setting, current_setting(w.name, true))")},
     'written', ${shown('w.setting')}, 'default', ${shown('s.boot_val')},
     'file', w.sourcefile, 'line', w.sourceline, 'pending', s.pending_restart, 'unloaded', ${isUnloaded('w.sourcefile')})))
   from pg_settings s full join (${written}) w on w.name = lower(s.name)
@@ -92,6 +92,8 @@ const asJson = (query: string) => `select '${setupMark} server ' || (${oneLine(q
 
 /** psql's input for all that a running server knows about its setup. */
 export const setupStatements = [
+  // With options of the connection, pg_settings would not show the values that the server has.
+  "set statement_timeout = 2000; set lock_timeout = 1000; set search_path = pg_catalog; set lc_messages = 'C';",
   ...[mistakesQuery, parametersQuery, accessQuery, serverQuery].map(asJson),
   `select 'libraries ' || setting from pg_config where name = 'PKGLIBDIR';`,
   `${oneLine(neededFilesQuery)};`,

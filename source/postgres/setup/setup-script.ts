@@ -71,7 +71,7 @@ ${findServingServer}
 export PGPORT="$(sed -n 4p "$pid")" PGCLIENTENCODING=SQL_ASCII PGOPTIONS="$PGOPTIONS -c search_path=pg_catalog -c lc_messages=C"
 ask() { psql -X -q -A -t -w -d postgres; }
 openssl=$(command -v openssl) asks= databases=
-printf '%s\\n' ${word(setupStatements)} | ask | {
+printf '%s\\n' ${word(setupStatements)} | (PGOPTIONS=; ask) | {
   while read -r word rest; do
     case $word in
       ${setupMark}) printf '%s %s\\n' "$word" "$rest" ;;

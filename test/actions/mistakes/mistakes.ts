@@ -275,7 +275,13 @@ export const mistakes: readonly Mistake[] = [
     title: 'a timeout is given in seconds, and counts in milliseconds',
     on: 'all',
     shell: alter('statement_timeout = 1'),
-    cause: /statement_timeout .* not (yet )?in effect/,
+    cause: /statement_timeout is 1, which counts in milliseconds/,
+  },
+  {
+    title: 'the search path is changed everywhere, without a reload',
+    on: 'all',
+    shell: alter('search_path = nowhere'),
+    cause: /search_path was changed on \w+ and is not in effect/,
     advice: 'hint',
   },
   {

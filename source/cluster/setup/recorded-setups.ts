@@ -1,0 +1,27 @@
+import {gatherEvidence} from '../evidence.ts';
+import {groupsOf} from '../group.ts';
+import type {Sample} from '../sample.ts';
+import type {Snapshot} from '../snapshot.ts';
+import {flawsOf, monitorFlaws} from './flaws.ts';
+import type {SetupReading} from './setup-reading.ts';
+
+/** Parameters, rules and libraries are most of a snapshot. While there is no flaw, the verdict is the same without them, so a recording leaves them out. */
+export function withShortSetups(snapshot: Snapshot, now: number): Snapshot {
+  const evidence = gatherEvidence(snapshot, now);
+  const flaws = [...monitorFlaws(evidence), ...groupsOf(evidence).flatMap(group => flawsOf(evidence, group))];
+  if (flaws.length > 0) return snapshot;
+  const hosts = snapshot.hosts.map(({nodeSetup, monitorSetup, ...host}) => ({
+    ...host,
+    ...(nodeSetup && {nodeSetup: shortened(nodeSetup)}),
+    ...(monitorSetup && {monitorSetup: shortened(monitorSetup)}),
+  }));
+  return {...snapshot, hosts};
+}
+
+function shortened(sample: Sample<SetupReading>): Sample<SetupReading> {
+  if ('error' in sample) return sample;
+  const {libraries: _libraries, server, ...files} = sample.value;
+  if (server === undefined) return sample;
+  const {access: _access, ...rest} = server;
+  return {...sample, value: {...files, server: {...rest, parameters: {}}}};
+}

@@ -1,0 +1,276 @@
+import {describe, expect, test} from 'vitest';
+import {containerRestart} from '../../source/actions/container-restart.ts';
+import {failover} from '../../source/actions/failover.ts';
+import {promotion} from '../../source/actions/promotion.ts';
+import {reclone} from '../../source/actions/reclone.ts';
+import {reload} from '../../source/actions/reload.ts';
+import {restart} from '../../source/actions/restart.ts';
+import {rollingRestart} from '../../source/actions/rolling-restart.ts';
+import {switchover} from '../../source/actions/switchover.ts';
+import {assess} from '../../source/cluster/assess.ts';
+import {bad} from '../../source/cluster/problem.ts';
+import {decidingRules} from '../../source/cluster/setup/access-rules.ts';
+import {withShortSetups} from '../../source/cluster/setup/recorded-setups.ts';
+import type {Certificate, Client} from '../../source/cluster/setup/setup-reading.ts';
+import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
+import {type Changes, checksOf, cluster} from '../actions/situation.ts';
+import {accessRules, data, parameter, type SetupChanges, setupReading} from '../snapshots/setup.ts';
+import {at, container, postgresReading} from '../snapshots/snapshot.ts';
+
+type Setups = {[id: number]: SetupChanges};
+
+const sampleOf = (changes: SetupChanges | undefined, startedAt = at - 86_400_000) => ({
+  value: setupReading(startedAt, changes),
+  at,
+  source: 'the test',
+});
+
+/** The healthy cluster of three whose servers are set up like this. */
+function setUp(setups: Setups, {hosts = {}, ...changes}: Changes = {}): Snapshot {
+  const all = [1, 2, 3].map(id => [id, {nodeSetup: sampleOf(setups[id]), ...hosts[id]}] as const);
+  return cluster({...changes, hosts: Object.fromEntries(all)});
+}
+
+const everywhere = (changes: SetupChanges): Setups => ({1: changes, 2: changes, 3: changes});
+const access = (...lines: readonly string[]): SetupChanges => ({server: {access: accessRules(...lines)}});
+const connections = (now: string, next = now): SetupChanges => ({
+  server: {parameters: {max_connections: parameter(now, next, now === next ? undefined : 'restart')}},
+});
+const warnings = (of: Snapshot) => assess(of, at).findings.filter(({severity}) => severity !== 'info');
+const finding = (of: Snapshot, code: string) => assess(of, at).findings.find(each => each.code === code);
+
+const typo: SetupChanges = {
+  refusal: ['invalid value for parameter "work_mem": "16megs"'],
+  server: {mistakes: [{file: `${data}/postgresql.conf`, line: 9, parameter: 'work_mem', error: 'not applied'}]},
+};
+const shop: Client = {user: 'shop', database: 'shop', address: '10.0.9.7', isEncrypted: true, password: 'scram'};
+
+describe('a standby that would not start again', () => {
+  const flawed = setUp({2: typo});
+
+  test('does not count as a reserve, while writes work', () => {
+    expect(assess(flawed, at).verdict).toMatchObject({level: 'degraded', writable: true, toleratesFailures: 0});
+    expect(warnings(flawed)).toMatchObject([{code: 'would-not-start', node: 'pg_node2'}]);
+  });
+
+  test('refuses whatever restarts it, and nothing else', () => {
+    for (const kind of [switchover, failover, rollingRestart])
+      expect(checksOf(kind, {}, flawed).failed).toEqual(['setup-start-pg_node2']);
+    expect(checksOf(promotion, {node: 'pg_node3'}, flawed).failed).toEqual(['setup-start-pg_node2']);
+    for (const kind of [restart, containerRestart]) {
+      const failed = ['pg_node1', 'pg_node2', 'pg_node3'].map(node => checksOf(kind, {node}, flawed).failed.length);
+      expect(failed).toEqual([1, 1, 0]);
+    }
+    expect(checksOf(reload, {node: 'pg_node2'}, flawed)).toEqual({failed: [], warned: ['setup-files']});
+  });
+
+  test('gets a command that works while its container does not run', () => {
+    const containers = {value: [container('pg_node2', {state: 'restarting'})], at, source: 'docker'};
+    expect(finding(setUp({2: typo}, {hosts: {2: {containers}}}), 'would-not-start')).toMatchObject({
+      title: expect.stringContaining('pg_node2 does not start: line 9 of postgresql.conf'),
+      remedy: expect.stringContaining('docker run --rm -u 999 --volumes-from pg_node2 --entrypoint sed'),
+    });
+  });
+});
+
+test('a recording keeps the rules and parameters only while there is a flaw', () => {
+  const [sound, flawed] = [setUp({}), setUp({2: connections('50')})];
+  expect(JSON.stringify(withShortSetups(sound, at).hosts.map(({nodeSetup}) => nodeSetup))).not.toMatch(
+    /max_connections|scram/,
+  );
+  expect(assess(withShortSetups(sound, at), at).verdict).toEqual(assess(sound, at).verdict);
+  expect(withShortSetups(flawed, at)).toBe(flawed);
+});
+
+test('a wrong file of the primary does not hold up a failover, but a copy of it', () => {
+  expect(checksOf(failover, {}, setUp({1: typo})).failed).toEqual([]);
+  expect(checksOf(reclone, {node: 'pg_node2'}, setUp({1: typo})).failed).toContain('setup-copy-pg_node1');
+});
+
+test('a monitor that would not start again is not restarted', () => {
+  const flawed = setUp({}, {hosts: {3: {monitorSetup: sampleOf(typo)}}});
+  expect(warnings(flawed)[0]?.title).toMatch(/^PostgreSQL of the monitor would not start again/);
+  expect(checksOf(containerRestart, {node: 'pg_monitor'}, flawed).failed).toHaveLength(1);
+});
+
+test('files that could not be read give a warning, and no check that passes for them', () => {
+  const nodeSetup = {error: bad('timeout', 'vm2 does not answer').problem, at, source: 'the test'};
+  const checks = checksOf(switchover, {}, setUp({}, {hosts: {2: {nodeSetup}}}));
+  expect(checks).toMatchObject({failed: [], warned: expect.arrayContaining(['setup-unknown-pg_node2'])});
+});
+
+test('what a server has reported before its last start does not count', () => {
+  const hosts = {2: {nodeSetup: sampleOf(connections('50'), at - 2 * 86_400_000)}};
+  expect(warnings(setUp({}, {hosts}))).toEqual([]);
+});
+
+describe('max_connections', () => {
+  const paused: Partial<HostSnapshot> = {
+    postgres: {value: postgresReading(2, {replayPaused: true}), at, source: 'psql'},
+  };
+
+  test('that is higher on the primary explains the paused replay, and nobody is advised to resume it', () => {
+    const found = warnings(setUp({1: connections('150'), 3: connections('150')}, {hosts: {2: paused}}));
+    expect(found).toMatchObject([{node: 'pg_node2', remedy: expect.stringMatching(/= 150.*:restart pg_node2$/)}]);
+  });
+
+  test('that is raised in the files of a paused standby needs its restart, which a rolling restart does first', () => {
+    const raised = setUp({...everywhere(connections('150')), 2: connections('100', '150')}, {hosts: {2: paused}});
+    expect(warnings(raised)).toMatchObject([{code: 'replay-paused', moves: [{action: 'restart'}]}]);
+    expect(checksOf(switchover, {}, raised).failed).toEqual(['setup-clients-pg_node2']);
+    expect(checksOf(restart, {node: 'pg_node2'}, raised).failed).toEqual([]);
+    expect(checksOf(rollingRestart, {}, raised).failed).toEqual([]);
+  });
+
+  test('that is raised on every node waits for a rolling restart, and is no warning', () => {
+    const raised = setUp(everywhere(connections('100', '200')));
+    expect(assess(raised, at).verdict.level).toBe('healthy');
+    expect(finding(raised, 'not-in-effect')).toMatchObject({
+      evidence: ['pg_node1, pg_node2, pg_node3: max_connections is 100, and 200 after a restart'],
+      remedy: expect.stringContaining(':rolling-restart'),
+    });
+    expect(checksOf(rollingRestart, {}, raised).failed).toEqual([]);
+  });
+
+  test('that is lowered on every node at once refuses a rolling restart', () => {
+    const lowered = setUp(everywhere(connections('100', '50')));
+    expect(checksOf(rollingRestart, {}, lowered).failed).toEqual(['setup-start-pg_node2', 'setup-start-pg_node3']);
+  });
+
+  test('may be higher on a standby that is never promoted', () => {
+    expect(warnings(setUp({3: connections('500')}, {nodes: {3: {candidatePriority: 0}}}))).toEqual([]);
+  });
+});
+
+describe('the rules of access', () => {
+  const ofPrimary = ['host all intern 10.0.9.0/24 reject', 'host shop all 10.0.0.0/16 scram-sha-256'];
+  const withStandby = (...lines: readonly string[]) =>
+    setUp({...everywhere(access(...ofPrimary)), 2: access(...lines)});
+
+  test.each([
+    ['10.0.0.5', 'host all all 10.0.0.0/29 md5', 1],
+    ['10.0.0.8', 'host all all 10.0.0.0/29 md5', 0],
+    ['fd00::1:5', 'host all all fd00::/64 md5', 1],
+    ['fd00::1:5', 'host all all 0.0.0.0/0 md5', 0],
+    ['10.0.0.5', 'hostnossl all all all md5', 0],
+    ['10.0.0.5', 'host replication all all md5', 0],
+    ['10.0.0.5', 'host sameuser +staff samenet md5', 1],
+    ['local', 'host all all all md5', 0],
+  ])('for a login from %s and the rule "%s", %i can decide', (address, rule, count) => {
+    expect(decidingRules(accessRules(rule), {...shop, address})).toHaveLength(count);
+  });
+
+  test('of a standby may be written otherwise, wider, and differ for the loopback', () => {
+    expect(warnings(withStandby('host all all 127.0.0.1/32 reject', 'host all all 10.0.0.0/8 md5'))).toEqual([]);
+  });
+
+  test('that a standby lacks are put behind those that restrict them on the primary', () => {
+    const lacking = withStandby('local all all trust', 'host all intern 10.0.9.0/24 reject', 'local shop all peer');
+    expect(warnings(lacking)[0]?.remedy).toContain("sed -i -e '2a host shop all 10.0.0.0/16 scram-sha-256'");
+    expect(checksOf(promotion, {node: 'pg_node2'}, lacking).failed).toEqual(['setup-clients-pg_node2']);
+    expect(checksOf(promotion, {node: 'pg_node3'}, lacking).failed).toEqual([]);
+    expect(checksOf(restart, {node: 'pg_node2'}, lacking).failed).toEqual([]);
+  });
+
+  test.each([
+    ['a smaller network', 'host shop all 10.0.0.0/24 scram-sha-256'],
+    ['TLS only', 'hostssl shop all 10.0.0.0/16 scram-sha-256'],
+    ['another method', 'host shop all 10.0.0.0/16 ldap'],
+  ])('differ with %s', (_what, rule) => {
+    expect(warnings(withStandby(rule))).toMatchObject([{code: 'differs-from-primary', node: 'pg_node2'}]);
+  });
+
+  test('differ where a standby rejects one role in all databases first', () => {
+    const [found] = warnings(withStandby('host all shop 10.0.3.0/24 reject', ...ofPrimary));
+    expect(found?.title).toContain('line 1 of pg_hba.conf is only there');
+  });
+
+  test('are not widened for a role whose name is a keyword', () => {
+    const server = {clients: [{...shop, user: 'all'}], access: accessRules('local all all trust')};
+    expect(warnings(setUp(everywhere({server})))[0]).toMatchObject({
+      code: 'would-lock-out',
+      moves: [{action: 'reload'}],
+    });
+  });
+
+  test('stay text in the command, whatever a database is called', () => {
+    const hostile = setUp({1: access(`host x';reboot;' all all md5`), 2: access('local all all trust')});
+    expect(warnings(hostile)[0]?.remedy).toContain(`-e '1i host x'\\'';reboot;'\\'' all all md5'`);
+  });
+
+  test('that ask for a password which the role of pg_autoctl does not have refuse a reload', () => {
+    const clients: readonly Client[] = [{...shop, user: 'postgres', address: 'local', password: 'none'}];
+    const closed = setUp({
+      3: {server: {clients, access: accessRules('local all all md5', 'host all,replication all all md5')}},
+    });
+    expect(checksOf(reload, {node: 'pg_node3'}, closed).failed).toEqual(['setup-lockout-pg_node3']);
+  });
+
+  test('that the primary has not loaded yet are not tried out by a switchover', () => {
+    expect(checksOf(switchover, {}, setUp({1: {server: {isAccessUnloaded: true}}})).failed).toEqual(['setup-loaded']);
+  });
+});
+
+describe('beside a primary whose certificate an authority has signed', () => {
+  const signed = (id: number): Certificate => ({
+    issuer: 'CN=ca',
+    isSelfSigned: false,
+    expiresAt: at + 1e10,
+    names: [`10.0.0.1${id}`],
+  });
+
+  test.each([
+    [{}, undefined],
+    [{isSelfSigned: true}, 'is signed by no authority'],
+    [{expiresAt: at - 1}, 'has expired'],
+    [{names: ['10.0.0.11']}, 'is not valid for 10.0.0.12'],
+  ])('a standby with %o', (more, fault) => {
+    const [found] = warnings(setUp({1: {certificate: signed(1)}, 2: {certificate: {...signed(2), ...more}}}));
+    expect(/its certificate (.*), so/.exec(found?.title ?? '')?.[1]).toBe(fault);
+  });
+});
+
+test('the library of an extension is missed on a standby only where the primary has it', () => {
+  const lacking: SetupChanges = {badFiles: [{need: 'function', path: '$libdir/vector', fault: 'missing'}]};
+  expect(warnings(setUp({1: {libraries: ['vector']}, 2: lacking}))[0]?.title).toContain('lacks the library vector');
+  expect(warnings(setUp({1: {libraries: ['plpgsql']}, 2: lacking}))).toEqual([]);
+});
+
+test('a refused login of replication blames the role only when no standby is let in', () => {
+  const refused = {replicationRefusal: 'password authentication failed for user "pgautofailover_replicator"'};
+  expect(warnings(setUp({2: refused, 3: refused}))[0]).toMatchObject({code: 'R43', moves: [{host: 'vm1'}]});
+  expect(warnings(setUp({2: refused}))[0]?.remedy).toMatch(/^Give it the password that the other standbys use/);
+});
+
+describe('hints for a cluster that works', () => {
+  const inNetwork = (network: string): Partial<HostSnapshot> => {
+    const making = {command: 'run', dataDirectory: data, network} as const;
+    return {containers: {value: [container('pg_node1', {making})], at, source: 'docker'}};
+  };
+  const trusting = ['host all all 127.0.0.1/32 trust', 'host all,replication all all scram-sha-256'];
+
+  test('leave the verdict healthy', () => {
+    const server = {access: accessRules(...trusting), databases: [{name: 'shop', encoding: 'SQL_ASCII'}]};
+    const {verdict, findings} = assess(
+      setUp({1: {sharedMemoryBytes: 2 ** 26, server}}, {hosts: {1: inNetwork('host')}}),
+      at,
+    );
+    expect(verdict.level).toBe('healthy');
+    expect(findings.map(({code}) => code)).toEqual(['R19', 'loopback-trust', 'sql-ascii', 'small-shared-memory']);
+  });
+
+  test('leave out a loopback that is the container’s own, and a rule that an earlier one hides', () => {
+    expect(
+      finding(setUp({1: access(...trusting)}, {hosts: {1: inNetwork('bridge')}}), 'loopback-trust'),
+    ).toBeUndefined();
+    const hidden = setUp({1: access(...trusting.toReversed())}, {hosts: {1: inNetwork('host')}});
+    expect(finding(hidden, 'loopback-trust')).toBeUndefined();
+  });
+
+  test('about the encoding end when the databases of the application are in UTF8', () => {
+    const defaultEncoding = 'SQL_ASCII';
+    expect(finding(setUp({1: {server: {defaultEncoding}}}), 'sql-ascii')?.title).toMatch(/^a new database/);
+    const databases = [{name: 'shop', encoding: 'UTF8'}];
+    expect(finding(setUp({1: {server: {defaultEncoding, databases}}}), 'sql-ascii')).toBeUndefined();
+  });
+});

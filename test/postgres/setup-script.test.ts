@@ -1,0 +1,23 @@
+import {expect, test} from 'vitest';
+import {
+  librariesStatement,
+  replicationLogin,
+  setupStatements,
+  stampQuery,
+} from '../../source/postgres/setup/setup-queries.ts';
+import {setupLines} from '../../source/postgres/setup/setup-script.ts';
+
+test('the statements about the setup read catalogs, and never a table of an application', () => {
+  const sql = [stampQuery, setupStatements, librariesStatement, replicationLogin].join('\n');
+  const relations = [...sql.matchAll(/(?<!epoch )\b(?:from|join) ([a-z_.]+)/g)].map(([, name = '']) => name);
+  expect(relations.length).toBeGreaterThan(15);
+  expect(relations.filter(name => !/^(pg_\w+|unnest|next)$/.test(name))).toEqual([]);
+  expect(sql).not.toMatch(/\b(insert|update|delete|alter|create|drop|lock|pg_reload_conf)\b/i);
+});
+
+test('the script about the setup starts no program that changes something, and writes no file', () => {
+  const withoutStatements = setupLines.replaceAll(/'(?:select|set) (?:[^']|'\\'')*'/g, 'SQL');
+  expect(withoutStatements).toContain('-C port');
+  expect(withoutStatements).not.toMatch(/\b(?:rm|mv|cp|ln|tee|touch|mkdir|chmod|chown|kill|pg_ctl|sed -i)\s/);
+  expect(withoutStatements.replaceAll(/\d?>\s*(?:\/dev\/null|&\d)/g, '')).not.toMatch(/>/);
+});
