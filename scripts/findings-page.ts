@@ -19,15 +19,17 @@ const introduction = `<!-- Written by scripts/findings-page.ts from source/clust
 
 ## The verdict
 
-The first line of the console, and of \`pgaf status\`, says whether the application can write.
+The first line of the console, and of \`pgaf status\`, says whether the application can write: \`can write\`, \`NO WRITES\` or
+\`writes ?\`. \`back in ~35 s\` follows if writes return without your help, and \`until repaired\` if they do not.
+[Can the application write?](writes.md) says how pgaf finds out.
 
 | level | meaning | what to do |
 |---|---|---|
 | healthy | Writes work, and the cluster survives the loss of any one node. | nothing |
-| degraded | Writes work. Something reduces the safety: the line says what, and which loss would stop writes. | follow the first finding, today |
+| degraded | Writes work. Something reduces the safety: the line says what, and which loss would stop writes. With \`writes ?\`, some writes fail or wait. | follow the first finding, today |
 | changing | A change is under way, such as a switchover or a failover. The line says since when, and what it waits for. | wait |
 | blocked | The primary runs, and commits wait, because no standby acknowledges them. | follow the first finding, now |
-| down | No node accepts writes, or two do. | follow the first finding, now |
+| down | No node accepts writes, or two do. Or the primary refuses the application, or keeps it waiting for a lock. | follow the first finding, now |
 | unknown | pgaf cannot see enough to say whether writes work. The cluster may be healthy. | repair what pgaf cannot reach |
 
 \`!!\` marks a finding that stops writes or soon will, \`!\` one that needs work, \`·\` one that is good to know.

@@ -1,4 +1,5 @@
 import type {Assessment, Finding, Found, NodeAssessment, Verdict} from './assessment.ts';
+import {unexplainedFindings} from './causes/unexplained-findings.ts';
 import {gatherEvidence, type NodeEvidence} from './evidence.ts';
 import {findingsOf} from './findings.ts';
 import {replicationLag, replicationRow, timelineOf} from './lag.ts';
@@ -40,15 +41,9 @@ export function* assessInSteps(snapshot: Snapshot, now: number): Steps<Assessmen
   const reachable = withoutGoneMachine(evidence);
   const findings = found.map(each => written({...each, remedy: typed(typable(reachable(each.remedy)))}));
   yield;
-  return orNothingCreated(
-    snapshot,
-    {
-      verdict: plainVerdict(verdictOf(evidence, situations, findings)),
-      nodes,
-      findings,
-    },
-    now,
-  );
+  const verdict = plainVerdict(verdictOf(evidence, situations, findings));
+  const unexplained = unexplainedFindings(verdict, findings).map(written);
+  return orNothingCreated(snapshot, {verdict, nodes, findings: [...unexplained, ...findings]}, now);
 }
 
 /** In a formation of several groups the nodes of one stand together; else they stay as they are, as those in the configuration do. */

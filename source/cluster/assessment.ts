@@ -75,6 +75,8 @@ export type Finding = {
   node: string | null;
   /** In a formation of several groups: the one that it is about, where it is about one. */
   group?: number;
+  /** It keeps the application from writing, although a node may accept writes: all of its writes, or some. */
+  stops?: 'all' | 'some';
   title: string;
   evidence: readonly string[];
   /** What to do, as a person reads it. */

@@ -26,6 +26,7 @@ function isStandbyWithoutKeeper({container, postgres, rowCurrent, reportAge}: No
 
 /** The same for several nodes, as one list. */
 export function bringAllBack(evidence: Evidence, nodes: readonly GroupNode[]): Remedy {
+  if (nodes.length === 0) return 'see which standby is missing: `pgaf triage`';
   return joined(waysBack(evidence, nodes), '; ');
 }
 

@@ -26,8 +26,12 @@ export function withTrend(
       filesystem.freeBytes - (recent.at(-1)?.freeBytes ?? filesystem.freeBytes) > filesystem.totalBytes / 100;
     return {...filesystem, trend: [...(made ? [] : recent), {at: after.at, freeBytes: filesystem.freeBytes}]};
   });
-  const {memory} = after.value;
-  const checks = memory === undefined ? {} : {memory: withKills(latest(before)?.value.memory, memory, after.at)};
+  const {memory, containerMemory: own} = after.value;
+  const last = latest(before)?.value;
+  const checks = {
+    ...(memory === undefined ? {} : {memory: withKills(last?.memory, memory, after.at)}),
+    ...(own === undefined ? {} : {containerMemory: withKills(last?.containerMemory, own, after.at)}),
+  };
   return {...after, value: {...after.value, filesystems, ...checks}};
 }
 

@@ -1,3 +1,4 @@
+import {applicationFindings} from './application/application-findings.ts';
 import type {Found, Severity} from './assessment.ts';
 import {backupFindings} from './backup-findings.ts';
 import {noReportFindings} from './causes/no-reports.ts';
@@ -34,6 +35,7 @@ const rules: readonly Rule[] = [
   ofGroups(electionFindings),
   monitorFindings,
   ofNodes(diskFindings),
+  ofGroups(applicationFindings),
   ofNodes(machineFindings),
   ofNodes(slotFindings),
   ofNodes(serverFindings),
@@ -60,12 +62,19 @@ export function* findingsOf(evidence: Evidence, situations: readonly Situation[]
     yield;
   }
   const isCalm = found.every(({severity}) => severity === 'info');
+  // Clients that refuse a certificate say more than its date.
+  const isNew = ({code, node}: Found) =>
+    code !== 'certificate-expires' || !found.some(each => each.code === code && each.node === node);
   const standing = [
-    ...withGroups([...standingFindings(evidence, isCalm), ...setupFindings(evidence, isCalm)], situations),
+    ...withGroups(
+      [...standingFindings(evidence, isCalm).filter(isNew), ...setupFindings(evidence, isCalm)],
+      situations,
+    ),
     ...backupFindings(evidence),
   ];
   const later = consequences(evidence);
-  const place = ({severity, code}: Found) => rank[severity] + (later.includes(code) ? 0.5 : 0);
+  const place = ({severity, code, stops}: Found) =>
+    rank[severity] - (stops === 'some' ? 0.25 : 0) + (later.includes(code) ? 0.5 : 0);
   return withReasons(evidence, situations, [...found, ...standing]).toSorted((a, b) => place(a) - place(b));
 }
 

@@ -58,6 +58,8 @@ function nodeContainer(evidence: Evidence, situations: readonly Situation[], hos
   }
   // Until it is known what is silent, nothing is blamed.
   if (problem === undefined || node.silent === 'unknown') return [];
+  // It has a finding of its own.
+  if (problem.kind === 'no-free-connection' && situation !== undefined) return [];
   const member = situation?.group.nodes.find(each => each.name === node.name);
   const hasStartFailure = startFailureAmong(errorsOf(evidence, node)?.lines ?? []).length > 0;
   // Each of these causes has a finding of its own.

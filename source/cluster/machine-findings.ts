@@ -28,12 +28,18 @@ export function machineFindings(evidence: Evidence): readonly Found[] {
   });
 }
 
-function memoryFindings(evidence: Evidence, host: HostSnapshot, {memory}: DiskReading, age: number): readonly Found[] {
+function memoryFindings(
+  evidence: Evidence,
+  host: HostSnapshot,
+  {memory, containerMemory}: DiskReading,
+  age: number,
+): readonly Found[] {
   if (memory === undefined) return [];
   const {totalBytes, availableBytes, killedAt} = memory;
   const killedFor = killedAt === undefined ? undefined : (evidence.now - killedAt) / 1000;
   const isLow = availableBytes < totalBytes * littleMemory;
-  const isKilled = killedFor !== undefined && killedFor < toldSeconds;
+  // The machine also counts what is killed at the limit of a container, which has a finding of its own.
+  const isKilled = killedFor !== undefined && killedFor < toldSeconds && containerMemory?.killedAt !== killedAt;
   if (!isLow && !isKilled) return [];
   return [
     {

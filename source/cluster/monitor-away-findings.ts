@@ -119,7 +119,9 @@ function fencingFinding(evidence: Evidence, situations: readonly Situation[], si
       remedy: advice`Bring them back at once, in this order: ${joined(
         state === 'down'
           ? [startMonitor(sight), ...standbys.map(node => inCase(bringBack(node)))]
-          : standbys.map(bringBack),
+          : standbys.length === 0
+            ? ['a standby, and the way to the monitor']
+            : standbys.map(bringBack),
         '; ',
       )}`,
     },

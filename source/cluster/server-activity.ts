@@ -8,8 +8,8 @@ export type ServerActivity = {
   copied?: {sentBytes: number; totalBytes: number};
   /** Connections of clients, and how many there may be; those that PostgreSQL keeps for superusers are left out. */
   connections?: {used: number; allowed: number};
-  /** Statements that wait for a lock and have run for half a minute or longer. */
-  lockWaits?: {count: number; longestSeconds: number};
+  /** Statements that wait for a lock and have run for 5 s or longer; `writers` of them change rows. */
+  lockWaits?: {count: number; longestSeconds: number; writers?: number};
   /** Present when the last attempt to archive WAL has failed. */
   archiveFailure?: {wal: string; agoSeconds: number; sinceSuccessSeconds: number | undefined};
 };

@@ -1,13 +1,13 @@
+import type {ClientsReading} from './application/clients-reading.ts';
+import {literal, servedBy, sqlOn} from './application/served.ts';
 import type {Found} from './assessment.ts';
 import {duration} from './duration.ts';
 import type {Evidence, NodeEvidence} from './evidence.ts';
+import {containerWord} from './exec-command.ts';
 import {readAge} from './facts.ts';
+import {advice, inCase, look} from './remedy.ts';
 import type {ServerActivity} from './server-activity.ts';
 
-/** Parts of the allowed connections from which on it is said. */
-const crowded = 0.95;
-/** From this number on, waiting statements point to the application, not to one slow statement. */
-const manyWaits = 10;
 /** A transaction this old was forgotten. Seconds. */
 const forgottenSeconds = 3600;
 /** PostgreSQL tries again every minute: an older failure was before a restart or a change of roles. Seconds. */
@@ -16,53 +16,20 @@ const retriedSeconds = 180;
 const passingSeconds = 60;
 
 /** PostgreSQL that works, and will not for long, or not for everybody. */
-export function serverFindings({nodes}: Evidence): readonly Found[] {
-  return nodes.flatMap(node => {
+export function serverFindings(evidence: Evidence): readonly Found[] {
+  return evidence.nodes.flatMap(node => {
     const {postgres} = node;
     if (postgres?.activity === undefined) return [];
     const {activity, inRecovery} = postgres;
+    if (inRecovery) return longTransaction(node, activity);
+    const {clients} = servedBy(evidence, node);
+    const failing = archiving(node, activity);
     return [
-      ...connections(node, activity),
-      ...(inRecovery ? [] : [...lockWaits(node, activity), ...archiving(node, activity)]),
+      ...(failing.length > 0 ? failing : stalledArchive(node, clients)),
       ...longTransaction(node, activity),
+      ...forgottenPrepared(node, clients),
     ];
   });
-}
-
-function connections(node: NodeEvidence, {connections: some}: ServerActivity): readonly Found[] {
-  if (some === undefined || some.allowed <= 0 || some.used < some.allowed * crowded) return [];
-  const {used, allowed} = some;
-  return [
-    {
-      code: 'connections',
-      severity: 'warning',
-      node: node.name,
-      title:
-        used >= allowed
-          ? `PostgreSQL of ${node.name} has no free connection: new clients are refused`
-          : `PostgreSQL of ${node.name} has only ${allowed - used} free connections`,
-      evidence: [
-        `${itself(node)}: ${used} of ${allowed} connections are in use`,
-        'the health check of the monitor needs one too',
-      ],
-      remedy: 'Restart the application that opens too many connections. :explain connections shows how to find it',
-    },
-  ];
-}
-
-function lockWaits(node: NodeEvidence, {lockWaits: waits}: ServerActivity): readonly Found[] {
-  if (waits === undefined) return [];
-  const {count, longestSeconds} = waits;
-  return [
-    {
-      code: 'lock-waits',
-      severity: count >= manyWaits ? 'warning' : 'info',
-      node: node.name,
-      title: `${count === 1 ? '1 statement waits' : `${count} statements wait`} for a lock on ${node.name}, the longest for up to ${duration(longestSeconds)}`,
-      evidence: [`${itself(node)}: ${count} in pg_stat_activity with the wait event type Lock`],
-      remedy: 'Find the session that has the lock, and end it if it was forgotten. :explain lock-waits shows how',
-    },
-  ];
 }
 
 function longTransaction(node: NodeEvidence, {oldestTransactionSeconds: age}: ServerActivity): readonly Found[] {
@@ -98,6 +65,41 @@ function archiving(node: NodeEvidence, {archiveFailure: failure}: ServerActivity
       ],
       // `docker logs` has nothing of PostgreSQL's own log.
       remedy: `Repair the archive. The log of PostgreSQL says why it fails: press l on its row, or type \`pgaf logs ${node.name}\`. Do not delete files in pg_wal`,
+    },
+  ];
+}
+
+function forgottenPrepared(node: NodeEvidence, {prepared}: ClientsReading): readonly Found[] {
+  if (prepared === undefined || prepared.seconds < forgottenSeconds) return [];
+  const {name, database, seconds} = prepared;
+  return [
+    {
+      code: 'long-transaction',
+      severity: 'info',
+      node: node.name,
+      title: `a prepared transaction has been open on ${node.name} for ${duration(seconds)}`,
+      evidence: [
+        `${itself(node)}: pg_prepared_xacts shows ${name}`,
+        'it keeps its locks and all deleted rows, also after a restart',
+      ],
+      remedy: advice`If its owner has given it up, roll it back, ${inCase(sqlOn(node, `rollback prepared ${literal(name)}`, database))}`,
+    },
+  ];
+}
+
+function stalledArchive(node: NodeEvidence, {unarchived}: ClientsReading): readonly Found[] {
+  if (unarchived === undefined || unarchived.oldestSeconds < passingSeconds) return [];
+  return [
+    {
+      code: 'archiving-fails',
+      severity: 'warning',
+      node: node.name,
+      title: `WAL is not archived on ${node.name}: the oldest file has waited for ${duration(unarchived.oldestSeconds)}`,
+      evidence: [
+        `${itself(node)}: ${unarchived.files} in pg_wal/archive_status are ready, and no attempt has failed lately`,
+        'PostgreSQL keeps all WAL until it is archived, so the disk fills',
+      ],
+      remedy: advice`See whether archive_command hangs, ${look(node.host?.name, `docker top ${containerWord(node)}`)}. If none runs, check that it is set. Do not delete files in pg_wal`,
     },
   ];
 }

@@ -1,3 +1,5 @@
+import type {LoginAttempt, ProbeFailure} from './application/attempts.ts';
+import type {Party} from './application/clients-reading.ts';
 import type {ClusterTime} from './cluster-time.ts';
 import type {ContainerChecks} from './container-checks.ts';
 import type {Lsn} from './lsn.ts';
@@ -20,6 +22,10 @@ export type Snapshot = {
   refusals?: readonly Refusal[];
   /** When the newest backup on this machine was taken, in milliseconds since 1970; null: there is none. Absent: nobody has looked. */
   newestBackup?: number | null;
+  /** The last login with the address of the application, where the configuration has one. */
+  login?: Sample<LoginAttempt>;
+  /** Only in a console, while its probe fails. */
+  probe?: ProbeFailure;
   /** Absent on a real cluster, which lives by this machine's time. */
   time?: ClusterTime;
 };
@@ -32,6 +38,10 @@ export type ClusterIdentity = {
   environment: string | undefined;
   formation: string;
   readOnly: boolean;
+  /** The role and the database that a bootstrap creates for the application. */
+  application?: Party;
+  /** The configuration has the address of the application. */
+  logsIn?: true;
 };
 
 export type HostSnapshot = {
@@ -213,7 +223,7 @@ export type MonitorMessage = {at: number; text: string};
 /** One look of psql inside a data node's container. */
 export type PostgresReading = {
   inRecovery: boolean;
-  /** `default_transaction_read_only`: on while a promoted standby waits for the old primary's fence. */
+  /** `default_transaction_read_only` of the whole server: on while a promoted standby waits for the old primary's fence. */
   readOnly: boolean;
   timeline: number;
   systemIdentifier: string | undefined;

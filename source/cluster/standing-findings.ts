@@ -32,6 +32,8 @@ type Watched = {
   node: string | null;
   host: HostSnapshot;
   reading: DiskReading;
+  /** From the look at its setup, which follows every change of the file, wherever the configuration names it. */
+  certificate: DiskReading['certificate'];
   isDown: boolean;
   /** Writes stop while its container is created again. */
   isPrimary: boolean;
@@ -51,6 +53,7 @@ function containersOf(evidence: Evidence, host: HostSnapshot): readonly Watched[
             node: node.name,
             host,
             reading: ofNode,
+            certificate: latest(host.nodeSetup)?.value.certificate ?? ofNode.certificate,
             isDown: isDown(host.node?.container),
             isPrimary: node.postgres?.inRecovery === false,
           },
@@ -63,6 +66,7 @@ function containersOf(evidence: Evidence, host: HostSnapshot): readonly Watched[
             node: null,
             host,
             reading: ofMonitor,
+            certificate: latest(host.monitorSetup)?.value.certificate ?? ofMonitor.certificate,
             isDown: isDown(host.monitor?.container),
             isPrimary: false,
           },
@@ -139,9 +143,9 @@ function eventTable({monitor}: Evidence): readonly Found[] {
 }
 
 /** One that pg_autoctl signed itself is checked by nobody. */
-function certificate({now}: Evidence, {name, node, reading}: Watched): readonly Found[] {
-  if (reading.certificate === undefined) return [];
-  const {expiresAt, isSelfSigned} = reading.certificate;
+function certificate({now}: Evidence, {name, node, certificate: shown}: Watched): readonly Found[] {
+  if (shown === undefined) return [];
+  const {expiresAt, isSelfSigned} = shown;
   const left = (expiresAt - now) / 1000;
   if (left > expiry.soon * day) return [];
   return [

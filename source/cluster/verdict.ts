@@ -1,3 +1,4 @@
+import {forApplication} from './application/application-verdict.ts';
 import type {Finding, Level, Verdict} from './assessment.ts';
 import {changeWords, timeWords} from './change.ts';
 import {failoverWords, resumeWords, secondsOfWaiting} from './countdown.ts';
@@ -19,7 +20,8 @@ export const worseFirst: readonly Level[] = ['down', 'blocked', 'unknown', 'chan
 export function verdictOf(evidence: Evidence, situations: readonly Situation[], findings: readonly Finding[]): Verdict {
   const split = situations.find(situation => situation.group.open.length > 1);
   if (split !== undefined) return splitVerdict(split);
-  if (evidence.monitor?.current !== true) return verdictWithoutMonitor(evidence, situations[0]);
+  if (evidence.monitor?.current !== true)
+    return forApplication(verdictWithoutMonitor(evidence, situations[0]), findings);
   if (evidence.monitor.reading.nodes.length === 0) return verdictOfEmptyMonitor(evidence, situations[0]);
   const populated = situations.filter(situation => situation.group.nodes.length > 0);
   const [first, ...others] = populated;
@@ -92,7 +94,7 @@ function groupVerdict(situation: Situation, findings: readonly Finding[], sight:
     group.nodes.every(node => provenNow(node) === false || cannotCommit(node, group));
   const writable = proven || (elsewhere ? null : blocked === undefined && !isOut ? proof : false);
   const resumesInSeconds = writable === true || said.level === 'down' ? undefined : secondsUntilWrites(situation);
-  return {
+  const verdict: Verdict = {
     level: said.level,
     writable,
     summary: said.summary,
@@ -105,6 +107,7 @@ function groupVerdict(situation: Situation, findings: readonly Finding[], sight:
     ...(noWritesSeconds === undefined ? {} : {noWritesSeconds}),
     ...(resumesInSeconds === undefined ? {} : {resumesInSeconds}),
   };
+  return forApplication(verdict, findings);
 }
 
 /** The row of the monitor alone proves nothing of this second while the node's own host is still being asked. */

@@ -25,8 +25,11 @@ export function writeProof(node: NodeEvidence): WriteProof {
   const {row, postgres} = node;
   if (postgres !== undefined) {
     if (postgres.inRecovery) return {writable: false, reason: 'in recovery', source: 'node'};
-    if (postgres.readOnly)
-      return {writable: false, reason: 'still read-only, its promotion has not ended', source: 'node'};
+    if (postgres.readOnly) {
+      const isPromoted = row?.reportedState === 'stop_replication' || row?.assignedState === 'stop_replication';
+      const reason = isPromoted ? 'still read-only, its promotion has not ended' : 'read-only';
+      return {writable: false, reason, source: 'node'};
+    }
     if (row !== undefined && isBeingDemoted(row) && node.rowCurrent) {
       return node.gone === null
         ? {writable: null, reason: 'being replaced, but still accepts writes', source: 'node'}

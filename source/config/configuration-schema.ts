@@ -67,6 +67,18 @@ function cluster() {
       .describe(
         'What pgaf does when the verdict changes while it watches. A list of words: it runs this command on this machine, with the output of `pgaf status --json` on standard input. An address: it posts the same there.',
       ),
+    application: z
+      .strictObject({
+        url: z
+          .strictObject({environment: variableName('DATABASE_URL').describe('Environment variable that holds it.')})
+          .describe(
+            'Where pgaf finds the connection string of the application. Never the string itself: it has a password.',
+          ),
+      })
+      .optional()
+      .describe(
+        'pgaf also logs in from this machine as the application does, and only reads. A failure changes the verdict.',
+      ),
     bell: z.boolean().default(true).describe('false: the console does not ring the bell when the verdict changes.'),
     windowTitle: z
       .boolean()

@@ -33,6 +33,8 @@ export type ClusterConfiguration = {
   /** Actions that change something are refused. */
   readOnly: boolean;
   onChange?: ChangeReceiver;
+  /** pgaf also logs in with the connection string in this environment variable. */
+  application?: {url: {environment: string}};
   /** The console rings the bell of its terminal when the verdict changes. */
   bell?: boolean;
   /** The console shows the verdict in the title of its window. */

@@ -191,6 +191,7 @@ function clusterOf(entry: ClusterEntry, hosts: readonly HostConfiguration[]): Cl
     ...(omits.length === 0 ? {} : {omits}),
     ...(environment === undefined ? {} : {environment}),
     ...(onChange === undefined ? {} : {onChange}),
+    ...(entry.application === undefined ? {} : {application: entry.application}),
   };
 }
 

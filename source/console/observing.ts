@@ -9,6 +9,7 @@ import {noteChanges} from './changes.ts';
 import type {ConsoleContext} from './console-context.ts';
 import {addLag} from './lag-history.ts';
 import {quitAgainMs} from './leaving.ts';
+import {withProbe} from './probe-state.ts';
 
 /** A timer can end up to a millisecond early, and the clock would then show the same second again. */
 const pastSecondMs = 2;
@@ -27,7 +28,10 @@ export function observing({
   ConsoleContext,
   'observe' | 'stop'
 > {
-  const looks = assessing(() => ({now: now(), snapshot: collector.snapshot()}), show);
+  const looks = assessing(
+    () => ({now: now(), snapshot: withProbe(collector.snapshot(), store.getState().probe)}),
+    show,
+  );
   /** What was notified after one answer of the monitor. Any other answer replaces it. */
   let unread: {after: Snapshot['monitor']; events: readonly NotifiedEvent[]} = {after: undefined, events: []};
 

@@ -1,5 +1,5 @@
 import {exactDuration} from '../cluster/duration.ts';
-import {bad, good} from '../cluster/problem.ts';
+import {bad, good, type ProblemKind} from '../cluster/problem.ts';
 import {current} from '../cluster/sample.ts';
 import type {ProbeAnswer, ProbeOptions} from '../postgres/write-probe.ts';
 import type {ConsoleContext} from './console-context.ts';
@@ -15,6 +15,9 @@ type ProbeContext = Pick<ConsoleContext, 'store' | 'set' | 'host' | 'docker' | '
   open: OpenProbe | undefined;
 };
 
+/** Other problems are those of SSH or Docker, and say nothing about commits. */
+const ofServer: readonly ProblemKind[] = ['timeout', 'query', 'no-free-connection'];
+
 /** Commits on the primary while the person wants it, and while an action runs. It follows the role of primary from node to node. */
 export function probing(context: ProbeContext): {command: PromptCommand | undefined; stop(): void} {
   const {store, set, host, docker, clock, open, notify} = context;
@@ -28,13 +31,27 @@ export function probing(context: ProbeContext): {command: PromptCommand | undefi
     const {probe} = store.getState();
     if (probe === undefined || running?.node !== node) return;
     if ('problem' in answer) {
-      set({probe: {...probe, failure: answer.problem.message}}, true);
+      const {kind, message: text} = answer.problem;
+      const since = probe.failing?.node === node ? probe.failing.since : clock.now();
+      const isOfServer = ofServer.includes(kind);
+      set({probe: {...probe, failure: text, failing: isOfServer ? {node, since, text} : undefined}}, true);
       return;
     }
     const at = clock.now();
     const gap = at - (probe.last?.at ?? probe.startedAt);
     const last = {at, latencyMs: answer.latencyMs, node};
-    set({probe: {...probe, last, failure: undefined, longestGapMs: Math.max(probe.longestGapMs, gap)}}, false);
+    set(
+      {
+        probe: {
+          ...probe,
+          last,
+          failure: undefined,
+          failing: undefined,
+          longestGapMs: Math.max(probe.longestGapMs, gap),
+        },
+      },
+      false,
+    );
   }
 
   function end(): void {

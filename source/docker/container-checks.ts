@@ -1,14 +1,18 @@
 import {X509Certificate} from 'node:crypto';
-import type {ContainerChecks, MachineMemory} from '../cluster/container-checks.ts';
+import type {ContainerChecks, ContainerMemory, MachineMemory} from '../cluster/container-checks.ts';
 import {stateLines} from './node-identity.ts';
 
 /**
- * Prints facts about a container whose PGDATA is `data`: the memory of its machine, where pg_autoctl keeps its state and its pidfile, and the
+ * Prints facts about a container whose PGDATA is `data`: the memory of its machine and its own limit (cgroup 2 or 1), where pg_autoctl keeps its state and its pidfile, and the
  * certificate of PostgreSQL. Each line begins with its own word. It only reads, and starts no program of PostgreSQL or pg_auto_failover.
  */
 export const checksScript = `
 sed -n -e 's/^MemTotal: */memory /p' -e 's/^MemAvailable: */available /p' /proc/meminfo
 sed -n 's/^oom_kill /killed /p' /proc/vmstat
+group=/sys/fs/cgroup
+read -r limit <$group/memory.max || read -r limit <$group/memory/memory.limit_in_bytes
+read -r peak <$group/memory.peak || read -r peak <$group/memory/memory.max_usage_in_bytes
+sed -n "s/^oom_kill /limit $limit \${peak:-unknown} /p" $group/memory.events $group/memory/memory.oom_control
 ${stateLines}
 [ -e "$state" ] && df -P "$state" | sed -n '2s/^/state /p'
 for base in "\${XDG_RUNTIME_DIR:-}" /tmp; do
@@ -26,9 +30,11 @@ export function parseChecks(output: string): ContainerChecks {
   const fact = (word: string) => new RegExp(`^${word} (.*)$`, 'm').exec(output)?.[1];
   const [state, pidfile] = [fact('state'), fact('pidfile')];
   const memory = parseMemory(fact('memory'), fact('available'), fact('killed'));
+  const containerMemory = parseLimit(fact('limit'));
   const certificate = parseCertificate(output);
   return {
     ...(memory === undefined ? {} : {memory}),
+    ...(containerMemory === undefined ? {} : {containerMemory}),
     ...(certificate === undefined ? {} : {certificate}),
     // The root of a container is its own, and goes with it. Everything else is mounted there.
     ...(state === undefined ? {} : {keepsState: !/ \/$/.test(state)}),
@@ -44,6 +50,13 @@ function parseMemory(total = '', available = '', killed = '0'): MachineMemory | 
     availableBytes: (availableKilobytes ?? 0) * 1024,
     killed: Number.parseInt(killed, 10) || 0,
   };
+}
+
+/** Without a limit, cgroup 2 says `max`, and cgroup 1 the largest number that it has. */
+function parseLimit(line = ''): ContainerMemory | undefined {
+  const [limitBytes, peakBytes = Number.NaN, killed = 0] = line.split(' ').map(Number);
+  if (limitBytes === undefined || !Number.isSafeInteger(limitBytes) || limitBytes <= 0) return undefined;
+  return {limitBytes, killed, ...(Number.isFinite(peakBytes) ? {peakBytes} : {})};
 }
 
 function parseCertificate(output: string): ContainerChecks['certificate'] {

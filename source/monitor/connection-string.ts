@@ -29,10 +29,24 @@ export function withBrackets(text: string): string {
 
 /** Parses libpq's two notations, `postgres://user:secret@host:port/database?sslmode=…` and `host=… port=…`. Only the first host counts. */
 export function parseConnectionString(text: string): Outcome<ConnectionTarget> {
-  const source = text.trim();
-  const parsed = /^postgres(ql)?:\/\//.test(source) ? parseUri(source) : parseKeywords(source);
+  const parsed = connectionValues(text);
   if (parsed === undefined) return bad('monitor-unknown', 'this is not a PostgreSQL connection string');
   return good(targetOf(parsed));
+}
+
+/** Every value of a connection string, by libpq's key word. Several hosts, and their ports, are separated by commas. */
+export function connectionValues(text: string): ReadonlyMap<string, string> | undefined {
+  const source = text.trim();
+  return /^postgres(ql)?:\/\//.test(source) ? parseUri(source) : parseKeywords(source);
+}
+
+/** Every server that the values name, in their order. A single port is for all hosts. */
+export function serversOf(values: ReadonlyMap<string, string>): readonly {host: string; port: number}[] {
+  const hosts = (values.get('hostaddr') ?? values.get('host') ?? '').split(',');
+  const ports = (values.get('port') ?? '').split(',');
+  return hosts
+    .map((host, place) => ({host, port: Number(ports[ports.length === 1 ? 0 : place] || 5432)}))
+    .filter(({host, port}) => host !== '' && Number.isInteger(port) && port > 0 && port < 65_536);
 }
 
 function parseUri(source: string): Map<string, string> | undefined {
@@ -42,7 +56,8 @@ function parseUri(source: string): Map<string, string> | undefined {
   const values = new Map<string, string>();
   try {
     const [user = '', ...password] = credentials.split(':');
-    const [host = '', port = ''] = splitHost(hosts.split(',')[0] ?? '');
+    const servers = hosts.split(',').map(splitHost);
+    const [host = '', port = ''] = [0, 1].map(part => servers.map(server => server[part]).join());
     const parts = {user, password: password.join(':'), host, port, dbname: database};
     for (const [key, value] of Object.entries(parts)) if (value !== '') values.set(key, decodeURIComponent(value));
     for (const pair of query.split('&').filter(one => one !== '')) {
@@ -73,7 +88,7 @@ function parseKeywords(source: string): Map<string, string> | undefined {
   return values.size > 0 && source.slice(end).trim() === '' ? values : undefined;
 }
 
-function targetOf(values: Map<string, string>): ConnectionTarget {
+function targetOf(values: ReadonlyMap<string, string>): ConnectionTarget {
   const first = (key: string) => values.get(key)?.split(',')[0] || undefined;
   const port = Number(first('port'));
   return {

@@ -1,8 +1,19 @@
+import {waitsForLock} from './clients/clients-queries.ts';
+
 /** The name of the prepared statement; its only parameter is the number of the request, which comes back in front of the answer. */
 export const statementName = 'pgaf_reading';
 
 /** What stands in front of an answer, so that nothing else that psql prints can be taken for one. */
 export const answerMark = 'pgaf_answer';
+
+const isWaiting = `${waitsForLock} and backend_type = 'client backend' and query_start < clock_timestamp() - interval '5 s'`;
+
+/** The parameter is on in this session, which may be the doing of its role or its database. Then the files say what holds for the server. */
+export const readOnlyOfServer = `
+select case when s.source not in ('global', 'database', 'user', 'database user') or (
+         select f.setting::bool from pg_file_settings f where lower(f.name) = s.name and f.applied order by f.seqno desc limit 1)
+       then 'on' else 'off' end
+  from pg_settings s where s.name = 'default_transaction_read_only'`;
 
 /**
  * One look at a server, primary or standby, as one line: mark, number, JSON. Functions that fail in recovery stand behind a CASE. The
@@ -11,7 +22,7 @@ export const answerMark = 'pgaf_answer';
 const query = `
 select '${answerMark} ' || $1 || ' ' || json_build_object(
   'in_recovery', r.in_recovery,
-  'read_only', current_setting('default_transaction_read_only'),
+  'read_only', case when not current_setting('default_transaction_read_only')::bool then 'off' else (${readOnlyOfServer}) end,
   'timeline', case when not r.in_recovery then ('x' || substr(pg_walfile_name(pg_current_wal_insert_lsn()), 1, 8))::bit(32)::int
                    else greatest((select received_tli from pg_stat_wal_receiver), (select timeline_id from pg_control_checkpoint())) end,
   'system_identifier', (select system_identifier::text from pg_control_system()),
@@ -27,8 +38,10 @@ select '${answerMark} ' || $1 || ' ' || json_build_object(
   'waiting_for_sync_rep', a.waiting_for_sync_rep,
   'oldest_transaction', a.oldest_transaction,
   'connections', a.connections,
-  'most_connections', current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int,
+  'most_connections', current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
+                      - coalesce(current_setting('reserved_connections', true)::int, 0),
   'lock_waits', a.lock_waits,
+  'waiting_writers', a.waiting_writers,
   'longest_lock_wait', a.longest_lock_wait,
   'base_backups', (select count(*) from pg_stat_progress_basebackup),
   'copied', (select json_build_object('sent', sum(backup_streamed), 'total', sum(backup_total)) from pg_stat_progress_basebackup),
@@ -58,8 +71,9 @@ from (select pg_is_in_recovery() as in_recovery,
              extract(epoch from clock_timestamp() - min(xact_start) filter (
                where backend_type = 'client backend' and pid <> pg_backend_pid())) as oldest_transaction,
              count(*) filter (where backend_type = 'client backend') as connections,
-             count(*) filter (where wait_event_type = 'Lock' and query_start < clock_timestamp() - interval '30 s') as lock_waits,
-             extract(epoch from clock_timestamp() - min(query_start) filter (where wait_event_type = 'Lock')) as longest_lock_wait
+             count(*) filter (where ${isWaiting}) as lock_waits,
+             count(*) filter (where ${isWaiting} and query ~* '\\m(insert|update|delete|merge|copy)\\M') as waiting_writers,
+             extract(epoch from clock_timestamp() - min(query_start) filter (where ${isWaiting})) as longest_lock_wait
         from pg_stat_activity) a`;
 
 /** Sent once after psql starts, as one line. */

@@ -52,7 +52,9 @@ function parseActivity(row: Row): ServerActivity {
     baseBackups: number(row.base_backups) ?? 0,
     ...(sentBytes === undefined || totalBytes === undefined ? {} : {copied: {sentBytes, totalBytes}}),
     ...(used === undefined || allowed === undefined ? {} : {connections: {used, allowed}}),
-    ...(count === 0 || longestSeconds === undefined ? {} : {lockWaits: {count, longestSeconds}}),
+    ...(count === 0 || longestSeconds === undefined
+      ? {}
+      : {lockWaits: {count, longestSeconds, writers: number(row.waiting_writers) ?? 0}}),
     ...(wal === undefined || agoSeconds === undefined
       ? {}
       : {archiveFailure: {wal, agoSeconds, sinceSuccessSeconds: number(failure.since_success)}}),

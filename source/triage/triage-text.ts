@@ -13,6 +13,7 @@ import type {Witness} from './witnesses.ts';
 
 /** Whether the application can write. */
 export function answerOf({writable, level}: Pick<Verdict, 'writable' | 'level'>): string {
+  if (writable === null && level === 'degraded') return `Some writes of the application may FAIL: ${level}`;
   if (writable === null) return `No node is known to accept writes: ${level}`;
   return `The application ${writable ? 'can' : 'CANNOT'} write: ${level}`;
 }
@@ -30,7 +31,9 @@ export function verdictLines({cluster}: Snapshot, {verdict, findings}: Assessmen
     answerOf(verdict),
     summary,
     ...next,
-    ...(findings.every(({severity}) => severity === 'info') ? ['', 'Nothing is wrong.'] : []),
+    ...(verdict.level === 'healthy' && findings.every(({severity}) => severity === 'info')
+      ? ['', 'Nothing is wrong.']
+      : []),
     ...(findings.length === 0 ? [] : findingLines(findings)),
     ...(why === undefined ? [] : ['', `Why ${first?.code}: ${why}`]),
   ];

@@ -17,6 +17,7 @@ import {monitorOptions} from './monitor-options.ts';
 import {isIdentified, isSettled, until} from './settled.ts';
 import {watchBackups} from './watch-backups.ts';
 import {watchHost} from './watch-host.ts';
+import {watchLogin} from './watch-login.ts';
 
 const maximumEvents = 2000;
 const maximumMessages = 500;
@@ -124,6 +125,9 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
           isEmpty.promise,
         );
 
+  const stopLogins =
+    cluster.application && watchLogin(cluster.application.url.environment, environment, login => change({login}));
+
   /** Resolves at the next answer of the monitor. */
   const nextReading = () => {
     const {promise, resolve} = Promise.withResolvers<void>();
@@ -172,6 +176,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
       over.resolve();
       monitorFirst.close();
       stopBackups?.();
+      stopLogins?.();
       refusals?.close();
       for (const host of hosts) host.stop();
       await monitor?.close();

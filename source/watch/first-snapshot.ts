@@ -5,12 +5,15 @@ import type {ClusterConfiguration, HostConfiguration} from '../config/configurat
 
 /** The snapshot of a cluster before any source has answered. */
 export function firstSnapshot(cluster: ClusterConfiguration, readOnly: boolean): Snapshot {
+  const {database} = cluster.bootstrap;
   return {
     cluster: {
       name: cluster.name,
       environment: cluster.environment,
       formation: cluster.formation,
       readOnly: readOnly || cluster.readOnly,
+      ...(database === undefined ? {} : {application: {role: database.user, database: database.name}}),
+      ...(cluster.application === undefined ? {} : {logsIn: true}),
     },
     hosts: cluster.hosts.map(host => ({
       name: host.name,

@@ -23,7 +23,8 @@ export function isSettled(snapshot: Snapshot): boolean {
   const isAlone = snapshot.hosts.every(host => current(host.link) === undefined || host.node === undefined);
   // While its host is being connected to, the monitor has said nothing.
   const hasSpoken = snapshot.monitor !== undefined && problemOf(snapshot.monitor)?.kind !== 'not-connected';
-  return hosts && (hasSpoken || (monitorAway && isAlone));
+  const hasTried = snapshot.cluster.logsIn !== true || snapshot.login !== undefined;
+  return hosts && hasTried && (hasSpoken || (monitorAway && isAlone));
 }
 
 /** Whether every container of a node that is there has said which node it is. */

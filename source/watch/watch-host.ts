@@ -124,11 +124,15 @@ export function watchHost(
     let isFirst = true;
     let isUp = false;
     let isSilent = false;
+    let wasDown = false;
     let nodeDisk: DiskWatch | undefined;
     let setup: SetupWatch | undefined;
     const onPostgres = (sample: Sample<PostgresReading>) => {
       change({postgres: sample});
       errors.see(sample);
+      // The container knows whether it was the kernel that has ended PostgreSQL.
+      if (wasDown && current(sample) !== undefined) nodeDisk?.refresh();
+      wasDown = problemOf(sample)?.kind === 'postgres-down';
       if (isUp && problemOf(sample)?.kind === 'postgres-down') setup?.seeStop();
       isUp = current(sample) !== undefined;
       const wasSilent = isSilent;

@@ -12,6 +12,7 @@ import type {
 import type {ObserverOptions} from '../../source/simulator/model/observer.ts';
 import type {World, WorldOptions} from '../../source/simulator/model/world.ts';
 import {accessRules, parameter, type SetupChanges, setupReading} from '../snapshots/setup.ts';
+import {applicationSituations} from './application-situations.ts';
 
 /** How a finding comes about in the simulated cluster: `12 kill pg_node2` is the simulator's own command, 12 s after the begin. */
 export type Staged = {
@@ -189,6 +190,9 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
     seen: withRow('pg_node2', {reportedState: 'draining', assignedState: 'report_lsn', stateAgeSeconds: 70}),
   },
   asynchronous: {steps: ['5 sync-standbys 0', '10 kill pg_node2', '10 kill pg_node3']},
+  ...applicationSituations,
+  wait: {steps: ['5 failover']},
+  'no-cause': {steps: ['5 stop pg_monitor', '25 start pg_monitor']},
   'archiving-fails': {
     steps: [],
     seen: withActivity({archiveFailure: {wal: '00000003000000000000000A', agoSeconds: 9, sinceSuccessSeconds: 7200}}),

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import {expect, test} from 'vitest';
+import {barrierKinds, type ClientsReading, messageKinds} from '../../source/cluster/application/clients-reading.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import {parseLsn} from '../../source/cluster/lsn.ts';
 import {bad} from '../../source/cluster/problem.ts';
@@ -7,6 +8,8 @@ import {replicationStates} from '../../source/cluster/replication-state.ts';
 import type {Sample} from '../../source/cluster/sample.ts';
 import type {Container, HostSnapshot, MonitorNode, PostgresReading, Snapshot} from '../../source/cluster/snapshot.ts';
 import {statusDocument} from '../../source/cluster/status-document.ts';
+import {verdictLines} from '../../source/triage/triage-text.ts';
+import {message, sessions} from './example-clients.ts';
 import {
   cluster,
   container,
@@ -16,6 +19,7 @@ import {
   now,
   primaryReading,
   replicationRow,
+  sample,
 } from './example-cluster.ts';
 
 const age = fc.oneof(fc.double({min: 0, max: 120, noNaN: true}), fc.constantFrom(-1, 0, 1e9));
@@ -111,6 +115,65 @@ const snapshots: fc.Arbitrary<Snapshot> = fc
       ),
     ).map(monitor => cluster({hosts: some, snapshot: {monitor}})),
   );
+
+const party = fc.record({role: fc.constantFrom('shop', 'other'), database: fc.constant('shop')}, {requiredKeys: []});
+const few = <T>(each: fc.Arbitrary<T>) => fc.array(each, {maxLength: 2});
+
+const clients: fc.Arbitrary<ClientsReading> = fc.record({
+  only: party,
+  sessions: few(party.map(sessions)),
+  barriers: few(fc.tuple(fc.constantFrom(...barrierKinds), party).map(([kind, whose]) => ({kind, ...whose}))),
+  messages: few(
+    fc
+      .tuple(fc.constantFrom(...messageKinds), party, fc.nat({max: 70}), fc.nat({max: 9}))
+      .map(([kind, whose, agoSeconds, lastMinute]) =>
+        message(kind, 'x', {...whose, address: '::1', agoSeconds, lastMinute}),
+      ),
+  ),
+});
+
+/** Chance alone hardly ever makes a cluster that works. Here, one row, one host and the clients of the primary are left to it. */
+const nearlySound: fc.Arbitrary<Snapshot> = fc
+  .record({row: fc.option(nodes), other: fc.option(hosts, {freq: 2}), isRowKept: fc.boolean(), clients})
+  .map(({row, other, isRowKept, clients: ofPrimary}) =>
+    cluster({
+      nodes: [1, 2, 3].map(id => (row?.id === id && !isRowKept ? row : monitorNode(id))),
+      hosts: [host(1, {seldom: sample({setupStamp: '', clients: ofPrimary})}), host(2), host(3)].map(each =>
+        each.name === other?.name ? other : each,
+      ),
+    }),
+  );
+
+const anySnapshot = fc.oneof(snapshots, nearlySound);
+
+test('a verdict that is not healthy has a finding with a remedy', () => {
+  fc.assert(
+    fc.property(anySnapshot, snapshot => {
+      const {verdict, findings} = assess(snapshot, now);
+      for (const {title, remedy} of findings) expect(`${title} ${remedy}`).not.toMatch(/undefined|NaN|\s$/);
+      if (verdict.level === 'healthy') return;
+      // What is only good to know explains nothing.
+      const isPassing = ['changing', 'unknown'].includes(verdict.level) && findings[0]?.code === 'wait';
+      expect(isPassing || (findings[0]?.severity ?? 'info') !== 'info').toBe(true);
+    }),
+    {numRuns: 2000},
+  );
+});
+
+test('"Nothing is wrong." never stands beside a warning, or under a verdict that is not healthy', () => {
+  let seen = 0;
+  fc.assert(
+    fc.property(anySnapshot, snapshot => {
+      const assessment = assess(snapshot, now);
+      if (!verdictLines(snapshot, assessment, now).includes('Nothing is wrong.')) return;
+      seen += 1;
+      expect(assessment.verdict.level).toBe('healthy');
+      expect(assessment.findings.filter(({severity}) => severity !== 'info')).toEqual([]);
+    }),
+    {numRuns: 2000},
+  );
+  expect(seen).toBeGreaterThan(20);
+});
 
 const isSound = (sample: Sample<unknown> | undefined) => sample !== undefined && 'value' in sample;
 

@@ -20,7 +20,7 @@ test.each([
   ['connections', 'warning', {connections: {used: 97, allowed: 97}}, /has no free connection: new clients are refused/],
   ['connections', 'warning', {connections: {used: 95, allowed: 97}}, /has only 2 free connections/],
   ['lock-waits', 'info', {lockWaits: {count: 1, longestSeconds: 95}}, /1 statement waits for a lock on pg_node1/],
-  ['lock-waits', 'warning', {lockWaits: {count: 40, longestSeconds: 95}}, /40 statements wait for a lock on pg_node1/],
+  ['lock-waits', 'critical', {lockWaits: {count: 40, longestSeconds: 95}}, /40 statements wait for a lock on pg_node1/],
   ['long-transaction', 'info', {oldestTransactionSeconds: 3 * 3600}, /open on pg_node1 for 3 h/],
   [
     'archiving-fails',

@@ -377,7 +377,7 @@ const table: readonly VerdictCase[] = [
     level: 'down',
     writable: false,
     tolerates: 0,
-    summary: 'pg_node1 is the primary, but: still read-only, its promotion has not ended',
+    summary: 'pg_node1 is the primary, but it is read-only: default_transaction_read_only is on',
     findings: [],
   },
   {

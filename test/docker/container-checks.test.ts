@@ -22,6 +22,16 @@ test('a container as pgaf bootstrap creates it: state on a volume, /tmp in memor
   });
 });
 
+test('the memory limit of a container is known from either version of cgroups, and only where it has one', () => {
+  expect(parseChecks('limit 314572800 314000000 2').containerMemory).toEqual({
+    limitBytes: 314_572_800,
+    peakBytes: 314_000_000,
+    killed: 2,
+  });
+  expect(parseChecks('limit 314572800 unknown 0').containerMemory).toEqual({limitBytes: 314_572_800, killed: 0});
+  for (const none of ['max', '9223372036854771712']) expect(parseChecks(`limit ${none} 5 0`)).toEqual({});
+});
+
 test('a container without volume and tmpfs has both on its own disk', () => {
   const own = ['state overlay 1 1 1 24% /', 'pidfile overlay 1 1 1 24% /'];
   expect(parseChecks(own.join('\n'))).toEqual({keepsState: false, keepsPidfile: true});

@@ -6,7 +6,9 @@ import {ownerScript} from '../../source/docker/container-owner.ts';
 import {spaceLine} from '../../source/docker/free-space.ts';
 import {identityScript} from '../../source/docker/node-identity.ts';
 import {monitorStatements} from '../../source/monitor/statements.ts';
-import {prepareStatement} from '../../source/postgres/reading-query.ts';
+import {clientsQueries} from '../../source/postgres/clients/clients-queries.ts';
+import {sequencesStatement} from '../../source/postgres/clients/sequences.ts';
+import {prepareStatement, readOnlyOfServer} from '../../source/postgres/reading-query.ts';
 import {serverErrorsScript} from '../../source/postgres/server-errors.ts';
 
 /** The functions of the extension pgautofailover 2.0 to 2.2 (pgautofailover.sql). */
@@ -58,7 +60,20 @@ const cheapFunctions = [
 ];
 
 /** Words of SQL in front of a bracket. */
-const notFunctions = ['select', 'then', 'from', 'filter', 'bit', 'where', 'bigint', 'pgaf_reading', 'and', 'as'];
+const notFunctions = [
+  'select',
+  'then',
+  'from',
+  'filter',
+  'bit',
+  'where',
+  'bigint',
+  'pgaf_reading',
+  'and',
+  'as',
+  'in',
+  'else',
+];
 
 /** Programs of a shell that change something, where a command begins. */
 const changingProgram =
@@ -85,13 +100,33 @@ describe('what pgaf sends by itself', () => {
   );
 
   test('to PostgreSQL of a node reads only what costs nothing, whatever is in the database', () => {
-    const sql = prepareStatement.toLowerCase().replaceAll('epoch from', 'epoch');
+    // The settings are looked at only while the session is read-only. Patterns have brackets of their own.
+    const sql = prepareStatement
+      .replace(readOnlyOfServer.replaceAll(/\s+/g, ' '), '')
+      .replaceAll(/~\* '[^']*'/g, '')
+      .toLowerCase()
+      .replaceAll('epoch from', 'epoch');
     const relations = [...sql.matchAll(/\b(?:from|join) ([a-z_.]+)/g)].map(([, name = '']) => name);
     const calls = [...sql.matchAll(/\b([a-z_]+)\s*\(/g)].map(([, name = '']) => name);
     expect(relations.length).toBeGreaterThan(5);
     // What stands behind `from` with a bracket is a function.
     expect(relations.filter(name => !cheapViews.includes(name) && !cheapFunctions.includes(name))).toEqual([]);
     expect(calls.filter(name => !notFunctions.includes(name) && !cheapFunctions.includes(name))).toEqual([]);
+  });
+
+  test('about the clients reads only catalogs that all databases share, and sequences only on a standby', () => {
+    const sql = Object.values(clientsQueries)
+      .join(' ')
+      .replaceAll(/'[^']*'/g, '');
+    const catalogs = new Set([...sql.matchAll(/\b(?:from|join) (pg_\w+)\b(?!\()/g)].map(([, name]) => name));
+    expect(catalogs).toEqual(
+      new Set([
+        ...['pg_authid', 'pg_database', 'pg_db_role_setting', 'pg_prepared_xacts', 'pg_replication_slots', 'pg_roles'],
+        ...['pg_stat_activity', 'pg_stat_archiver'],
+      ]),
+    );
+    expect(sql).not.toMatch(/\b(?:insert|update|delete|alter|create|drop|lock|nextval|txid_current|pg_locks|query)\b/);
+    expect(sequencesStatement).toMatch(/where pg_is_in_recovery\(\) group by batch/);
   });
 
   test.each([

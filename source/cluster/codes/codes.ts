@@ -1,3 +1,4 @@
+import {applicationCodes} from './application.ts';
 import {commitCodes} from './commits.ts';
 import {electionCodes} from './elections.ts';
 import type {ExplainedCode} from './explained-code.ts';
@@ -16,6 +17,7 @@ export const codeTopics: ReadonlyArray<{title: string; codes: readonly Explained
   {title: 'The monitor', codes: monitorCodes},
   {title: 'Nodes and containers', codes: nodeCodes},
   {title: 'Nodes that do not start or connect', codes: startCodes},
+  {title: 'The application', codes: applicationCodes},
   {title: 'PostgreSQL and its clients', codes: serverCodes},
   {title: 'How the servers are set up', codes: setupCodes},
   {title: 'Hosts, Docker and disks', codes: hostCodes},

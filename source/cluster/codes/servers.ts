@@ -6,13 +6,18 @@ export const serverCodes: readonly ExplainedCode[] = [
     code: 'connections',
     name: 'PostgreSQL has hardly any free connection',
     meaning:
-      'Nearly as many clients are connected as max_connections allows. When none is left, new clients are refused. The health check of the monitor is refused too, and the monitor then calls the node unhealthy.',
+      'Nearly as many clients are connected as max_connections allows, or the connection limit of a role or a database. When none is left, new clients are refused. A monitor without a free connection refuses the nodes, so there is no failover.',
     effect: 'Clients that are connected can write. New ones may be refused. No data is lost.',
     whatToDo: [
       'See who is connected, on its host: `docker exec CONTAINER psql -d postgres -c "select usename, application_name, state, count(*) from pg_stat_activity group by 1, 2, 3 order by 4 desc"`',
       'Restart the application that opens too many connections',
+      "If its sessions stay, end them in psql: `select pg_terminate_backend(pid) from pg_stat_activity where usename = 'ROLE'`",
+      'If psql is refused too, end one session first. `docker top CONTAINER` shows its number on the host: `kill PID`',
     ],
-    avoid: ['Do not restart the primary for this: nobody could write'],
+    avoid: [
+      'Do not restart the primary for this: nobody could write',
+      'Do not use `kill -9`: PostgreSQL would end every session',
+    ],
   },
   {
     code: 'lock-waits',
@@ -40,7 +45,8 @@ export const serverCodes: readonly ExplainedCode[] = [
   {
     code: 'archiving-fails',
     name: 'WAL is not archived',
-    meaning: 'archive_command fails. PostgreSQL keeps all WAL until it is archived, so the disk fills.',
+    meaning:
+      'archive_command fails, hangs or is empty. PostgreSQL keeps all WAL until it is archived, so the disk fills.',
     effect: 'Writes work until the disk is full. The newest data cannot be restored from the archive.',
     whatToDo: [
       'Read the reason in the log of PostgreSQL: press `l` on its row',
@@ -50,13 +56,14 @@ export const serverCodes: readonly ExplainedCode[] = [
   },
   {
     code: 'out-of-memory',
-    name: 'a machine has too little memory',
+    name: 'a machine or a container has too little memory',
     meaning:
-      'When no memory is left, the kernel ends the process that uses most of it. Often this is PostgreSQL, and pg_autoctl starts it again.',
+      'When no memory is left, or a container reaches its limit, the kernel ends the process that uses most of it. Often this is PostgreSQL, and pg_autoctl starts it again.',
     effect:
       'Every connection to the node is closed. If it is the primary, nobody can write for some seconds. No committed data is lost.',
     whatToDo: [
       'See what uses the memory, on the host: `ps aux --sort=-rss | head`',
+      'Raise the limit of a container, and write it into the Compose file too: `docker update --memory SIZE --memory-swap SIZE CONTAINER`',
       'Give the machine more memory, or PostgreSQL less: `shared_buffers`, `work_mem`',
     ],
   },

@@ -98,4 +98,21 @@ export const settingCodes: readonly ExplainedCode[] = [
       'If the configuration turns on `archive_mode`, pgaf does not expect backups here',
     ],
   },
+  {
+    code: 'wait',
+    name: 'nothing needs you yet',
+    meaning: 'A change is under way and runs as usual, or pgaf still waits for answers.',
+    effect: 'The first line says whether writes work.',
+    whatToDo: [
+      'Wait. If the change takes too long or a host does not answer, another finding takes the place of this one',
+    ],
+  },
+  {
+    code: 'no-cause',
+    name: 'the cluster is not healthy, and pgaf knows no cause',
+    meaning:
+      'Most causes are named only after some seconds, because they often pass. The finding repeats what pgaf sees.',
+    effect: 'The first line says whether writes work.',
+    whatToDo: ['If it stays, see what has happened, and what is safe to do: `pgaf triage`', 'Read the logs: press `l`'],
+  },
 ];

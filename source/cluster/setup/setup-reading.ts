@@ -1,3 +1,4 @@
+import type {Sequence} from '../sequence.ts';
 import type {AccessRule, Login} from './access-rules.ts';
 
 /** How the PostgreSQL of a container is set up, according to its files. The files count at its next start, whatever is in effect now. */
@@ -23,6 +24,8 @@ export type SetupReading = {
   certificate?: Certificate;
   /** Why the primary refuses a new replication connection of this standby. */
   replicationRefusal?: string;
+  /** Of a standby: the fullest sequences. They are read here, because this look visits every database anyway. */
+  sequences?: readonly Sequence[];
   /** Absent while PostgreSQL does not answer. */
   server?: ServerSetup;
 };

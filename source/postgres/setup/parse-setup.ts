@@ -1,6 +1,7 @@
 import {createPublicKey, X509Certificate} from 'node:crypto';
 import {maskLine} from '../../cluster/mask-passwords.ts';
 import {type BadFile, fileFaults, type SetupReading} from '../../cluster/setup/setup-reading.ts';
+import {parseSequences} from '../clients/sequences.ts';
 import {parseRow} from '../row.ts';
 import {parseServer} from './parse-server.ts';
 import {setupMark} from './setup-queries.ts';
@@ -29,6 +30,7 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
     const [, name, value] = /^(\w+) (\d+)$/.exec(line) ?? [];
     return name === undefined || value === undefined ? [] : [[name, value] as const];
   });
+  const sequences = parseSequences(said('sequence'));
   const memory = {
     totalBytes: (count('MemTotal') + count('SwapTotal')) * 1024,
     hugeBytes: count('HugePages_Total') * count('Hugepagesize') * 1024,
@@ -45,6 +47,7 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
     ...(memory.totalBytes > 0 ? {memory} : {}),
     ...(certificate === undefined ? {} : {certificate}),
     ...(replicationRefusal === undefined ? {} : {replicationRefusal}),
+    ...(sequences.length === 0 ? {} : {sequences}),
     ...(server === undefined ? {} : {server}),
   };
 }

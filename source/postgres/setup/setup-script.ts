@@ -1,5 +1,6 @@
 import {word} from '../../cluster/exec-command.ts';
 import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
+import {sequencesStatement} from '../clients/sequences.ts';
 import {asOwnerOnly} from '../owner-only.ts';
 import {findServingServer} from '../serving-server.ts';
 import {librariesStatement, replicationLogin, setupMark, setupStatements} from './setup-queries.ts';
@@ -82,8 +83,13 @@ printf '%s\\n' ${word(setupStatements)} | (PGOPTIONS=; ask) | {
   done
   [ -n "$databases" ] || exit
   for each in $databases; do
-    printf '\\\\connect "%s"\\n%s\\n' "$each" ${word(librariesStatement)}
-  done | ask | sort -u | while read -r _ need file; do look "$need" "$file"; done
+    printf '\\\\connect "%s"\\n%s\\n%s\\n' "$each" ${word(librariesStatement)} ${word(sequencesStatement)}
+  done | ask | sort -u | while read -r word rest; do
+    case $word in
+      needs) look "\${rest%% *}" "\${rest#* }" </dev/null ;;
+      sequence) printf '%s\\n' "${setupMark} sequence $rest" ;;
+    esac
+  done
 }
 while read -r variable; do export "\${variable:-PGAPPNAME=pgaf}"; done <<END_OF_VARIABLES
 $(tr '\\0' '\\n' <"/proc/$(sed -n 1p "$pid")/environ" | grep -E '^(HOME|PGPASS[A-Z]*|PGSSL[A-Z]*)=')

@@ -3,6 +3,7 @@ import {current, failed, type Sample} from '../../cluster/sample.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import type {ContainerOwner} from '../../docker/container-owner.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
+import {withFirstLooks} from '../clients/sequences.ts';
 import {parseOwner} from '../owner-only.ts';
 import {type PostgresOptions, psqlArgv} from '../postgres.ts';
 import {parseSetup} from './parse-setup.ts';
@@ -69,7 +70,7 @@ export function watchSetup(options: PostgresOptions, listener: (sample: Sample<S
     if (abort.signal.aborted) return;
     const at = options.clock.now();
     sample = outcome.ok
-      ? {value: outcome.value, at, source, tookMs: at - began}
+      ? {value: withFirstLooks(sample, outcome.value, at), at, source, tookMs: at - began}
       : failed(sample, outcome.problem, at, source);
     clearTimeout(timer);
     timer = setTimeout(refresh, isCalm(current(sample)) ? calmMs : soonMs);

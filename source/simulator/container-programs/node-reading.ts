@@ -26,6 +26,7 @@ export function nodeReading(view: PostgresView): Record<string, unknown> {
     connections: view.activity?.connections?.used ?? 1,
     most_connections: view.activity?.connections?.allowed ?? 97,
     lock_waits: 0,
+    waiting_writers: 0,
     longest_lock_wait: null,
     copied: {sent: null, total: null},
     archive_failure: null,

@@ -1,0 +1,51 @@
+import type {Found} from '../assessment.ts';
+import type {Evidence} from '../evidence.ts';
+import type {Situation} from '../situation.ts';
+import {loginAttemptFindings, loginOf, probeFindings} from './attempt-findings.ts';
+import {certificateFindings} from './certificate-findings.ts';
+import {connectionFindings} from './connection-findings.ts';
+import {crashFindings} from './crash-findings.ts';
+import {lockFindings} from './lock-findings.ts';
+import {loginFindings} from './login-findings.ts';
+import {readOnlyFindings} from './read-only-findings.ts';
+import {sequenceFindings} from './sequence-findings.ts';
+import {type Served, servedBy, stopsSome} from './served.ts';
+import {wraparoundFindings} from './wraparound-findings.ts';
+
+/** What keeps the application from writing, now or soon, while every machine runs. */
+export function applicationFindings(evidence: Evidence, situation: Situation): readonly Found[] {
+  const {nodes, primary} = situation.group;
+  return nodes.flatMap(node => {
+    const served = servedBy(evidence, node);
+    const isPrimary = node === primary && node.postgres?.inRecovery !== true;
+    return [
+      ...(isPrimary ? ofPrimary(evidence, situation, served) : connectionFindings(served, false)),
+      ...crashFindings(served, evidence.now),
+    ];
+  });
+}
+
+/** A cause comes before what follows from it: a queue for a lock uses up the connections. */
+function ofPrimary(evidence: Evidence, {group, blocked}: Situation, served: Served): readonly Found[] {
+  // While commits wait for a standby, locks and connections pile up behind them.
+  if (blocked !== undefined) return [];
+  const atLogin = [
+    ...connectionFindings(served, true),
+    ...certificateFindings(served, evidence.now),
+    ...loginFindings(served),
+  ];
+  const readOnly = readOnlyFindings(served);
+  const works = loginOf(evidence, served)?.result === 'writable';
+  const causes = [
+    ...wraparoundFindings(served),
+    ...lockFindings(served),
+    // pgaf has just logged in as the application, so not all of it fails.
+    ...[...readOnly, ...atLogin].map(each => (works && each.stops === 'all' ? {...each, ...stopsSome} : each)),
+    ...sequenceFindings(served, group.nodes, evidence.now),
+  ];
+  if (group.primary?.proof.writable !== true || causes.some(({stops}) => stops === 'all')) return causes;
+  const attempts = loginAttemptFindings(evidence, served);
+  // Where the refusal is pgaf's own, the log shows it too.
+  const isOwn = ({code}: Found) => code === 'logins-refused' && attempts.some(({severity}) => severity === 'info');
+  return [...attempts, ...probeFindings(evidence, served), ...causes.filter(each => !isOwn(each))];
+}

@@ -1,0 +1,90 @@
+import type {Found} from '../assessment.ts';
+import {duration} from '../duration.ts';
+import type {Evidence} from '../evidence.ts';
+import {readAge} from '../facts.ts';
+import {readLog} from '../read-log.ts';
+import {advice} from '../remedy.ts';
+import type {LoginAttempt} from './attempts.ts';
+import {overlaps, type Served, stopsAll, stopsSome} from './served.ts';
+
+/** What a login says, if it was tried since the primary is what it is now. */
+export function loginOf({snapshot, now}: Evidence, {node}: Served): LoginAttempt | undefined {
+  const {login} = snapshot;
+  if (login === undefined || !('value' in login)) return undefined;
+  const beganAgo = (now - login.at + (login.tookMs ?? 0)) / 1000;
+  return beganAgo < (node.stateAge ?? Number.POSITIVE_INFINITY) || login.value.result === 'untried'
+    ? login.value
+    : undefined;
+}
+
+const words: Readonly<Record<Exclude<LoginAttempt['result'], 'writable'>, {title: string; remedy: string}>> = {
+  'read-only': {
+    title: 'a session of the application is read-only',
+    remedy:
+      'Look for default_transaction_read_only in its address, and in the settings of its role: :explain read-only',
+  },
+  standby: {
+    title: 'the address of the application leads to a standby',
+    remedy:
+      'Give it an address with every node and target_session_attrs=read-write: `pgaf connect` prints one. If it uses a proxy, repair that',
+  },
+  refused: {
+    title: 'the login of the application is refused',
+    remedy: 'Correct what this error names. :explain logins-refused lists the usual causes',
+  },
+  closed: {
+    title: 'nothing listens at the address of the application',
+    remedy: 'Start the proxy or the pooler at that address. If there is none, compare the address with `pgaf connect`',
+  },
+  unreached: {
+    title: 'the address of the application does not answer this machine',
+    remedy:
+      'Check the name and the firewall. If only the application can reach that address, take `application` out of the configuration',
+  },
+  untried: {
+    title: 'pgaf cannot log in as the application',
+    remedy: 'Set the variable to the address of the application, and start pgaf again',
+  },
+};
+
+/** A login as the application that has failed, although the primary accepts writes. */
+export function loginAttemptFindings(evidence: Evidence, served: Served): readonly Found[] {
+  const login = loginOf(evidence, served);
+  if (login === undefined || login.result === 'writable') return [];
+  const {result, party = {}, text} = login;
+  const isConnected = served.clients.sessions?.some(each => overlaps(party, each)) === true;
+  // The way from this machine, and its line in pg_hba.conf, are not those of the application.
+  const mayBeOurs = result === 'unreached' || result === 'closed' || /pg_hba\.conf/.test(text);
+  const harm = mayBeOurs && isConnected ? {severity: 'info' as const} : result === 'unreached' ? stopsSome : stopsAll;
+  const age = readAge((evidence.now - (evidence.snapshot.login?.at ?? 0)) / 1000);
+  return [
+    {
+      ...{code: 'application-fails', node: served.node.name, ...words[result]},
+      ...(result === 'untried' ? {severity: 'info'} : harm),
+      evidence: [
+        result === 'untried' ? text : `login from this machine${age}: ${text}`,
+        ...(mayBeOurs && isConnected
+          ? [`${party.role} has sessions on ${served.node.name}, so this may concern only this machine`]
+          : []),
+      ],
+    },
+  ];
+}
+
+/** One commit may fail while a standby connects again. Seconds. */
+const lastingSeconds = 2;
+
+/** Commits of `:probe` that fail, although nothing else shows why. */
+export function probeFindings({snapshot: {probe}, now}: Evidence, {node}: Served): readonly Found[] {
+  const seconds =
+    probe?.node === node.name ? Math.min((now - probe.since) / 1000, node.stateAge ?? Number.POSITIVE_INFINITY) : 0;
+  if (probe === undefined || seconds < lastingSeconds) return [];
+  return [
+    {
+      ...{code: 'probe-fails', node: node.name, ...stopsAll},
+      title: `no commit of the probe has got through on ${node.name} for ${duration(seconds)}`,
+      evidence: [probe.text],
+      remedy: advice`Read its log: ${readLog(node)}. If commits only take long, look at the disk of its machine`,
+    },
+  ];
+}

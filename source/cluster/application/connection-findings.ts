@@ -1,0 +1,49 @@
+import type {Found} from '../assessment.ts';
+import {containerWord} from '../exec-command.ts';
+import {problemLines} from '../facts.ts';
+import {advice, inCase, look, type Remedy} from '../remedy.ts';
+import {literal, logged, quote, type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
+
+/** The part of the allowed connections from which on it is said. */
+const crowded = 0.95;
+
+/** A server with hardly any free connection. Of the primary, it stops the application. */
+export function connectionFindings(served: Served, isPrimary: boolean): readonly Found[] {
+  const {name, problem, postgres} = served.node;
+  const full = `PostgreSQL of ${name} has no free connection: new clients are refused, open sessions work`;
+  const finding = {code: 'connections', node: name, severity: 'warning', remedy: remedyOf(served)} as const;
+  if (problem?.kind === 'no-free-connection') {
+    const evidence = [...problemLines(problem), 'those for superusers are in use too, so pgaf cannot look inside'];
+    return [{...finding, ...(isPrimary ? stopsAll : {}), title: full, evidence}];
+  }
+  const {used = 0, allowed = 0} = postgres?.activity?.connections ?? {};
+  if (allowed <= 0 || used < allowed * crowded) return [];
+  const [refusal] = logged(served, 'full');
+  const [most] = served.clients.sessions ?? [];
+  // A pool may be just as large as the server allows: then nobody is refused.
+  const harm = refusal === undefined ? stopsSome : stopsAll;
+  return [
+    {
+      ...finding,
+      ...(isPrimary && used >= allowed ? harm : {}),
+      title: used >= allowed ? full : `PostgreSQL of ${name} has only ${allowed - used} free connections`,
+      evidence: [
+        `${name} itself: ${Math.min(used, allowed)} of ${allowed} connections are in use`,
+        ...(most === undefined ? [] : [`${most.count} are of the role ${most.role} from ${most.address}`]),
+        ...(refusal === undefined ? [] : [quote(served, refusal)]),
+      ],
+    },
+  ];
+}
+
+function remedyOf({node, clients}: Served): Remedy {
+  const [most] = clients.sessions ?? [];
+  if (most === undefined) {
+    const top = look(node.host?.name, `docker top ${containerWord(node)}`);
+    return advice`See which role and address have the connections, ${top}. Restart that application. :explain connections shows how to end sessions that stay`;
+  }
+  const from = most.address === 'local' ? 'client_addr is null' : `host(client_addr) = ${literal(most.address)}`;
+  const theirs = `usename = ${literal(most.role)} and ${from} and pid <> pg_backend_pid() and wait_event is distinct from 'SyncRep'`;
+  const end = sqlOn(node, `select count(pg_terminate_backend(pid)) from pg_stat_activity where ${theirs}`);
+  return advice`Restart the application that connects as ${most.role} from ${most.address}. If its sessions stay, end them, which rolls back their transactions, ${inCase(end)}`;
+}

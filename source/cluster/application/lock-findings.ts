@@ -1,0 +1,69 @@
+import type {Found} from '../assessment.ts';
+import {duration} from '../duration.ts';
+import {advice, inCase, type Remedy} from '../remedy.ts';
+import type {Blocker} from './clients-reading.ts';
+import {endSession, logged, quote, type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
+
+/** No application waits this long for a lock in good times. Seconds. */
+const longSeconds = 10;
+/** From this number on, it is a queue behind one session, and not one slow statement. */
+const manyWaits = 5;
+/** Fewer in a minute are a migration that tries again, as it should. */
+const manyTimeouts = 5;
+
+/** Statements on the primary that wait for another transaction, or that give up waiting again and again. */
+export function lockFindings(served: Served): readonly Found[] {
+  const {node, clients} = served;
+  const {blocker} = clients;
+  const waits = node.postgres?.activity?.lockWaits;
+  // A young transaction has not kept anybody waiting for long, and one that waits for a standby has its own finding.
+  const isInnocent =
+    blocker?.kind === 'session' && (blocker.transactionSeconds < longSeconds / 2 || blocker.waitsForStandby);
+  if (waits === undefined || waits.longestSeconds < longSeconds || isInnocent) return timeouts(served);
+  const {count, longestSeconds, writers = 0} = waits;
+  return [
+    {
+      ...{code: 'lock-waits', node: node.name},
+      ...(count >= manyWaits ? stopsAll : writers > 0 ? stopsSome : {severity: 'info'}),
+      title: `${count === 1 ? '1 statement waits' : `${count} statements wait`} for a lock on ${node.name}, the longest for up to ${duration(longestSeconds)}`,
+      evidence: [
+        ...(blocker === undefined ? [] : [`${node.name} itself: ${blockerWords(blocker)}`]),
+        'writes to other tables and rows are not affected',
+      ],
+      remedy: remedyOf(served, blocker),
+    },
+  ];
+}
+
+function blockerWords(blocker: Blocker): string {
+  if (blocker.kind === 'prepared') return 'a prepared transaction has the lock';
+  const {pid, role, address, state, transactionSeconds} = blocker;
+  const whose = role === undefined ? '' : ` of ${role} from ${address}`;
+  return `session ${pid}${whose} has the lock; it is ${state}, and its transaction began ${duration(transactionSeconds)} ago`;
+}
+
+function remedyOf({node}: Served, blocker: Blocker | undefined): Remedy {
+  if (blocker === undefined)
+    return 'Find the session that has the lock, and end it if it was forgotten. :explain lock-waits shows how';
+  if (blocker.kind === 'session')
+    return advice`If session ${blocker.pid} may be rolled back, end it, ${inCase(endSession(node, blocker.pid, blocker.began))}`;
+  const list = {...sqlOn(node, 'select gid, database, owner, prepared from pg_prepared_xacts'), use: 'look' as const};
+  return advice`See which one it is, ${list}. Ask its owner, then type in its database: commit prepared 'GID', or rollback prepared 'GID'`;
+}
+
+/** With a lock_timeout, no statement waits long enough to be seen. */
+function timeouts(served: Served): readonly Found[] {
+  const {node} = served;
+  const [message] = logged(served, 'lock-timeout', longSeconds);
+  const open = node.postgres?.activity?.oldestTransactionSeconds ?? 0;
+  if (message === undefined || message.lastMinute < manyTimeouts || open < message.agoSeconds + longSeconds / 2)
+    return [];
+  return [
+    {
+      ...{code: 'lock-waits', node: node.name, ...stopsSome},
+      title: `statements on ${node.name} fail, because they do not get a lock within their lock_timeout`,
+      evidence: [quote(served, message), `${node.name} itself: the oldest transaction began ${duration(open)} ago`],
+      remedy: 'Find the oldest transaction, and end it if it was forgotten. :explain long-transaction shows how',
+    },
+  ];
+}

@@ -1,0 +1,102 @@
+import type {Found} from '../assessment.ts';
+import {duration} from '../duration.ts';
+import type {Evidence, NodeEvidence} from '../evidence.ts';
+import {psqlCommand} from '../exec-command.ts';
+import {type Move, onHost} from '../remedy.ts';
+import {current} from '../sample.ts';
+import type {ClientsReading, LoggedMessage, Party} from './clients-reading.ts';
+
+/** A node, with all that is known about its clients. */
+export type Served = {
+  node: NodeEvidence;
+  clients: ClientsReading;
+  /** The role and the database of the application, where the configuration names them. */
+  application: Party | undefined;
+};
+
+/** The clients are read every five seconds. */
+const currentForSeconds = 15;
+
+export function servedBy({snapshot, now}: Evidence, node: NodeEvidence): Served {
+  const sample = node.host?.seldom;
+  const isCurrent = sample !== undefined && node.postgres !== undefined && now - sample.at < currentForSeconds * 1000;
+  const clients = (isCurrent ? current(sample)?.clients : undefined) ?? {only: {}};
+  return {node, clients, application: current(snapshot.login)?.party ?? snapshot.cluster.application};
+}
+
+/** An application that is refused tries again sooner than this. Seconds. */
+const latelySeconds = 60;
+
+/** The messages of one kind from the last minute, newest first. */
+export function logged(
+  {clients}: Served,
+  kind: LoggedMessage['kind'],
+  seconds = latelySeconds,
+): readonly LoggedMessage[] {
+  return (clients.messages ?? []).filter(message => message.kind === kind && message.agoSeconds <= seconds);
+}
+
+/** A message as a line of evidence. */
+export function quote({node}: Served, {text, agoSeconds, lastMinute}: LoggedMessage): string {
+  const times = lastMinute > 1 ? `, ${lastMinute} times in a minute` : '';
+  return `log of ${node.name}, ${duration(agoSeconds)} ago${times}: ${text}`;
+}
+
+/** Whether these clients may be among those of the party. */
+export function overlaps(party: Party, clients: Party): boolean {
+  return (['role', 'database', 'address'] as const).every(
+    key => party[key] === undefined || clients[key] === undefined || party[key] === clients[key],
+  );
+}
+
+/** Whether the party is the application: by the configuration, or because the server has nobody else. */
+export function isApplication({application, clients}: Served, {role, database}: Party): boolean {
+  const known = application ?? clients.only;
+  return (role === undefined || role === known.role) && (database === undefined || database === known.database);
+}
+
+/**
+ * What it means for the application that this party cannot write. Other clients that are connected may be the application, or a part of it.
+ * Those in the database postgres are usually there to watch.
+ */
+export function harmTo(served: Served, party: Party): Pick<Found, 'severity' | 'stops'> {
+  const {application, clients} = served;
+  const isOurs = application === undefined ? undefined : overlaps(party, application);
+  const others = (clients.sessions ?? []).filter(each =>
+    isOurs === true && application !== undefined
+      ? overlaps(application, each) && !overlaps(party, each)
+      : !overlaps(party, each) && (each.database !== 'postgres' || party.database === 'postgres'),
+  );
+  if (others.length === 0 && isOurs !== false) return stopsAll;
+  return isOurs === false && others.length > 0 ? {severity: 'warning'} : stopsSome;
+}
+
+export const stopsAll = {severity: 'critical', stops: 'all'} as const;
+export const stopsSome = {severity: 'warning', stops: 'some'} as const;
+
+/** `the role shop in the database orders`. */
+export function partyWords({role, database}: Party): string {
+  const parts = [role && `the role ${role}`, database && `the database ${database}`].filter(part => part !== undefined);
+  return parts.length === 0 ? 'every role' : parts.join(' in ');
+}
+
+/** Statements for the node, to be typed on its host. */
+export function sqlOn(node: NodeEvidence, statements: string | readonly string[], database?: string): Move {
+  return onHost(node.host?.name, psqlCommand(node, statements, database));
+}
+
+/** Ends one session, and not another one that has got the number of its process since. */
+export function endSession(node: NodeEvidence, pid: number, began: number): Move {
+  const same = `pid = ${pid} and floor(extract(epoch from backend_start)) = ${began}`;
+  return sqlOn(node, `select pg_terminate_backend(pid) from pg_stat_activity where ${same}`);
+}
+
+/** A name in SQL. It is always quoted: a plain word may be a key word. */
+export function identifier(name: string): string {
+  return `"${name.replaceAll('"', '""')}"`;
+}
+
+/** A text in SQL, whatever standard_conforming_strings is. */
+export function literal(text: string): string {
+  return `${text.includes('\\') ? 'E' : ''}'${text.replaceAll(/['\\]/g, '$&$&')}'`;
+}

@@ -1,0 +1,87 @@
+import type {Found} from '../assessment.ts';
+import {duration} from '../duration.ts';
+import type {NodeEvidence} from '../evidence.ts';
+import {execCommand} from '../exec-command.ts';
+import {advice, inCase, onHost, type Remedy} from '../remedy.ts';
+import type {Counter} from './clients-reading.ts';
+import {endSession, literal, type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
+
+/** To cut empty pages off a table takes a transaction ID, and locks the table. */
+const vacuum = 'vacuum (truncate false)';
+
+/** With fewer left, PostgreSQL itself warns. */
+const fewLeft = 40_000_000;
+/** A shorter time says nothing about the rate. Seconds. */
+const measurableSeconds = 10;
+
+/** Transaction IDs and multixacts that run out, because VACUUM does not get through. */
+export function wraparoundFindings({node, clients}: Served): readonly Found[] {
+  return (clients.counters ?? []).map(counter => {
+    const {kind, database, age, left, lately, vacuumFailure} = counter;
+    const what = kind === 'transaction' ? 'transaction IDs' : 'multixacts';
+    const seconds =
+      lately.used > 0 && lately.seconds >= measurableSeconds ? (left / lately.used) * lately.seconds : undefined;
+    // One that is much younger than the database is not what keeps it old.
+    const holder = counter.holder !== undefined && counter.holder.age > age / 2 ? counter.holder : undefined;
+    const out = kind === 'transaction' ? 'PostgreSQL refuses every write' : 'statements that share a row lock fail';
+    return {
+      ...{code: 'wraparound', node: node.name},
+      ...(left <= 0
+        ? kind === 'transaction'
+          ? stopsAll
+          : stopsSome
+        : {severity: left < fewLeft ? 'critical' : 'warning'}),
+      title:
+        left <= 0
+          ? `the ${what} have run out (wraparound in the database ${database}): ${out}`
+          : `the ${what} run out ${timeLeftWords(seconds)}: the database ${database} is not vacuumed`,
+      evidence: [
+        `${node.name} itself: the database has the age ${millions(age)}, and ${millions(Math.max(0, left))} are left`,
+        ...(left > 0 ? [`${lately.used} were used in the last ${duration(lately.seconds)}`] : []),
+        ...(holder === undefined ? [] : [`${holderWords(holder)} keeps VACUUM from freezing rows`]),
+        ...(vacuumFailure === undefined ? [] : [`log of ${node.name}: VACUUM fails: ${vacuumFailure.error}`]),
+      ],
+      remedy: advice`${holder === undefined ? repair(node, counter) : release(node, holder)}${inCase(sqlOn(node, vacuum, database))}. A switchover or a restart does not help`,
+    };
+  });
+}
+
+/** `in about 12 d`. */
+export function timeLeftWords(seconds: number | undefined): string {
+  return seconds === undefined || seconds > 365 * 86_400 ? 'in the long run' : `in about ${duration(seconds)}`;
+}
+
+function millions(count: number): string {
+  return count < 1e6 ? String(count) : `${Math.round(count / 1e6)} million`;
+}
+
+type Holder = NonNullable<Counter['holder']>;
+
+function holderWords({kind, name}: Holder): string {
+  return kind === 'session'
+    ? `session ${name}`
+    : `the ${kind === 'slot' ? 'replication slot' : 'prepared transaction'} ${name}`;
+}
+
+const thenVacuum = 'Then vacuum the database, ';
+
+function release(node: NodeEvidence, {kind, name, database, began}: Holder): Remedy {
+  if (kind === 'session')
+    return advice`If session ${name} may be rolled back, end it, ${inCase(endSession(node, Number(name), began))}. ${thenVacuum}`;
+  if (kind === 'prepared')
+    return advice`If its owner has given it up, roll it back, ${inCase(sqlOn(node, `rollback prepared ${literal(name)}`, database))}. ${thenVacuum}`;
+  if (name.startsWith('pgautofailover_standby_'))
+    return `End the oldest transaction on the standby of this slot, or bring that standby back. ${thenVacuum}`;
+  return advice`If nothing needs the slot, drop it, ${inCase(sqlOn(node, `select pg_drop_replication_slot(${literal(name)})`))}. ${thenVacuum}`;
+}
+
+function repair(node: NodeEvidence, {vacuumFailure}: Counter): Remedy {
+  if (vacuumFailure === undefined) return 'Vacuum the database, and repair what its errors name, ';
+  const file = /^could not open file "((?:base|pg_tblspc|global)\/[\w/.]+)".*: Permission denied$/.exec(
+    vacuumFailure.error,
+  )?.[1];
+  if (file === undefined)
+    return `Repair ${vacuumFailure.table === undefined ? 'what this error names' : `the table ${vacuumFailure.table}`}. ${thenVacuum}`;
+  const open = onHost(node.host?.name, `${execCommand(node)} sh -c 'chmod u+rw "$PGDATA"/${file}'`);
+  return advice`Let PostgreSQL open the file again, ${inCase(open)}. ${thenVacuum}`;
+}

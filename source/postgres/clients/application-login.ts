@@ -1,0 +1,125 @@
+import {readFile} from 'node:fs/promises';
+import {homedir} from 'node:os';
+import {join} from 'node:path';
+import {type ConnectionOptions, checkServerIdentity} from 'node:tls';
+import type {LoginAttempt} from '../../cluster/application/attempts.ts';
+import {errorText} from '../../cluster/problem.ts';
+import {
+  type ConnectionTarget,
+  connectionValues,
+  parseConnectionString,
+  serversOf,
+} from '../../monitor/connection-string.ts';
+
+const attemptMs = 3000;
+
+/** The only statement that pgaf sends as the application. */
+export const loginStatement = `select pg_is_in_recovery() as standby, current_setting('transaction_read_only') = 'on' as read_only`;
+
+type Address = {target: ConnectionTarget; values: ReadonlyMap<string, string>};
+type Server = {host: string; port: number};
+type Answer = Pick<LoginAttempt, 'result' | 'text'>;
+
+/** Logs in from this machine as libpq would: one server after the other, until one fits or refuses the login. */
+export async function tryLogin(url: string, signal: AbortSignal): Promise<LoginAttempt> {
+  // Drivers add their names to the scheme.
+  const plain = url.trim().replace(/^(?:jdbc:)?(postgres(?:ql)?)(?:\+\w+)?:/, '$1:');
+  const [parsed, values] = [parseConnectionString(plain), connectionValues(plain)];
+  const servers = values === undefined ? [] : serversOf(values);
+  if (!parsed.ok || values === undefined || parsed.value.user === undefined || servers.length === 0)
+    return {result: 'untried', text: 'its address is no PostgreSQL URL with a user and a host'};
+  const {user: role, database = role} = parsed.value;
+  const wanted = `${values.get('target_session_attrs') ?? ''}${values.get('targetServerType') ?? ''}`;
+  const wantsPrimary = /read-write|primary|master/.test(wanted);
+  const answers: Answer[] = [];
+  for (const server of servers) {
+    if (signal.aborted) break;
+    const answer = await tryServer({target: parsed.value, values}, server, signal);
+    answers.push({...answer, text: `${server.host}:${server.port}: ${answer.text}`});
+    const isPassedOver = ['standby', 'read-only'].includes(answer.result) && wantsPrimary;
+    if (!isPassedOver && answer.result !== 'closed' && answer.result !== 'unreached') break;
+  }
+  // The server that may be the primary says most.
+  const order = [
+    'writable',
+    'refused',
+    'read-only',
+    ...(wantsPrimary ? [] : ['standby']),
+    'unreached',
+    'standby',
+    'closed',
+  ];
+  const [best] = answers.toSorted((one, other) => order.indexOf(one.result) - order.indexOf(other.result));
+  return {result: 'unreached', text: 'not tried', ...best, party: {role, database}};
+}
+
+/** `prefer` and `allow` try the other way too, unless the password was refused. */
+async function tryServer(address: Address, server: Server, signal: AbortSignal): Promise<Answer> {
+  const {sslMode = 'prefer'} = address.target;
+  const isEncrypted = sslMode !== 'disable' && sslMode !== 'allow';
+  const first = await logIn(address, server, isEncrypted, signal);
+  const hasOtherWay = (sslMode === 'prefer' || sslMode === 'allow') && /pg_hba\.conf|SSL/.test(first.text);
+  return first.result === 'refused' && hasOtherWay ? logIn(address, server, !isEncrypted, signal) : first;
+}
+
+async function logIn(
+  address: Address,
+  {host, port}: Server,
+  isEncrypted: boolean,
+  signal: AbortSignal,
+): Promise<Answer> {
+  const {user = '', password, database = user} = address.target;
+  const options = address.values.get('options');
+  const ssl = isEncrypted && (await tlsOptions(address, host).catch(errorText));
+  if (typeof ssl === 'string') return {result: 'untried', text: ssl};
+  const {Client} = await import('pg');
+  const client = new Client({
+    ...{host, port, user, database, ssl, application_name: 'pgaf'},
+    // A function, or pg looks for a ~/.pgpass of this machine.
+    password: () => password ?? '',
+    ...(options === undefined ? {} : {options}),
+    connectionTimeoutMillis: attemptMs,
+    query_timeout: attemptMs,
+  });
+  // What breaks is also the answer of the call that waits.
+  client.on('error', () => undefined);
+  const destroy = () => client.connection.stream.destroy();
+  signal.addEventListener('abort', destroy);
+  try {
+    await client.connect();
+    const [row] = (await client.query<{standby: boolean; read_only: boolean}>(loginStatement)).rows;
+    void client.end();
+    if (row?.standby === true) return {result: 'standby', text: 'it is a standby'};
+    return row?.read_only === true
+      ? {result: 'read-only', text: 'transaction_read_only is on'}
+      : {result: 'writable', text: 'it accepts writes'};
+  } catch (error) {
+    destroy();
+    return failureOf(error);
+  } finally {
+    signal.removeEventListener('abort', destroy);
+  }
+}
+
+function failureOf(error: unknown): Answer {
+  const code = typeof error === 'object' && error !== null && 'code' in error ? String(error.code) : '';
+  const text = errorText(error) || code;
+  // 57P03: the server is starting or stopping, and libpq tries the next one.
+  if (code === 'ECONNREFUSED' || code === '57P03') return {result: 'closed', text};
+  const isAnswer = /^\d[\dA-Z]{4}$/.test(code) || /CERT|TLS|SSL|SIGNATURE/.test(code) || /SSL|SASL|password/.test(text);
+  return {result: isAnswer ? 'refused' : 'unreached', text};
+}
+
+async function tlsOptions({target: {sslMode, sslRootCert}, values}: Address, host: string): Promise<ConnectionOptions> {
+  const [certificate, key] = [values.get('sslcert'), values.get('sslkey')];
+  const own =
+    certificate === undefined || key === undefined ? {} : {cert: await readFile(certificate), key: await readFile(key)};
+  const isChecked = sslMode === 'verify-ca' || sslMode === 'verify-full' || sslRootCert !== undefined;
+  if (!isChecked) return {...own, rejectUnauthorized: false};
+  const file = sslRootCert ?? join(homedir(), '.postgresql', 'root.crt');
+  return {
+    ...own,
+    ...(file === 'system' ? {} : {ca: await readFile(file)}),
+    checkServerIdentity: (_name, shown) => (sslMode === 'verify-full' ? checkServerIdentity(host, shown) : undefined),
+  };
+}

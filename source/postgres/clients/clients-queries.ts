@@ -1,0 +1,147 @@
+/** A wait for one of these is a wait for another transaction. Advisory locks are left out: applications wait for them on purpose. */
+export const waitsForLock = `wait_event_type = 'Lock' and wait_event in ('relation', 'transactionid', 'tuple', 'object')`;
+
+/** Not pgaf, and not pg_autoctl, which logs in as pgaf does. */
+const isClient = `backend_type = 'client backend' and application_name not like 'pgaf%' and usename not like 'pgautofailover%'
+  and (client_addr is not null or usename <> session_user)`;
+
+const age = (time: string) => `round(extract(epoch from clock_timestamp() - ${time})::numeric, 1)`;
+
+/** The largest groups of sessions. */
+const sessions = `
+select jsonb_agg(s) from (
+  select usename as role, datname as database, coalesce(host(client_addr), 'local') as address, count(*) as count,
+         ${age('max(backend_start)')} as newest
+    from pg_stat_activity where ${isClient} group by 1, 2, 3 order by 4 desc, 1, 2, 3 limit 8) s`;
+
+const ordinaryRoles = `pg_roles where rolcanlogin and not rolsuper and rolname not like 'pgautofailover%' and rolname <> 'autoctl_node'`;
+const ordinaryDatabases = `pg_database where not datistemplate and datconnlimit <> -2 and datname <> 'postgres'`;
+
+/** The role and the database of the application, where there is only one. */
+const only = `
+select jsonb_build_object('role', (select min(rolname::text) from ${ordinaryRoles} having count(*) = 1),
+                          'database', (select min(datname::text) from ${ordinaryDatabases} having count(*) = 1))`;
+
+const inUse = (column: string) =>
+  `(select ${column} as oid, count(*) as used from pg_stat_activity where backend_type = 'client backend' group by 1) u using (oid)`;
+
+/** What the catalogs hold against a role, a database or a pair of them. */
+const barriers = `
+select jsonb_agg(b) from (
+  select case when setting ~* '=(on|t.*|y.*|1)$' then 'read-only' else 'read-write' end as kind, r.rolname as role, d.datname as database
+    from pg_db_role_setting s cross join unnest(s.setconfig) setting
+    left join pg_roles r on r.oid = s.setrole left join pg_database d on d.oid = s.setdatabase
+   where setting like 'default_transaction_read_only=%'
+  union all select 'no-login', rolname, null from pg_authid where not rolcanlogin and rolpassword is not null
+  union all select 'expired', rolname, null from pg_roles where rolcanlogin and rolvaliduntil < now()
+  union all select 'limit', rolname, null from pg_roles left join ${inUse('usesysid')}
+             where rolcanlogin and rolconnlimit between 0 and coalesce(used, 0) and not rolsuper
+  union all select 'limit', null, datname from pg_database left join ${inUse('datid')} where datconnlimit between 0 and coalesce(used, 0)
+  union all select 'no-login', null, datname from pg_database where not datallowconn and not datistemplate
+  limit 50) b`;
+
+/**
+ * The session at the head of the queue of the statement that has waited longest. pg_blocking_pids() holds up the lock manager for a moment, so it is
+ * called only for that one queue, and only after seconds of waiting. 0 is a prepared transaction. The text of a statement may hold secrets.
+ */
+const blocker = `
+with recursive queue(pid, depth) as (
+  (select pid, 0 from pg_stat_activity where ${waitsForLock} and query_start < clock_timestamp() - interval '5 s' order by query_start limit 1)
+  union all select (select min(each) from unnest(pg_blocking_pids(pid)) each), depth + 1 from queue where pid > 0 and depth < 8)
+select jsonb_build_object('pid', q.pid, 'role', a.usename, 'address', coalesce(host(a.client_addr), 'local'), 'state', a.state,
+    'began', floor(extract(epoch from a.backend_start)), 'age', ${age('a.xact_start')}, 'wait', a.wait_event)
+  from queue q left join pg_stat_activity a using (pid) where q.pid is not null and depth > 0 order by depth desc limit 1`;
+
+/** The end of the log, if it was written to lately. Other bytes than ASCII are escaped: they need not be valid in any encoding. */
+const logEnd = `
+select encode(pg_read_binary_file(file, greatest(0, size - 131072), 131072, true), 'escape') as text
+  from pg_current_logfile('stderr') file, pg_stat_file(file, true) where modification > now() - interval '10 min'`;
+
+/** What has the oldest transaction ID that VACUUM has to respect. */
+const holder = `
+select to_jsonb(h) from (
+  select 'session' as kind, pid::text as name, datname as database, floor(extract(epoch from backend_start)) as began,
+         greatest(age(backend_xmin), age(backend_xid)) as age
+    from pg_stat_activity where backend_type in ('client backend', 'walsender') and pid <> pg_backend_pid()
+  union all select 'prepared', gid, database, null, age(transaction) from pg_prepared_xacts
+  union all select 'slot', slot_name, database, null, greatest(age(xmin), age(catalog_xmin)) from pg_replication_slots) h
+ where age is not null order by age desc limit 1`;
+
+/** The newest error of autovacuum, with its table, or of a VACUUM that somebody has typed. */
+const vacuumFailure = `
+select jsonb_build_array(substring(entry from '^[^\\n]*'), substring(entry from 'automatic vacuum of table "([^\\n]*)"'))
+  from (${logEnd}) l, unnest(string_to_array(l.text, ' ERROR:  ')) with ordinality r(whole, place),
+       split_part(split_part(whole, ' LOG:  ', 1), ' WARNING:  ', 1) entry
+ where place > 1 and entry ~* 'automatic vacuum of table "|STATEMENT:  vacuum' and entry !~ '^(canceling|database is not accepting)'
+ order by place desc limit 1`;
+
+/** Only of a counter that autovacuum should have turned back long ago. The last checkpoint shows how fast it runs. */
+const counter = (kind: string, ageOf: string, oldest: string, setting: string, atCheckpoint: string) => `
+(select '${kind}' as kind, datname as database, ${ageOf}(${oldest}) as age, ${ageOf}(${atCheckpoint}) as used
+   from pg_database where datconnlimit <> -2 and ${ageOf}(${oldest}) > least(current_setting('${setting}')::int, 1400000000) + 200000000
+  order by 3 desc limit 1)`;
+
+const counters = `
+select jsonb_agg(to_jsonb(c) || jsonb_build_object('seconds', ${age('k.checkpoint_time')},
+    'version', current_setting('server_version_num')::int, 'holder', (${holder}), 'failure', (${vacuumFailure})))
+  from pg_control_checkpoint() k, lateral (
+    ${counter('transaction', 'age', 'datfrozenxid', 'autovacuum_freeze_max_age', `split_part(k.next_xid, ':', 2)::xid`)} union all
+    ${counter('multixact', 'mxid_age', 'datminmxid', 'autovacuum_multixact_freeze_max_age', 'k.next_multixact_id')}) c`;
+
+const prepared = `
+select jsonb_build_object('name', gid, 'database', database, 'age', ${age('prepared')}) from pg_prepared_xacts order by prepared limit 1`;
+
+/** A command that hangs, or none at all, counts no failure. */
+const unarchived = `
+select case when current_setting('archive_mode') <> 'off' and coalesce(last_archived_time < now() - interval '1 min', true) then (
+    select jsonb_build_object('files', count(*), 'age', ${age(`(pg_stat_file('pg_wal/archive_status/' || min(name), true)).modification`)})
+      from pg_ls_dir('pg_wal/archive_status') name where name like '%.ready') end
+  from pg_stat_archiver`;
+
+/** Messages of the log by what they show, each from its beginning. The patterns suit both PostgreSQL and JavaScript. */
+export const messagePatterns = {
+  access: '(no pg_hba.conf entry for|pg_hba.conf rejects connection for) host ',
+  password: '[A-Za-z]+ authentication failed for user ',
+  'no-login': '(role ".*" is not permitted to log in|database ".*" is not currently accepting connections)',
+  privilege: 'permission denied for database ',
+  limit: 'too many connections for (role|database) ',
+  full: '(sorry, too many clients already|remaining connection slots are reserved)',
+  'read-only': 'cannot execute .* in a read-only transaction',
+  sequence: '(nextval: reached m..imum value|(integer|smallint) out of range)',
+  'lock-timeout': 'canceling statement due to lock timeout',
+  certificate: 'could not accept SSL connection: .*(alert .*certificate|alert unknown ca)',
+  crash: '[a-z "]+ [(]PID [0-9]+[)] was terminated by signal',
+} as const;
+
+const anyMessage = `(${Object.values(messagePatterns).join('|')})`;
+const localTime = (time: string) =>
+  `to_char((${time}) at time zone current_setting('log_timezone'), 'YYYY-MM-DD HH24:MI:SS')`;
+
+/**
+ * The newest of those messages, and how often each came in the last minute. The first severity of a line counts, so the text of a statement is never
+ * taken for a message. A role that does not exist is a stranger's guess, or a password typed in the wrong place: it stays on the server.
+ */
+const messages = `
+select jsonb_build_object('now', ${localTime('now()')}, 'loaded', ${localTime('pg_conf_load_time()')}, 'messages', jsonb_agg(m)) from (
+  select left(text, 300) as text, max(time) as last, count(*) filter (where time >= ${localTime(`now() - interval '1 min'`)}) as count,
+         bool_or(r.rolsuper) as superuser
+    from (select regexp_replace(substring(line from '[A-Z]+:  .*'), '^(LOG|ERROR|FATAL):  ([0-9A-Z]{5}: )?', '') as text,
+                 substring(line from '[0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]{8}') as time
+            from (select line from (${logEnd}) l, unnest(string_to_array(l.text, chr(10))) with ordinality u(line, place)
+                   where line ~ ':  (.....: )?${anyMessage}' and left(line, 1) <> chr(9) order by place desc limit 60) found offset 0) entries
+    left join pg_roles r on r.rolname = substring(text from ' user "([^"]*)"')
+   where text ~ '^${anyMessage}' and time >= ${localTime(`now() - interval '10 min'`)}
+     and (text not like '% user "%' or r.rolname not like 'pgautofailover%')
+   group by 1 order by 2 desc limit 12) m`;
+
+/** What a server knows about its clients. Each gives one value. */
+export const clientsQueries = {
+  sessions,
+  only,
+  barriers,
+  blocker,
+  counters,
+  prepared,
+  unarchived,
+  log: messages,
+} as const;

@@ -1,0 +1,130 @@
+import {
+  type Barrier,
+  type Blocker,
+  barrierKinds,
+  type ClientsReading,
+  type Counter,
+  type LoggedMessage,
+  messageKinds,
+  type Party,
+} from '../../cluster/application/clients-reading.ts';
+import {number, type Row, record, records, text, texts} from '../row.ts';
+import {messagePatterns} from './clients-queries.ts';
+
+/** What the queries about the clients have answered. What is empty is left out: a recording keeps every reading. */
+export function parseClients(row: Row): ClientsReading {
+  const sessions = records(row.sessions).map(each => ({
+    role: text(each.role) ?? '',
+    database: text(each.database) ?? '',
+    address: text(each.address) ?? '',
+    count: number(each.count) ?? 0,
+    newestSeconds: number(each.newest) ?? 0,
+  }));
+  const barriers = records(row.barriers).flatMap(parseBarrier);
+  const counters = records(row.counters).map(parseCounter);
+  const messages = parseMessages(record(row.log));
+  const blocker = parseBlocker(record(row.blocker));
+  const [prepared, unarchived] = [record(row.prepared), record(row.unarchived)];
+  const [seconds, oldestSeconds] = [number(prepared.age), number(unarchived.age)];
+  return {
+    only: parseParty(record(row.only)),
+    ...(sessions.length === 0 ? {} : {sessions}),
+    ...(barriers.length === 0 ? {} : {barriers}),
+    ...(counters.length === 0 ? {} : {counters}),
+    ...(messages.length === 0 ? {} : {messages}),
+    ...(blocker === undefined ? {} : {blocker}),
+    ...(seconds === undefined
+      ? {}
+      : {prepared: {name: text(prepared.name) ?? '', database: text(prepared.database) ?? '', seconds}}),
+    ...(oldestSeconds === undefined ? {} : {unarchived: {files: number(unarchived.files) ?? 0, oldestSeconds}}),
+  };
+}
+
+function parseParty(row: Row): Party {
+  const [role, database, address] = [row.role, row.database, row.address].map(text);
+  return {
+    ...(role === undefined ? {} : {role}),
+    ...(database === undefined ? {} : {database}),
+    ...(address === undefined ? {} : {address}),
+  };
+}
+
+function parseBarrier(row: Row): readonly Barrier[] {
+  const kind = barrierKinds.find(each => each === row.kind);
+  return kind === undefined ? [] : [{kind, ...parseParty(row)}];
+}
+
+function parseBlocker(row: Row): Blocker | undefined {
+  const [pid, began] = [number(row.pid), number(row.began)];
+  if (pid === 0) return {kind: 'prepared'};
+  if (pid === undefined || began === undefined) return undefined;
+  return {
+    ...{kind: 'session', pid, began, ...parseParty(row)},
+    state: text(row.state) ?? 'active',
+    transactionSeconds: number(row.age) ?? 0,
+    waitsForStandby: row.wait === 'SyncRep',
+  };
+}
+
+/** PostgreSQL refuses to count on this close to the end (varsup.c, multixact.c). */
+function marginOf(kind: Counter['kind'], version: number): number {
+  if (version >= 140_000) return 3_000_000;
+  return kind === 'transaction' ? 1_000_000 : 100;
+}
+
+function parseCounter(row: Row): Counter {
+  const kind = row.kind === 'multixact' ? 'multixact' : 'transaction';
+  const [age, holder] = [number(row.age) ?? 0, record(row.holder)];
+  const holderKind = (['session', 'prepared', 'slot'] as const).find(each => each === holder.kind);
+  const [error, table] = texts(row.failure).map(unescaped);
+  return {
+    kind,
+    database: text(row.database) ?? '',
+    age,
+    left: 2 ** 31 - 1 - marginOf(kind, number(row.version) ?? 0) - age,
+    lately: {used: Math.max(0, number(row.used) ?? 0), seconds: number(row.seconds) ?? 0},
+    ...(holderKind === undefined
+      ? {}
+      : {
+          holder: {
+            kind: holderKind,
+            name: text(holder.name) ?? '',
+            database: text(holder.database) ?? 'postgres',
+            began: number(holder.began) ?? 0,
+            age: number(holder.age) ?? 0,
+          },
+        }),
+    ...(error === undefined ? {} : {vacuumFailure: {error, ...(table === undefined ? {} : {table})}}),
+  };
+}
+
+function parseMessages(log: Row): readonly LoggedMessage[] {
+  // All are in the zone of the log, whichever that is.
+  const secondsOf = (time: unknown) => Date.parse(`${text(time)?.replace(' ', 'T')}Z`) / 1000;
+  return records(log.messages).flatMap(row => {
+    const message = unescaped(text(row.text) ?? '');
+    const kind = messageKinds.find(each => new RegExp(`^${messagePatterns[each]}`).test(message));
+    const agoSeconds = Math.max(0, secondsOf(log.now) - secondsOf(row.last));
+    if (kind === undefined || !Number.isFinite(agoSeconds)) return [];
+    const named = (word: string) => new RegExp(`\\b(?:${word}) "([^"]*)"`).exec(message)?.[1];
+    return [
+      {
+        kind,
+        text: message,
+        ...parseParty({role: named('user|role'), database: named('database'), address: named('host')}),
+        agoSeconds,
+        lastMinute: number(row.count) ?? 0,
+        isOfSuperuser: row.superuser === true,
+        isBeforeReload: secondsOf(row.last) < secondsOf(log.loaded),
+      },
+    ];
+  });
+}
+
+/** The reverse of encode(…, 'escape'). */
+function unescaped(escaped: string): string {
+  const bytes = escaped.replaceAll(/\\(\\|[0-7]{3})/g, (_all, code: string) =>
+    code === '\\' ? code : String.fromCharCode(Number.parseInt(code, 8)),
+  );
+  return Buffer.from(bytes, 'latin1').toString('utf8');
+}

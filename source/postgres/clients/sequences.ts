@@ -1,0 +1,64 @@
+import {latest, type Sample} from '../../cluster/sample.ts';
+import type {Sequence} from '../../cluster/sequence.ts';
+import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
+import {number, parseRow, text} from '../row.ts';
+
+/** Those that can run out: by their own limit, or by the type of their column. */
+const narrow = `
+select s.seqrelid, s.seqstart, a.attrelid, a.attnum, row_number() over () / 25 as batch,
+       case when s.seqincrement > 0 then least(s.seqmax, t.most) else greatest(s.seqmin, -t.most - 1) end as last
+  from pg_sequence s join pg_class c on c.oid = s.seqrelid and c.relpersistence = 'p'
+  left join pg_depend d on d.classid = 1259 and d.objid = s.seqrelid and d.refclassid = 1259 and d.deptype in ('a', 'i')
+  left join pg_attribute a on a.attrelid = d.refobjid and a.attnum = d.refobjsubid
+  left join (values (21, 32767), (23, 2147483647)) t(type, most) on t.type = a.atttypid::int
+ where not s.seqcycle and least(s.seqmax::numeric - s.seqmin, t.most) < 1e15`;
+
+const ofBatch = `
+select $$sequence $$ || jsonb_build_object($$database$$, current_database(), $$name$$, id::regclass, $$first$$, first, $$last$$, last,
+    $$value$$, value, $$table$$, owner::regclass, $$column$$, (select quote_ident(attname) from pg_attribute
+      where attrelid = owner and attnum = place and atttypid in (21, 23)))
+  from unnest(%L::oid[], %L::numeric[], %L::numeric[], %L::oid[], %L::int[]) s(id, first, last, owner, place), pg_sequence_last_value(id) value
+ where abs(value - first) * 2 >= abs(last - first)`;
+
+/**
+ * psql's input for the sequences of a database that are half used up. To read one takes a lock, which `ALTER SEQUENCE` would wait for. So only
+ * standbys are asked, and each transaction reads a few: thousands in one would fill the table of locks.
+ */
+export const sequencesStatement =
+  `select format('${ofBatch}', array_agg(seqrelid), array_agg(seqstart), array_agg(last),
+  array_agg(attrelid), array_agg(attnum)) from (${narrow}) n where pg_is_in_recovery() group by batch \\gexec`.replaceAll(
+    /\s+/g,
+    ' ',
+  );
+
+const mostKept = 5;
+
+/** The fullest of those that the statement has printed. */
+export function parseSequences(lines: readonly string[]): readonly Sequence[] {
+  const all = lines.flatMap((line): readonly Sequence[] => {
+    const row = parseRow(line) ?? {};
+    const [first, last, value] = [row.first, row.last, row.value].map(number);
+    const [table, column] = [text(row.table), text(row.column)];
+    if (first === undefined || last === undefined || value === undefined) return [];
+    const total = Math.abs(last - first) + 1;
+    const left = Math.max(0, total - 1 - Math.abs(value - first));
+    const names = {database: text(row.database) ?? '', name: text(row.name) ?? ''};
+    return [{...names, total, left, ...(table === undefined || column === undefined ? {} : {narrow: {table, column}})}];
+  });
+  return all.toSorted((one, other) => one.left / one.total - other.left / other.total).slice(0, mostKept);
+}
+
+/** Each sequence remembers where it was when pgaf first saw it: that shows how fast it runs. */
+export function withFirstLooks(
+  before: Sample<SetupReading> | undefined,
+  after: SetupReading,
+  at: number,
+): SetupReading {
+  const sequences = after.sequences?.map(sequence => {
+    const same = latest(before)?.value.sequences?.find(
+      ({database, name, left}) => database === sequence.database && name === sequence.name && left >= sequence.left,
+    );
+    return {...sequence, first: same?.first ?? {at, left: sequence.left}};
+  });
+  return sequences === undefined ? after : {...after, sequences};
+}

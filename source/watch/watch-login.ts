@@ -1,0 +1,40 @@
+import type {LoginAttempt} from '../cluster/application/attempts.ts';
+import type {Sample} from '../cluster/sample.ts';
+
+const calmMs = 10_000;
+const soonMs = 3000;
+/** Too many wrong passwords can lock a role or an address out. */
+const afterPasswordMs = 60_000;
+
+/** Logs in with the address in an environment variable, again and again unless `once`. Returns what stops it. */
+export function watchLogin(
+  variable: string,
+  {now, once = false}: {now(): number; once?: boolean},
+  listener: (sample: Sample<LoginAttempt>) => void,
+): () => void {
+  const abort = new AbortController();
+  let timer: NodeJS.Timeout | undefined;
+  const attempt = async (): Promise<LoginAttempt> => {
+    const url = process.env[variable] ?? '';
+    if (url === '') return {result: 'untried', text: `the environment variable ${variable} is not set`};
+    const {tryLogin} = await import('../postgres/clients/application-login.ts');
+    return tryLogin(url, abort.signal);
+  };
+  const look = async () => {
+    const began = now();
+    const value = await attempt();
+    if (abort.signal.aborted) return;
+    if (!once) timer = setTimeout(() => void look(), restMs(value));
+    listener({value, at: now(), source: variable, tookMs: now() - began});
+  };
+  void look();
+  return () => {
+    abort.abort();
+    clearTimeout(timer);
+  };
+}
+
+function restMs({result, text}: LoginAttempt): number {
+  if (result === 'refused') return /authentication failed/.test(text) ? afterPasswordMs : calmMs;
+  return result === 'writable' || result === 'untried' ? calmMs : soonMs;
+}

@@ -1,0 +1,180 @@
+import {afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi} from 'vitest';
+import {assess} from '../../source/cluster/assess.ts';
+import type {Assessment} from '../../source/cluster/assessment.ts';
+import {findingLines} from '../../source/cluster/finding-text.ts';
+import {current} from '../../source/cluster/sample.ts';
+import type {ClusterConfiguration} from '../../source/config/configuration.ts';
+import {loadCluster} from '../../source/config/load-cluster.ts';
+import {askNobody} from '../../source/ssh/ask.ts';
+import {collect} from '../../source/watch/collect.ts';
+import type {Collector} from '../../source/watch/collector.ts';
+import {sharedLab} from '../lab/shared-lab.ts';
+import {archiveTroubles, type ClientTrouble, clientTroubles} from '../lab/truth/client-troubles.ts';
+import {openShop, type Shop} from '../lab/truth/shop.ts';
+import {inContainer, sql} from '../lab/truth/trouble.ts';
+import {waitUntil} from '../lab/wait.ts';
+import {shortLabs} from '../lab/whole-labs.ts';
+import {primaryOf} from '../lab/witness.ts';
+
+// Every machine runs, and an ordinary application fails.
+
+const patienceMs = 150_000;
+const lab = await sharedLab();
+const loaded = await loadCluster({config: lab.configFile});
+if (!loaded.ok) throw new Error(loaded.problem.message);
+// The application of the lab is another one.
+const {database: _other, ...bootstrap} = loaded.value.bootstrap;
+const cluster: ClusterConfiguration = {...loaded.value, bootstrap};
+const edges = {now: Date.now, random: Math.random, ask: askNobody, readOnly: true};
+
+let shop: Shop;
+let watching: Collector;
+
+beforeEach(async () => {
+  await lab.restore();
+  shop = await openShop(lab, await primaryOf(lab));
+  // What an earlier test has caused stays in the old log.
+  await shop.admin('postgres', 'select pg_rotate_logfile()');
+  watching = collect(cluster, edges);
+  await said('the application can write', ({verdict}) => verdict.writable === true && verdict.level !== 'changing');
+});
+
+afterEach(async () => {
+  vi.unstubAllEnvs();
+  await watching.close();
+  await shop.closeAll();
+  await shop.remove();
+});
+
+/** Waits until the watching pgaf says it. `meanwhile` runs before each look. */
+async function said(what: string, holds: (now: Assessment) => boolean, meanwhile?: () => unknown): Promise<Assessment> {
+  const now = () => assess(watching.snapshot(), Date.now());
+  const look = async () => {
+    await meanwhile?.();
+    const assessment = now();
+    return holds(assessment) && assessment;
+  };
+  return waitUntil(what, patienceMs, look).catch(error => {
+    throw new Error(`${error.message}; pgaf says ${JSON.stringify({...now(), nodes: undefined}, undefined, 1)}`);
+  });
+}
+
+/** What `pgaf status` sees. */
+async function oneLook(configuration = cluster): Promise<Assessment> {
+  const collector = collect(configuration, {...edges, once: true});
+  await collector.settled(patienceMs);
+  const assessment = assess(collector.snapshot(), Date.now());
+  await collector.close();
+  return assessment;
+}
+
+async function play(trouble: ClientTrouble): Promise<void> {
+  const {code, writable, known = 15, write = shop.write} = trouble;
+  const isNamed = ({findings: [first], verdict}: Assessment) =>
+    first?.code === code && first.severity !== 'info' && verdict.writable === writable;
+  // Sequences are read every five minutes.
+  const hurry = () => code === 'sequence-runs-out' && watching.refresh();
+  let failure: string | undefined;
+  try {
+    await trouble.make(shop);
+    const made = performance.now();
+    const {findings} = await said(`${code} comes first`, isNamed, async () => {
+      failure = await write(shop);
+      hurry();
+    });
+    const seconds = (performance.now() - made) / 1000;
+    console.log(`${trouble.name}, after ${seconds.toFixed(0)} s:${findingLines(findings.slice(0, 1)).join('\n')}`);
+    if (!shortLabs) expect(seconds).toBeLessThanOrEqual(known);
+    expect(failure === undefined, failure).toBe(writable === true);
+    if (trouble.needsWatching !== true) expect(await oneLook()).toSatisfy(isNamed);
+
+    await trouble.byHand?.(shop);
+    // A command that fails can bring another remedy to light.
+    const followed = new Set<string>();
+    const follow = async (first = assess(watching.snapshot(), Date.now()).findings[0]) => {
+      hurry();
+      if (first?.code !== code || first.severity === 'info' || followed.has(first.remedy)) return;
+      followed.add(first.remedy);
+      for (const move of first.moves ?? [])
+        if (move.kind === 'command') await lab.exec(move.host ?? '', ['sh', '-c', move.line], {timeout: patienceMs});
+    };
+    await follow(findings[0]);
+    const isOver = ({findings, verdict}: Assessment) =>
+      verdict.writable === true && !findings.some(each => each.code === code && each.severity !== 'info');
+    await said('the remedy has helped', isOver, follow);
+    await waitUntil('the application writes', patienceMs, async () => (await write(shop)) === undefined);
+  } finally {
+    await shop.closeAll();
+    await waitUntil('the primary answers', patienceMs, () => shop.admin('postgres').catch(() => undefined));
+    await trouble.tidy?.(shop);
+  }
+}
+
+describe('the verdict agrees with the application, the first finding names the cause, and its remedy helps', () => {
+  test.each(clientTroubles.filter(({isShort}) => isShort === true || !shortLabs))('when $name', play);
+});
+
+test('with its address, pgaf logs in as the application and notices a wrong password or a standby', async () => {
+  const withAddress = async (url: string) => {
+    vi.stubEnv('TILL_URL', url);
+    const {verdict, findings} = await oneLook({...cluster, application: {url: {environment: 'TILL_URL'}}});
+    expect(JSON.stringify(findings)).not.toContain('mistyped');
+    return [verdict.writable, verdict.writable ? undefined : verdict.summary];
+  };
+  const standby = (await lab.showState()).find(row => row.current_group_state === 'secondary');
+  expect(await withAddress(shop.url)).toEqual([true, undefined]);
+  expect(await withAddress(`postgres://till:till@${standby?.nodehost}:${standby?.nodeport}/till`)).toEqual([
+    false,
+    'the address of the application leads to a standby',
+  ]);
+  expect(await withAddress(shop.url.replace(':till@', ':mistyped@'))).toEqual([
+    false,
+    'the login of the application is refused',
+  ]);
+});
+
+describe.skipIf(shortLabs)('with settings that take a restart', () => {
+  /** pg_autoctl starts PostgreSQL again. */
+  async function restartWith(order: 'standbys first' | 'primary first', ...changes: readonly string[]): Promise<void> {
+    const primary = await primaryOf(lab);
+    const nodes = lab.nodes.toSorted(
+      (one, other) => Number(one.name === primary.name) - Number(other.name === primary.name),
+    );
+    for (const node of order === 'primary first' ? nodes.toReversed() : nodes) {
+      for (const change of changes) await sql(lab, node, `alter system ${change}`);
+      await inContainer(lab, node, 'pg_ctl', 'stop', '--mode', 'fast', '--no-wait');
+      const isNew = 'select pg_postmaster_start_time() > (pg_stat_file($$postgresql.auto.conf$$)).modification';
+      await waitUntil(
+        'PostgreSQL is back',
+        patienceMs,
+        async () => (await sql(lab, node, isNew).catch(String)) === 't',
+      );
+    }
+    await lab.restore();
+  }
+  const changes = {archive_mode: 'on', archive_command: "'true'", max_prepared_transactions: '2'};
+  beforeAll(() =>
+    restartWith('standbys first', ...Object.entries(changes).map(([name, value]) => `set ${name} = ${value}`)),
+  );
+  afterAll(() => restartWith('primary first', ...Object.keys(changes).map(name => `reset ${name}`)));
+
+  test.each(archiveTroubles)('WAL that is not archived is named when $name', play);
+
+  test('an open transaction is seen in a session, and also when it is prepared and has none', async () => {
+    const primary = () => watching.snapshot().hosts.find(({name}) => name === shop.primary.host);
+    const inSession = () => current(primary()?.postgres)?.activity?.oldestTransactionSeconds ?? 0;
+    const session = await shop.open();
+    await session.query('begin; insert into till default values');
+    await waitUntil('the session is seen', patienceMs, () => inSession() > 2);
+    await session.query("prepare transaction 'forgotten'");
+    try {
+      await waitUntil(
+        'it is seen without the session',
+        patienceMs,
+        () => inSession() < 2 && current(primary()?.seldom)?.clients?.prepared?.name === 'forgotten',
+      );
+    } finally {
+      await session.query("rollback prepared 'forgotten'");
+    }
+  });
+});

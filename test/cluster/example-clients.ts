@@ -1,0 +1,11 @@
+import type {LoggedMessage, Sessions} from '../../source/cluster/application/clients-reading.ts';
+
+/** A message that the primary has logged once, two seconds ago. */
+export function message(kind: LoggedMessage['kind'], text: string, more: Partial<LoggedMessage> = {}): LoggedMessage {
+  return {kind, text, agoSeconds: 2, lastMinute: 1, isOfSuperuser: false, isBeforeReload: false, ...more};
+}
+
+/** The pool of an application, which has been connected for long. */
+export function sessions(more: Partial<Sessions> = {}): Sessions {
+  return {role: 'shop', database: 'shop', address: '10.0.1.5', count: 10, newestSeconds: 900, ...more};
+}
