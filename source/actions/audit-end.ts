@@ -16,10 +16,10 @@ export async function readAuditEnd(file: string, isWanted: (line: AuditLine) => 
   try {
     const handle = await open(file, 'r');
     try {
-      for await (const {text, behind} of linesBackwards(handle)) {
-        end ||= behind;
-        if (text.trim() === '') continue;
+      for await (const {text, behind, hasEnd} of linesBackwards(handle)) {
         const line = parseAuditLine(text);
+        if (hasEnd || line !== undefined) end ||= behind;
+        if (text.trim() === '') continue;
         if (line === undefined) broken += 1;
         else if (isWanted(line)) lines.push(line);
         else break;
@@ -33,23 +33,25 @@ export async function readAuditEnd(file: string, isWanted: (line: AuditLine) => 
   return good({lines: lines.reverse(), broken, end});
 }
 
-/** The lines that have their end, the last one first. */
-async function* linesBackwards(handle: FileHandle): AsyncGenerator<{text: string; behind: number}> {
+/** The last line first, which may lack its end. */
+async function* linesBackwards(handle: FileHandle): AsyncGenerator<{text: string; behind: number; hasEnd: boolean}> {
   let {size: from} = await handle.stat();
   /** The parts of the line that began before `from`, and the place behind its end. */
   let parts: Buffer[] = [];
-  let behind: number | undefined;
+  let behind = from;
+  let hasEnd = false;
   while (from > 0) {
     let block = Buffer.alloc(Math.min(blockBytes, from));
     from -= block.length;
     await handle.read(block, 0, block.length, from);
     for (let at = block.lastIndexOf('\n'); at !== -1; at = block.lastIndexOf('\n')) {
-      if (behind !== undefined) yield {text: Buffer.concat([block.subarray(at + 1), ...parts]).toString(), behind};
+      yield {text: Buffer.concat([block.subarray(at + 1), ...parts]).toString(), behind, hasEnd};
+      hasEnd = true;
       parts = [];
       behind = from + at + 1;
       block = block.subarray(0, at);
     }
     parts.unshift(block);
   }
-  if (behind !== undefined) yield {text: Buffer.concat(parts).toString(), behind};
+  yield {text: Buffer.concat(parts).toString(), behind, hasEnd};
 }

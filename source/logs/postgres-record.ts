@@ -104,7 +104,7 @@ function recordOf({timestamp, pid, severity, user, database, message, parts}: Fi
   const meaning = severityWord(severity);
   if (meaning === undefined) return undefined;
   return {
-    ...{timestamp: safeLine(timestamp), severity, meaning, message: linesOf(message)},
+    ...{timestamp: safeLine(timestamp.replaceAll('\u00a0', ' ')), severity, meaning, message: linesOf(message)},
     pid: /^\d+$/.test(pid) ? Number(pid) : null,
     client: user === '' && database === '' ? '' : safeLine(`${user}@${database}`),
     lines: parts.flatMap(([name, text]) => (text === '' ? [] : linesOf(`${name}:  ${text}`))),

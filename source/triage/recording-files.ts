@@ -94,8 +94,8 @@ function linesOf(path: string, damaged: DamageListener): readonly string[] {
         : [{text: bytes.toString(), isWhole: true}];
     const texts = parts.map(({text}) => (text.startsWith('ustar', 257) ? text.replaceAll(/\0+/g, '\n') : text));
     const lines = texts
-      .flatMap(text => text.replace(/^\ufeff/, '').split(/\r?\n/))
-      .filter(line => timeOfLine(line) !== undefined);
+      .flatMap(text => text.replace(/^\ufeff/, '').split(/[\r\n]+/))
+      .filter(line => line.includes('"format"'));
     if (lines.length === 0) tell('it is damaged, or no recording');
     else if (parts.some(({isWhole}) => !isWhole)) tell('it is damaged: a part of it is missing');
     return lines;

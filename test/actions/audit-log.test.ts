@@ -196,6 +196,8 @@ describe('the end of an audit log', () => {
     writeFileSync(file, `${whole}{"event":"be`);
     const read = await readAuditEnd(file, () => true);
     expect(read.ok && read.value.lines.map(({title}) => title.length)).toEqual(lengths);
-    expect(read).toMatchObject({value: {broken: 1, end: Buffer.byteLength(whole)}});
+    expect(read).toMatchObject({value: {broken: 2, end: Buffer.byteLength(whole)}});
+    writeFileSync(file, JSON.stringify(line));
+    expect(await readAuditEnd(file, () => true)).toMatchObject({value: {lines: [line], broken: 0}});
   });
 });
