@@ -1,5 +1,5 @@
 import {startFailureIn} from './causes/start-failure.ts';
-import {maskLine} from './mask-passwords.ts';
+import {maskPasswords} from './mask-passwords.ts';
 
 /** How many of the last errors are kept. */
 const most = 5;
@@ -14,6 +14,6 @@ const ownError =
  */
 export function complaintsIn(log: string): readonly string[] {
   const found = log.split('\n').flatMap(line => ownError.exec(line)?.[1] ?? []);
-  const latest = [...new Set(found.toReversed().map(text => maskLine(text.trim()).slice(0, 500)))];
+  const latest = [...new Set(found.toReversed().map(text => maskPasswords(text.trim()).slice(0, 500)))];
   return [...latest.slice(0, most).toReversed(), ...[startFailureIn(log) ?? []].flat()];
 }

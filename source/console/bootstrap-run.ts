@@ -10,7 +10,7 @@ import {laterSentences, planSentences} from '../bootstrap/plan/plan-sentences.ts
 import type {BootstrapStep} from '../bootstrap/plan/step.ts';
 import {titleOf} from '../bootstrap/plan/step.ts';
 import {argvOf} from '../bootstrap/plan/step-argv.ts';
-import {maskLine} from '../cluster/mask-passwords.ts';
+import {maskPasswords} from '../cluster/mask-passwords.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
 import {dockerByHost} from '../config/docker-by-host.ts';
@@ -175,7 +175,7 @@ export function withOutput(
       // What a failed command printed is in the reason of the failure.
       if (!ran.ok || ran.value.exitCode !== 0 || !isOfStep(argv)) return ran;
       const lines = `${ran.value.stdout}\n${ran.value.stderr}`.split('\n');
-      for (const line of lines) if (line.trim() !== '') say(maskLine(safeLine(line)).trim());
+      for (const line of lines) if (line.trim() !== '') say(maskPasswords(safeLine(line)).trim());
       return ran;
     },
   };

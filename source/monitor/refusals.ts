@@ -1,6 +1,6 @@
 import type {EdgeClock} from '../cluster/back-off.ts';
 import {refusedNodes} from '../cluster/health-check.ts';
-import {maskLine} from '../cluster/mask-passwords.ts';
+import {maskPasswords} from '../cluster/mask-passwords.ts';
 import {current, type Sample} from '../cluster/sample.ts';
 import type {MonitorNode, MonitorReading, Refusal} from '../cluster/snapshot.ts';
 import {dockerExec} from '../docker/docker.ts';
@@ -37,7 +37,9 @@ export function watchRefusals(
     });
     if (!outcome.ok || outcome.value.exitCode === 0) return [];
     const text = outcome.value.stderr.replaceAll(/\s+/g, ' ').replace(/^psql: error: /, '');
-    return text.trim() === '' ? [] : [{nodeId: node.id, at: clock.now(), text: maskLine(text.trim()).slice(0, 500)}];
+    return text.trim() === ''
+      ? []
+      : [{nodeId: node.id, at: clock.now(), text: maskPasswords(text.trim()).slice(0, 500)}];
   };
 
   return {

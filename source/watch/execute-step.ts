@@ -1,5 +1,5 @@
 import type {Step} from '../actions/action.ts';
-import {maskLine} from '../cluster/mask-passwords.ts';
+import {maskPasswords} from '../cluster/mask-passwords.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {type Proof, provenCommand, refusalIn} from '../docker/proven-command.ts';
 import {couldNotReadConfiguration, readingTries} from '../docker/unread-configuration.ts';
@@ -58,7 +58,7 @@ async function streamStep(
   if (!started.ok) return started;
   const splitters = [started.value.stdout, started.value.stderr].map(stream => {
     const splitter = new LineSplitter(lines => {
-      for (const line of lines) onLine(maskLine(safeLine(line)));
+      for (const line of lines) onLine(maskPasswords(safeLine(line)));
     });
     stream.on('data', (chunk: Buffer) => splitter.push(chunk));
     return splitter;
@@ -79,6 +79,6 @@ async function feedStep(
   if (!ended.ok) return ended;
   const {stdout, stderr, exitCode} = ended.value;
   for (const line of [stdout, stderr].flatMap(text => text.split('\n')))
-    if (line !== '') onLine(maskLine(safeLine(line)));
+    if (line !== '') onLine(maskPasswords(safeLine(line)));
   return good({exitCode});
 }

@@ -39,7 +39,6 @@ test("after a power cut, the report has the application's time without writes, w
   const seen = Math.max(...acknowledged.slice(1).map((at, index) => at - (acknowledged[index] ?? at))) / 1000;
 
   const [recorded, other] = await Promise.all([report(home), report(temporaryFolder())]);
-  console.log(seen, recorded.text, other.text.slice(0, 900));
   expect(recorded.text).toContain('the primary pg_node1 failed');
   expect([recorded.bound, other.bound]).toEqual([undefined, 'at most ']);
   for (const {seconds, text} of [recorded, other]) expect(Math.abs(seconds - seen), text).toBeLessThanOrEqual(3);

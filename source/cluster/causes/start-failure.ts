@@ -1,4 +1,4 @@
-import {maskLine} from '../mask-passwords.ts';
+import {maskPasswords} from '../mask-passwords.ts';
 
 /** A line of PostgreSQL's log, also where pg_autoctl repeats it in its own. A tab begins a further line of a statement. */
 const entryPattern = /^(?!\t)(.*?)\b(LOG|WARNING|ERROR|FATAL|PANIC|DETAIL|HINT|CONTEXT|STATEMENT|QUERY): {2}(.*)$/;
@@ -36,7 +36,7 @@ export function startFailureIn(log: string): string | undefined {
     .filter(each => momentOf(each) === momentOf(fatal) && /\b(?:line \d+|invalid|could not|not be)\b/.test(each.text))
     .slice(-mostReasons);
   return [fatal, ...(next < 0 ? later : later.slice(0, next)), ...reasons]
-    .map(({level, text}) => maskLine(`${level}: ${text.trim()}`).slice(0, 500))
+    .map(({level, text}) => maskPasswords(`${level}: ${text.trim()}`).slice(0, 500))
     .join('\n');
 }
 
