@@ -16,7 +16,7 @@ select s.seqrelid, s.seqstart, a.attrelid, a.attnum, row_number() over () / 25 a
 const ofBatch = `
 select $$sequence $$ || jsonb_build_object($$database$$, current_database(), $$name$$, id::regclass, $$first$$, first, $$last$$, last,
     $$value$$, value, $$table$$, owner::regclass, $$column$$, (select quote_ident(attname) from pg_attribute
-      where attrelid = owner and attnum = place and atttypid in (21, 23)))
+      where attrelid = owner and attnum = place and atttypid in (21, 23)))::text
   from unnest(%L::oid[], %L::numeric[], %L::numeric[], %L::oid[], %L::int[]) s(id, first, last, owner, place), pg_sequence_last_value(id) value
  where abs(value - first) * 2 >= abs(last - first)`;
 
