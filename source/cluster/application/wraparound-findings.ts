@@ -34,7 +34,7 @@ export function wraparoundFindings({node, clients}: Served): readonly Found[] {
       title:
         left <= 0
           ? `the ${what} have run out (wraparound in the database ${database}): ${out}`
-          : `the ${what} run out ${timeLeftWords(seconds)}: the database ${database} is not vacuumed`,
+          : `the ${what} ${seconds === undefined ? 'are running out' : `run out ${timeLeftWords(seconds)}`}: the database ${database} is not vacuumed`,
       evidence: [
         `${node.name} itself: the database has the age ${millions(age)}, and ${millions(Math.max(0, left))} are left`,
         ...(left > 0 ? [`${lately.used} were used in the last ${duration(lately.seconds)}`] : []),
@@ -47,8 +47,8 @@ export function wraparoundFindings({node, clients}: Served): readonly Found[] {
 }
 
 /** `in about 12 d`. */
-export function timeLeftWords(seconds: number | undefined): string {
-  return seconds === undefined || seconds > 365 * 86_400 ? 'in the long run' : `in about ${duration(seconds)}`;
+export function timeLeftWords(seconds: number): string {
+  return seconds > 365 * 86_400 ? 'in more than a year' : `in about ${duration(seconds)}`;
 }
 
 function millions(count: number): string {

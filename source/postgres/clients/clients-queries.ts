@@ -54,7 +54,7 @@ select jsonb_build_object('pid', q.pid, 'role', a.usename, 'address', coalesce(h
 
 /** The end of the log, if it was written to lately. Other bytes than ASCII are escaped: they need not be valid in any encoding. */
 const logEnd = `
-select encode(pg_read_binary_file(file, greatest(0, size - 131072), 131072, true), 'escape') as text
+select encode(pg_read_binary_file(file, greatest(0, size - 65536), 65536, true), 'escape') as text
   from pg_current_logfile('stderr') file, pg_stat_file(file, true) where modification > now() - interval '10 min'`;
 
 /** What has the oldest transaction ID that VACUUM has to respect. */
@@ -113,6 +113,18 @@ export const messagePatterns = {
   crash: '[a-z "]+ [(]PID [0-9]+[)] was terminated by signal',
 } as const;
 
+/** Each of those messages has one of these. To search for them costs a fraction of the patterns. */
+const keyWords = [
+  'FATAL:  ',
+  'read-only transaction',
+  'nextval: ',
+  'out of range',
+  'lock timeout',
+  'SSL connection',
+  'by signal',
+];
+const hasKeyWord = keyWords.map(words => `strpos(line, '${words}') > 0`).join(' or ');
+
 const anyMessage = `(${Object.values(messagePatterns).join('|')})`;
 const localTime = (time: string) =>
   `to_char((${time}) at time zone current_setting('log_timezone'), 'YYYY-MM-DD HH24:MI:SS')`;
@@ -125,10 +137,11 @@ const messages = `
 select jsonb_build_object('now', ${localTime('now()')}, 'loaded', ${localTime('pg_conf_load_time()')}, 'messages', jsonb_agg(m)) from (
   select left(text, 300) as text, max(time) as last, count(*) filter (where time >= ${localTime(`now() - interval '1 min'`)}) as count,
          bool_or(r.rolsuper) as superuser
-    from (select regexp_replace(substring(line from '[A-Z]+:  .*'), '^(LOG|ERROR|FATAL):  ([0-9A-Z]{5}: )?', '') as text,
+    from (select regexp_replace(substring(line from '[A-Z]+:  .*'), '^(?:LOG|ERROR|FATAL):  (?:[0-9A-Z]{5}: )?', '') as text,
                  substring(line from '[0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]{8}') as time
-            from (select line from (${logEnd}) l, unnest(string_to_array(l.text, chr(10))) with ordinality u(line, place)
-                   where line ~ ':  (.....: )?${anyMessage}' and left(line, 1) <> chr(9) order by place desc limit 60) found offset 0) entries
+            from (select line from (${logEnd}) l, unnest(string_to_array(l.text collate "C", chr(10))) with ordinality u(line, place)
+                   where left(line, 1) <> chr(9) and (${hasKeyWord})
+                     and strpos(line, 'FATAL:  the database system is') = 0 and strpos(line, 'FATAL:  terminating') = 0 order by place desc limit 30) found offset 0) entries
     left join pg_roles r on r.rolname = substring(text from ' user "([^"]*)"')
    where text ~ '^${anyMessage}' and time >= ${localTime(`now() - interval '10 min'`)}
      and (text not like '% user "%' or r.rolname not like 'pgautofailover%')
