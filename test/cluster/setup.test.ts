@@ -82,6 +82,11 @@ test('a recording keeps the rules and parameters only while there is a flaw', ()
   expect(withShortSetups(flawed, at)).toBe(flawed);
 });
 
+test('nobody is advised to copy a harmful value of the primary', () => {
+  const timeout = (value: string): SetupChanges => ({server: {parameters: {statement_timeout: parameter('0', value)}}});
+  expect(warnings(setUp({...everywhere(timeout('0')), 1: timeout('5')}))).toMatchObject([{node: 'pg_node1'}]);
+});
+
 test('a wrong file of the primary does not hold up a failover, but a copy of it', () => {
   expect(checksOf(failover, {}, setUp({1: typo})).failed).toEqual([]);
   expect(checksOf(reclone, {node: 'pg_node2'}, setUp({1: typo})).failed).toContain('setup-copy-pg_node1');

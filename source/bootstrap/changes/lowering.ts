@@ -1,7 +1,9 @@
 import type {Action, Plan, Progress, Situation, Step} from '../../actions/action.ts';
+import {worstFirst} from '../../actions/check.ts';
 import {monitorOf, nodeNamed, primaryOf} from '../../actions/cluster-facts.ts';
 import {both, stepsOf as stepsOfAction} from '../../actions/procedure.ts';
 import {setPriority} from '../../actions/set-priority.ts';
+import {wouldStart} from '../../actions/setup/setup-guards.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {parameterSteps} from '../plan/server-steps.ts';
 import type {HostSurvey} from '../survey/facts.ts';
@@ -13,7 +15,7 @@ import {allReported, atRest, keeperChange} from './every-keeper.ts';
  * restarted, and no standby may be promoted during that: the old primary could not follow a node with higher values.
  */
 export function lowering(cluster: DesiredCluster, surveys: readonly HostSurvey[]): Action {
-  return keeperChange(
+  const action = keeperChange(
     {
       id: 'bootstrap-lowering',
       usage: 'bootstrap --rolling',
@@ -25,6 +27,9 @@ export function lowering(cluster: DesiredCluster, surveys: readonly HostSurvey[]
     situation => plan(situation, cluster, surveys),
     primary => `${primary} has the lower parameters; its standbys are next`,
   );
+  const starts = (situation: Situation) =>
+    wouldStart(situation, monitorOf(situation)?.nodes.map(({name}) => name) ?? []);
+  return {...action, preflight: situation => worstFirst([...action.preflight(situation), ...starts(situation)])};
 }
 
 function plan(situation: Situation, cluster: DesiredCluster, surveys: readonly HostSurvey[]): Plan {

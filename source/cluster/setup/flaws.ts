@@ -25,10 +25,15 @@ export function flawsOf(evidence: Evidence, group: Group): readonly Flaw[] {
     hasLogicalSlots: node.postgres?.slots.some(({type}) => type === 'logical') === true,
   });
   const compared = primary === undefined ? () => [] : comparison(evidence, servers, primary);
-  return servers.flatMap(server => {
+  const all = servers.flatMap(server => {
     const flaws = [...startFlaws(server, demands(server)), ...compared(server), ...lockouts(server)];
     return flaws.toSorted((one, other) => Number(other.kind === 'start') - Number(one.kind === 'start'));
   });
+  const ofPrimary = all.filter(({name, kind}) => name === primary?.name && (kind === 'start' || kind === 'lockout'));
+  if (ofPrimary.length === 0) return all;
+  // Nobody should be advised to copy the mistake of the primary.
+  const others = all.filter(flaw => !ofPrimary.includes(flaw) && flaw.kind !== 'clients' && flaw.kind !== 'election');
+  return [...ofPrimary, ...others];
 }
 
 export function monitorFlaws(evidence: Evidence): readonly Flaw[] {

@@ -1,5 +1,6 @@
 import {actionKind} from '../../../source/actions/registry.ts';
 import type {Finding} from '../../../source/cluster/assessment.ts';
+import type {FindingCode} from '../../../source/cluster/finding-code.ts';
 import {connectTo} from '../../lab/application-client.ts';
 import type {Lab, LabServer} from '../../lab/lab.ts';
 import {waitUntil} from '../../lab/wait.ts';
@@ -50,11 +51,12 @@ export function applicationWrites(lab: Lab): Promise<{end(): Promise<void>}> {
   });
 }
 
-/** Types what the first warning says, word for word, until there is none. */
-export async function followFindings(lab: Lab, operator: Operator): Promise<void> {
+/** Types what the first warning says, word for word, until there is none. With `code`, warnings of other codes are waited out. */
+export async function followFindings(lab: Lab, operator: Operator, code?: FindingCode): Promise<void> {
   const first = () => operator.situation().assessment.findings.find(({severity}) => severity !== 'info');
   const followed = new Set<string>();
-  const isNew = (finding: Finding | undefined) => finding?.moves !== undefined && !followed.has(finding.remedy);
+  const isNew = (finding: Finding | undefined) =>
+    finding?.moves !== undefined && (code ?? finding.code) === finding.code && !followed.has(finding.remedy);
   for (;;) {
     await operator
       .sees('no warning, or new advice', () => first() === undefined || isNew(first()), 90_000)

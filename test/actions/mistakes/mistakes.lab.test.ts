@@ -106,15 +106,15 @@ it(
     const {primary} = await roles();
     const reloaded = async () => (await operator.act(reload, {node: primary.name})).outcome;
     await keepFiles();
-    await inData(lab, primary, `sed -i '1i work_mem = 16megs' postgresql.conf; sed -i '1i hots all' pg_hba.conf`);
+    await inData(lab, primary, `echo 'work_mem = 16megs' >>postgresql.conf; sed -i '1i hots all' pg_hba.conf`);
     expect(await reloaded()).toEqual({
       kind: 'failed',
       message: expect.stringMatching(
-        /refused line 1 of \/.*\/postgresql.conf: .*; line 1 of \/.*\/pg_hba.conf: invalid connection type "hots"/,
+        /refused line \d+ of \/.*\/postgresql.conf: .*; line 1 of \/.*\/pg_hba.conf: invalid connection type "hots"/,
       ),
     });
 
-    await inData(lab, primary, `sed -i 1d postgresql.conf; sed -i -e 1d -e '/^host orders /s/^/#/' pg_hba.conf`);
+    await inData(lab, primary, `sed -i '$d' postgresql.conf; sed -i -e 1d -e '/^host orders /s/^/#/' pg_hba.conf`);
     const pool = await applicationWrites(lab);
     onTestFinished(() => pool.end());
     expect(await reloaded()).toEqual({kind: 'refused', message: expect.stringContaining('no rule for orders from')});
@@ -154,7 +154,7 @@ it.skipIf(shortLabs)(
       `PGOPTIONS='-c synchronous_commit=local' sql "create tablespace space location '${folder}'"`,
     );
     await firstFinding(/does not start: the folder .*space of a new tablespace does not exist/);
-    await followFindings(lab, operator);
+    await followFindings(lab, operator, 'would-not-start');
     await healthy();
     await inData(lab, primary, 'sql "create table kept tablespace space as select 7" orders');
 
