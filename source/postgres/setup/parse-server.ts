@@ -48,7 +48,9 @@ function parseParameter(row: Row): Parameter {
   const isOfServer = [null, 'session', 'default', 'configuration file'].some(source => source === row.source);
   const isUnloaded =
     row.unloaded === true && row.context !== 'postmaster' && isOfServer && now.toLowerCase() !== next.toLowerCase();
-  const waitsFor = row.pending === true ? 'restart' : isUnloaded ? 'reload' : undefined;
+  // After a promotion pg_autoctl removes the settings of recovery, which a primary does not use.
+  const isPending = row.pending === true && (file !== undefined || !String(row.name).startsWith('recovery_target'));
+  const waitsFor = isPending ? 'restart' : isUnloaded ? 'reload' : undefined;
   return {
     now,
     next,
