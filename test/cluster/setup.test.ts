@@ -142,6 +142,17 @@ describe('max_connections', () => {
     expect(checksOf(rollingRestart, {}, lowered).failed).toEqual(['setup-start-pg_node2', 'setup-start-pg_node3']);
   });
 
+  test('that keeps a standby down is named with its command while there is no primary', () => {
+    const stopped = {server: null, stoppedValues: {max_connections: '100'}, replayedValues: {max_connections: '150'}};
+    const electing = {reportedState: 'report_lsn', assignedState: 'report_lsn'} as const;
+    const postgres = {error: bad('postgres-down', 'it does not run').problem, at, source: 'psql'};
+    const nodes = {1: electing, 2: electing, 3: {assignedState: 'report_lsn', postgresRunning: false}} as const;
+    expect(warnings(setUp({3: stopped}, {nodes, streaming: null, hosts: {3: {postgres}}}))[0]).toMatchObject({
+      title: 'PostgreSQL of pg_node3 does not start: max_connections is 100, lower than 150 on its last primary',
+      remedy: expect.stringContaining('max_connections = 150'),
+    });
+  });
+
   test('may be higher on a standby that is never promoted', () => {
     expect(warnings(setUp({3: connections('500')}, {nodes: {3: {candidatePriority: 0}}}))).toEqual([]);
   });

@@ -20,6 +20,8 @@ export type SetupReading = {
   libraries?: readonly string[];
   /** While PostgreSQL does not run: the values in its files that must not be lower than on the primary. */
   stoppedValues?: Readonly<Record<string, string>>;
+  /** Of a standby that does not run: the same values as its primary last had them, according to its control file. */
+  replayedValues?: Readonly<Record<string, string>>;
   /** The one that its configuration names; absent without TLS. */
   certificate?: Certificate;
   /** Why the primary refuses a new replication connection of this standby. */

@@ -2,7 +2,7 @@ import {act, advice, inCase, type Remedy} from '../remedy.ts';
 import {size} from '../size.ts';
 import type {AccessRule} from './access-rules.ts';
 import {targetParameters} from './compared-parameters.ts';
-import {disableLine, type Flaw, inFiles, nextValue, placeWords, type Server} from './flaw.ts';
+import {disableLine, type Flaw, inFiles, nextValue, placeWords, type Server, setParameters} from './flaw.ts';
 import type {BadFile, FileFault, Place} from './setup-reading.ts';
 
 /** What the cluster asks of each of its nodes, because each may become the primary. */
@@ -17,6 +17,7 @@ export function startFlaws(server: Server, demands: Demands | undefined): readon
     ...refusedAccess(server),
     ...server.setup.badFiles.flatMap(file => badFile(server, file)),
     ...impossibleValues(server, demands),
+    ...belowReplayed(server),
   ];
 }
 
@@ -115,6 +116,21 @@ function fileRemedy(server: Server, {need, path, fault}: BadFile): Remedy {
   return place === undefined
     ? `${repair}, or correct ${need}`
     : advice`${repair}, or correct ${placeWords(place)}. If that line is not needed, disable it, ${inCase(disableLine(server, place))}`;
+}
+
+/** This needs no primary, and an election that waits for this standby has none. */
+function belowReplayed(server: Server): readonly Flaw[] {
+  const {stoppedValues = {}, replayedValues = {}} = server.setup;
+  const low = Object.entries(replayedValues).filter(([name, value]) => Number(stoppedValues[name]) < Number(value));
+  return low
+    .slice(0, 1)
+    .map(([name, value]) =>
+      startFlaw(
+        server,
+        `${name} is ${stoppedValues[name]}, lower than ${value} on its last primary`,
+        advice`Raise it on ${server.name}, ${setParameters(server, low)}. pg_autoctl then starts PostgreSQL automatically`,
+      ),
+    );
 }
 
 /** Values that PostgreSQL accepts one by one, and refuses when it starts or when it is a standby. */

@@ -26,10 +26,7 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
     badFiles.map(({need}) => need),
   );
   const [libraries] = said('libraries');
-  const values = said('value').flatMap(line => {
-    const [, name, value] = /^(\w+) (\d+)$/.exec(line) ?? [];
-    return name === undefined || value === undefined ? [] : [[name, value] as const];
-  });
+  const [values, replayed] = [numbersIn(said('value')), numbersIn(said('replayed'))];
   const sequences = parseSequences(said('sequence'));
   const memory = {
     totalBytes: (count('MemTotal') + count('SwapTotal')) * 1024,
@@ -43,6 +40,7 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
     tablespaces: said('tablespace'),
     ...(libraries === undefined ? {} : {libraries: libraries.split(' ')}),
     ...(values.length === 0 ? {} : {stoppedValues: Object.fromEntries(values)}),
+    ...(replayed.length === 0 ? {} : {replayedValues: Object.fromEntries(replayed)}),
     ...(blocks > 0 ? {sharedMemoryBytes: block * blocks} : {}),
     ...(memory.totalBytes > 0 ? {memory} : {}),
     ...(certificate === undefined ? {} : {certificate}),
@@ -50,6 +48,13 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
     ...(sequences.length === 0 ? {} : {sequences}),
     ...(server === undefined ? {} : {server}),
   };
+}
+
+function numbersIn(lines: readonly string[]): readonly (readonly [name: string, value: string])[] {
+  return lines.flatMap(line => {
+    const [, name, value] = /^(\w+) (\d+)$/.exec(line) ?? [];
+    return name === undefined || value === undefined ? [] : [[name, value] as const];
+  });
 }
 
 function parseBadFile(line: string): readonly BadFile[] {

@@ -26,6 +26,8 @@ elif ! { sed -n 8p postmaster.pid | grep -q ready && [ -d "/proc/$(sed -n 1p pos
   for name in ${requiredParameters.join(' ')}; do
     echo "${setupMark} value $name $("$program" -C "$name" -D "$data")"
   done
+  [ -e standby.signal ] && "\${program%/*}/pg_controldata" -D "$data" |
+    sed -n -E -e 's/xacts/transactions/; s/xact/transaction/' -e 's/^(max_[a-z_]+) setting: */${setupMark} replayed \\1 /p'
   { ls -t log/* | head -n 2; echo startup.log; } | while read -r log; do tail -n 100 "$log"; done |
     sed -n -E 's/.*FATAL:  (directory|could not set permissions on directory) "(.*)"( does not exist|: .*)$/\\2/p' | sort -u |
     while read -r folder; do
