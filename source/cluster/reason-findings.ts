@@ -40,7 +40,13 @@ export function withReasons(
   const byNode = Map.groupBy(findings, finding => finding.node);
   for (const node of evidence.nodes) {
     const own = byNode.get(node.name) ?? [];
-    const [first, ...others] = own.filter(finding => vague.includes(finding.code) && !isOver(finding));
+    // Another timeline is only a guess while the server has failed to start for a reason of its own.
+    const hasFailed =
+      own.length > 0 &&
+      node.postgres === undefined &&
+      startFailureAmong(errorsOf(evidence, node)?.lines ?? []).length > 0;
+    const isVague = ({code}: Found) => vague.includes(code) || (code === 'R28' && hasFailed);
+    const [first, ...others] = own.filter(finding => isVague(finding) && !isOver(finding));
     const errors = first === undefined ? undefined : errorsOf(evidence, node);
     if (first === undefined || errors === undefined) continue;
     const primary = situations.find(({group}) => group.nodes.some(({name}) => name === node.name))?.group.primary;
@@ -64,7 +70,7 @@ export function withReasons(
       remedy: remedy(node, primary?.name ?? somePrimary, found.found, evidence),
     };
     // It may be known without the log.
-    explained.set(first, own.some(finding => finding.code === code) ? [] : [cause]);
+    explained.set(first, own.some(finding => finding.code === code && !isVague(finding)) ? [] : [cause]);
     for (const other of others) explained.set(other, []);
   }
   const replaced = findings.flatMap(finding => explained.get(finding) ?? [finding]);
@@ -87,6 +93,7 @@ function startFailure(first: Found, node: NodeEvidence, isPrimary: boolean, erro
   const then = hasEnded ? advice`Then: ${inCase(first.remedy)}` : 'pg_autoctl then starts PostgreSQL automatically';
   return {
     ...first,
+    code: first.code === 'R28' ? 'postgres-down' : first.code,
     severity: isPrimary || first.severity === 'critical' ? 'critical' : 'warning',
     title: `PostgreSQL of ${node.name} does not start: ${fatal.replace(/^\w+: /, '')}`,
     evidence: [`${errors.source}: ${fatal}`, ...more, ...reportLine(node)],

@@ -39,6 +39,14 @@ describe('when PostgreSQL does not start', () => {
     expect(first?.remedy).toMatch(/^Correct what this error names/);
   });
 
+  test('a standby that cannot join a new primary is not advised to copy its data again', () => {
+    const joining = monitorNode(2, {reportedState: 'join_secondary', postgresRunning: false});
+    const nodes = [monitorNode(1), joining, monitorNode(3)];
+    const {findings} = assess(cluster({nodes, hosts: [host(1), down(2, unknown), host(3)]}), now);
+    expect(findings[0]?.title).toMatch(/^PostgreSQL of pg_node2 does not start: a message/);
+    expect(findings.filter(({remedy}) => remedy.includes('reclone'))).toEqual([]);
+  });
+
   test('it is also found in the log of a container that restarts, between the errors of pg_autoctl', () => {
     const log = [...unknown.split('\n'), 'Failed to get Postgres pid']
       .map(line => `08:00:09 26 ERROR ${line}`)
