@@ -112,7 +112,7 @@ describe('the cause in the log of a container that is waited for', () => {
 
   test('is what pg_autoctl has given up with', () => {
     const log =
-      '10:00:00 7 FATAL Failed to find IP address for hostname "db.04-3"\n10:00:00 7 ERROR Failed to install\n';
+      '10:00:00 7 FATAL Failed to find IP address for hostname "db.04-3"\n10:00:00 7 ERROR Failed to install\n10:00:01 1 FATAL Something went wrong in sub-process supervision\n';
     expect(complaintIn(log)).toBe('Failed to find IP address for hostname "db.04-3"');
   });
 

@@ -18,6 +18,7 @@ import {nodeOf, notServing, serves} from '../survey/membership.ts';
 import {surveySoftware} from '../survey/software.ts';
 import {progressWords} from './base-backups.ts';
 import {buildImage} from './build-image.ts';
+import {containerTroubles} from './container-trouble.ts';
 import type {ApplyEdges} from './edges.ts';
 import {followCopies} from './follow-copies.ts';
 import {handImageOn, imageOn} from './hand-image-on.ts';
@@ -48,7 +49,7 @@ export async function applyPlan(
       edges.note(step, 'running');
       const outcome = await applyStep(cluster, step, edges);
       edges.note(step, outcome.ok ? 'succeeded' : 'failed');
-      if (!outcome.ok) return {ok: false, problem: causeOf(outcome.problem, step.host, edges)};
+      if (!outcome.ok) return {ok: false, problem: await causeOf(outcome.problem, step, cluster, edges)};
     }
     const what = 'there is one primary and every other node is its secondary';
     return await until(
@@ -61,10 +62,22 @@ export async function applyPlan(
   }
 }
 
-/** The cause of a failed step: a host that cannot be reached, if there is one. */
-function causeOf(problem: Problem, host: string, edges: ApplyEdges): Problem {
-  const [lost] = lostHost(host, edges);
-  return lost ?? {...problem, remedy: problem.remedy ?? resumes};
+/** The cause of a failed step: a host that cannot be reached, or what the container has logged in which its command should have run. */
+async function causeOf(
+  problem: Problem,
+  step: BootstrapStep,
+  {monitor, nodes}: DesiredCluster,
+  edges: ApplyEdges,
+): Promise<Problem> {
+  const [lost] = lostHost(step.host, edges);
+  if (lost !== undefined) return lost;
+  const inside =
+    'argv' in step && step.argv.includes('exec')
+      ? [monitor, ...nodes].find(({container}) => step.argv.includes(container))
+      : undefined;
+  const trouble = inside && (await containerTroubles(edges)(inside));
+  const message = trouble === undefined ? problem.message : `${problem.message}; ${trouble.words}`;
+  return {...problem, message, remedy: problem.remedy ?? resumes};
 }
 
 async function applyStep(cluster: DesiredCluster, step: BootstrapStep, edges: ApplyEdges): Promise<Outcome<void>> {

@@ -8,12 +8,15 @@ export type Trouble = {container: string; host: string; words: string; isFinal: 
 const deadlineMs = 10_000;
 /** pg_autoctl ends once or twice when the monitor restarts, which a new one does. */
 const restartsOfLoop = 3;
+/** What pg_autoctl logs after any of its processes has failed. */
+const ofSupervisor =
+  /^(pg_autoctl service |Something went wrong in sub-process|Unknown subprocess|Failed to start pg_autoctl)/;
 
-/** Gives a function that asks Docker about a container, and remembers what it has said before. */
+/** Gives a function that asks Docker about a container, and compares that with its first answer. */
 export function containerTroubles(
   edges: Pick<ApplyEdges, 'host' | 'docker'>,
 ): (container: DesiredContainer) => Promise<Trouble | undefined> {
-  const known = new Map<string, {restarts: number; line: string | undefined}>();
+  const first = new Map<string, {restarts: number; since: string}>();
   return async ({host, container}) => {
     const docker = async (...words: readonly string[]) => {
       const answer = await edges.host(host)?.run([...edges.docker(host), ...words, container], {deadlineMs});
@@ -29,12 +32,11 @@ export function containerTroubles(
     );
     const [count, status, startedAt] = facts?.trim().split(' ') ?? [];
     if (startedAt === undefined) return undefined;
-    const log = (await docker('logs', '--tail', '100', '--since', startedAt)) ?? '';
-    const before = known.get(container);
-    const restarts = before?.restarts ?? Number(count);
-    // Right after a restart the log is empty, and the last life says why it ended.
-    const line = complaintIn(log) ?? (Number(count) > restarts ? before?.line : undefined);
-    known.set(container, {restarts, line});
+    // Right after a restart the log has nothing new, and the lives before say why they ended.
+    const {restarts, since} = first.get(container) ?? {restarts: Number(count), since: startedAt};
+    first.set(container, {restarts, since});
+    const log = (await docker('logs', '--tail', '300', '--since', since)) ?? '';
+    const line = complaintIn(log);
     const state =
       Number(count) - restarts >= restartsOfLoop
         ? 'restarts again and again'
@@ -47,14 +49,18 @@ export function containerTroubles(
   };
 }
 
-/** The newest line that says why pg_autoctl has given up, or why the start script cannot reach the monitor. */
+/** Why pg_autoctl has given up, or why the start script cannot reach the monitor. Its first FATAL is the cause, and the later ones follow from it. */
 export function complaintIn(log: string): string | undefined {
-  const newest = (pattern: RegExp) => [...log.matchAll(pattern)].at(-1)?.[1];
+  const all = (pattern: RegExp) => [...log.matchAll(pattern)].flatMap(([, text]) => text ?? []);
+  const logged = (level: string) =>
+    all(new RegExp(String.raw`^\S+ +\d+ +${level} +(?:\S+\.c:\d+ +)?(.+)$`, 'gm')).filter(
+      text => !ofSupervisor.test(text),
+    );
   const waits = !/ gate: the monitor: there/.test(log);
   const line =
-    newest(/^\S+ +\d+ +FATAL +(?:\S+\.c:\d+ +)?(.+)$/gm) ??
-    newest(/^\S+ +\d+ +ERROR +(?:\S+\.c:\d+ +)?(.+)$/gm) ??
-    (waits ? newest(/^\S+ gate: (the passwords are missing.*|the monitor: (?!not there).+)$/gm) : undefined);
+    logged('FATAL')[0] ??
+    logged('ERROR').at(-1) ??
+    (waits ? all(/^\S+ gate: (the passwords are missing.*|the monitor: (?!not there).+)$/gm).at(-1) : undefined);
   return line === undefined ? undefined : maskLine(line).trim();
 }
 

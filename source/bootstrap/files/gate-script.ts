@@ -273,7 +273,15 @@ if is_made && { ! monitor_answers || is_registered; }; then
   exec pg_autoctl run
 fi
 # A first node whose initdb was interrupted: there was no PGDATA before, as pg_autoctl has noted, and no client has used it yet.
-if [ -f "$unfinished" ] && [ "$(kept current_role)" = init ] && pg_autoctl show file --init --contents | grep -q 'does not exist'; then rm -rf "$PGDATA"; fi
+if [ -f "$unfinished" ] && [ "$(kept current_role)" = init ] && pg_autoctl show file --init --contents | grep -q 'does not exist'; then
+  rm -rf "$PGDATA"
+  # pg_autoctl keeps the address of its first try, which may be why that failed.
+  if grep -q '^hostname *=' "$configuration" && ! grep -qxF "hostname = $PGAF_HOSTNAME" "$configuration"; then
+    ask_monitor -v "address=$PGAF_HOSTNAME" >/dev/null <<'SQL' && sed -i "s/^hostname *=.*/hostname = $PGAF_HOSTNAME/" "$configuration"
+select pgautofailover.update_node_metadata(nodeid, nodename, :'address', nodeport) from pgautofailover.node where formationid = :'formation' and nodename = :'me'
+SQL
+  fi
+fi
 database=$(formation_database)
 exec pg_autoctl create postgres $PGAF_SSL $PGAF_HBA --hostname "$PGAF_HOSTNAME" --pgport "$PGAF_PORT" \\
   --name "$PGAF_NAME" --formation "$PGAF_FORMATION" --dbname "\${database:-\${PGAF_DATABASE:-postgres}}" \\

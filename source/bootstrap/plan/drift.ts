@@ -5,6 +5,7 @@ import {trustedLoopbackIn} from '../files/host-based-access.ts';
 import type {HostSurvey, Stray} from '../survey/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {nodeOf} from '../survey/membership.ts';
+import {neverStarted} from '../survey/never-started.ts';
 import {abandonedParameters} from './server-parameters.ts';
 import type {BootstrapStep} from './step.ts';
 
@@ -89,6 +90,7 @@ function movedNodes(
     const made = surveys.find(survey => survey.host === host)?.containers.get(container);
     // Another address alone is changed in place, where a bootstrap created the container.
     const isMended = isOwn(cluster, made) && made?.registration !== undefined;
+    if (neverStarted(cluster, surveys, monitor).includes(container)) return [];
     if (found === undefined || (found.port === port && (found.host === address || isMended))) return [];
     const was = `${found.host}:${found.port}`;
     // The node itself registers its address, and the others follow.

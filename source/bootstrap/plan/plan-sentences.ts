@@ -101,7 +101,8 @@ function sentenceOf(first: BootstrapStep, steps: readonly BootstrapStep[], allHo
     case 'container':
       if (first.argv.includes('--force-recreate')) return `Recreate ${containers}, which has never started.`;
       if (first.waitsFor === 'primary') return `Start ${containers}, and wait until it accepts writes.`;
-      if (first.waitsFor === 'node') return `Start ${containers}, which join as standbys.`;
+      if (first.waitsFor === 'node')
+        return `Start ${containers}, which ${steps.length === 1 ? 'joins as a standby' : 'join as standbys'}.`;
       return `Start the monitor, ${containers}.`;
     case 'folder':
       return `Give ${paths()} on ${hosts} to the user of the image.`;

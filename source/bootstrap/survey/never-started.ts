@@ -1,10 +1,11 @@
+import {otherFormations} from '../../actions/member-places.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {isOwn} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import type {HostSurvey} from './facts.ts';
 
 /**
- * The container at which a first bootstrap got stuck: a silent monitor before any node exists, or the first node before it has completed its
+ * The container at which a first bootstrap got stuck: the monitor before any node exists, or the first node before it has completed its
  * creation. No client has used it, so it may be recreated with a corrected configuration.
  */
 export function neverStarted(
@@ -20,7 +21,9 @@ export function neverStarted(
   const [row, ...otherRows] = monitor?.nodes ?? [];
   const isFirst = ({container}: DesiredContainer) =>
     row?.name === container && row.reportedState === 'init' && otherRows.length === 0;
-  const stuck = monitor === undefined ? cluster.monitor : cluster.nodes.find(isFirst);
+  // A monitor that dies again and again answers in between.
+  const isEmpty = monitor === undefined || (row === undefined && otherFormations(monitor).length === 0);
+  const stuck = isEmpty ? cluster.monitor : cluster.nodes.find(isFirst);
   if (stuck === undefined || !cluster.nodes.every(node => node === stuck || isNew(node))) return [];
   const found = surveyOf(stuck)?.containers.get(stuck.container);
   return isOwn(cluster, found) && found?.registration === undefined ? [stuck.container] : [];
