@@ -92,7 +92,7 @@ test.each(['b19d5d4', 'eb9a361'])(
 
     const plain = await bare.run('bootstrap', '--yes');
     expect(plain, plain.stderr).toMatchObject({
-      status: 0,
+      exitCode: 0,
       stderr: expect.stringMatching(/Still to do:[\s\S]*new container[\s\S]*on loopback/),
     });
     expect(await inspected('{{.ID}} {{.State.StartedAt}}')).toEqual(lives);
@@ -108,7 +108,7 @@ test.each(['b19d5d4', 'eb9a361'])(
       isOver = true;
     });
     await writing;
-    expect(rolling, rolling.stderr).toMatchObject({status: 0});
+    expect(rolling, rolling.stderr).toMatchObject({exitCode: 0});
     expect(acknowledged.length).toBeGreaterThan(0);
     expect((await query(`select count(*) from sold where id in (${acknowledged})`)).stdout.trim()).toBe(
       String(acknowledged.length),

@@ -97,6 +97,7 @@ function sentenceOf(first: BootstrapStep, steps: readonly BootstrapStep[], allHo
     case 'secrets':
     case 'pgpass':
     case 'password':
+      if (steps.every(({kind}) => kind === 'pgpass')) return `Give the containers on ${hosts} the passwords of the cluster, which stay the same.`;
       return `Set the passwords of the cluster, and keep them on ${hosts}.`;
     case 'container':
       if (first.argv.includes('--force-recreate')) return `Recreate ${containers}, which has never started.`;
@@ -118,7 +119,7 @@ function sentenceOf(first: BootstrapStep, steps: readonly BootstrapStep[], allHo
     case 'database':
       return `Create the user ${first.database.user} and the database ${first.database.name}.`;
     case 'application':
-      return `Write ${paths()} for the application on ${hosts}.`;
+      return `Write ${paths()} for the application on ${hosts}${first.keepsPassword ? ', with the same password' : ''}.`;
     case 'command':
       return `On ${first.host}: ${first.title}.`;
     case 'setting':
