@@ -1,4 +1,4 @@
-import {maskLine} from '../../cluster/mask-passwords.ts';
+import {maskPasswords} from '../../cluster/mask-passwords.ts';
 import type {DesiredContainer} from '../files/desired-cluster.ts';
 import type {ApplyEdges} from './edges.ts';
 
@@ -61,7 +61,7 @@ export function complaintIn(log: string): string | undefined {
     logged('FATAL')[0] ??
     logged('ERROR').at(-1) ??
     (waits ? all(/^\S+ gate: (the passwords are missing.*|the monitor: (?!not there).+)$/gm).at(-1) : undefined);
-  return line === undefined ? undefined : maskLine(line).trim();
+  return line === undefined ? undefined : maskPasswords(line).trim();
 }
 
 /** The start script has lost its patience with a monitor that answers pgaf. */

@@ -97,7 +97,8 @@ function sentenceOf(first: BootstrapStep, steps: readonly BootstrapStep[], allHo
     case 'secrets':
     case 'pgpass':
     case 'password':
-      if (steps.every(({kind}) => kind === 'pgpass')) return `Give the containers on ${hosts} the passwords of the cluster, which stay the same.`;
+      if (steps.every(({kind}) => kind === 'pgpass'))
+        return `Give the containers on ${hosts} the passwords of the cluster, which stay the same.`;
       return `Set the passwords of the cluster, and keep them on ${hosts}.`;
     case 'container':
       if (first.argv.includes('--force-recreate')) return `Recreate ${containers}, which has never started.`;
