@@ -53,7 +53,7 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
     const run = openAction(action, situation(), forced);
     set({action: run}, true);
     showRun();
-    if (restsOnSetup(run.checks)) void readSetup();
+    if (collector.readSetup !== undefined && restsOnSetup(run.checks)) void readSetup();
     // The screen says when, so that nobody types in vain.
     setTimeout(() => arm(run), leastMs(run)).unref();
   }
@@ -78,7 +78,7 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
       lock: () => collector.lock(operatorName(environment.operator)),
       record: recorded => environment.record(recorded),
       situation,
-      readSetup,
+      ...(collector.readSetup && {readSetup}),
       subscribe: listener =>
         store.subscribe((state, before) =>
           state.snapshot === before.snapshot && state.now === before.now ? undefined : listener(),
