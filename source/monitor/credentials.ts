@@ -65,6 +65,19 @@ export async function passwordInContainer(
   return password === '' ? undefined : password.replaceAll(/\\(.)/g, '$1');
 }
 
+/** Its argument is the container. The files are those of `pgaf bootstrap`, in its default folders. */
+const keptPasswordScript = [
+  'for folder in "$HOME"/pgaf/* /opt/pgaf; do',
+  '  grep -qsxF "    container_name: $1" "$folder/docker-compose.yml" && sed -n "s/^PGAF_MONITOR_PASSWORD=//p" "$folder/secrets.env"',
+  'done',
+].join('\n');
+
+/** The same password as a bootstrap keeps it on the host. It needs no Docker, which may be what is down. */
+export async function passwordOnHost(host: HostConnection, container: string): Promise<string | undefined> {
+  const outcome = await host.run(['sh', '-c', keptPasswordScript, 'password', container], {deadlineMs});
+  return outcome.ok ? /^[A-Za-z0-9]{16,}$/m.exec(outcome.value.stdout)?.[0] : undefined;
+}
+
 /** The monitor's URI in what `pg_autoctl show uri --json` prints: a list of {type, name, uri}, an object {monitor: uri}, or the bare text. */
 export function monitorUri(output: string): string | undefined {
   const text = output.trim();

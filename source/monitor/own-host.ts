@@ -5,7 +5,7 @@ import type {HostConnection} from '../ssh/host-connection.ts';
 import {type MonitorConnection, type Purpose, type Route, tryWay, type Way} from './attempt.ts';
 import type {MonitorOptions, WayMemory} from './connect.ts';
 import type {ConnectionTarget} from './connection-string.ts';
-import {credentialsOfContainer, passwordInContainer} from './credentials.ts';
+import {credentialsOfContainer, passwordInContainer, passwordOnHost} from './credentials.ts';
 import {portRoute, routeIntoContainer} from './routes.ts';
 import {withinMs} from './within-ms.ts';
 
@@ -57,8 +57,8 @@ function withProof(
 }
 
 /**
- * Tries loopback and the host's address with pg_autoctl's own role and no password; where that is not let in, asks the monitor's container for
- * its password or its connection string. Then the same from inside the container. One problem, the most telling one, when no way works.
+ * Tries loopback and the host's address with pg_autoctl's own role and no password; where that is not let in, asks the host and the monitor's
+ * container for its password or its connection string. Then the same from inside the container. One problem, the most telling one, when no way works.
  *
  * On a host with several clusters, the configured port may lead to the monitor of another cluster. pgaf asks Docker for the right port while it
  * connects. If the answer comes late and shows that the connection is wrong, pgaf closes it.
@@ -98,6 +98,11 @@ export async function connectThroughOwnHost(
   const asksForPassword = first.problem.kind === 'monitor-authentication';
   if (asksForPassword && password !== undefined) return first;
 
+  // What pgaf can find is the password of pg_autoctl's own role.
+  if (asksForPassword && plain.user !== defaultUser) return first;
+  const ofHost = asksForPassword ? await passwordOnHost(host, container) : undefined;
+  const withIt = ofHost === undefined ? first : await tryPlainly({password: ofHost});
+  if (withIt.ok) return good(withProof(withIt.value, options.port, asked, memory));
   const kept = asksForPassword ? await passwordInContainer(host, docker, container) : undefined;
   const again = kept === undefined ? first : await tryPlainly({password: kept});
   if (again.ok) return again;

@@ -49,12 +49,12 @@ describe('a key that the server does not know', () => {
     const key = newKey(folder, 'wrong');
     const config = changedConfiguration(lab, folder, host => ({...host, identityFile: key}));
     const check = await wordsOf('config', 'check', '--config', config);
-    expect(check.words).toContain(`does not let root in: tried key ${key} (${fingerprintOf(`${key}.pub`)})`);
-    expect(check.words).toContain('add one of these keys to ~root/.ssh/authorized_keys');
+    expect(check.words).toContain(`does not let oncall in: tried key ${key} (${fingerprintOf(`${key}.pub`)})`);
+    expect(check.words).toContain('add one of these keys to ~oncall/.ssh/authorized_keys');
     expect(check.exitCode).toBe(69);
     const status = await wordsOf('status', '--config', config);
     expect(status.words).toContain('vm3 (');
-    expect(status.words).toContain(`does not let root in: tried key ${key}`);
+    expect(status.words).toContain(`does not let oncall in: tried key ${key}`);
     expect(status.exitCode).toBe(69);
   });
 });
@@ -184,11 +184,15 @@ describe('docker', () => {
   test('no permission: which command gives it', async () => {
     const folder = temporaryFolder();
     const config = changedConfiguration(lab, folder, host => ({...host, user: 'nodocker'}));
-    for (const argv of [['config', 'check'], ['status']]) {
+    // This user can read the monitor's password nowhere, so the state of the cluster is unknown.
+    for (const [argv, status] of [
+      [['config', 'check'], 1],
+      [['status'], 3],
+    ] as const) {
       const {exitCode, words} = await wordsOf(...argv, '--config', config);
       expect(words).toContain('no permission to use docker on vm1');
       expect(words).toMatch(/on vm1: sudo usermod -aG docker/i);
-      expect(exitCode).toBe(1);
+      expect(exitCode).toBe(status);
     }
   });
 });
