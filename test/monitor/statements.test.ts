@@ -39,6 +39,7 @@ const confirmed: Readonly<Record<string, RegExp>> = {
   'actions/set-quorum.ts': /^set_node_/,
   'actions/set-sync-standbys.ts': /^set_formation_/,
   'actions/switchover.ts': /^perform_failover$/,
+  'bootstrap/files/gate-script.ts': /^update_node_metadata$/,
   'bootstrap/plan/monitor-rebuild.ts': /^remove_node$/,
   'bootstrap/plan/plan.ts': /^$|^set_/,
   'bootstrap/plan/server-steps.ts': /^create_formation$/,

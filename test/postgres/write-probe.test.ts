@@ -51,7 +51,7 @@ describe('the write probe keeps out of the way of pg_autoctl', () => {
   });
 
   test('it opens no session while PostgreSQL recovers without TCP', () => {
-    const {stdout} = probeBeside(`${process.pid}\n/data\n1766272147\n1\n/tmp\n\n  1 2\nready\n`);
+    const {stdout} = probeBeside('1\n/data\n1766272147\n1\n/tmp\n\n  1 2\nready\n');
     expect(stdout).toBe(`${probeMark} 7 2 the database system is starting up \n`);
   });
 });

@@ -41,7 +41,7 @@ test('the next console first shows the last answer of the monitor, and calls it 
   expect(header.join('\n')).toMatch(/read 60 min ago/);
   expect(body.join('\n')).toMatch(/pg_node1 .*primary/);
   expect(body.join('\n')).toMatch(/pg_node2 .*secondary/);
-  expect(body.join('\n')).toContain('nothing can be judged yet');
+  expect(body.join('\n')).toContain('pgaf does not see enough yet');
 });
 
 test('an answer of a second ago is also called old', () => {

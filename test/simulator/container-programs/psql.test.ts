@@ -48,7 +48,7 @@ describe('the console on it', () => {
     if (!view.ok) throw new Error(view.error);
     const {port, dataDirectory, replicationSlots, catalog: _, hangs, ...reading} = view.value;
     expect(current(samples.at(-1))).toEqual({
-      ...reading,
+      ...withSilence(reading),
       // Only a slot that nobody reads from can hold back more and more.
       slots: reading.slots.map(slot =>
         slot.active ? slot : {...slot, trend: [{at: expect.any(Number), bytes: slot.retainedBytes}]},
@@ -117,7 +117,7 @@ describe('the console on it', () => {
         const {port, dataDirectory, replicationSlots, catalog: _, hangs, ...reading} = view.value;
         expect(parseAnswer(`${answerMark} 7 ${JSON.stringify(nodeReading(view.value))}`)).toEqual({
           request: 7,
-          reading,
+          reading: withSilence(reading),
         });
         expect([hangs, port, dataDirectory, replicationSlots.length]).toEqual([
           false,
@@ -262,3 +262,12 @@ describe('the prompt', () => {
     expect(await other.ended).toBe(137);
   });
 });
+
+/** The simulated primary sends only WAL, so its standby last heard of it with what it has replayed. */
+function withSilence<Reading extends {receiverStatus: string | undefined; replayAgeSeconds: number | undefined}>(
+  reading: Reading,
+) {
+  return reading.receiverStatus === undefined
+    ? reading
+    : {...reading, receiverSilentSeconds: reading.replayAgeSeconds ?? 0};
+}
