@@ -12,7 +12,7 @@ type ClusterDraft = {
   bootstrap?: BootstrapDraft | undefined;
 };
 
-/** The settings of a cluster that is to be created, or that were read back from one. */
+/** The settings of a cluster that should be created, or those that were read back from one. */
 export type BootstrapDraft = Pick<BootstrapSettings, 'authentication' | 'ssl' | 'numberSyncStandbys'> &
   Partial<Omit<BootstrapSettings, 'certificates' | 'database'>> & {
     certificates?: Certificates | undefined;

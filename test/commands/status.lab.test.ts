@@ -82,6 +82,8 @@ describe('pgaf status on a real cluster', () => {
     const before = await lab.showState();
     const watching = startPgaf('status', '--json', '--watch', '--config', lab.configFile);
     const result = ended(watching);
+    // A switchover can be over before pgaf has taken its first look.
+    await new Promise(resolve => watching.stdout?.once('data', resolve));
     const oldPrimary = before.find(node => node.current_group_state === 'primary')?.nodename;
     const last = await lastEvent();
     await beginElection(lab);

@@ -7,7 +7,7 @@ import type {ApplyEdges} from './edges.ts';
 import {resumes} from './how-to-resume.ts';
 
 const startDeadlineMs = 30_000;
-/** apt prints a line for each package: without one for so long, the build stands still. */
+/** apt prints a line for each package: after ten minutes without one, the build is stuck. */
 const silenceDeadlineMs = 600_000;
 const sayEveryMs = 3000;
 
