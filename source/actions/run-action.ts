@@ -201,6 +201,9 @@ export async function runAction(
   unsubscribe();
   release();
 
+  // ssh may need longer to give up its connection than the run waits for the machine.
+  if (progress.state === 'lost')
+    change({steps: run.steps.map(step => (step.state === 'running' ? {...step, state: 'unknown'} : step))});
   const ended = end(endOf(run, progress, outageWords(before, edges.situation())));
   const noted = edges.record(ended);
   return noted.ok

@@ -67,7 +67,7 @@ test('quitting while an action runs asks, and :readonly keeps the next from bein
   await robot.waitFor(/running \d/, deadline);
   robot.press('esc');
   await robot.waitFor('ROLE → ASSIGNED');
-  expect(robot.screen()).toMatch(/switchover running/);
+  expect(robot.row(0)).toMatch(/running \d/);
   robot.press('q');
   await robot.waitFor('Switchover is running');
   robot.press('esc');
