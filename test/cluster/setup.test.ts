@@ -199,6 +199,7 @@ describe('the rules of access', () => {
   test('differ where a standby rejects one role in all databases first', () => {
     const [found] = warnings(withStandby('host all shop 10.0.3.0/24 reject', ...ofPrimary));
     expect(found?.title).toContain('line 1 of pg_hba.conf is only there');
+    expect(found?.evidence.join('\n')).toContain('a URL that names pg_node2 first may fail already');
   });
 
   test('are not widened for a role whose name is a keyword', () => {

@@ -35,7 +35,7 @@ export const setupCodes: readonly ExplainedCode[] = [
     meaning:
       'Replication copies the data, but not pg_hba.conf, the parameters, the libraries or the certificate. Here they differ in a way that clients or the other nodes would notice. Parameters that only tune a machine, such as work_mem, may differ.',
     effect:
-      'Writes work until this node becomes the primary. It does not count as a reserve, and a switchover that could promote it is refused.',
+      'Writes work until this node becomes the primary, except through a URL that names it first if it refuses the login. It does not count as a reserve, and a switchover that could promote it is refused.',
     whatToDo: [
       'Make the same change on every node. The finding gives the command',
       'If this node should never be the primary: `:set NODE priority 0`',
