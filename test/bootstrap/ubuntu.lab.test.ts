@@ -5,6 +5,7 @@ import {removeLab} from '../lab/remove.ts';
 import {waitUntil} from '../lab/wait.ts';
 import {closeRobotsAfterEach} from '../robot/close-robots.ts';
 import {consoleProgram} from '../robot/console-program.ts';
+import {confirm} from '../robot/open-demo.ts';
 import {openRobot} from '../robot/robot.ts';
 import {answerQuestions, createAndConnect} from '../robot/whole-way.ts';
 
@@ -58,19 +59,14 @@ test(
     expect(await query(writes, "create table customer (name text); insert into customer values ('Müller')")).toBe('');
     await waitUntil('a standby has the row', minutes, isRead(1));
 
-    robot.press('escape');
+    robot.press('esc');
     await robot.waitFor(/^ ✔ done after/m);
-    robot.press('escape');
+    robot.press('esc');
     await robot.waitFor(/HEALTHY[\s\S]*pg_node1 +primary/, 2 * minutes);
     robot.press('S');
-    await robot.waitFor(/Type \S+ and press enter/);
-    await robot.waitUntilGone('(read it first)');
-    const [, word = ''] = /Type (\S+) and press enter/.exec(robot.screen()) ?? [];
-    robot.type(word);
-    await robot.waitFor(new RegExp(`: +${word}`));
-    robot.press('enter');
+    await confirm(robot, 'pg_node1');
     await robot.waitFor(/✔ done/, 3 * minutes);
-    robot.press('escape');
+    robot.press('esc');
     await robot.waitFor(/HEALTHY[\s\S]*pg_node[23] +primary/, 2 * minutes);
     expect(await query(writes, String.raw`insert into customer values ('"M\u00fcller"'::jsonb #>> '{}')`)).toBe('');
     await waitUntil('a standby has the second row', minutes, isRead(2));
@@ -106,6 +102,9 @@ test(
     expect(withoutSettings).not.toContain('database');
     const copy = `install -m 600 -o oncall ${lab.directory}/id_ed25519 ${lab.directory}/known_hosts /home/oncall/.ssh/`;
     await lab.exec(vms[0], ['sh', '-c', `${copy} && cat >/home/oncall/short.yaml`], {input: `${withoutSettings}\n`});
+    // The lab's file has the host keys under the addresses only.
+    const byName = await output('laptop', 'cat .ssh/known_hosts');
+    await lab.exec(vms[0], ['sh', '-c', 'cat >>/home/oncall/.ssh/known_hosts'], {input: `${byName}\n`});
     expect(await output(vms[0], `${pgaf} bootstrap --plan --config short.yaml`)).toContain('Nothing to do');
 
     const robot = openRobot({
