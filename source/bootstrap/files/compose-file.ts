@@ -76,6 +76,11 @@ function fileHead({name}: DesiredCluster, host: string): string {
   return `# ${host} of the cluster ${name}: ${signature} from its configuration. A change made here is shown by \`pgaf bootstrap --plan\`.`;
 }
 
+/** For a comparison: the configuration of a colleague may have another name for the same host. */
+export function withoutHostName(text: string): string {
+  return text.replace(/^# \S+ (?=of the cluster )/, '# ');
+}
+
 /** Whether a Compose file was written here for this cluster; its hosts may have had other names then, and Compose does not tell `Orders` from `orders`. */
 export function isFileOf({name}: Pick<DesiredCluster, 'name'>, text: string): boolean {
   const written = clusterOfFile(text);

@@ -1,7 +1,7 @@
 import {primaryOf} from '../../actions/cluster-facts.ts';
 import {literal} from '../../actions/commands.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
-import {composeCommand, composeFile, home} from '../files/compose-file.ts';
+import {composeCommand, composeFile, home, withoutHostName} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import {folderOn, hostsOf} from '../files/desired-cluster.ts';
 import {gateScript} from '../files/gate-script.ts';
@@ -58,7 +58,7 @@ export function planBootstrap(
     for (const [name, content] of filesOf(wanted, host)) {
       const before = surveyOf(host)?.files.get(name);
       const path = `${folderOn(cluster, host)}/${name}`;
-      if (before === content) exists.push(`${host}: ${path}`);
+      if (before !== undefined && withoutHostName(before) === withoutHostName(content)) exists.push(`${host}: ${path}`);
       else steps.push({kind: 'file', host, path, content, before});
     }
   }

@@ -3,6 +3,7 @@ import {madeOfLabel, projectName} from '../../bootstrap/files/compose-project.ts
 import {recordOf, serviceIn} from '../../bootstrap/files/compose-services.ts';
 import {desiredCluster, systemFolder} from '../../bootstrap/files/desired-cluster.ts';
 import {surveyHost} from '../../bootstrap/survey/host.ts';
+import {nodeOf} from '../../bootstrap/survey/membership.ts';
 import {readBack} from '../../bootstrap/survey/read-back.ts';
 import {readHostFile} from '../../bootstrap/survey/read-host-file.ts';
 import {type ClusterConfiguration, defaultBootstrap, type HostConfiguration} from '../../config/configuration.ts';
@@ -49,17 +50,22 @@ export async function readCluster(
   // What a silent server has would be missing from the file, and the next bootstrap would remove it.
   const isWhole = cluster.value.nodes.some(({container}) => surveys.some(({servers}) => servers.has(container)));
   const read = answer.ok && isWhole ? readBack(configuration, surveys, answer.value.reading) : undefined;
-  if (read === undefined) return undefined;
+  if (!answer.ok || read === undefined) return undefined;
+  // The URL and pg_hba.conf name the nodes in the order of the file, in which they have also joined.
+  const joined = ({nodes}: HostDraft) =>
+    nodeOf(answer.value.reading, nodes?.[0]?.container ?? '')?.id ?? Number.MAX_SAFE_INTEGER;
   const isUsual = folder === systemFolder || folder.endsWith(`/pgaf/${projectName(name)}`);
   return {
     ...{name, formation},
     bootstrap: {...read.bootstrap, ...(!isUsual && {folder})},
-    hosts: drafts.map(draft =>
-      withSettings(
-        draft,
-        read.hosts.find(host => host.name === draft.name),
+    hosts: drafts
+      .toSorted((a, b) => joined(a) - joined(b))
+      .map(draft =>
+        withSettings(
+          draft,
+          read.hosts.find(host => host.name === draft.name),
+        ),
       ),
-    ),
   };
 }
 
