@@ -2,7 +2,7 @@
 export const wholeLabs = process.env.PGAF_WHOLE_LABS !== undefined;
 
 /**
- * Whether the long tests of the labs are left out, as in `npm test` without file names: it takes about 20 minutes on two cores.
+ * Whether the long tests of the labs are left out, as in `npm test` without file names: it takes about half an hour on two cores.
  * docs/development.md says what they are.
  */
 export const shortLabs = !wholeLabs && process.env.PGAF_SHORT_LABS !== undefined;
