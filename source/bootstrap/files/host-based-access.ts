@@ -51,7 +51,7 @@ export function accessIn(line: string): {name: string; user: string; from: strin
   return name === undefined || user === undefined || from === undefined ? undefined : {name, user, from};
 }
 
-/** The lines of initdb that let every account of a VM in, as any role and without a password. sed reads the same pattern with more backslashes. */
+/** The lines of initdb that let every account of a VM in without a password, whatever the role. sed reads the same pattern with more backslashes. */
 const trustedLoopback = String.raw`^(host +(all|replication) +all +(127\.0\.0\.1/32|::1/128) +)trust *$`;
 
 /** Those lines of a pg_hba.conf. */

@@ -19,7 +19,7 @@ export async function runIdentityScript(
 ): Promise<number | undefined> {
   const [, option, script, , ...parameters] = process.argv;
   if (option !== '-c') return undefined;
-  // Nothing here is so long that a part of it would not be all of it.
+  // The simulator prints less than the limit, so it cuts nothing.
   if (script === partOfOutputScript) return run({...process, argv: parameters.slice(2)});
   if (script === dockerLogScript) {
     // A power cut damages no file here.
