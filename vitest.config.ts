@@ -32,12 +32,12 @@ const startPrograms = [
   'test/{ssh,install,robot,simulator/embedded,simulator/host-server}/**',
   'test/**/*-embedded.test.ts',
   'test/{terminal/terminal,simulator/troubled-life}.test.ts',
-  'test/{monitor/monitor,postgres/postgres,contract/contract,logs/postgres-files,logs/damaged-log,logs/tar-archive,triage/read-sources}.test.ts',
-  'test/{console/bootstrap-page,connect/application-page,commands/act-cut-off,bootstrap/container-scripts,bootstrap/host-scripts,bootstrap/gate-script}.test.ts',
+  'test/{monitor/monitor,postgres/postgres,contract/contract,logs/sources/postgres-files,logs/sources/damaged-log,logs/sources/tar-archive,triage/sources/read-sources}.test.ts',
+  'test/{console/bootstrap/bootstrap-page,application/application-page,commands/act/act-cut-off,bootstrap/apply/container-scripts,bootstrap/apply/host-scripts,bootstrap/files/gate-script}.test.ts',
 ];
 
 /** Tests that count every timer of their process. In a shared worker, a deadline that another file has set would be counted too. */
-const countTimers = ['test/{console/follow-look,config/kept-ssh-options}.test.ts'];
+const countTimers = ['test/{console/bootstrap/survey-progress,config/ssh-config/kept-ssh-options}.test.ts'];
 
 /** Lab tests on clusters of another kind than the shared one. */
 const raiseOwnLabs = [

@@ -2,8 +2,8 @@ import {mkdir, readdir, readFile, rename, rm, writeFile} from 'node:fs/promises'
 import {basename} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {build, type OutputFile, transform} from 'esbuild';
-import {completionScripts} from '../source/commands/completion-scripts.ts';
-import {manPage} from '../source/commands/man-page.ts';
+import {completionScripts} from '../source/commands/completion/completion-scripts.ts';
+import {manPage} from '../source/commands/help/man-page.ts';
 import {builtFrom} from './built-from.ts';
 import {builtInModules} from './built-in-modules.ts';
 import {ink} from './faster-libraries/ink.ts';
@@ -69,10 +69,10 @@ const built = await build({
 // In the order in which the console loads them. What the completion of a command line needs is apart, because that has to be quick.
 const steps = [
   'source/commands/main.ts',
-  'source/commands/completion.ts',
+  'source/commands/completion/completion.ts',
   'group:look',
   'group:console',
-  'source/ssh/connect.ts',
+  'source/ssh/transport/connect.ts',
 ];
 const outputFiles = await mergeParts(built.outputFiles, built.metafile, steps);
 const launcher = await transform(await readFile(`${root}source/launcher.ts`, 'utf8'), {

@@ -2,7 +2,7 @@ import {writeFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {codeTopics} from '../source/cluster/codes/codes.ts';
 import type {ExplainedCode} from '../source/cluster/codes/explained-code.ts';
-import {firstAnswers} from '../test/cluster/first-answers.ts';
+import {firstAnswers} from '../test/cluster/verdict/first-answers.ts';
 import {readResults, resultTable} from '../test/lab/truth/results.ts';
 
 /** Writes docs/findings.md: `node scripts/findings-page.ts`. A test fails when it is not current. */

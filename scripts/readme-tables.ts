@@ -1,11 +1,11 @@
 import {readFileSync, writeFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {actionKinds} from '../source/actions/registry.ts';
-import {commandList} from '../source/commands/command-list.ts';
-import {exitRows} from '../source/commands/help.ts';
-import type {Binding} from '../source/console/binding.ts';
-import {bindings} from '../source/console/bindings.ts';
-import {commandName} from '../source/console/key-map.ts';
+import {commandList} from '../source/commands/command-line/command-list.ts';
+import {exitRows} from '../source/commands/help/help.ts';
+import type {Binding} from '../source/console/keys/binding.ts';
+import {bindings} from '../source/console/keys/bindings.ts';
+import {commandName} from '../source/console/keys/key-map.ts';
 
 /** The pages with generated tables. `node scripts/readme-tables.ts` writes the tables; a test fails when they are not current. */
 export const pages: readonly {name: string; tables: Readonly<Record<string, () => readonly string[]>>}[] = [

@@ -2,7 +2,7 @@ import {execFileSync} from 'node:child_process';
 import {writeFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {dockerfile} from '../source/bootstrap/files/own-image.ts';
-import {configurationSchemaText} from '../source/config/configuration-schema.ts';
+import {configurationSchemaText} from '../source/config/schema/configuration-schema.ts';
 
 // Run after every change of the schema or of the Dockerfile in source; a test fails while a file is behind.
 writeFileSync(new URL('../config/Dockerfile', import.meta.url), dockerfile);

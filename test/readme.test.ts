@@ -3,9 +3,9 @@ import {dirname, join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {describe, expect, it} from 'vitest';
 import {pages, withTables} from '../scripts/readme-tables.ts';
-import {commandList} from '../source/commands/command-list.ts';
-import {helpText} from '../source/commands/help.ts';
-import {bindings} from '../source/console/bindings.ts';
+import {commandList} from '../source/commands/command-line/command-list.ts';
+import {helpText} from '../source/commands/help/help.ts';
+import {bindings} from '../source/console/keys/bindings.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const documents = [

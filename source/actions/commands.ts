@@ -3,8 +3,8 @@ import type {Container} from '../cluster/snapshot.ts';
 import {asOwner} from '../docker/container-owner.ts';
 import {dockerExec} from '../docker/docker.ts';
 import type {Situation, Step} from './action.ts';
-import {isReachable, monitorPlace, nodePlaces, type Place} from './cluster-facts.ts';
-import {containerProof} from './container-proof.ts';
+import {isReachable, monitorPlace, nodePlaces, type Place} from './checks/cluster-facts.ts';
+import {containerProof} from './checks/container-proof.ts';
 
 /**
  * `docker exec CONTAINER …` on the host of a place, as the owner of PGDATA. `environment` goes in as `-e NAME=VALUE`. In the container of a

@@ -1,13 +1,13 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {CustomAction} from '../config/configuration.ts';
 import type {Action, ActionKind, Plan, Request, Situation} from './action.ts';
-import {allOf, containerIsReachable, hostIsReachable, mayChange} from './availability.ts';
-import {byExitStatus} from './by-exit-status.ts';
-import {warning} from './check.ts';
-import {placeOf} from './cluster-facts.ts';
-import {confirmedProof} from './container-proof.ts';
-import {nodeIdentity} from './identity.ts';
+import {allOf, containerIsReachable, hostIsReachable, mayChange} from './checks/availability.ts';
+import {warning} from './checks/check.ts';
+import {placeOf} from './checks/cluster-facts.ts';
+import {confirmedProof} from './checks/container-proof.ts';
+import {nodeIdentity} from './checks/identity.ts';
 import {actionKinds} from './registry.ts';
+import {byExitStatus} from './run/by-exit-status.ts';
 
 /**
  * The kinds of a cluster: pgaf's own and those of its configuration. `taken` are the keys and words that mean something else already; a

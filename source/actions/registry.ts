@@ -1,23 +1,23 @@
 import type {ActionKind} from './action.ts';
-import {coldStart} from './cold-start.ts';
-import {coldStop} from './cold-stop.ts';
-import {containerRestart} from './container-restart.ts';
-import {containerStart} from './container-start.ts';
-import {containerStop} from './container-stop.ts';
-import {drop} from './drop.ts';
-import {failover} from './failover.ts';
-import {maintenanceOff, maintenanceOn} from './maintenance.ts';
-import {outageBegin, outageEnd} from './outage.ts';
-import {promotion} from './promotion.ts';
-import {reclone} from './reclone.ts';
-import {rejoin} from './rejoin.ts';
-import {reload} from './reload.ts';
-import {restart} from './restart.ts';
-import {rollingRestart} from './rolling-restart.ts';
-import {setPriority} from './set-priority.ts';
-import {setQuorum} from './set-quorum.ts';
-import {setSyncStandbys} from './set-sync-standbys.ts';
-import {switchover} from './switchover.ts';
+import {containerRestart} from './containers/container-restart.ts';
+import {containerStart} from './containers/container-start.ts';
+import {containerStop} from './containers/container-stop.ts';
+import {maintenanceOff, maintenanceOn} from './maintenance/maintenance.ts';
+import {outageBegin, outageEnd} from './maintenance/outage.ts';
+import {reload} from './maintenance/reload.ts';
+import {restart} from './maintenance/restart.ts';
+import {drop} from './members/drop.ts';
+import {reclone} from './members/reclone.ts';
+import {rejoin} from './members/rejoin.ts';
+import {failover} from './primary/failover.ts';
+import {promotion} from './primary/promotion.ts';
+import {switchover} from './primary/switchover.ts';
+import {coldStart} from './procedures/cold-start.ts';
+import {coldStop} from './procedures/cold-stop.ts';
+import {rollingRestart} from './procedures/rolling-restart.ts';
+import {setPriority} from './settings/set-priority.ts';
+import {setQuorum} from './settings/set-quorum.ts';
+import {setSyncStandbys} from './settings/set-sync-standbys.ts';
 
 /** Every action there is, in the order in which help and documentation list them. */
 export const actionKinds: readonly ActionKind[] = [

@@ -1,9 +1,9 @@
+import {containerAt, findContainerAt} from '../cluster/analysis/evidence.ts';
 import type {NodeAssessment} from '../cluster/assessment.ts';
-import {containerAt, findContainerAt} from '../cluster/evidence.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
-import {closestWord} from '../config/closest-word.ts';
+import {closestWord} from '../config/parsing/closest-word.ts';
 import type {ActionKind, Request, Situation} from './action.ts';
-import {monitorPlace} from './cluster-facts.ts';
+import {monitorPlace} from './checks/cluster-facts.ts';
 import {readUsage} from './usage.ts';
 
 /** The names that can stand for a node, and those that can stand for a node or the monitor. */

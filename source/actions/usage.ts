@@ -1,5 +1,5 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
-import {closestWord} from '../config/closest-word.ts';
+import {closestWord} from '../config/parsing/closest-word.ts';
 import {momentOf} from '../text/moment.ts';
 import {quoteWord} from '../text/shell-word.ts';
 import type {ActionKind, Request} from './action.ts';

@@ -1,6 +1,6 @@
 import {bad, type Problem} from '../cluster/problem.ts';
-import {size} from '../cluster/size.ts';
 import type {DiskReading} from '../cluster/snapshot.ts';
+import {size} from '../text/size.ts';
 
 /** Looks at the disk of a node each time that it is called: why a backup has to end, also when there is room again afterwards. */
 export function watchFilling(node: string, read: () => DiskReading | undefined): () => Problem | undefined {

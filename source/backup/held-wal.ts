@@ -1,6 +1,6 @@
 import {z} from 'zod';
 import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
-import {LineSplitter} from '../logs/line-splitter.ts';
+import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import {postgresProblem} from '../postgres/postgres-problem.ts';
 import {lastWords, type NodePlace, openConnected} from './node-session.ts';
 

@@ -2,7 +2,7 @@ import {mkdir, open, readdir, readFile, rename, rm, statfs, writeFile} from 'nod
 import {join} from 'node:path';
 import {z} from 'zod';
 import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
-import {size} from '../cluster/size.ts';
+import {size} from '../text/size.ts';
 import {partialSuffix, type Writer, writerFile} from './backups-folder.ts';
 import {type BackupDescription, descriptionFile, descriptionText} from './description.ts';
 

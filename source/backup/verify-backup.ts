@@ -1,7 +1,7 @@
 import {bad, good, type Outcome, type Problem} from '../cluster/problem.ts';
-import {size} from '../cluster/size.ts';
 import {dockerProblem} from '../docker/docker-problem.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
+import {size} from '../text/size.ts';
 import type {BackupNode} from './choose-source.ts';
 import {type BackupDescription, bytesOf, dataFile} from './description.ts';
 import {sendBackup, unpackFunction} from './send-backup.ts';

@@ -1,21 +1,21 @@
+import {resultOf, type Steps} from '../scheduling/steps.ts';
+import {gatherEvidence, type NodeEvidence} from './analysis/evidence.ts';
+import {replicationLag, replicationRow, timelineOf} from './analysis/lag.ts';
+import {type Situation, situationsOf} from './analysis/situation.ts';
+import {writeProof} from './analysis/writable.ts';
 import type {Assessment, Finding, Found, NodeAssessment, Verdict} from './assessment.ts';
 import {unexplainedFindings} from './causes/unexplained-findings.ts';
-import {gatherEvidence, type NodeEvidence} from './evidence.ts';
-import {findingsOf} from './findings.ts';
-import {replicationLag, replicationRow, timelineOf} from './lag.ts';
-import {orNothingCreated} from './nothing-created.ts';
-import {remarkOf} from './remark.ts';
-import {asSentence, type Move, movesOf, remedyText} from './remedy.ts';
+import {findingsOf} from './findings/findings.ts';
+import {withSilentHosts} from './readings/silent-part.ts';
+import {asSentence, type Move, movesOf, remedyText} from './remedies/remedy.ts';
+import {typableRemedy} from './remedies/typable-names.ts';
+import {withTypedDocker} from './remedies/typed-docker.ts';
+import {withoutGoneMachine} from './remedies/without-gone-machine.ts';
 import {problemOf} from './sample.ts';
-import {withSilentHosts} from './silent-part.ts';
-import {type Situation, situationsOf} from './situation.ts';
 import type {Snapshot} from './snapshot.ts';
-import {resultOf, type Steps} from './steps.ts';
-import {typableRemedy} from './typable-names.ts';
-import {withTypedDocker} from './typed-docker.ts';
-import {verdictOf} from './verdict.ts';
-import {withoutGoneMachine} from './without-gone-machine.ts';
-import {writeProof} from './writable.ts';
+import {orNothingCreated} from './verdict/nothing-created.ts';
+import {remarkOf} from './verdict/remark.ts';
+import {verdictOf} from './verdict/verdict.ts';
 
 /**
  * What a snapshot means at `now` (this machine's clock, milliseconds): the verdict, one row a node, and the findings, worst first.

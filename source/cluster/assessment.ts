@@ -1,7 +1,7 @@
-import type {FindingCode} from './finding-code.ts';
+import type {FindingCode} from './codes/finding-code.ts';
 import type {Lsn} from './lsn.ts';
 import type {Problem} from './problem.ts';
-import type {Move, Remedy} from './remedy.ts';
+import type {Move, Remedy} from './remedies/remedy.ts';
 import type {ReplicationState} from './replication-state.ts';
 
 /** What `assess` makes of a snapshot. */

@@ -1,12 +1,12 @@
 import type {LoginAttempt, ProbeFailure} from './application/attempts.ts';
 import type {Party} from './application/clients-reading.ts';
-import type {ClusterTime} from './cluster-time.ts';
-import type {ContainerChecks} from './container-checks.ts';
+import type {ClusterTime} from './cluster-clock.ts';
 import type {Lsn} from './lsn.ts';
+import type {SeldomReading} from './readings/catalog-reading.ts';
+import type {ContainerChecks} from './readings/container-checks.ts';
+import type {ServerActivity} from './readings/server-activity.ts';
 import type {ReplicationState} from './replication-state.ts';
 import type {Sample} from './sample.ts';
-import type {SeldomReading} from './seldom-reading.ts';
-import type {ServerActivity} from './server-activity.ts';
 import type {SetupReading} from './setup/setup-reading.ts';
 
 /** Everything known at one moment, immutable: what the screens and rules read. `assess` turns it into a verdict. */

@@ -1,16 +1,16 @@
+import {findConnection} from '../application/find-connection.ts';
+import {type Handover, handoverOf} from '../application/handover.ts';
+import {handoverDocument} from '../application/handover-document.ts';
+import {handoverLines} from '../application/handover-text.ts';
+import type {KnownBackup} from '../application/last-backup.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
-import {findConnection} from '../connect/find-connection.ts';
-import {type Handover, handoverOf} from '../connect/handover.ts';
-import {handoverDocument} from '../connect/handover-document.ts';
-import {handoverLines} from '../connect/handover-text.ts';
-import type {KnownBackup} from '../connect/last-backup.ts';
 import {safeLine} from '../text/safe-line.ts';
 import {collect} from '../watch/collect.ts';
 import type {Collector} from '../watch/collector.ts';
 import {answerMs} from '../watch/settled.ts';
-import type {CommandIo} from './command-io.ts';
-import {unreachableStatus} from './exit-status.ts';
-import {newestKnown} from './newest-backup.ts';
+import {newestKnown} from './backup/newest-backup.ts';
+import {unreachableStatus} from './command-line/exit-status.ts';
+import type {CommandIo} from './io/command-io.ts';
 
 /** `pgaf connect`: what an application needs to reach the cluster. 69 when no host is reachable. */
 export async function connect(

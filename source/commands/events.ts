@@ -5,9 +5,9 @@ import type {ClusterEvent} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {safeLine} from '../text/safe-line.ts';
 import {collect} from '../watch/collect.ts';
-import type {CommandIo} from './command-io.ts';
-import {unreachableStatus} from './exit-status.ts';
-import {problemLines} from './problem-lines.ts';
+import {unreachableStatus} from './command-line/exit-status.ts';
+import type {CommandIo} from './io/command-io.ts';
+import {problemLines} from './io/problem-lines.ts';
 
 /** `pgaf events`: the monitor's last events, oldest first; with `follow` the new ones as they come. 69 when the monitor is not reachable. */
 export async function events(

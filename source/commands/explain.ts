@@ -1,8 +1,8 @@
 import {codeListLines} from '../cluster/codes/explanation.ts';
 import {good, type Outcome} from '../cluster/problem.ts';
-import {explanationPage} from '../console/explain-command.ts';
+import {explanationPage} from '../console/prompt/explain-command.ts';
 import {paragraph} from '../screens/row.ts';
-import {asTypedInShell} from './shell-words.ts';
+import {asTypedInShell} from './io/shell-words.ts';
 
 /** Wider lines are tiring to read. */
 const mostColumns = 100;

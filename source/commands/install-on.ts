@@ -2,13 +2,12 @@ import {readFile} from 'node:fs/promises';
 import {dirname, join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {bad, errorText, good, type Outcome, type Problem} from '../cluster/problem.ts';
-import {size} from '../cluster/size.ts';
 import {findConfiguration} from '../config/find-configuration.ts';
-import {parseHop} from '../config/jump-chain.ts';
 import {type LoadOptions, loadConfiguration, optionsReader} from '../config/load-configuration.ts';
-import {parseConfiguration} from '../config/parse-configuration.ts';
+import {parseConfiguration} from '../config/parsing/parse-configuration.ts';
 import {readTextFile} from '../config/read-text-file.ts';
-import {resolveHost} from '../config/resolve-host.ts';
+import {parseHop} from '../config/ssh-config/jump-chain.ts';
+import {resolveHost} from '../config/ssh-config/resolve-host.ts';
 import {bringConfiguration, portableConfiguration} from '../install/bring-configuration.ts';
 import {archiveName, type HostSurvey, installArchive, surveyForInstallation} from '../install/install-on-host.ts';
 import {programArchive} from '../install/program-archive.ts';
@@ -16,9 +15,10 @@ import type {HostConnection} from '../ssh/host-connection.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
 import {openHost} from '../ssh/keep-connected.ts';
 import {safeLine} from '../text/safe-line.ts';
-import type {CommandIo} from './command-io.ts';
+import {size} from '../text/size.ts';
+import {configurationStatus, unreachableStatus, usageStatus} from './command-line/exit-status.ts';
 import {firstLink} from './config/try-connections.ts';
-import {configurationStatus, unreachableStatus, usageStatus} from './exit-status.ts';
+import type {CommandIo} from './io/command-io.ts';
 
 /** What `pgaf install-on` was given: the host, an archive in place of this program, and where a configuration may be. */
 type InstallOn = {

@@ -2,13 +2,13 @@ import {actionKinds} from '../actions/registry.ts';
 import type {Problem} from '../cluster/problem.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {safeLine} from '../text/safe-line.ts';
-import {type Arguments, parseArguments, surplusOf, unknownCommand} from './arguments.ts';
-import {commandOfTeam, commandsCalled, fixedWords, youngerWords} from './command-list.ts';
-import {configurationStatus, problemStatus, usageStatus} from './exit-status.ts';
-import type {FirstConfiguration} from './first-configuration.ts';
-import type {NamesFor} from './present-containers.ts';
-import {problemLines} from './problem-lines.ts';
-import {processIo} from './process-io.ts';
+import {type Arguments, parseArguments, surplusOf, unknownCommand} from './command-line/arguments.ts';
+import {commandOfTeam, commandsCalled, fixedWords, youngerWords} from './command-line/command-list.ts';
+import {configurationStatus, problemStatus, usageStatus} from './command-line/exit-status.ts';
+import type {FirstConfiguration} from './config/first-configuration.ts';
+import {problemLines} from './io/problem-lines.ts';
+import {processIo} from './io/process-io.ts';
+import type {NamesFor} from './target/present-containers.ts';
 
 declare const PGAF_VERSION: string;
 
@@ -16,7 +16,7 @@ declare const PGAF_VERSION: string;
 export async function main(argv: readonly string[], program: URL): Promise<number> {
   // Asked by the scripts of `pgaf completion`: words of another command line, which are not this one's.
   if (argv[0] === 'complete' && argv[1] === '--') {
-    const {completionLines} = await import('./completion.ts');
+    const {completionLines} = await import('./completion/completion.ts');
     return print((await completionLines(argv.slice(2))).join('\n'));
   }
   const parsed = parseArguments(argv, PGAF_VERSION);
@@ -27,7 +27,7 @@ export async function main(argv: readonly string[], program: URL): Promise<numbe
   if (flags.version) return print(PGAF_VERSION);
   if (isHelp) return help(words.slice(1), flags);
   if (flags.config !== undefined) {
-    const {enterDemo} = await import('./demo-access.ts');
+    const {enterDemo} = await import('./demo/demo-access.ts');
     const ended = enterDemo(flags.config, process.env);
     if (ended !== undefined) return complain(ended, configurationStatus);
   }
@@ -50,7 +50,7 @@ export async function main(argv: readonly string[], program: URL): Promise<numbe
     case 'demo':
       return openDemo(flags, program);
     case 'scenarios': {
-      const {scenarioList} = await import('./find-scenario.ts');
+      const {scenarioList} = await import('./demo/find-scenario.ts');
       return print(scenarioList().join('\n'));
     }
     case 'status':
@@ -66,14 +66,14 @@ export async function main(argv: readonly string[], program: URL): Promise<numbe
       });
     case 'audit':
       return withCluster(flags, async cluster => {
-        const {audit} = await import('./audit.ts');
-        const {auditFileOf} = await import('./audit-edge.ts');
+        const {audit} = await import('./audit/audit.ts');
+        const {auditFileOf} = await import('./audit/audit-writer.ts');
         return audit(auditFileOf(cluster, process.env), flags, processIo());
       });
     case 'bootstrap':
       return withCluster(flags, async cluster => {
-        const {bootstrap} = await import('./bootstrap.ts');
-        const {auditEdge} = await import('./audit-edge.ts');
+        const {bootstrap} = await import('./bootstrap/bootstrap.ts');
+        const {auditEdge} = await import('./audit/audit-writer.ts');
         return bootstrap(cluster, flags, processIo(), auditEdge(cluster, process.env));
       });
     default:
@@ -87,10 +87,10 @@ type Flags = Arguments['flags'];
 async function help(words: readonly string[], flags: Flags): Promise<number> {
   const [first] = words;
   if (first === undefined) {
-    const {helpText} = await import('./help.ts');
+    const {helpText} = await import('./help/help.ts');
     return print(helpText(process.stdout.columns));
   }
-  const {commandHelp, commandsMeant} = await import('./command-help.ts');
+  const {commandHelp, commandsMeant} = await import('./help/command-help.ts');
   const own = commandsMeant(words);
   const ofTeam = own.length === 0 || youngerWords.includes(first) ? await configuredAction(first, flags) : undefined;
   if (ofTeam !== undefined) return print(commandHelp([commandOfTeam({...ofTeam, help: safeLine(ofTeam.help)})]));
@@ -105,7 +105,7 @@ async function explain(codes: readonly string[]): Promise<number> {
 
 async function openDemo(flags: Flags, program: URL): Promise<number> {
   if (!isTerminal()) return complain(noTerminal, usageStatus);
-  const {demo} = await import('./demo.ts');
+  const {demo} = await import('./demo/demo.ts');
   const outcome = await demo(flags, program);
   return outcome.ok ? outcome.value : complain(outcome.problem, problemStatus(outcome.problem));
 }
@@ -117,13 +117,13 @@ async function openDrill(names: readonly string[], flags: Flags, program: URL): 
     return complain({kind: 'configuration', message: 'pgaf drill needs the name of one scenario', remedy}, usageStatus);
   }
   if (!isTerminal()) return complain(noTerminal, usageStatus);
-  const {drill} = await import('./drill.ts');
+  const {drill} = await import('./demo/drill.ts');
   const outcome = await drill(name, flags, program);
   return outcome.ok ? outcome.value : complain(outcome.problem, problemStatus(outcome.problem));
 }
 
 async function openBackup(cluster: ClusterConfiguration, words: readonly string[], flags: Flags): Promise<number> {
-  const {backup, listCommand} = await import('./backup.ts');
+  const {backup, listCommand} = await import('./backup/backup.ts');
   const [first, directory] = words;
   if (first === 'list') return listCommand(cluster, {directory, json: flags.json}, processIo());
   return backup(cluster, {directory: first, rate: flags.rate}, processIo());
@@ -132,7 +132,7 @@ async function openBackup(cluster: ClusterConfiguration, words: readonly string[
 /** Without a file, what consoles on this machine saw of the cluster. */
 async function replay(file: string | undefined, flags: Flags): Promise<number> {
   if (!isTerminal()) return complain(noTerminal, usageStatus);
-  const {replayCommand} = await import('./replay.ts');
+  const {replayCommand} = await import('./console/replay.ts');
   const play = async (place: string) => {
     const outcome = await replayCommand(place, flags);
     return outcome.ok ? outcome.value : complain(outcome.problem, problemStatus(outcome.problem));
@@ -140,7 +140,7 @@ async function replay(file: string | undefined, flags: Flags): Promise<number> {
   if (file !== undefined) return play(file);
   return withCluster(flags, async ({name}) => {
     const {stateFolder} = await import('../config/state-folder.ts');
-    const {recordingFolder} = await import('../triage/recording-files.ts');
+    const {recordingFolder} = await import('../triage/recording/recording-files.ts');
     return play(recordingFolder(stateFolder(process.env), name));
   });
 }
@@ -172,7 +172,7 @@ function isTerminal(): boolean {
 
 async function openConsole(flags: Flags): Promise<number> {
   if (!isTerminal()) return complain(noTerminal, usageStatus);
-  const {consoleOfFile} = await import('./open-console.ts');
+  const {consoleOfFile} = await import('./console/open-console.ts');
   const opened = await consoleOfFile(flags);
   if (opened.ok) return opened.value;
   const offered = await offerFirst(flags);
@@ -182,10 +182,10 @@ async function openConsole(flags: Flags): Promise<number> {
 
 /** For a person who has no configuration yet. */
 async function offerFirst(flags: Flags): Promise<FirstConfiguration> {
-  const {offerConfiguration} = await import('./first-configuration.ts');
+  const {offerConfiguration} = await import('./config/first-configuration.ts');
   const {ownPlaces} = await import('../config/load-configuration.ts');
-  const {configCommand} = await import('./config.ts');
-  const {openControllingTerminal} = await import('./dialog.ts');
+  const {configCommand} = await import('./config/config.ts');
+  const {openControllingTerminal} = await import('./io/dialog.ts');
   return offerConfiguration(ownPlaces(flags.config), openControllingTerminal, () =>
     configCommand('config init', flags),
   );
@@ -193,12 +193,12 @@ async function offerFirst(flags: Flags): Promise<FirstConfiguration> {
 
 /** The words of an action of pgaf's own, or of the cluster's. */
 async function act({words, flags, actionOptions}: Arguments): Promise<number> {
-  const {actKindOf, act: run} = await import('./act.ts');
+  const {actKindOf, act: run} = await import('./act/act.ts');
   const known = commandsCalled(words).some(({action}) => action !== undefined);
   const own = actKindOf(words, actionOptions, actionKinds);
   // What is wrong with the words is said before any configuration is asked for.
   if (known && !own.ok) return complain(own.problem, usageStatus);
-  const {loadCluster} = await import('./load-cluster.ts');
+  const {loadCluster} = await import('./target/load-cluster.ts');
   const cluster = await loadCluster(flags);
   if (!cluster.ok) {
     return known ? complain(cluster.problem, configurationStatus) : complain(unknownCommand(words), usageStatus);
@@ -209,7 +209,7 @@ async function act({words, flags, actionOptions}: Arguments): Promise<number> {
     return complain(unknownCommand(words), usageStatus);
   const asked = own.ok ? own : actKindOf(words, actionOptions, kinds.value);
   if (!asked.ok) return complain(asked.problem, usageStatus);
-  const {auditEdge} = await import('./audit-edge.ts');
+  const {auditEdge} = await import('./audit/audit-writer.ts');
   return run(cluster.value, asked.value, flags, processIo(), auditEdge(cluster.value, process.env));
 }
 
@@ -225,7 +225,7 @@ async function configuredAction(word: string, flags: Flags) {
 }
 
 async function kindsOf(cluster: ClusterConfiguration) {
-  const {kindsOfCluster} = await import('./cluster-kinds.ts');
+  const {kindsOfCluster} = await import('./console/cluster-kinds.ts');
   return kindsOfCluster(cluster);
 }
 
@@ -234,7 +234,7 @@ async function lookAtCluster(command: 'status' | 'events', flags: Flags): Promis
   const look = async (cluster: ClusterConfiguration) => {
     const io = processIo();
     if (command === 'status') {
-      const {status} = await import('./status.ts');
+      const {status} = await import('./status/status.ts');
       return status(cluster, flags, io);
     }
     const {events} = await import('./events.ts');
@@ -256,16 +256,16 @@ async function lookAtAll(flags: Flags): Promise<number> {
       usageStatus,
     );
   }
-  const {openClusters} = await import('./open-console.ts');
+  const {openClusters} = await import('./console/open-console.ts');
   const opened = await openClusters(flags);
   if (!opened.ok) return complain(opened.problem, configurationStatus);
-  const {statusOfAll} = await import('./status-all.ts');
+  const {statusOfAll} = await import('./status/status-all.ts');
   return statusOfAll(opened.value.clusters, flags, processIo());
 }
 
 /** What is said of an incident, now or the day after. */
 async function tell(command: 'triage' | 'report', {flags, actionOptions}: Arguments): Promise<number> {
-  const {secondsBack} = await import('./incident.ts');
+  const {secondsBack} = await import('./triage/incident.ts');
   const back = secondsBack(actionOptions.get('since'), Date.now(), command === 'triage' ? '1h' : '24h');
   if (!back.ok) return complain(back.problem, usageStatus);
   const given = actionOptions.get('at');
@@ -276,10 +276,10 @@ async function tell(command: 'triage' | 'report', {flags, actionOptions}: Argume
   const wanted = {...flags, at, seconds: Math.max(back.value, ago === undefined ? 0 : ago.value + 3600)};
   const say = async (cluster: ClusterConfiguration) => {
     if (command === 'triage') {
-      const {triage} = await import('./triage.ts');
+      const {triage} = await import('./triage/triage.ts');
       return triage(cluster, wanted, processIo());
     }
-    const {report} = await import('./report.ts');
+    const {report} = await import('./triage/report.ts');
     const {status, problem} = await report(cluster, wanted, processIo());
     return problem === undefined ? status : complain(problem, status);
   };
@@ -287,10 +287,10 @@ async function tell(command: 'triage' | 'report', {flags, actionOptions}: Argume
 }
 
 async function printLogs({words, flags, actionOptions}: Arguments): Promise<number> {
-  const {logs, noticeEnding} = await import('./logs.ts');
+  const {logs, noticeEnding} = await import('./logs/logs.ts');
   const since = actionOptions.get('since');
   const wanted = {...flags, since: typeof since === 'string' ? since : undefined};
-  const {canView, viewLogs} = await import('./view-logs.ts');
+  const {canView, viewLogs} = await import('./logs/view-logs.ts');
   if (process.stdout.isTTY && !flags.json && canView(words.slice(1))) {
     const viewed = await viewLogs(words.slice(1), wanted);
     if (viewed !== undefined)
@@ -303,7 +303,7 @@ async function printLogs({words, flags, actionOptions}: Arguments): Promise<numb
 async function openSession({words, argv, flags}: Arguments): Promise<number> {
   return withCluster(flags, async cluster => {
     const {sessionCommand} = await import('./session.ts');
-    const {auditEdge} = await import('./audit-edge.ts');
+    const {auditEdge} = await import('./audit/audit-writer.ts');
     const given = {words, argv, write: flags.write, terminal: flags.tty, timeoutMs: flags.timeout * 1000};
     const {status, problem} = await sessionCommand(cluster, given, auditEdge(cluster, process.env).recordSession);
     return problem === undefined ? status : complain(problem, status);
@@ -311,7 +311,7 @@ async function openSession({words, argv, flags}: Arguments): Promise<number> {
 }
 
 async function completion(shell: string): Promise<number> {
-  const {completionScript} = await import('./completion.ts');
+  const {completionScript} = await import('./completion/completion.ts');
   const script = completionScript(shell);
   if (script !== undefined) return print(script);
   const message = shell === '' ? 'pgaf completion needs the name of a shell' : `there is no completion for ${shell}`;
@@ -319,7 +319,7 @@ async function completion(shell: string): Promise<number> {
 }
 
 async function configuration(command: string, flags: Flags): Promise<number> {
-  const {configCommand} = await import('./config.ts');
+  const {configCommand} = await import('./config/config.ts');
   return configCommand(command, flags);
 }
 
@@ -328,7 +328,7 @@ async function withCluster(
   run: (cluster: ClusterConfiguration) => Promise<number>,
   use?: NamesFor,
 ): Promise<number> {
-  const {loadCluster} = await import('./load-cluster.ts');
+  const {loadCluster} = await import('./target/load-cluster.ts');
   const cluster = await loadCluster(flags, use);
   return cluster.ok ? run(cluster.value) : complain(cluster.problem, configurationStatus);
 }

@@ -1,6 +1,5 @@
 import {randomUUID} from 'node:crypto';
 import {Writable} from 'node:stream';
-import {exactDuration} from '../cluster/duration.ts';
 import {bad, good, type Outcome, type Problem} from '../cluster/problem.ts';
 import {problemOf} from '../cluster/sample.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
@@ -15,10 +14,11 @@ import {terminalType} from '../session/terminal-type.ts';
 import type {HostConnection, Session} from '../ssh/host-connection.ts';
 import {openHost} from '../ssh/keep-connected.ts';
 import {withStandardTerminal} from '../terminal/standard-terminal.ts';
-import {askOnTerminal} from './ask-on-terminal.ts';
-import {failedStatus, refusedStatus, unreachableStatus, usageStatus} from './exit-status.ts';
-import {findByName, findOnMonitor} from './find-by-name.ts';
-import {onOutputClosed} from './process-io.ts';
+import {exactDuration} from '../text/duration.ts';
+import {failedStatus, refusedStatus, unreachableStatus, usageStatus} from './command-line/exit-status.ts';
+import {askOnTerminal} from './io/ask-on-terminal.ts';
+import {onOutputClosed} from './io/process-io.ts';
+import {findByName, findOnMonitor} from './target/find-by-name.ts';
 
 /** What the command line asks for; `argv` is what stands behind `--`. */
 type SessionArguments = {

@@ -1,6 +1,6 @@
-import type {BootstrapEntry} from './bootstrap-schema.ts';
 import type {ApplicationDatabase, BootstrapSettings} from './configuration.ts';
-import {parameterText} from './server-parameters.ts';
+import type {BootstrapEntry} from './schema/bootstrap-schema.ts';
+import {parameterText} from './schema/server-parameters.ts';
 
 /** What the `bootstrap` section of a cluster comes to. */
 export function bootstrapSettings({

@@ -1,7 +1,7 @@
-import type {ConfigurationFile} from './configuration-schema.ts';
 import {type ConfigurationPlaces, findConfiguration} from './find-configuration.ts';
 import type {KeptConfiguration} from './kept-configuration.ts';
 import {readTextFile} from './read-text-file.ts';
+import type {ConfigurationFile} from './schema/configuration-schema.ts';
 
 /** The names that a configuration file has in it, without resolving anything: for completion, which must be quick and may not fail. */
 export async function configuredNames(
@@ -39,7 +39,7 @@ async function contentOf(file: string, kept: KeptConfiguration): Promise<Configu
     const text = read.value;
     const known = await kept.find(file, text);
     if (known !== undefined) return known;
-    const {parseConfiguration} = await import('./parse-configuration.ts');
+    const {parseConfiguration} = await import('./parsing/parse-configuration.ts');
     const parsed = parseConfiguration(text, file);
     return parsed.ok ? parsed.value.content : undefined;
   } catch {

@@ -1,7 +1,7 @@
 import {createHash} from 'node:crypto';
 import {mkdir, readFile, rename, writeFile} from 'node:fs/promises';
 import path from 'node:path';
-import type {ConfigurationFile} from './configuration-schema.ts';
+import type {ConfigurationFile} from './schema/configuration-schema.ts';
 
 /** What the text of a configuration file was found to mean before, by the same program. */
 export type KeptConfiguration = {

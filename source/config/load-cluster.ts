@@ -3,7 +3,6 @@ import type {Outcome} from '../cluster/problem.ts';
 import {cacheFolder} from './cache-folder.ts';
 import type {ClusterConfiguration} from './configuration.ts';
 import {keptConfiguration} from './kept-configuration.ts';
-import {keptSshOptions} from './kept-ssh-options.ts';
 import {
   type LoadOptions,
   loadConfiguration,
@@ -12,6 +11,7 @@ import {
   ownPlaces,
 } from './load-configuration.ts';
 import {type Selection, selectCluster} from './select-cluster.ts';
+import {keptSshOptions} from './ssh-config/kept-ssh-options.ts';
 
 /** The cluster that this process's command line means: finds and reads the configuration (`config` is --config), resolves its hosts, selects. */
 export async function loadCluster(

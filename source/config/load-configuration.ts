@@ -13,17 +13,17 @@ import {
   type NodeConfiguration,
   type Storage,
 } from './configuration.ts';
-import type {ClusterEntry, HostEntry} from './configuration-schema.ts';
 import {type ConfigurationPlaces, findConfiguration} from './find-configuration.ts';
 import type {KeptConfiguration} from './kept-configuration.ts';
-import type {KeptSshOptions} from './kept-ssh-options.ts';
-import type {ParsedConfiguration} from './parse-configuration.ts';
+import type {ParsedConfiguration} from './parsing/parse-configuration.ts';
 import {readTextFile} from './read-text-file.ts';
-import {type GivenHost, type ResolutionContext, resolveHost} from './resolve-host.ts';
+import type {ClusterEntry, HostEntry} from './schema/configuration-schema.ts';
 import {type Selection, selectCluster} from './select-cluster.ts';
-import {sshClientReader} from './ssh-client.ts';
-import {sshConfigFileReader} from './ssh-config-file.ts';
-import type {SshOptionsReader} from './ssh-options.ts';
+import type {KeptSshOptions} from './ssh-config/kept-ssh-options.ts';
+import {type GivenHost, type ResolutionContext, resolveHost} from './ssh-config/resolve-host.ts';
+import {sshClientReader} from './ssh-config/ssh-client.ts';
+import {sshConfigFileReader} from './ssh-config/ssh-config-file.ts';
+import type {SshOptionsReader} from './ssh-config/ssh-options.ts';
 
 /**
  * `homeDirectory` is what HOME says; `accountHome` the home of the account, which is what ssh goes by. `sshConfigFile` stands for ssh's -F,
@@ -97,7 +97,7 @@ export async function openConfiguration(options: LoadOptions): Promise<Outcome<O
     environment: options.environment,
   });
   const kept = await options.kept?.find(file, text);
-  const parse = async () => (await import('./parse-configuration.ts')).parseConfiguration(text, shown);
+  const parse = async () => (await import('./parsing/parse-configuration.ts')).parseConfiguration(text, shown);
   const parsed = kept === undefined ? await parse() : good({content: kept, position: () => ({line: 1, column: 1})});
   if (!parsed.ok) return parsed;
   const {content} = parsed.value;

@@ -1,7 +1,7 @@
 import {createReadStream} from 'node:fs';
 import {stat} from 'node:fs/promises';
-import {decodeText} from '../cluster/decode-text.ts';
 import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
+import {decodeText} from '../text/decode-text.ts';
 
 /** A configuration of 300 hosts has 60 kB. */
 const mostBytes = 1024 * 1024;

@@ -1,6 +1,6 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
-import {closestWord} from './closest-word.ts';
 import type {ClusterConfiguration} from './configuration.ts';
+import {closestWord} from './parsing/closest-word.ts';
 
 /** What the command line says: --cluster, --formation, --read-only. */
 export type Selection = {cluster?: string | undefined; formation?: string | undefined; readOnly?: boolean | undefined};

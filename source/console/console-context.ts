@@ -1,13 +1,13 @@
 import type {ActionKind, Situation} from '../actions/action.ts';
-import type {EdgeClock} from '../cluster/back-off.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
+import type {EdgeClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import type {Collector} from '../watch/collector.ts';
-import type {Binding} from './binding.ts';
-import type {Drawing} from './drawing.ts';
+import type {Binding} from './keys/binding.ts';
+import type {Navigation} from './keys/navigation.ts';
 import type {LogPiece} from './log/log-texts.ts';
-import type {Navigation} from './navigation.ts';
 import type {ConsoleEnvironment} from './running-console.ts';
+import type {Drawing} from './state/state-changes.ts';
 import type {ConsoleStore} from './store.ts';
 
 /** What all parts of a running console share: the cluster, the state, the way through the screens, and the program around it. */

@@ -1,16 +1,16 @@
-import {type ActionKeys, actionKeys} from './action-keys.ts';
-import {type BootstrapKeys, bootstrapKeys} from './bootstrap-keys.ts';
+import {type ActionKeys, actionKeys} from './actions/action-keys.ts';
+import {type BootstrapKeys, bootstrapKeys} from './bootstrap/bootstrap-keys.ts';
 import type {ConsoleContext} from './console-context.ts';
-import {type ContainerSessions, containerSessions} from './container-sessions.ts';
-import {hostPage} from './host-page.ts';
-import {type IncidentKeys, incidentKeys} from './incident-keys.ts';
-import {type Leaving, leaving} from './leaving.ts';
-import {type LineFilterKeys, lineFilterKeys} from './line-filter-keys.ts';
+import {type LineFilterKeys, lineFilterKeys} from './filters/line-filter-keys.ts';
+import {type NodeFilterKeys, nodeFilterKeys} from './filters/node-filter-keys.ts';
+import {hostPage} from './incident/host-page.ts';
+import {type IncidentKeys, incidentKeys} from './incident/incident-keys.ts';
+import {type Pointing, pointing} from './keys/mouse.ts';
+import {type Movement, movement} from './keys/movement.ts';
+import {type Leaving, leaving} from './keys/quitting.ts';
 import {type LogKeys, logKeys} from './log/log-keys.ts';
-import {type Movement, movement} from './movement.ts';
-import {type NodeFilterKeys, nodeFilterKeys} from './node-filter-keys.ts';
-import {type Pointing, pointing} from './pointing.ts';
-import {connectPage} from './uri-command.ts';
+import {connectPage} from './prompt/uri-command.ts';
+import {type ContainerSessions, containerSessions} from './sessions/container-sessions.ts';
 
 /** What a person works with in a console. Each part has its own keys. */
 export type ConsoleParts = {

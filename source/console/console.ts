@@ -1,13 +1,13 @@
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {collect} from '../watch/collect.ts';
-import type {Binding} from './binding.ts';
-import {actionOf} from './bound-action.ts';
-import {commandHandlers} from './command-handlers.ts';
-import {consoleCommands} from './console-commands.ts';
+import {actionOf} from './actions/bound-action.ts';
 import {type ConsoleParts, consoleParts} from './console-parts.ts';
-import {pressing} from './key-handlers.ts';
+import type {Binding} from './keys/binding.ts';
+import {commandHandlers} from './keys/command-handlers.ts';
+import {pressing} from './keys/key-handlers.ts';
 import {openContext} from './open-context.ts';
-import {promptLine} from './prompt-line.ts';
+import {consoleCommands} from './prompt/console-commands.ts';
+import {promptLine} from './prompt/prompt-line.ts';
 import type {ConsoleEnvironment, RunningConsole} from './running-console.ts';
 
 /** Starts the watchers and the store. `open` makes the watchers; tests pass their own. */

@@ -1,18 +1,18 @@
+import {situationOf} from '../actions/context.ts';
 import {actionKinds} from '../actions/registry.ts';
-import {situationOf} from '../actions/situation.ts';
 import {assess} from '../cluster/assess.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {dockerByHost} from '../config/docker-by-host.ts';
 import type {collect} from '../watch/collect.ts';
-import {askingWhoIsThere} from './asking.ts';
-import {bindingsOf} from './bindings.ts';
 import type {ConsoleContext} from './console-context.ts';
-import {type Drawing, drawingOf} from './drawing.ts';
-import {withChosenKeys} from './key-map.ts';
-import {type NavigationOptions, navigation} from './navigation.ts';
-import {observing} from './observing.ts';
+import {bindingsOf} from './keys/bindings.ts';
+import {withChosenKeys} from './keys/key-map.ts';
+import {type NavigationOptions, navigation} from './keys/navigation.ts';
 import {withOtherClusters} from './overview-bindings.ts';
 import type {ConsoleEnvironment} from './running-console.ts';
+import {askingWhoIsThere} from './sessions/ssh-questions.ts';
+import {observing} from './state/observing.ts';
+import {type Drawing, drawingOf} from './state/state-changes.ts';
 import {createConsoleStore} from './store.ts';
 
 /** Starts the watchers, and brings what they see into a new store. */

@@ -1,5 +1,5 @@
-import {type Binding, lists} from './binding.ts';
-import type {ChosenKeys} from './key-map.ts';
+import {type Binding, lists} from './keys/binding.ts';
+import type {ChosenKeys} from './keys/key-map.ts';
 
 /** A key of the list of all clusters. */
 export type OverviewBinding = Pick<Binding, 'keys' | 'title' | 'short'> & {id: OverviewCommand};

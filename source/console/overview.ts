@@ -1,18 +1,18 @@
 import {createStore, type StoreApi} from 'zustand/vanilla';
 import {bad, good, type Outcome, problemLine} from '../cluster/problem.ts';
-import {closestWord} from '../config/closest-word.ts';
+import {closestWord} from '../config/parsing/closest-word.ts';
 import type {KeyEvent} from '../terminal/key-decoder.ts';
-import type {ListedCluster} from '../watch/cluster-sight.ts';
-import type {ChosenKeys} from './key-map.ts';
-import {keyOf} from './key-of.ts';
-import {quitAgainMs} from './leaving.ts';
-import {fittingLines, type TypedFilter} from './line-filter.ts';
+import type {ListedCluster} from '../watch/cluster-summary.ts';
+import {fittingLines, type TypedFilter} from './filters/line-filter.ts';
+import type {ChosenKeys} from './keys/key-map.ts';
+import {keyOf} from './keys/key-of.ts';
+import {quitAgainMs} from './keys/quitting.ts';
+import {typeInto} from './keys/typing.ts';
 import {type OverviewBinding, type OverviewCommand, overviewBindingsWith} from './overview-bindings.ts';
-import type {PromptAnswer, PromptCommand, PromptState} from './prompt.ts';
-import {promptLine} from './prompt-line.ts';
-import {answerByKey, type Question} from './question.ts';
+import type {PromptAnswer, PromptCommand, PromptState} from './prompt/prompt.ts';
+import {promptLine} from './prompt/prompt-line.ts';
+import {answerByKey, type Question} from './sessions/question.ts';
 import type {Notice} from './store.ts';
-import {typeInto} from './typing.ts';
 
 /** Everything that the list of all clusters draws. */
 export type OverviewState = {

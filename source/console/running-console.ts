@@ -1,22 +1,22 @@
 import type {ActionKind} from '../actions/action.ts';
-import type {ActionRun} from '../actions/action-run.ts';
-import type {Operator} from '../actions/operator.ts';
-import type {EdgeClock} from '../cluster/back-off.ts';
-import type {ClusterTime} from '../cluster/cluster-time.ts';
+import type {ActionRun} from '../actions/run/action-run.ts';
+import type {KnownBackup} from '../application/last-backup.ts';
+import type {Operator} from '../audit/operator.ts';
+import type {ClusterTime} from '../cluster/cluster-clock.ts';
 import type {Outcome} from '../cluster/problem.ts';
-import type {KnownBackup} from '../connect/last-backup.ts';
+import type {EdgeClock} from '../scheduling/back-off.ts';
 import type {RecordSession} from '../session/session-record.ts';
 import type {KeyEvent} from '../terminal/key-decoder.ts';
-import type {ReadAudit, ReadRecorded} from '../triage/read-past.ts';
-import type {Command} from './binding.ts';
-import type {BootstrapPage, OpenBootstrap} from './bootstrap-state.ts';
-import type {ChosenKeys} from './key-map.ts';
-import type {Loan} from './loan.ts';
+import type {ReadAudit, ReadRecorded} from '../triage/sources/read-past.ts';
+import type {BootstrapPage, OpenBootstrap} from './bootstrap/bootstrap-state.ts';
+import type {Command} from './keys/binding.ts';
+import type {ChosenKeys} from './keys/key-map.ts';
 import type {LogPane} from './log/log-pane.ts';
 import type {LogPiece} from './log/log-texts.ts';
 import type {SavedLogs} from './log/saved-logs.ts';
-import type {OpenProbe} from './probing.ts';
-import type {PromptCommand} from './prompt.ts';
+import type {PromptCommand} from './prompt/prompt.ts';
+import type {Loan} from './sessions/terminal-handover.ts';
+import type {OpenProbe} from './state/probing.ts';
 import type {ConsoleStore, Notice} from './store.ts';
 
 /** The console while it runs: what the screens read, and the keys that they pass on. */

@@ -1,22 +1,22 @@
 import {createStore, type StoreApi} from 'zustand/vanilla';
 import type {ActionKind} from '../actions/action.ts';
-import type {ActionRun} from '../actions/action-run.ts';
+import type {ActionRun} from '../actions/run/action-run.ts';
 import type {Assessment, Finding} from '../cluster/assessment.ts';
-import type {NotifiedEvent} from '../cluster/notified-event.ts';
+import type {NotifiedEvent} from '../cluster/readings/notified-event.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
-import type {Timeline} from '../triage/player.ts';
-import type {Anchor} from './anchor.ts';
-import type {Binding} from './binding.ts';
-import {bindingsOf} from './bindings.ts';
-import type {BootstrapState} from './bootstrap-state.ts';
-import type {ChosenFinding} from './chosen-finding.ts';
-import type {TypedFilter} from './line-filter.ts';
+import type {Timeline} from '../triage/recording/player.ts';
+import type {BootstrapState} from './bootstrap/bootstrap-state.ts';
+import type {TypedFilter} from './filters/line-filter.ts';
+import type {NodeFilter} from './filters/node-filter.ts';
+import type {ChosenFinding} from './incident/chosen-finding.ts';
+import {nothingPast, type PastState} from './incident/past-state.ts';
+import type {Binding} from './keys/binding.ts';
+import {bindingsOf} from './keys/bindings.ts';
 import type {LogPaneState} from './log/log-state.ts';
-import type {NodeFilter} from './node-filter.ts';
-import {nothingPast, type PastState} from './past-state.ts';
-import type {ProbeState} from './probe-state.ts';
-import type {PromptState} from './prompt.ts';
-import type {Question} from './question.ts';
+import type {PromptState} from './prompt/prompt.ts';
+import type {Question} from './sessions/question.ts';
+import type {ProbeState} from './state/probe-state.ts';
+import type {Anchor} from './state/reading-position.ts';
 
 /** Everything a screen draws. Replaced, never mutated; the log pane's lines are the one exception (see log-pane.ts). */
 export type ConsoleState = {

@@ -1,5 +1,5 @@
 import {X509Certificate} from 'node:crypto';
-import type {ContainerChecks, ContainerMemory, MachineMemory} from '../cluster/container-checks.ts';
+import type {ContainerChecks, ContainerMemory, MachineMemory} from '../cluster/readings/container-checks.ts';
 import {stateLines} from './node-identity.ts';
 
 /**

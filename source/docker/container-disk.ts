@@ -1,8 +1,8 @@
-import {backOffMs, type EdgeClock} from '../cluster/back-off.ts';
-import {isFilling, withTrend} from '../cluster/disk-trend.ts';
 import {bad, good, type Outcome, type Problem} from '../cluster/problem.ts';
+import {isFilling, withTrend} from '../cluster/readings/disk-trend.ts';
 import {current, failed, type Sample} from '../cluster/sample.ts';
 import type {DiskReading, Filesystem} from '../cluster/snapshot.ts';
+import {backOffMs, type EdgeClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {checksScript, parseChecks} from './container-checks.ts';
 import {configuredData} from './container-owner.ts';

@@ -1,7 +1,7 @@
-import {backOffMs, type EdgeClock} from '../cluster/back-off.ts';
 import {good, type Outcome} from '../cluster/problem.ts';
 import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {Container} from '../cluster/snapshot.ts';
+import {backOffMs, type EdgeClock} from '../scheduling/back-off.ts';
 import type {CommandResult, HostConnection} from '../ssh/host-connection.ts';
 import {byName, inspectionFormat, parseInspection} from './container-inspection.ts';
 import {dockerProblem, dockerSilent} from './docker-problem.ts';

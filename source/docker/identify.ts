@@ -1,6 +1,6 @@
-import type {EdgeClock} from '../cluster/back-off.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {Container, NodeIdentity} from '../cluster/snapshot.ts';
+import type {EdgeClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {asOwner} from './container-owner.ts';
 import {dockerExec} from './docker.ts';

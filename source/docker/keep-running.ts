@@ -1,6 +1,6 @@
-import {backOffMs, type EdgeClock} from '../cluster/back-off.ts';
 import type {Outcome, Problem} from '../cluster/problem.ts';
 import {current} from '../cluster/sample.ts';
+import {backOffMs, type EdgeClock} from '../scheduling/back-off.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
 
 /** Why a long-lived process is gone: it ended, or could not be started (`problem`). */

@@ -1,4 +1,4 @@
-import {complaintsIn} from '../cluster/complaints.ts';
+import {complaintsIn} from '../cluster/readings/log-errors.ts';
 import type {Container} from '../cluster/snapshot.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {isInLoop} from './restart-loop.ts';

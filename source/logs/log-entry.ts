@@ -1,4 +1,4 @@
-import {maskPasswords} from '../cluster/mask-passwords.ts';
+import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
 import type {LogLevel} from './severity.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type {LogEntry} from './log-entry.ts';
-import {changeText, statesOfEvent} from './monitor-entry.ts';
+import {changeText, statesOfEvent} from './sources/monitor-entry.ts';
 
 /** `node 2 "pg_node2" (10.0.0.12:5432)`, as pg_auto_failover calls a node. */
 const node = String.raw`node \d+,? "([^"]*)"\)? \([^()\s]*\)`;

@@ -1,7 +1,7 @@
-import {duration} from '../cluster/duration.ts';
+import {duration} from '../text/duration.ts';
 import {safeLine} from '../text/safe-line.ts';
-import type {MonitorConnection} from './attempt.ts';
-import {connectMonitor, type MonitorOptions} from './connect.ts';
+import type {MonitorConnection} from './connection/attempt.ts';
+import {connectMonitor, type MonitorOptions} from './connection/connect.ts';
 import {monitorStatements} from './statements.ts';
 
 /** The lock of a formation: ours until `release` or until its connection is lost, somebody else's, or the monitor could not be asked. */

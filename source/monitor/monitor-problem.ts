@@ -1,5 +1,5 @@
 import {errorText, type Problem} from '../cluster/problem.ts';
-import {TunnelError} from './tunnel-socket.ts';
+import {TunnelError} from './connection/tunnel-socket.ts';
 
 /** Whom the failure is about; `where` is host:port as seen from the monitor's host. */
 type MonitorTarget = {host: string; container: string; where: string; user: string; database: string};

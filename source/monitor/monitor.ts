@@ -1,22 +1,22 @@
-import {backOffMs} from '../cluster/back-off.ts';
-import {type Beat, untilBeat} from '../cluster/beat.ts';
-import type {NotifiedEvent} from '../cluster/notified-event.ts';
 import {good, type Outcome, type Problem} from '../cluster/problem.ts';
+import type {NotifiedEvent} from '../cluster/readings/notified-event.ts';
 import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {ClusterEvent, MonitorMessage, MonitorReading} from '../cluster/snapshot.ts';
 import {containerRuns} from '../docker/docker.ts';
-import type {MonitorConnection} from './attempt.ts';
-import {connectUnproven, type MonitorOptions, type WayMemory} from './connect.ts';
+import {backOffMs} from '../scheduling/back-off.ts';
+import {type Beat, untilBeat} from '../scheduling/poll-schedule.ts';
+import {WakeUp} from '../scheduling/wake-up.ts';
+import type {MonitorConnection} from './connection/attempt.ts';
+import {connectUnproven, type MonitorOptions, type WayMemory} from './connection/connect.ts';
+import {hasOwnReports} from './connection/own-reports.ts';
 import {EventCursor} from './event-cursor.ts';
 import {monitorProblem} from './monitor-problem.ts';
 import {NotificationRelay} from './notification-relay.ts';
 import {type Notification, notifiedEvents} from './notifications.ts';
-import {hasOwnReports} from './own-reports.ts';
-import {shortestGapMs} from './read-pace.ts';
+import {shortestGapMs} from './read-throttle.ts';
 import {type ParsedReading, parseReading} from './reading.ts';
 import {eventPage} from './reading-query.ts';
 import {monitorStatements} from './statements.ts';
-import {WakeUp} from './wake-up.ts';
 
 /** What one look at the monitor brought: the state, and what happened since the last look. */
 export type MonitorUpdate = {

@@ -1,4 +1,4 @@
-import type {NotifiedEvent} from '../cluster/notified-event.ts';
+import type {NotifiedEvent} from '../cluster/readings/notified-event.ts';
 import {parseReplicationState} from '../cluster/replication-state.ts';
 
 /** A notification as PostgreSQL delivers it. `processId`: the backend that has sent it. */

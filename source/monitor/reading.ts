@@ -1,3 +1,4 @@
+import {synchronousStandbyNames} from '../cluster/analysis/standby-names.ts';
 import {parseLsn} from '../cluster/lsn.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {parseReplicationState} from '../cluster/replication-state.ts';
@@ -8,7 +9,6 @@ import {
   type MonitorReading,
   type MonitorSettings,
 } from '../cluster/snapshot.ts';
-import {synchronousStandbyNames} from '../cluster/standby-names.ts';
 import {eventDescription} from './event-description.ts';
 
 /** What the reading query returned: the state, and the next events, oldest first. */

@@ -1,9 +1,9 @@
-import type {EdgeClock} from '../cluster/back-off.ts';
-import {refusedNodes} from '../cluster/health-check.ts';
-import {maskPasswords} from '../cluster/mask-passwords.ts';
+import {refusedNodes} from '../cluster/analysis/health-check.ts';
 import {current, type Sample} from '../cluster/sample.ts';
+import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
 import type {MonitorNode, MonitorReading, Refusal} from '../cluster/snapshot.ts';
 import {dockerExec} from '../docker/docker.ts';
+import type {EdgeClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {monitorStatements} from './statements.ts';
 

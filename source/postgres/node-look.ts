@@ -1,11 +1,11 @@
+import type {SeldomReading} from '../cluster/readings/catalog-reading.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
-import type {SeldomReading} from '../cluster/seldom-reading.ts';
 import type {SetupReading} from '../cluster/setup/setup-reading.ts';
 import type {DiskReading, NodeIdentity, PostgresReading} from '../cluster/snapshot.ts';
 import {diskProblem, diskScript, parseDisk} from '../docker/container-disk.ts';
 import type {ContainerOwner} from '../docker/container-owner.ts';
 import {parseIdentity} from '../docker/node-identity.ts';
-import {LineSplitter} from '../logs/line-splitter.ts';
+import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import type {ProcessEnd} from '../ssh/host-connection.ts';
 import {parseOwner} from './owner-only.ts';
 import {type PostgresOptions, psqlArgv, psqlScript} from './postgres.ts';

@@ -1,5 +1,5 @@
 import {parseLsn} from '../cluster/lsn.ts';
-import type {ServerActivity} from '../cluster/server-activity.ts';
+import type {ServerActivity} from '../cluster/readings/server-activity.ts';
 import type {PostgresReading, ReplicationRow, ReplicationSlot} from '../cluster/snapshot.ts';
 import {answerMark} from './reading-query.ts';
 import {number, parseRow, type Row, record, text} from './row.ts';

@@ -1,4 +1,4 @@
-import type {SeldomReading} from '../cluster/seldom-reading.ts';
+import type {SeldomReading} from '../cluster/readings/catalog-reading.ts';
 import {clientsQueries} from './clients/clients-queries.ts';
 import {parseClients} from './clients/parse-clients.ts';
 import {parseRow, text} from './row.ts';

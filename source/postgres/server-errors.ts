@@ -1,10 +1,10 @@
-import type {EdgeClock} from '../cluster/back-off.ts';
-import {complaintsIn} from '../cluster/complaints.ts';
+import {complaintsIn} from '../cluster/readings/log-errors.ts';
 import {current, problemOf, type Sample} from '../cluster/sample.ts';
 import type {PostgresReading} from '../cluster/snapshot.ts';
 import {configuredData} from '../docker/container-owner.ts';
 import {dataScript} from '../docker/data-directory.ts';
 import {dockerExec} from '../docker/docker.ts';
+import type {EdgeClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
 /**

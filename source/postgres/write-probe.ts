@@ -1,9 +1,9 @@
-import type {EdgeClock} from '../cluster/back-off.ts';
 import {good, type Problem} from '../cluster/problem.ts';
 import {asOwner, type ContainerOwner} from '../docker/container-owner.ts';
 import {dockerExec} from '../docker/docker.ts';
 import {keepRunning} from '../docker/keep-running.ts';
-import {LineSplitter} from '../logs/line-splitter.ts';
+import {LineSplitter} from '../logs/encoding/line-splitter.ts';
+import type {EdgeClock} from '../scheduling/back-off.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
 import {postgresProblem} from './postgres-problem.ts';
 import {probeMark, probeScript, probeStatement, readOnlyAnswer} from './probe-script.ts';

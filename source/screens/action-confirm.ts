@@ -1,6 +1,6 @@
 import type {Check, Plan, Step} from '../actions/action.ts';
-import {type ActionRun, confirmationOf, mayRun} from '../actions/action-run.ts';
-import {checkSentence} from '../actions/check.ts';
+import {checkSentence} from '../actions/checks/check.ts';
+import {type ActionRun, confirmationOf, mayRun} from '../actions/run/action-run.ts';
 import type {ClusterIdentity} from '../cluster/snapshot.ts';
 import type {Tone} from '../terminal/style.ts';
 import {shellLine} from './command-line.ts';

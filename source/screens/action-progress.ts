@@ -1,9 +1,9 @@
-import type {ActionOutcome, ActionRun, StepRun, Transition} from '../actions/action-run.ts';
-import {isHarmless} from '../actions/harmless-output.ts';
+import type {ActionOutcome, ActionRun, StepRun, Transition} from '../actions/run/action-run.ts';
+import {isHarmless} from '../actions/run/harmless-output.ts';
 import type {Assessment} from '../cluster/assessment.ts';
-import {clusterClock} from '../cluster/cluster-time.ts';
+import {clusterClock} from '../cluster/cluster-clock.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
-import type {ProbeState} from '../console/probe-state.ts';
+import type {ProbeState} from '../console/state/probe-state.ts';
 import type {Tone} from '../terminal/style.ts';
 import {truncate} from '../terminal/width.ts';
 import {safeLine} from '../text/safe-line.ts';

@@ -1,4 +1,4 @@
-import {type ActionRun, mayRun} from '../actions/action-run.ts';
+import {type ActionRun, mayRun} from '../actions/run/action-run.ts';
 import {requestWords} from '../actions/usage.ts';
 import type {ClusterIdentity} from '../cluster/snapshot.ts';
 import {confirmAttempts} from './action-confirm.ts';

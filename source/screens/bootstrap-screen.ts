@@ -1,14 +1,14 @@
-import {fewNames} from '../cluster/few-names.ts';
 import type {ClusterIdentity} from '../cluster/snapshot.ts';
-import {bootstrapConfirmation, isDone} from '../console/bootstrap-keys.ts';
+import {bootstrapConfirmation, isDone} from '../console/bootstrap/bootstrap-keys.ts';
 import {
   type BootstrapPage,
   type BootstrapProgress,
   type BootstrapQuestion,
   refusalOf,
-} from '../console/bootstrap-state.ts';
+} from '../console/bootstrap/bootstrap-state.ts';
 import type {ConsoleState} from '../console/store.ts';
 import type {Tone} from '../terminal/style.ts';
+import {fewNames} from '../text/few-names.ts';
 import type {KeyHint} from '../widgets/key-bar.ts';
 import {stopwatchText} from './measures.ts';
 import {nodeTableHeight, nodeTableRows} from './node-table.ts';

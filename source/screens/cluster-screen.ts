@@ -1,7 +1,7 @@
-import {clusterClock} from '../cluster/cluster-time.ts';
-import {memoizeLast} from '../cluster/memoize.ts';
-import {chosenIndex} from '../console/chosen-finding.ts';
+import {clusterClock} from '../cluster/cluster-clock.ts';
+import {chosenIndex} from '../console/incident/chosen-finding.ts';
 import type {ConsoleState} from '../console/store.ts';
+import {memoizeLast} from '../scheduling/memoize.ts';
 import type {Appearance} from './appearance.ts';
 import {eventRows, type ShownEvent} from './event-lines.ts';
 import {chosenFindingRows, findingRows, leastFindingHeight} from './finding-lines.ts';

@@ -1,4 +1,4 @@
-import {maskArgv} from '../cluster/mask-passwords.ts';
+import {maskArgv} from '../cluster/secrets/mask-passwords.ts';
 import {quoteWord} from '../text/shell-word.ts';
 
 /** A command as a person would type it in a shell, without passwords. For reading: what runs is quoted where it is sent. */

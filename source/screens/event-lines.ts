@@ -1,6 +1,6 @@
-import {memoize, memoizeLast} from '../cluster/memoize.ts';
-import type {NotifiedEvent} from '../cluster/notified-event.ts';
+import type {NotifiedEvent} from '../cluster/readings/notified-event.ts';
 import type {ClusterEvent} from '../cluster/snapshot.ts';
+import {memoize, memoizeLast} from '../scheduling/memoize.ts';
 import {displayWidth} from '../terminal/width.ts';
 import {safeLine} from '../text/safe-line.ts';
 import type {Appearance} from './appearance.ts';

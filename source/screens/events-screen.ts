@@ -1,10 +1,10 @@
-import {clusterClock} from '../cluster/cluster-time.ts';
+import {clusterClock} from '../cluster/cluster-clock.ts';
 import type {ClusterEvent} from '../cluster/snapshot.ts';
-import {type Anchor, itemsBelow} from '../console/anchor.ts';
-import {fittingLines} from '../console/line-filter.ts';
-import {isReading} from '../console/past-state.ts';
+import {fittingLines} from '../console/filters/line-filter.ts';
+import {isReading} from '../console/incident/past-state.ts';
+import {storyItems} from '../console/incident/story-items.ts';
+import {type Anchor, itemsBelow} from '../console/state/reading-position.ts';
 import type {ConsoleState, Screen} from '../console/store.ts';
-import {storyItems} from '../console/story-items.ts';
 import type {Appearance} from './appearance.ts';
 import {eventRows, eventText} from './event-lines.ts';
 import {fitWords} from './fit-words.ts';

@@ -1,11 +1,11 @@
-import {situationOf} from '../actions/situation.ts';
+import {situationOf} from '../actions/context.ts';
 import type {Finding} from '../cluster/assessment.ts';
-import {clusterClock} from '../cluster/cluster-time.ts';
+import {clusterClock} from '../cluster/cluster-clock.ts';
 import {codeNamed} from '../cluster/codes/codes.ts';
 import {explanationLines} from '../cluster/codes/explanation.ts';
-import {duration} from '../cluster/duration.ts';
-import {shownFinding} from '../console/chosen-finding.ts';
+import {shownFinding} from '../console/incident/chosen-finding.ts';
 import type {ConsoleState, Screen} from '../console/store.ts';
+import {duration} from '../text/duration.ts';
 import {remedyOffer} from '../triage/remedy-action.ts';
 import type {Appearance} from './appearance.ts';
 import {severityMarks} from './finding-lines.ts';

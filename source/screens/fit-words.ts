@@ -1,4 +1,4 @@
-import type {TypedFilter} from '../console/line-filter.ts';
+import type {TypedFilter} from '../console/filters/line-filter.ts';
 import {safeLine} from '../text/safe-line.ts';
 
 /** What a list is limited to, after the number or the name of what it has, and how to see all of it again. */

@@ -1,10 +1,10 @@
-import {situationOf} from '../actions/situation.ts';
+import {situationOf} from '../actions/context.ts';
 import {problemOf} from '../cluster/sample.ts';
-import {canStop, undoOf} from '../console/action-keys.ts';
-import type {Command} from '../console/binding.ts';
-import {unavailable} from '../console/bound-action.ts';
-import {chosenIndex} from '../console/chosen-finding.ts';
-import {remedyHere} from '../console/remedy-here.ts';
+import {canStop, undoOf} from '../console/actions/action-keys.ts';
+import {unavailable} from '../console/actions/bound-action.ts';
+import {chosenIndex} from '../console/incident/chosen-finding.ts';
+import {remedyHere} from '../console/incident/remedy-here.ts';
+import type {Command} from '../console/keys/binding.ts';
 import type {ConsoleState, Screen} from '../console/store.ts';
 import {remedyOffer} from '../triage/remedy-action.ts';
 import {type KeyHint, keyBar} from '../widgets/key-bar.ts';

@@ -1,5 +1,5 @@
-import {clusterClock} from '../cluster/cluster-time.ts';
-import type {Anchor} from '../console/anchor.ts';
+import {clusterClock} from '../cluster/cluster-clock.ts';
+import type {Anchor} from '../console/state/reading-position.ts';
 import type {ConsoleState, Screen} from '../console/store.ts';
 import type {Rectangle} from '../terminal/cells.ts';
 import {truncate} from '../terminal/width.ts';

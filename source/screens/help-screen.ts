@@ -1,6 +1,6 @@
-import type {Binding} from '../console/binding.ts';
-import {unavailable} from '../console/bound-action.ts';
-import {fittingLines, type TypedFilter} from '../console/line-filter.ts';
+import {unavailable} from '../console/actions/bound-action.ts';
+import {fittingLines, type TypedFilter} from '../console/filters/line-filter.ts';
+import type {Binding} from '../console/keys/binding.ts';
 import {logCommandHelp} from '../console/log/log-command-help.ts';
 import type {ConsoleState, Screen} from '../console/store.ts';
 import {fitWords} from './fit-words.ts';

@@ -1,5 +1,5 @@
-import {memoize} from '../cluster/memoize.ts';
 import type {LagPoint} from '../console/store.ts';
+import {memoize} from '../scheduling/memoize.ts';
 import {marksFor} from '../terminal/marks.ts';
 import {sparkline} from '../widgets/sparkline.ts';
 

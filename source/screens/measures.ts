@@ -1,5 +1,5 @@
-import {duration} from '../cluster/duration.ts';
-import {size} from '../cluster/size.ts';
+import {duration} from '../text/duration.ts';
+import {size} from '../text/size.ts';
 
 /**
  * Numbers for a table: right-aligned, the unit in a field of its own width, so that neither jumps when the value changes.

@@ -1,7 +1,7 @@
 import type {NodeAssessment} from '../cluster/assessment.ts';
 import {formatLsn} from '../cluster/lsn.ts';
+import {silentPart} from '../cluster/readings/silent-part.ts';
 import {problemOf} from '../cluster/sample.ts';
-import {silentPart} from '../cluster/silent-part.ts';
 import type {HostSnapshot} from '../cluster/snapshot.ts';
 import type {Span} from '../terminal/span.ts';
 import type {Tone} from '../terminal/style.ts';

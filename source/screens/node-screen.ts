@@ -1,5 +1,5 @@
 import type {NodeAssessment} from '../cluster/assessment.ts';
-import {clusterClock} from '../cluster/cluster-time.ts';
+import {clusterClock} from '../cluster/cluster-clock.ts';
 import type {ConsoleState} from '../console/store.ts';
 import type {Appearance} from './appearance.ts';
 import {eventRows} from './event-lines.ts';

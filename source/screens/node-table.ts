@@ -1,7 +1,7 @@
 import type {NodeAssessment} from '../cluster/assessment.ts';
-import {memoize} from '../cluster/memoize.ts';
-import {fittingNodes, shownNodes} from '../console/node-filter.ts';
+import {fittingNodes, shownNodes} from '../console/filters/node-filter.ts';
 import type {ConsoleState} from '../console/store.ts';
+import {memoize} from '../scheduling/memoize.ts';
 import type {Span} from '../terminal/span.ts';
 import {displayWidth, truncate} from '../terminal/width.ts';
 import {safeLine} from '../text/safe-line.ts';

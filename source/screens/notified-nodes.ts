@@ -1,5 +1,5 @@
 import type {Assessment} from '../cluster/assessment.ts';
-import type {NotifiedEvent} from '../cluster/notified-event.ts';
+import type {NotifiedEvent} from '../cluster/readings/notified-event.ts';
 
 /** The nodes with the states from the newest notifications. Only the table shows them: the verdict and the findings wait for the read. */
 export function withNotifiedStates(assessment: Assessment, notified: readonly NotifiedEvent[]): Assessment {

@@ -1,4 +1,4 @@
-import {fittingLines} from '../console/line-filter.ts';
+import {fittingLines} from '../console/filters/line-filter.ts';
 import type {OverviewHelp} from '../console/overview.ts';
 import type {OverviewBinding} from '../console/overview-bindings.ts';
 import {helpPage, keyRows, keysText} from './help-screen.ts';

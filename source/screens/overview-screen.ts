@@ -1,10 +1,10 @@
-import {duration} from '../cluster/duration.ts';
-import {environmentWord} from '../cluster/environment-word.ts';
+import {environmentWord} from '../cluster/environment.ts';
 import {type OverviewState, selectedCluster, shownClusters} from '../console/overview.ts';
 import type {Tone} from '../terminal/style.ts';
 import {displayWidth} from '../terminal/width.ts';
+import {duration} from '../text/duration.ts';
 import {safeLine} from '../text/safe-line.ts';
-import {type ClusterSummary, type ListedCluster, summaryOf, troublesOf} from '../watch/cluster-sight.ts';
+import {type ClusterSummary, type ListedCluster, summaryOf, troublesOf} from '../watch/cluster-summary.ts';
 import {fitWords} from './fit-words.ts';
 import {levelTones} from './header.ts';
 import {counted} from './measures.ts';

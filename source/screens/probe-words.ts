@@ -1,6 +1,6 @@
-import {exactDuration} from '../cluster/duration.ts';
-import {type ProbeState, stalledMs} from '../console/probe-state.ts';
+import {type ProbeState, stalledMs} from '../console/state/probe-state.ts';
 import type {Span} from '../terminal/span.ts';
+import {exactDuration} from '../text/duration.ts';
 import {painted, paragraph, type Row} from './row.ts';
 
 /** For the header: how long a commit takes, or since when none gets through. */

@@ -1,4 +1,4 @@
-import type {PromptState} from '../console/prompt.ts';
+import type {PromptState} from '../console/prompt/prompt.ts';
 import {displayWidth, truncateStart} from '../terminal/width.ts';
 import {safeLine} from '../text/safe-line.ts';
 import {painted, type Row, rowWidth} from './row.ts';

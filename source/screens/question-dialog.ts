@@ -1,4 +1,4 @@
-import type {Question} from '../console/question.ts';
+import type {Question} from '../console/sessions/question.ts';
 import type {Rectangle} from '../terminal/cells.ts';
 import {marksFor} from '../terminal/marks.ts';
 import {safeLine} from '../text/safe-line.ts';

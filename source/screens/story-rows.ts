@@ -1,5 +1,5 @@
-import type {StoryItem} from '../console/story-items.ts';
-import type {Failover} from '../triage/failover-reason.ts';
+import type {StoryItem} from '../console/incident/story-items.ts';
+import type {Failover} from '../triage/story/failover-reason.ts';
 import {failoverWords} from '../triage/triage-text.ts';
 import type {Appearance} from './appearance.ts';
 import {packed, painted, paragraph, type Row, rowWidth, spread} from './row.ts';

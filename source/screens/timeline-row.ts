@@ -1,6 +1,6 @@
 import type {Level} from '../cluster/assessment.ts';
 import {marksFor} from '../terminal/marks.ts';
-import type {Stretch, Timeline} from '../triage/player.ts';
+import type {Stretch, Timeline} from '../triage/recording/player.ts';
 import type {Appearance} from './appearance.ts';
 import {levelTones} from './header.ts';
 import {painted, type Row, rowWidth} from './row.ts';

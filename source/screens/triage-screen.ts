@@ -1,11 +1,11 @@
-import {situationOf} from '../actions/situation.ts';
+import {situationOf} from '../actions/context.ts';
 import type {Assessment} from '../cluster/assessment.ts';
-import {clusterClock} from '../cluster/cluster-time.ts';
-import type {Anchor} from '../console/anchor.ts';
-import {findingKeys} from '../console/chosen-finding.ts';
-import {isReading, type PastState} from '../console/past-state.ts';
+import {clusterClock} from '../cluster/cluster-clock.ts';
+import {findingKeys} from '../console/incident/chosen-finding.ts';
+import {isReading, type PastState} from '../console/incident/past-state.ts';
+import {storyItems} from '../console/incident/story-items.ts';
+import type {Anchor} from '../console/state/reading-position.ts';
 import type {ConsoleState, Screen} from '../console/store.ts';
-import {storyItems} from '../console/story-items.ts';
 import {type PossibleAction, possibleActions} from '../triage/possible-actions.ts';
 import {monitorName, mostReached, reachLines} from '../triage/reach.ts';
 import {remedyOffer} from '../triage/remedy-action.ts';

@@ -1,8 +1,8 @@
-import {containerAt, findContainerAt} from '../cluster/evidence.ts';
-import {sameNodeName} from '../cluster/match-nodes.ts';
+import {containerAt, findContainerAt} from '../cluster/analysis/evidence.ts';
+import {sameNodeName} from '../cluster/analysis/match-nodes.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
-import {closestWord} from '../config/closest-word.ts';
 import type {HostConfiguration} from '../config/configuration.ts';
+import {closestWord} from '../config/parsing/closest-word.ts';
 import type {SessionContainer} from './container-session.ts';
 
 /** A node as the monitor calls it, and the configured container that it is. */

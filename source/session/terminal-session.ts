@@ -1,4 +1,4 @@
-import {environmentWord} from '../cluster/environment-word.ts';
+import {environmentWord} from '../cluster/environment.ts';
 import {good, type Outcome} from '../cluster/problem.ts';
 import type {ContainerOwner} from '../docker/container-owner.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';

@@ -1,8 +1,10 @@
 import type {Duplex} from 'node:stream';
 import type {PseudoTtyOptions} from 'ssh2';
-import {exactDuration} from '../cluster/duration.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
-import {ForwardedStream} from './forwarded-stream.ts';
+import {exactDuration} from '../text/duration.ts';
+import {type LifelineInput, withLifeline, withSession} from './channels/lifeline.ts';
+import {scriptOf} from './channels/login-shell.ts';
+import {openTunnel} from './channels/open-channel.ts';
 import type {
   CommandResult,
   HostConnection,
@@ -14,12 +16,10 @@ import type {
   StreamOptions,
 } from './host-connection.ts';
 import type {HostSettings} from './host-settings.ts';
-import {type LifelineInput, withLifeline, withSession} from './lifeline.ts';
-import {scriptOf} from './login-shell.ts';
-import {openTunnel} from './open-channel.ts';
 import {shownCommand} from './quote.ts';
-import {Reconnecting} from './reconnect.ts';
 import {collectOutput} from './run-command.ts';
+import {ForwardedStream} from './transport/forwarded-stream.ts';
+import {Reconnecting} from './transport/reconnect.ts';
 
 /** Opens a host. Connecting starts at once, in the background; the SSH library is loaded then, not before. */
 export function openHost(settings: HostSettings, environment: HostEnvironment): HostConnection {

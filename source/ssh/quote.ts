@@ -1,5 +1,5 @@
-import {maskArgv} from '../cluster/mask-passwords.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {maskArgv} from '../cluster/secrets/mask-passwords.ts';
 import {safeMessage} from '../text/safe-line.ts';
 import {quoted, quoteWord} from '../text/shell-word.ts';
 

@@ -1,12 +1,12 @@
 import type {ActionKind, Request, Situation} from '../actions/action.ts';
-import {checkSentence} from '../actions/check.ts';
-import {containerRestart} from '../actions/container-restart.ts';
-import {containerStart} from '../actions/container-start.ts';
-import {maintenanceOff, maintenanceOn} from '../actions/maintenance.ts';
-import {switchover} from '../actions/switchover.ts';
+import {checkSentence} from '../actions/checks/check.ts';
+import {containerRestart} from '../actions/containers/container-restart.ts';
+import {containerStart} from '../actions/containers/container-start.ts';
+import {maintenanceOff, maintenanceOn} from '../actions/maintenance/maintenance.ts';
+import {switchover} from '../actions/primary/switchover.ts';
 import {targetNames} from '../actions/target.ts';
 import {readUsage, standsForNode} from '../actions/usage.ts';
-import type {FindingCode} from '../cluster/finding-code.ts';
+import type {FindingCode} from '../cluster/codes/finding-code.ts';
 
 /** Something that a person on call may be tempted to do, and what the checks of pgaf say about it at this moment. */
 export type PossibleAction = {

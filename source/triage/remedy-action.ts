@@ -1,7 +1,7 @@
 import type {Action, ActionKind, Situation} from '../actions/action.ts';
 import {withTarget} from '../actions/target.ts';
 import type {Finding} from '../cluster/assessment.ts';
-import type {ActionMove, Move} from '../cluster/remedy.ts';
+import type {ActionMove, Move} from '../cluster/remedies/remedy.ts';
 import {commandAction} from './remedy-command.ts';
 
 /** What `!` starts: the action, and the finding that names it. Or why it starts nothing. */

@@ -1,8 +1,8 @@
 import type {Action, ActionKind, Situation} from '../actions/action.ts';
-import {allOf, available, mayChange, unavailable} from '../actions/availability.ts';
-import {byExitStatus} from '../actions/by-exit-status.ts';
-import {check} from '../actions/check.ts';
-import type {CommandMove} from '../cluster/remedy.ts';
+import {allOf, available, mayChange, unavailable} from '../actions/checks/availability.ts';
+import {check} from '../actions/checks/check.ts';
+import {byExitStatus} from '../actions/run/by-exit-status.ts';
+import type {CommandMove} from '../cluster/remedies/remedy.ts';
 import {current} from '../cluster/sample.ts';
 
 /** A command line for a host as an action: shown whole, confirmed, run as it is shown, and written down. `remedy` is the text that names it. */

@@ -1,4 +1,4 @@
-import {exactDuration} from '../cluster/duration.ts';
+import {exactDuration} from '../text/duration.ts';
 
 /** `2026-12-20 03:12:47` in UTC. A host's clock may say anything: what is no time is `?`. */
 export function dayTime(at: number): string {

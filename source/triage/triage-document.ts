@@ -3,8 +3,8 @@ import type {Snapshot} from '../cluster/snapshot.ts';
 import {statusDocument} from '../cluster/status-document.ts';
 import type {PossibleAction} from './possible-actions.ts';
 import type {Reach} from './reach.ts';
-import type {Missing} from './read-sources.ts';
-import type {Story} from './story.ts';
+import type {Missing} from './sources/read-sources.ts';
+import type {Story} from './story/story.ts';
 import type {Witness} from './witnesses.ts';
 
 type TriageFacts = {

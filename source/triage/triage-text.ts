@@ -1,13 +1,13 @@
 import type {Assessment, Verdict} from '../cluster/assessment.ts';
 import {codeNamed} from '../cluster/codes/codes.ts';
-import {duration, exactDuration} from '../cluster/duration.ts';
-import {findingLines} from '../cluster/finding-text.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
-import type {Failover} from './failover-reason.ts';
+import {findingLines} from '../cluster/verdict/finding-text.ts';
+import {duration, exactDuration} from '../text/duration.ts';
 import type {PossibleAction} from './possible-actions.ts';
 import {reachLines} from './reach.ts';
-import type {Past} from './read-past.ts';
-import type {StoryLine} from './story-line.ts';
+import type {Past} from './sources/read-past.ts';
+import type {Failover} from './story/failover-reason.ts';
+import type {StoryLine} from './story/story-line.ts';
 import {clockTime, dayTime, gapLength} from './time-text.ts';
 import type {Witness} from './witnesses.ts';
 

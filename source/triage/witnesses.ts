@@ -1,9 +1,9 @@
 import type {Assessment, NodeAssessment} from '../cluster/assessment.ts';
-import {duration} from '../cluster/duration.ts';
 import {canTakeWrites, type ReplicationState} from '../cluster/replication-state.ts';
 import {current, problemOf} from '../cluster/sample.ts';
 import type {HostSnapshot, PostgresReading, Snapshot} from '../cluster/snapshot.ts';
 import type {KeeperState} from '../docker/keeper-state.ts';
+import {duration} from '../text/duration.ts';
 
 /** What everybody says of one node at this moment, in a few words each; `?` is not known. */
 export type Witness = {

@@ -1,14 +1,14 @@
-import {beatOf} from '../cluster/beat.ts';
-import {isNothingCreated} from '../cluster/nothing-created.ts';
-import type {NotifiedEvent} from '../cluster/notified-event.ts';
 import type {ProblemKind} from '../cluster/problem.ts';
+import type {NotifiedEvent} from '../cluster/readings/notified-event.ts';
 import {current, latest, problemOf, type Sample} from '../cluster/sample.ts';
 import type {HostSnapshot, MonitorReading, Snapshot} from '../cluster/snapshot.ts';
+import {isNothingCreated} from '../cluster/verdict/nothing-created.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {lockFormation} from '../monitor/formation-lock.ts';
 import {keepLock} from '../monitor/kept-lock.ts';
 import {watchMonitor} from '../monitor/monitor.ts';
 import {watchRefusals} from '../monitor/refusals.ts';
+import {beatOf} from '../scheduling/poll-schedule.ts';
 import type {Collector, CollectorEnvironment} from './collector.ts';
 import {connectionTurns} from './connection-turns.ts';
 import {firstSnapshot, withoutMonitor} from './first-snapshot.ts';

@@ -1,12 +1,12 @@
-import type {EdgeClock} from '../cluster/back-off.ts';
-import type {ClusterTime} from '../cluster/cluster-time.ts';
-import type {NotifiedEvent} from '../cluster/notified-event.ts';
+import type {ClusterTime} from '../cluster/cluster-clock.ts';
+import type {NotifiedEvent} from '../cluster/readings/notified-event.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {KeptLock} from '../monitor/kept-lock.ts';
+import type {EdgeClock} from '../scheduling/back-off.ts';
 import type {Ask} from '../ssh/ask.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import type {Turns} from '../ssh/turns.ts';
-import type {Timeline} from '../triage/player.ts';
+import type {Timeline} from '../triage/recording/player.ts';
 
 /** All watchers of one cluster, and the snapshot that they keep up to date. */
 export type Collector = {

@@ -1,9 +1,9 @@
 import type {Step} from '../actions/action.ts';
-import {maskPasswords} from '../cluster/mask-passwords.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
 import {type Proof, provenCommand, refusalIn} from '../docker/proven-command.ts';
 import {couldNotReadConfiguration, readingTries} from '../docker/unread-configuration.ts';
-import {LineSplitter} from '../logs/line-splitter.ts';
+import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {safeLine} from '../text/safe-line.ts';
 

@@ -2,7 +2,7 @@ import {mkdirSync, readFileSync, renameSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {current, type Sample} from '../cluster/sample.ts';
 import type {MonitorReading, Snapshot} from '../cluster/snapshot.ts';
-import {encodeSight, SightReader} from '../triage/recording.ts';
+import {encodeSight, SightReader} from '../triage/recording/recording.ts';
 
 /** Where the newest reading of the monitor is kept, in the folder with the recordings of the cluster. */
 const fileName = 'last.json';

@@ -1,7 +1,7 @@
-import type {EdgeClock} from '../cluster/back-off.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
-import type {MonitorOptions} from '../monitor/connect.ts';
-import {monitorPassword} from '../monitor/password.ts';
+import type {MonitorOptions} from '../monitor/connection/connect.ts';
+import {monitorPassword} from '../monitor/connection/password.ts';
+import type {EdgeClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
 

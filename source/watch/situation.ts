@@ -1,5 +1,5 @@
 import type {Situation} from '../actions/action.ts';
-import {situationOf} from '../actions/situation.ts';
+import {situationOf} from '../actions/context.ts';
 import {assess} from '../cluster/assess.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {dockerByHost} from '../config/docker-by-host.ts';

@@ -1,6 +1,6 @@
 import {assess} from '../cluster/assess.ts';
 import type {Assessment} from '../cluster/assessment.ts';
-import {isProduction} from '../cluster/environment-word.ts';
+import {isProduction} from '../cluster/environment.ts';
 import {problemOf} from '../cluster/sample.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
@@ -13,11 +13,11 @@ import {
   lacksWrites,
   troublesOf,
   worstFirst,
-} from './cluster-sight.ts';
+} from './cluster-summary.ts';
 import {needsAnswer} from './collect.ts';
 import {connectionTurns} from './connection-turns.ts';
 import {inTurns} from './in-turns.ts';
-import {type LightLook, type LookEnvironment, lookLightly, lookOnce} from './light-look.ts';
+import {type LightLook, type LookEnvironment, lookLightly, lookOnce} from './poll-cluster.ts';
 import {answerMs, isSettled} from './settled.ts';
 
 /** All clusters of a configuration, each watched lightly while no console is open on it. */

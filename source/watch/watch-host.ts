@@ -1,4 +1,3 @@
-import type {Beat} from '../cluster/beat.ts';
 import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {Container, HostSnapshot, NodeIdentity, PostgresReading} from '../cluster/snapshot.ts';
 import type {HostConfiguration} from '../config/configuration.ts';
@@ -10,6 +9,7 @@ import {lookIntoNode} from '../postgres/node-look.ts';
 import {watchPostgres} from '../postgres/postgres.ts';
 import {watchServerErrors} from '../postgres/server-errors.ts';
 import {type SetupWatch, watchSetup} from '../postgres/setup/watch-setup.ts';
+import type {Beat} from '../scheduling/poll-schedule.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {openHost} from '../ssh/keep-connected.ts';
 import type {Turns} from '../ssh/turns.ts';

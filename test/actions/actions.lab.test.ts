@@ -7,28 +7,28 @@ import {
   placeOf,
   postgresOf,
   reportsNow,
-} from '../../source/actions/cluster-facts.ts';
-import {containerRestart} from '../../source/actions/container-restart.ts';
-import {containerStart} from '../../source/actions/container-start.ts';
-import {containerStop} from '../../source/actions/container-stop.ts';
-import {failover} from '../../source/actions/failover.ts';
-import {maintenanceOff, maintenanceOn} from '../../source/actions/maintenance.ts';
-import {promotion} from '../../source/actions/promotion.ts';
-import {reload} from '../../source/actions/reload.ts';
-import {restart} from '../../source/actions/restart.ts';
-import {setPriority} from '../../source/actions/set-priority.ts';
-import {setQuorum} from '../../source/actions/set-quorum.ts';
-import {setSyncStandbys} from '../../source/actions/set-sync-standbys.ts';
-import {switchover} from '../../source/actions/switchover.ts';
+} from '../../source/actions/checks/cluster-facts.ts';
+import {containerRestart} from '../../source/actions/containers/container-restart.ts';
+import {containerStart} from '../../source/actions/containers/container-start.ts';
+import {containerStop} from '../../source/actions/containers/container-stop.ts';
+import {maintenanceOff, maintenanceOn} from '../../source/actions/maintenance/maintenance.ts';
+import {reload} from '../../source/actions/maintenance/reload.ts';
+import {restart} from '../../source/actions/maintenance/restart.ts';
+import {failover} from '../../source/actions/primary/failover.ts';
+import {promotion} from '../../source/actions/primary/promotion.ts';
+import {switchover} from '../../source/actions/primary/switchover.ts';
+import {setPriority} from '../../source/actions/settings/set-priority.ts';
+import {setQuorum} from '../../source/actions/settings/set-quorum.ts';
+import {setSyncStandbys} from '../../source/actions/settings/set-sync-standbys.ts';
 import type {Finding} from '../../source/cluster/assessment.ts';
 import {loadCluster} from '../../source/config/load-cluster.ts';
+import {lostRows} from '../lab/clients/lost-rows.ts';
 import {isSettled} from '../lab/cluster.ts';
-import {lostRows} from '../lab/lost-rows.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {waitUntil} from '../lab/wait.ts';
 import {shortLabs} from '../lab/whole-labs.ts';
-import {isHealthy as showsHealthy} from '../robot/cluster-table.ts';
-import {pictures} from '../robot/robot.ts';
+import {isHealthy as showsHealthy} from '../robot/driver/cluster-table.ts';
+import {pictures} from '../robot/driver/robot.ts';
 import {doneInActionsTest} from './done-on-lab.ts';
 import {type Hands, openHands} from './hands.ts';
 import {whileItOnlyRuns} from './only-run.ts';

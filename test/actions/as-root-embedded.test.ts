@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest';
-import {monitorOf, nodeNamed, placeOf, postgresOf, primaryOf} from '../../source/actions/cluster-facts.ts';
-import {reload} from '../../source/actions/reload.ts';
-import {switchover} from '../../source/actions/switchover.ts';
+import {monitorOf, nodeNamed, placeOf, postgresOf, primaryOf} from '../../source/actions/checks/cluster-facts.ts';
+import {reload} from '../../source/actions/maintenance/reload.ts';
+import {switchover} from '../../source/actions/primary/switchover.ts';
 import {clusterWithOperator} from './cluster-with-operator.ts';
 import {outcomeOf} from './operator.ts';
 

@@ -1,9 +1,9 @@
 import {expect, it} from 'vitest';
-import {monitorOf, nodeNamed, primaryOf} from '../../source/actions/cluster-facts.ts';
-import {maintenanceOff, maintenanceOn} from '../../source/actions/maintenance.ts';
-import {promotion} from '../../source/actions/promotion.ts';
-import {rollingRestart} from '../../source/actions/rolling-restart.ts';
-import {switchover} from '../../source/actions/switchover.ts';
+import {monitorOf, nodeNamed, primaryOf} from '../../source/actions/checks/cluster-facts.ts';
+import {maintenanceOff, maintenanceOn} from '../../source/actions/maintenance/maintenance.ts';
+import {promotion} from '../../source/actions/primary/promotion.ts';
+import {switchover} from '../../source/actions/primary/switchover.ts';
+import {rollingRestart} from '../../source/actions/procedures/rolling-restart.ts';
 import {clusterWithOperator} from './cluster-with-operator.ts';
 import {outcomeOf} from './operator.ts';
 

@@ -6,10 +6,10 @@ import type {ActionKind, Request} from '../../source/actions/action.ts';
 import {readUsage} from '../../source/actions/usage.ts';
 import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
 import type {Lab} from '../lab/lab.ts';
-import {isHealthy, tableIn} from '../robot/cluster-table.ts';
-import {openConsole} from '../robot/console-program.ts';
-import {typeLine} from '../robot/open-demo.ts';
-import type {Robot, Target} from '../robot/robot.ts';
+import {isHealthy, tableIn} from '../robot/driver/cluster-table.ts';
+import {openConsole} from '../robot/driver/console-program.ts';
+import {typeLine} from '../robot/driver/open-demo.ts';
+import type {Robot, Target} from '../robot/driver/robot.ts';
 
 /** One way to act on the cluster, as people do. */
 type Way = {

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {Situation} from '../../source/actions/action.ts';
-import {openAction} from '../../source/actions/action-run.ts';
 import {literal} from '../../source/actions/commands.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
+import {openAction} from '../../source/actions/run/action-run.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import {frameText} from '../screens/fixtures/frame-text.ts';
 import {consoleState} from '../screens/fixtures/states.ts';

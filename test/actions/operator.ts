@@ -1,8 +1,8 @@
 import type {ActionKind, Request, Situation} from '../../source/actions/action.ts';
-import {type ActionRun, openAction} from '../../source/actions/action-run.ts';
-import {checkWithRemedy} from '../../source/actions/check.ts';
-import {monitorOf} from '../../source/actions/cluster-facts.ts';
-import {type ActionEdges, runAction} from '../../source/actions/run-action.ts';
+import {checkWithRemedy} from '../../source/actions/checks/check.ts';
+import {monitorOf} from '../../source/actions/checks/cluster-facts.ts';
+import {type ActionRun, openAction} from '../../source/actions/run/action-run.ts';
+import {type ActionEdges, runAction} from '../../source/actions/run/run-action.ts';
 import {good} from '../../source/cluster/problem.ts';
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';
 import {askNobody} from '../../source/ssh/ask.ts';

@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import type {Situation} from '../../source/actions/action.ts';
-import {placeOf} from '../../source/actions/cluster-facts.ts';
-import {containerRestart} from '../../source/actions/container-restart.ts';
+import {placeOf} from '../../source/actions/checks/cluster-facts.ts';
+import {containerRestart} from '../../source/actions/containers/container-restart.ts';
 import {withTarget} from '../../source/actions/target.ts';
 import {at, container, host, snapshot} from '../snapshots/snapshot.ts';
 import {situationOf} from './situation.ts';

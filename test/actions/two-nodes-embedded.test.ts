@@ -1,8 +1,15 @@
 import {describe, expect, it} from 'vitest';
 import type {Request, Situation} from '../../source/actions/action.ts';
-import type {ActionRun} from '../../source/actions/action-run.ts';
-import {isSecondary, monitorOf, nodeNamed, placeOf, primaryOf, streams} from '../../source/actions/cluster-facts.ts';
+import {
+  isSecondary,
+  monitorOf,
+  nodeNamed,
+  placeOf,
+  primaryOf,
+  streams,
+} from '../../source/actions/checks/cluster-facts.ts';
 import {actionKind, actionKinds} from '../../source/actions/registry.ts';
+import type {ActionRun} from '../../source/actions/run/action-run.ts';
 import type {World} from '../../source/simulator/model/world.ts';
 import {accepted} from '../simulator/settled-world.ts';
 import {clusterWithOperator} from './cluster-with-operator.ts';

@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest';
 import type {Request, Situation} from '../../source/actions/action.ts';
-import {containerStop} from '../../source/actions/container-stop.ts';
-import {maintenanceOff, maintenanceOn} from '../../source/actions/maintenance.ts';
-import {anotherPrimary} from '../../source/actions/new-primary.ts';
+import {containerStop} from '../../source/actions/containers/container-stop.ts';
+import {maintenanceOff, maintenanceOn} from '../../source/actions/maintenance/maintenance.ts';
+import {anotherPrimary} from '../../source/actions/primary/new-primary.ts';
 import {actionKind} from '../../source/actions/registry.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import type {MonitorNode, MonitorReading, Snapshot} from '../../source/cluster/snapshot.ts';

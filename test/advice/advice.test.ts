@@ -1,6 +1,6 @@
 import {readdirSync, readFileSync} from 'node:fs';
 import {describe, expect, test} from 'vitest';
-import {findingCodes} from '../../source/cluster/finding-code.ts';
+import {findingCodes} from '../../source/cluster/codes/finding-code.ts';
 import {playOn} from './follow.ts';
 import {harmOf} from './harm.ts';
 import {circumstances, situations} from './situations.ts';
@@ -35,7 +35,7 @@ test('the comparison finds the harm of bad advice: maintenance of the standbys w
 test('every code that the source gives to a finding is in the list', () => {
   const folder = new URL('../../source/cluster/', import.meta.url);
   const source = readdirSync(folder, {recursive: true, encoding: 'utf8'})
-    .filter(file => /(findings?|skew|reasons|flaws|reports)\.ts$/.test(file) && file !== 'findings.ts')
+    .filter(file => /(findings?|skew|reasons|flaws|reports)\.ts$/.test(file) && file !== 'findings/findings.ts')
     .map(file => readFileSync(new URL(file, folder), 'utf8'))
     .join('\n');
   const written = new Set([...source.matchAll(/'(R\d\d)'/g)].map(([, code]) => code));

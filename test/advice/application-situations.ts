@@ -1,5 +1,5 @@
 import type {ClientsReading} from '../../source/cluster/application/clients-reading.ts';
-import type {FindingCode} from '../../source/cluster/finding-code.ts';
+import type {FindingCode} from '../../source/cluster/codes/finding-code.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {message} from '../cluster/example-clients.ts';
 import type {Staged} from './situations.ts';

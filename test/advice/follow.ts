@@ -1,5 +1,5 @@
 import type {Finding} from '../../source/cluster/assessment.ts';
-import type {FindingCode} from '../../source/cluster/finding-code.ts';
+import type {FindingCode} from '../../source/cluster/codes/finding-code.ts';
 import {runCommand} from '../../source/simulator/model/command.ts';
 import type {GroupTruth} from '../../source/simulator/model/truth.ts';
 import type {World} from '../../source/simulator/model/world.ts';

@@ -1,6 +1,6 @@
 import {afterEach, expect, test} from 'vitest';
 import type {Check} from '../../source/actions/action.ts';
-import {checkSentence} from '../../source/actions/check.ts';
+import {checkSentence} from '../../source/actions/checks/check.ts';
 import {actionKind} from '../../source/actions/registry.ts';
 import {runCommand} from '../../source/simulator/model/command.ts';
 import {settledWorld, truth} from '../simulator/settled-world.ts';

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import type {FindingCode} from '../../source/cluster/finding-code.ts';
+import type {FindingCode} from '../../source/cluster/codes/finding-code.ts';
 import {type Death, playOn} from './follow.ts';
 import {harmOf} from './harm.ts';
 import {type Staged, situations} from './situations.ts';

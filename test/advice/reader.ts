@@ -1,9 +1,9 @@
 import {PassThrough} from 'node:stream';
 import {setImmediate} from 'node:timers/promises';
 import type {Situation} from '../../source/actions/action.ts';
-import {type ActionRun, openAction} from '../../source/actions/action-run.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
-import {runAction} from '../../source/actions/run-action.ts';
+import {type ActionRun, openAction} from '../../source/actions/run/action-run.ts';
+import {runAction} from '../../source/actions/run/run-action.ts';
 import {readRequest} from '../../source/actions/usage.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import {bad, good, type Outcome} from '../../source/cluster/problem.ts';

@@ -1,4 +1,4 @@
-import type {FindingCode} from '../../source/cluster/finding-code.ts';
+import type {FindingCode} from '../../source/cluster/codes/finding-code.ts';
 import type {Problem} from '../../source/cluster/problem.ts';
 import {current} from '../../source/cluster/sample.ts';
 import type {

@@ -5,8 +5,8 @@ import {afterAll, beforeAll, expect, test} from 'vitest';
 import {parse, stringify} from 'yaml';
 import {plainEnvironment, run, searchPath} from '../lab/command.ts';
 import {type Lab, raiseLab} from '../lab/lab.ts';
-import {removeLab} from '../lab/remove.ts';
-import {consoleProgram} from '../robot/console-program.ts';
+import {removeLab} from '../lab/machines/remove.ts';
+import {consoleProgram} from '../robot/driver/console-program.ts';
 
 // Follows docs/archiving.md on three machines of its own. Every command, the image and the settings are those of the page.
 const name = `archive-${process.pid}`;

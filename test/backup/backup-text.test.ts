@@ -1,6 +1,6 @@
 import {expect, onTestFinished, test, vi} from 'vitest';
-import {backupLines} from '../../source/commands/backup.ts';
-import {transferProgress} from '../../source/commands/transfer-progress.ts';
+import {backupLines} from '../../source/commands/backup/backup.ts';
+import {transferProgress} from '../../source/commands/io/transfer-progress.ts';
 import {description} from './description.ts';
 
 test('the list of backups says how old and how large each is, and whether it was checked', () => {

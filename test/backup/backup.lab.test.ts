@@ -2,12 +2,12 @@ import {join} from 'node:path';
 import {afterAll, beforeAll, expect, test} from 'vitest';
 import {killed} from '../bootstrap/bare-lab.ts';
 import {type Ended, ended, spawnPgaf} from '../commands/run-pgaf.ts';
+import type {LoadProgress} from '../lab/clients/load.ts';
+import {primaryOf} from '../lab/clients/witness.ts';
 import {type Lab, raiseLab} from '../lab/lab.ts';
-import type {LoadProgress} from '../lab/load.ts';
-import {removeLab} from '../lab/remove.ts';
+import {removeLab} from '../lab/machines/remove.ts';
 import {waitUntil} from '../lab/wait.ts';
-import {primaryOf} from '../lab/witness.ts';
-import {temporaryFolder} from '../robot/console-program.ts';
+import {temporaryFolder} from '../robot/driver/console-program.ts';
 
 // A lab of its own: its cluster is taken away and made again.
 const name = `backup-${process.pid}`;

@@ -5,7 +5,7 @@ import {checksAndPlan} from '../../source/bootstrap/plan/look.ts';
 import {backupId, withRestore} from '../../source/bootstrap/plan/restore.ts';
 import {withoutSecrets} from '../../source/bootstrap/plan/shown-step.ts';
 import {titleOf} from '../../source/bootstrap/plan/step.ts';
-import type {HostSurvey, VolumeSurvey} from '../../source/bootstrap/survey/facts.ts';
+import type {HostSurvey, VolumeSurvey} from '../../source/bootstrap/survey/host/facts.ts';
 import type {MonitorReading} from '../../source/cluster/snapshot.ts';
 import {bareHost, hosts, madeHost, orders} from '../bootstrap/fixtures.ts';
 import {monitorReading} from '../snapshots/snapshot.ts';

@@ -7,7 +7,7 @@ import {parseDocument, YAMLMap, YAMLSeq} from 'yaml';
 import type {HostConfiguration, MonitorConfiguration} from '../../source/config/configuration.ts';
 import {loadCluster} from '../../source/config/load-cluster.ts';
 import {waitUntil} from '../lab/wait.ts';
-import {openSshArguments} from '../robot/open-ssh.ts';
+import {openSshArguments} from '../robot/driver/open-ssh.ts';
 
 /** The cluster that both programs look at, seen by the bench through OpenSSH and a connection of its own to the monitor. */
 export type ClusterUnderTest = {

@@ -1,5 +1,5 @@
 import type {HostConfiguration} from '../../source/config/configuration.ts';
-import {commandLine, runOverSsh} from '../robot/open-ssh.ts';
+import {commandLine, runOverSsh} from '../robot/driver/open-ssh.ts';
 
 /** A writer of numbered log lines inside a container, on the standard output that docker keeps; it ends by itself. */
 type LogFlood = {

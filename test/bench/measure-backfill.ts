@@ -1,6 +1,6 @@
 import {spawn} from 'node:child_process';
-import {consoleProgram} from '../robot/console-program.ts';
-import {openSshArguments} from '../robot/open-ssh.ts';
+import {consoleProgram} from '../robot/driver/console-program.ts';
+import {openSshArguments} from '../robot/driver/open-ssh.ts';
 import type {ClusterUnderTest} from './cluster-under-test.ts';
 import {dockerOn, whileContainerRuns} from './own-container.ts';
 import type {Measure} from './report.ts';

@@ -1,7 +1,7 @@
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import type {Robot} from '../robot/robot.ts';
+import type {Robot} from '../robot/driver/robot.ts';
 import {openManyClusters} from '../simulator/many-clusters.ts';
 import {measureKeys} from './measure-keys.ts';
 import {mainThreadCpuSeconds} from './process-usage.ts';

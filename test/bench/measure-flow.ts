@@ -1,5 +1,5 @@
 import {setTimeout as delay} from 'node:timers/promises';
-import type {Robot} from '../robot/robot.ts';
+import type {Robot} from '../robot/driver/robot.ts';
 import type {ClusterUnderTest} from './cluster-under-test.ts';
 import {startLogFlood} from './log-flood.ts';
 import {measureKeys} from './measure-keys.ts';

@@ -1,4 +1,4 @@
-import type {Robot} from '../robot/robot.ts';
+import type {Robot} from '../robot/driver/robot.ts';
 import {median, worst} from './statistics.ts';
 
 /** Milliseconds from a key to its effect on the screen. */

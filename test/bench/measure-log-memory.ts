@@ -4,7 +4,7 @@ import {PassThrough} from 'node:stream';
 import {setTimeout as delay} from 'node:timers/promises';
 import {fileURLToPath} from 'node:url';
 import {bad, good} from '../../source/cluster/problem.ts';
-import {boundHeap} from '../../source/commands/bound-heap.ts';
+import {boundHeap} from '../../source/commands/console/bound-heap.ts';
 import {feedLogs} from '../../source/console/log/log-feed.ts';
 import {LogPane} from '../../source/console/log/log-pane.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';

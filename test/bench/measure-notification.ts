@@ -1,4 +1,4 @@
-import type {Robot} from '../robot/robot.ts';
+import type {Robot} from '../robot/driver/robot.ts';
 import {atRest, type ClusterUnderTest} from './cluster-under-test.ts';
 import {showsWholeTable} from './screen-marks.ts';
 import {median, worst} from './statistics.ts';

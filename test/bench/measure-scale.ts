@@ -1,4 +1,4 @@
-import type {Robot} from '../robot/robot.ts';
+import type {Robot} from '../robot/driver/robot.ts';
 import {measureKeys} from './measure-keys.ts';
 import {mainThreadCpuSeconds} from './process-usage.ts';
 import type {Measure} from './report.ts';

@@ -1,4 +1,4 @@
-import type {Robot} from '../robot/robot.ts';
+import type {Robot} from '../robot/driver/robot.ts';
 import {localBytesRead} from './process-usage.ts';
 import {newestFloodLine} from './screen-marks.ts';
 

@@ -1,6 +1,6 @@
 import {rmSync} from 'node:fs';
 import type {HostConfiguration} from '../../source/config/configuration.ts';
-import {commandLine, runOverSsh} from '../robot/open-ssh.ts';
+import {commandLine, runOverSsh} from '../robot/driver/open-ssh.ts';
 import {type ClusterUnderTest, changedConfiguration} from './cluster-under-test.ts';
 
 /** A container of the bench in the place of a data node's, in a configuration of its own. Its log keeps every line: those of a cluster rotate. */

@@ -1,4 +1,4 @@
-import {readProcessFile} from '../robot/local-processes.ts';
+import {readProcessFile} from '../robot/driver/local-processes.ts';
 
 /** Clock ticks a second of /proc: 100 on every Linux that is met (USER_HZ). */
 const ticksPerSecond = 100;

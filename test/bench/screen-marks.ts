@@ -1,4 +1,4 @@
-import type {Robot} from '../robot/robot.ts';
+import type {Robot} from '../robot/driver/robot.ts';
 
 /**
  * Whether the screen has the whole table: every node by name, the primary, and all the others as secondaries. What the console remembers of its last

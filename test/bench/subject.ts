@@ -3,10 +3,10 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {waitUntil} from '../lab/wait.ts';
-import {processTree} from '../robot/local-processes.ts';
-import {openSshArguments, runOverSsh} from '../robot/open-ssh.ts';
-import {remoteProcesses} from '../robot/remote-processes.ts';
-import {openRobot, type Robot} from '../robot/robot.ts';
+import {processTree} from '../robot/driver/local-processes.ts';
+import {openSshArguments, runOverSsh} from '../robot/driver/open-ssh.ts';
+import {remoteProcesses} from '../robot/driver/remote-processes.ts';
+import {openRobot, type Robot} from '../robot/driver/robot.ts';
 import type {ClusterUnderTest} from './cluster-under-test.ts';
 import {cpuSeconds, localCpuSeconds, localMemory, memoryBytes} from './process-usage.ts';
 

@@ -7,7 +7,7 @@ import {z} from 'zod';
 import {type Ended, ended, spawnPgaf} from '../commands/run-pgaf.ts';
 import {isSettled, type NodeState} from '../lab/cluster.ts';
 import {type Lab, openLab, raiseLab} from '../lab/lab.ts';
-import {removeLab} from '../lab/remove.ts';
+import {removeLab} from '../lab/machines/remove.ts';
 import {waitUntil} from '../lab/wait.ts';
 
 /** Three machines with Docker and the image, on which a cluster is made. */

@@ -3,12 +3,12 @@ import path from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {parse, stringify} from 'yaml';
 import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
+import {lostRows} from '../lab/clients/lost-rows.ts';
 import {isSettled} from '../lab/cluster.ts';
 import {type Lab, raiseLab} from '../lab/lab.ts';
-import {lostRows} from '../lab/lost-rows.ts';
-import {removeLab} from '../lab/remove.ts';
+import {removeLab} from '../lab/machines/remove.ts';
 import {waitUntil} from '../lab/wait.ts';
-import {temporaryFolder} from '../robot/console-program.ts';
+import {temporaryFolder} from '../robot/driver/console-program.ts';
 import {says, settledStates} from './bare-lab.ts';
 import {startRegistry} from './image-registry.ts';
 

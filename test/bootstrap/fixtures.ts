@@ -3,7 +3,7 @@ import {composeFile} from '../../source/bootstrap/files/compose-file.ts';
 import {type DesiredCluster, desiredCluster} from '../../source/bootstrap/files/desired-cluster.ts';
 import {gateScript} from '../../source/bootstrap/files/gate-script.ts';
 import {hbaBlock, hbaLines} from '../../source/bootstrap/files/host-based-access.ts';
-import type {Encryption, HostSurvey} from '../../source/bootstrap/survey/facts.ts';
+import type {Encryption, HostSurvey} from '../../source/bootstrap/survey/host/facts.ts';
 import type {ServerSurvey} from '../../source/bootstrap/survey/server.ts';
 import {
   type BootstrapSettings,

@@ -4,14 +4,14 @@ import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {parse, stringify} from 'yaml';
 import {z} from 'zod';
 import {type Ended, ended, spawnPgaf} from '../commands/run-pgaf.ts';
+import {lostRows} from '../lab/clients/lost-rows.ts';
+import {primaryOf} from '../lab/clients/witness.ts';
 import type {NodeState} from '../lab/cluster.ts';
 import {type Lab, raiseLab} from '../lab/lab.ts';
-import {lostRows} from '../lab/lost-rows.ts';
-import {removeLab} from '../lab/remove.ts';
+import {removeLab} from '../lab/machines/remove.ts';
 import {waitUntil} from '../lab/wait.ts';
 import {wholeLabs} from '../lab/whole-labs.ts';
-import {primaryOf} from '../lab/witness.ts';
-import {temporaryFolder} from '../robot/console-program.ts';
+import {temporaryFolder} from '../robot/driver/console-program.ts';
 import {killed, says} from './bare-lab.ts';
 
 // Four bare machines of its own, of which the configuration names three at first.

@@ -1,12 +1,12 @@
 import {join} from 'node:path';
 import {afterAll, beforeAll, expect, inject, test} from 'vitest';
 import {type Lab, openLab, planOf, raiseLab} from '../lab/lab.ts';
-import {removeLab} from '../lab/remove.ts';
+import {removeLab} from '../lab/machines/remove.ts';
 import {waitUntil} from '../lab/wait.ts';
-import {closeRobotsAfterEach} from '../robot/close-robots.ts';
-import {consoleProgram} from '../robot/console-program.ts';
-import {confirm} from '../robot/open-demo.ts';
-import {openRobot} from '../robot/robot.ts';
+import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
+import {consoleProgram} from '../robot/driver/console-program.ts';
+import {confirm} from '../robot/driver/open-demo.ts';
+import {openRobot} from '../robot/driver/robot.ts';
 import {answerQuestions, createAndConnect} from '../robot/whole-way.ts';
 
 const name = `ubuntu-${process.pid}`;

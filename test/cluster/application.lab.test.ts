@@ -1,20 +1,20 @@
 import {afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
 import type {Assessment} from '../../source/cluster/assessment.ts';
-import {findingLines} from '../../source/cluster/finding-text.ts';
 import {current} from '../../source/cluster/sample.ts';
+import {findingLines} from '../../source/cluster/verdict/finding-text.ts';
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';
 import {loadCluster} from '../../source/config/load-cluster.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {collect} from '../../source/watch/collect.ts';
 import type {Collector} from '../../source/watch/collector.ts';
+import {primaryOf} from '../lab/clients/witness.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {archiveTroubles, type ClientTrouble, clientTroubles} from '../lab/truth/client-troubles.ts';
 import {openShop, type Shop} from '../lab/truth/shop.ts';
 import {inContainer, sql} from '../lab/truth/trouble.ts';
 import {waitUntil} from '../lab/wait.ts';
 import {shortLabs} from '../lab/whole-labs.ts';
-import {primaryOf} from '../lab/witness.ts';
 
 // Every machine runs, and an ordinary application fails.
 

@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
 import {startFailureIn} from '../../source/cluster/causes/start-failure.ts';
-import {complaintsIn} from '../../source/cluster/complaints.ts';
+import {complaintsIn} from '../../source/cluster/readings/log-errors.ts';
 import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import {
   cluster,
@@ -14,7 +14,7 @@ import {
   sample,
   standbyReading,
 } from './example-cluster.ts';
-import {dead} from './verdict-case.ts';
+import {dead} from './verdict/verdict-case.ts';
 
 const logged = (...entries: readonly string[]) =>
   entries.map(entry => `2026-01-15 08:00:01.123 UTC [12] ${entry}`).join('\n');

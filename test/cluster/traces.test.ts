@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
+import {replayHistory} from '../../source/cluster/analysis/history.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import type {Assessment} from '../../source/cluster/assessment.ts';
-import {replayHistory} from '../../source/cluster/history.ts';
 import {now} from './example-cluster.ts';
 import {readTrace, type Silence, snapshotAt} from './trace.ts';
 

@@ -1,6 +1,6 @@
 import {type ChildProcess, spawn} from 'node:child_process';
 import {onTestFinished} from 'vitest';
-import {consoleProgram, temporaryFolder} from '../robot/console-program.ts';
+import {consoleProgram, temporaryFolder} from '../robot/driver/console-program.ts';
 
 export type Ended = {exitCode: number | null; stdout: string; stderr: string};
 

@@ -3,7 +3,7 @@ import {tmpdir} from 'node:os';
 import path from 'node:path';
 import {afterEach, beforeEach, expect, test} from 'vitest';
 import {keptConfiguration} from '../../source/config/kept-configuration.ts';
-import {parseConfiguration} from '../../source/config/parse-configuration.ts';
+import {parseConfiguration} from '../../source/config/parsing/parse-configuration.ts';
 
 let folder: string;
 

@@ -3,10 +3,10 @@ import os from 'node:os';
 import path from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import type {Outcome} from '../../source/cluster/problem.ts';
-import {type GivenHost, resolveHost} from '../../source/config/resolve-host.ts';
-import {sshClientReader} from '../../source/config/ssh-client.ts';
-import {sshAliases, sshConfigFileReader} from '../../source/config/ssh-config-file.ts';
-import type {SshOptionsReader} from '../../source/config/ssh-options.ts';
+import {type GivenHost, resolveHost} from '../../source/config/ssh-config/resolve-host.ts';
+import {sshClientReader} from '../../source/config/ssh-config/ssh-client.ts';
+import {sshAliases, sshConfigFileReader} from '../../source/config/ssh-config/ssh-config-file.ts';
+import type {SshOptionsReader} from '../../source/config/ssh-config/ssh-options.ts';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
 
 // OpenSSH takes the home of the password database, not HOME: what the two readers are compared on lies outside of it.

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import {describe, expect, it, test, vi} from 'vitest';
-import {confirmationOf} from '../../source/actions/action-run.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
-import {bindings} from '../../source/console/bindings.ts';
-import {shownNodes} from '../../source/console/node-filter.ts';
+import {confirmationOf} from '../../source/actions/run/action-run.ts';
+import {shownNodes} from '../../source/console/filters/node-filter.ts';
+import {bindings} from '../../source/console/keys/bindings.ts';
 import {monitorNode, withNodes} from '../snapshots/snapshot.ts';
 import {consoleOnSnapshots} from './console-on-snapshots.ts';
 

@@ -1,9 +1,9 @@
 import {expect, test, vi} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
-import {isProduction} from '../../source/cluster/environment-word.ts';
+import {isProduction} from '../../source/cluster/environment.ts';
 import type {MonitorNode, Snapshot} from '../../source/cluster/snapshot.ts';
 import {defaultBootstrap} from '../../source/config/configuration.ts';
-import type {ChosenKeys} from '../../source/console/key-map.ts';
+import type {ChosenKeys} from '../../source/console/keys/key-map.ts';
 import {createOverview, type Overview, type OverviewState, shownClusters} from '../../source/console/overview.ts';
 import {clusterAt, helpLimit, overviewLines} from '../../source/screens/draw-overview.ts';
 import {clusterTable} from '../../source/screens/overview-screen.ts';
@@ -15,7 +15,7 @@ import {
   summaryOf,
   troublesOf,
   worstFirst,
-} from '../../source/watch/cluster-sight.ts';
+} from '../../source/watch/cluster-summary.ts';
 import {at, monitorNode, snapshot, withNodes} from '../snapshots/snapshot.ts';
 
 function cluster(name: string, environment: string, seen: Snapshot | undefined): ListedCluster {

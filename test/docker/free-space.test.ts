@@ -4,7 +4,7 @@ import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import type {DiskReading} from '../../source/cluster/snapshot.ts';
 import {hasMoved, parseSpace, spaceLine} from '../../source/docker/free-space.ts';
-import {temporaryFolder} from '../robot/console-program.ts';
+import {temporaryFolder} from '../robot/driver/console-program.ts';
 
 test('the shell says how much room there is below PGDATA and below its WAL', () => {
   const folder = join(temporaryFolder(), 'my data');

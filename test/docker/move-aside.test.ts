@@ -3,7 +3,7 @@ import {existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync} from 'n
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {canCopyScript, deleteDataScript, moveAsideScript} from '../../source/docker/move-aside.ts';
-import {temporaryFolder} from '../robot/console-program.ts';
+import {temporaryFolder} from '../robot/driver/console-program.ts';
 
 /** Runs the script on folders with these files; tells what they hold after it. */
 function moveAside(files: {data: object; aside?: object}) {

@@ -1,8 +1,8 @@
 import {expect, test} from 'vitest';
 import {good} from '../../source/cluster/problem.ts';
-import {remedyText} from '../../source/cluster/remedy.ts';
+import {remedyText} from '../../source/cluster/remedies/remedy.ts';
+import {stalePidfileRemedy} from '../../source/cluster/remedies/stale-pidfile.ts';
 import type {Container} from '../../source/cluster/snapshot.ts';
-import {stalePidfileRemedy} from '../../source/cluster/stale-pidfile.ts';
 import {pidfileIn, searchReasons} from '../../source/docker/restart-reason.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';
 

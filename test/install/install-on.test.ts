@@ -14,9 +14,9 @@ import {
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, afterEach, beforeAll, describe, expect, test} from 'vitest';
-import type {CommandIo} from '../../source/commands/command-io.ts';
 import {installOn} from '../../source/commands/install-on.ts';
-import {parseConfiguration} from '../../source/config/parse-configuration.ts';
+import type {CommandIo} from '../../source/commands/io/command-io.ts';
+import {parseConfiguration} from '../../source/config/parsing/parse-configuration.ts';
 import {programArchive} from '../../source/install/program-archive.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {haveSshd, type Sshd, startSshd} from '../ssh/sshd.ts';

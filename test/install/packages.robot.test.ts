@@ -5,8 +5,8 @@ import {fileURLToPath} from 'node:url';
 import {runInNewContext} from 'node:vm';
 import {describe, expect, test} from 'vitest';
 import {programArchive} from '../../source/install/program-archive.ts';
-import {consoleEnvironment, consoleProgram, temporaryFolder} from '../robot/console-program.ts';
-import {openRobot} from '../robot/robot.ts';
+import {consoleEnvironment, consoleProgram, temporaryFolder} from '../robot/driver/console-program.ts';
+import {openRobot} from '../robot/driver/robot.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const {version} = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));

@@ -3,12 +3,12 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeEach, expect, it} from 'vitest';
 import {ended, runPgaf, spawnPgaf} from '../commands/run-pgaf.ts';
-import {beginElection} from './begin-election.ts';
+import {primaryOf, witness} from './clients/witness.ts';
 import {isSettled, type NodeState} from './cluster.ts';
-import {followAdvice} from './follow-advice.ts';
+import {beginElection} from './faults/begin-election.ts';
+import {followAdvice} from './faults/follow-advice.ts';
 import type {Lab, LabServer} from './lab.ts';
 import {shortLabs, wholeLabs} from './whole-labs.ts';
-import {primaryOf, witness} from './witness.ts';
 
 const minutes = 60_000;
 /** A restore may have to make a node again. */

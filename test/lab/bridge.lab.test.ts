@@ -1,12 +1,12 @@
 import {expect, it} from 'vitest';
 import {type Ended, runPgaf} from '../commands/run-pgaf.ts';
-import {closeRobotsAfterEach} from '../robot/close-robots.ts';
-import {consoleEnvironment, consoleProgram, temporaryFolder} from '../robot/console-program.ts';
-import {openRobot} from '../robot/robot.ts';
+import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
+import {consoleEnvironment, consoleProgram, temporaryFolder} from '../robot/driver/console-program.ts';
+import {openRobot} from '../robot/driver/robot.ts';
 import {behavesAsLab, isKnownToPgaf, isSafeWithPgaf} from './any-cluster.ts';
+import {recordContainers} from './clients/container-events.ts';
 import {isSettled} from './cluster.ts';
 import {initConfiguration} from './config-init.ts';
-import {recordContainers} from './container-events.ts';
 import {labOfShape} from './shared-lab.ts';
 
 // One machine with two clusters, each in a network of Docker's: nodes of the same names, published ports that differ from those inside, and the port

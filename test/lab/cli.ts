@@ -3,12 +3,12 @@ import {readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {parseArgs} from 'node:util';
 import {configurationFile} from './cluster-files.ts';
-import {faults, injectFault} from './faults.ts';
+import {faults, injectFault} from './faults/faults.ts';
 import {openLab, planOf, raiseLab} from './lab.ts';
 import {releaseLocks} from './lock.ts';
+import {removeLab} from './machines/remove.ts';
 import {checkedName, defaultName, repositoryDirectory} from './places.ts';
 import {readPlan, shapeNames, suiteNames} from './plan.ts';
-import {removeLab} from './remove.ts';
 import {status} from './status.ts';
 import {runTruth} from './truth/run.ts';
 

@@ -1,8 +1,8 @@
 import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {stringify} from 'yaml';
-import {networkOf} from './machine.ts';
-import {portOf} from './network.ts';
+import {networkOf} from './machines/machine.ts';
+import {portOf} from './machines/network.ts';
 import {labDirectory} from './places.ts';
 import {machinesOf, type Plan} from './plan.ts';
 import {accessTo, foreignPasswords, hostName, type Server, shapeOf} from './shape.ts';

@@ -1,5 +1,5 @@
 import {z} from 'zod';
-import {runInside} from './machine.ts';
+import {runInside} from './machines/machine.ts';
 import type {Plan} from './plan.ts';
 import {containerArgv, hostName, type Server, shapeOf} from './shape.ts';
 

@@ -1,6 +1,6 @@
 import {spawn} from 'node:child_process';
 import {createInterface} from 'node:readline';
-import {signalProcess} from './processes.ts';
+import {signalProcess} from './machines/processes.ts';
 
 /** How a command ended. `exitCode` is null when a signal or the deadline ended it. */
 export type CommandResult = {exitCode: number | null; stdout: string; stderr: string};

@@ -1,5 +1,5 @@
 import {readFileSync} from 'node:fs';
-import {runInside} from './machine.ts';
+import {runInside} from './machines/machine.ts';
 import type {Plan} from './plan.ts';
 import {hostName} from './shape.ts';
 import {imageOf} from './suite.ts';

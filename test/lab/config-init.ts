@@ -1,8 +1,8 @@
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {parse} from 'yaml';
-import {consoleEnvironment, consoleProgram, temporaryFolder} from '../robot/console-program.ts';
-import {openRobot, type Robot} from '../robot/robot.ts';
+import {consoleEnvironment, consoleProgram, temporaryFolder} from '../robot/driver/console-program.ts';
+import {openRobot, type Robot} from '../robot/driver/robot.ts';
 import type {Lab} from './lab.ts';
 
 /**

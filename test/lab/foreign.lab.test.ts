@@ -1,10 +1,10 @@
 import {expect, it} from 'vitest';
 import {runPgaf} from '../commands/run-pgaf.ts';
-import {closeRobotsAfterEach} from '../robot/close-robots.ts';
+import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
 import {behavesAsLab, isKnownToPgaf, isSafeWithPgaf} from './any-cluster.ts';
+import {recordContainers} from './clients/container-events.ts';
 import {isSettled, type NodeState} from './cluster.ts';
 import {initConfiguration} from './config-init.ts';
-import {recordContainers} from './container-events.ts';
 import {labOfShape} from './shared-lab.ts';
 import {shortLabs} from './whole-labs.ts';
 

@@ -7,11 +7,11 @@ import {runPgaf} from '../commands/run-pgaf.ts';
 import {isSettled, type NodeState} from './cluster.ts';
 import {must, run} from './command.ts';
 import {type Lab, planOf, raiseLab} from './lab.ts';
-import {networkOf} from './machine.ts';
-import {bridgeOf} from './network.ts';
+import {networkOf} from './machines/machine.ts';
+import {bridgeOf} from './machines/network.ts';
+import {labProcesses} from './machines/processes.ts';
+import {removeLab} from './machines/remove.ts';
 import {labDirectory, stateDirectory} from './places.ts';
-import {labProcesses} from './processes.ts';
-import {removeLab} from './remove.ts';
 import {status} from './status.ts';
 import {waitUntil} from './wait.ts';
 

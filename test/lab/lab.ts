@@ -1,6 +1,7 @@
 import {mkdirSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {makeCluster} from './bootstrap.ts';
+import {type LoadProgress, loadProgress} from './clients/load.ts';
 import {
   hastenCheckpoints,
   isSettled,
@@ -12,24 +13,31 @@ import {
 } from './cluster.ts';
 import {configurationFile, writeClusterFiles} from './cluster-files.ts';
 import type {CommandOptions, CommandResult} from './command.ts';
-import {injectFault, machineNamed} from './faults.ts';
-import {describeFaults, faultsInPlace} from './faults-in-place.ts';
-import {prepareCompose, prepareImage, prepareRoot} from './image.ts';
-import {userKey} from './keys.ts';
-import {type LoadProgress, loadProgress} from './load.ts';
+import {injectFault, machineNamed} from './faults/faults.ts';
+import {describeFaults, faultsInPlace} from './faults/faults-in-place.ts';
+import {restore} from './faults/restore.ts';
 import {withLock} from './lock.ts';
-import {anyMachineRuns, bootMachine, firstProcess, inside, networkOf, prepareMachine, runInside} from './machine.ts';
-import {createNetwork, findNetwork, portOf} from './network.ts';
-import {installPackages} from './packages.ts';
+import {prepareCompose, prepareImage, prepareRoot} from './machines/image.ts';
+import {userKey} from './machines/keys.ts';
+import {
+  anyMachineRuns,
+  bootMachine,
+  firstProcess,
+  inside,
+  networkOf,
+  prepareMachine,
+  runInside,
+} from './machines/machine.ts';
+import {createNetwork, findNetwork, portOf} from './machines/network.ts';
+import {installPackages} from './machines/packages.ts';
+import {claim, removeLab, removeRemains} from './machines/remove.ts';
+import {prepareAccounts} from './machines/ubuntu.ts';
+import {startWatchdog} from './machines/watchdog.ts';
 import {checkedName, labDirectory} from './places.ts';
 import {machinesOf, type Plan, readPlan, type ShapeName, type SuiteName, writePlan} from './plan.ts';
-import {claim, removeLab, removeRemains} from './remove.ts';
-import {restore} from './restore.ts';
 import {type Application, containerArgv, hostName, type Server, serverName, shapeOf} from './shape.ts';
 import {imageOf} from './suite.ts';
-import {prepareAccounts} from './ubuntu.ts';
 import {waitUntil} from './wait.ts';
-import {startWatchdog} from './watchdog.ts';
 
 /** A machine of the lab as tests see it. `pid` is its first process, as this machine numbers it; undefined while it is off. */
 type LabHost = {name: string; address: string; namespace: string; pid: number | undefined};

@@ -1,7 +1,7 @@
 import {mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
+import {lives, startOf} from './machines/processes.ts';
 import {stateRoot} from './places.ts';
-import {lives, startOf} from './processes.ts';
 import {waitUntil} from './wait.ts';
 
 /** Does the work while no other process holds the lock of that name. A lock whose holder died is taken over. */

@@ -1,8 +1,8 @@
 import {afterAll, beforeAll, inject} from 'vitest';
 import {type Lab, openLab, planOf, raiseLab} from './lab.ts';
 import {leaseOf, takeLock} from './lock.ts';
+import {removeLab} from './machines/remove.ts';
 import type {ShapeName} from './plan.ts';
-import {removeLab} from './remove.ts';
 import {waitUntil} from './wait.ts';
 
 /**

@@ -1,6 +1,6 @@
-import {describeFaults, faultsInPlace} from './faults-in-place.ts';
-import {dockerdAnswers, firstProcess, networkOf, runInside, sshdAnswers} from './machine.ts';
-import {portOf} from './network.ts';
+import {describeFaults, faultsInPlace} from './faults/faults-in-place.ts';
+import {dockerdAnswers, firstProcess, networkOf, runInside, sshdAnswers} from './machines/machine.ts';
+import {portOf} from './machines/network.ts';
 import {machinesOf, type Plan} from './plan.ts';
 import {containerArgv, hostName, shapeOf} from './shape.ts';
 

@@ -1,8 +1,8 @@
 import {expect, it} from 'vitest';
 import {behavesAsLab, isSafeWithPgaf} from './any-cluster.ts';
+import {isNotSlowedByWatching} from './clients/watched-switchovers.ts';
 import {isSettled} from './cluster.ts';
 import {labOfShape} from './shared-lab.ts';
-import {isNotSlowedByWatching} from './watched-switchovers.ts';
 
 // Two data nodes and a monitor on a machine of its own: upstream's standard set-up.
 const lab = labOfShape('two');

@@ -9,10 +9,10 @@ export const shortLabs = !wholeLabs && process.env.PGAF_SHORT_LABS !== undefined
 
 /** Files of which every test is a long one. */
 export const longLabFiles = [
-  'test/actions/members.lab.test.ts',
+  'test/actions/members/members.lab.test.ts',
   'test/backup/*.lab.test.ts',
   'test/bootstrap/{bootstrap,interrupted,rebuild,released}.lab.test.ts',
-  'test/commands/act.lab.test.ts',
+  'test/commands/act/act.lab.test.ts',
   'test/lab/{bridge,lab,truth,two}.lab.test.ts',
   'test/triage/report.lab.test.ts',
   'test/robot/{remote,stalled-terminal}.lab.test.ts',

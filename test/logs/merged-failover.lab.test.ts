@@ -1,7 +1,7 @@
 import {afterEach, describe, expect, test} from 'vitest';
 import {runPgaf} from '../commands/run-pgaf.ts';
 import {isSettled} from '../lab/cluster.ts';
-import {movePrimary} from '../lab/move-primary.ts';
+import {movePrimary} from '../lab/faults/move-primary.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {shortLabs} from '../lab/whole-labs.ts';
 

@@ -1,6 +1,6 @@
-import {EntryReader, type EntryReaderOptions} from '../../source/logs/entry-reader.ts';
-import {LineDecoder} from '../../source/logs/line-decoder.ts';
+import {LineDecoder} from '../../source/logs/encoding/line-decoder.ts';
 import type {LogEntry} from '../../source/logs/log-entry.ts';
+import {EntryReader, type EntryReaderOptions} from '../../source/logs/parsing/entry-reader.ts';
 
 /** The moment at which the logs of the tests are read. */
 export const readAt = Date.parse('2026-12-20T10:00:00Z');

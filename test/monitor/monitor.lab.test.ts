@@ -1,9 +1,9 @@
 import {afterEach, describe, expect, test, vi} from 'vitest';
 import {formatLsn} from '../../source/cluster/lsn.ts';
-import type {NotifiedEvent} from '../../source/cluster/notified-event.ts';
+import type {NotifiedEvent} from '../../source/cluster/readings/notified-event.ts';
 import {current, problemOf} from '../../source/cluster/sample.ts';
-import {connectMonitor, type MonitorOptions} from '../../source/monitor/connect.ts';
-import {credentialsOfContainer} from '../../source/monitor/credentials.ts';
+import {connectMonitor, type MonitorOptions} from '../../source/monitor/connection/connect.ts';
+import {credentialsOfContainer} from '../../source/monitor/connection/credentials.ts';
 import {type MonitorUpdate, watchMonitor} from '../../source/monitor/monitor.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';
 import {openLabHost} from '../docker/lab-host.ts';

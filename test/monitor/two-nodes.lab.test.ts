@@ -1,13 +1,13 @@
 import {afterAll, beforeAll, expect, test} from 'vitest';
 import {ended, startPgaf} from '../commands/run-pgaf.ts';
-import {beginElection} from '../lab/begin-election.ts';
 import {isSettled, type NodeState} from '../lab/cluster.ts';
 import {endedBySignal} from '../lab/ended-by-signal.ts';
-import {movePrimary} from '../lab/move-primary.ts';
+import {beginElection} from '../lab/faults/begin-election.ts';
+import {movePrimary} from '../lab/faults/move-primary.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {shortLabs} from '../lab/whole-labs.ts';
-import {closeRobotsAfterEach} from '../robot/close-robots.ts';
-import {openConsole, temporaryFolder} from '../robot/console-program.ts';
+import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
+import {openConsole, temporaryFolder} from '../robot/driver/console-program.ts';
 import {until} from '../ssh/until.ts';
 
 // A group of two is where the monitor is easiest to crash: nobody but its own PostgreSQL log tells whether a backend ended by a signal.

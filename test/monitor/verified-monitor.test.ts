@@ -6,7 +6,7 @@ import {tmpdir} from 'node:os';
 import path from 'node:path';
 import {TLSSocket} from 'node:tls';
 import {afterAll, afterEach, beforeAll, beforeEach, describe, expect, test} from 'vitest';
-import {connectMonitor, type MonitorOptions} from '../../source/monitor/connect.ts';
+import {connectMonitor, type MonitorOptions} from '../../source/monitor/connection/connect.ts';
 import {type FakeDocker, fakeDocker} from '../docker/fake-docker.ts';
 import {type LocalHost, openLocalHost} from '../docker/local-host.ts';
 import {type FakeMonitor, startFakeMonitor} from './fake-monitor.ts';

@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
-import {monitorOf} from '../../source/actions/cluster-facts.ts';
-import {setSyncStandbys} from '../../source/actions/set-sync-standbys.ts';
-import {switchover} from '../../source/actions/switchover.ts';
+import {monitorOf} from '../../source/actions/checks/cluster-facts.ts';
+import {switchover} from '../../source/actions/primary/switchover.ts';
+import {setSyncStandbys} from '../../source/actions/settings/set-sync-standbys.ts';
 import {clusterWithOperator} from '../actions/cluster-with-operator.ts';
 import {outcomeOf} from '../actions/operator.ts';
 

@@ -1,4 +1,4 @@
-import type {Cell} from '../robot/screen.ts';
+import type {Cell} from '../robot/driver/screen.ts';
 
 /** What a picture is drawn from: a screen, cell by cell. */
 type Picture = {columns: number; rows: number; cell(x: number, y: number): Cell; title: string};

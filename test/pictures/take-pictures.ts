@@ -2,9 +2,9 @@ import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
-import {consoleEnvironment} from '../robot/console-program.ts';
-import {confirm} from '../robot/open-demo.ts';
-import {openRobot, type Robot} from '../robot/robot.ts';
+import {consoleEnvironment} from '../robot/driver/console-program.ts';
+import {confirm} from '../robot/driver/open-demo.ts';
+import {openRobot, type Robot} from '../robot/driver/robot.ts';
 import {drawSvg} from './draw-svg.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));

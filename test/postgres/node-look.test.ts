@@ -5,7 +5,7 @@ import {current, problemOf, type Sample} from '../../source/cluster/sample.ts';
 import type {DiskReading, NodeIdentity, PostgresReading} from '../../source/cluster/snapshot.ts';
 import {lookIntoNode} from '../../source/postgres/node-look.ts';
 import {type LocalHost, openLocalHost} from '../docker/local-host.ts';
-import {temporaryFolder} from '../robot/console-program.ts';
+import {temporaryFolder} from '../robot/driver/console-program.ts';
 
 const answer = readFileSync(new URL('../fixtures/postgres/primary.txt', import.meta.url), 'utf8').trim();
 

@@ -6,7 +6,7 @@ import {connectScript} from '../../source/backup/node-session.ts';
 import {psqlScript} from '../../source/postgres/postgres.ts';
 import {postgresProblem} from '../../source/postgres/postgres-problem.ts';
 import {psqlSessionScript} from '../../source/session/container-session.ts';
-import {temporaryFolder} from '../robot/console-program.ts';
+import {temporaryFolder} from '../robot/driver/console-program.ts';
 
 /** What PostgreSQL writes into postmaster.pid: its process, PGDATA, a time, the port, the folder of the socket, and the TCP address. */
 const pidFile = (process: number | string, socket: string, address: string, status = 'ready') =>

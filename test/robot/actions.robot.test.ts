@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
-import {closeRobotsAfterEach} from './close-robots.ts';
-import {isHealthy, select, showsPrimary} from './cluster-table.ts';
-import {confirm, demoEachTest, typeLine} from './open-demo.ts';
+import {closeRobotsAfterEach} from './driver/close-robots.ts';
+import {isHealthy, select, showsPrimary} from './driver/cluster-table.ts';
+import {confirm, demoEachTest, typeLine} from './driver/open-demo.ts';
 
 closeRobotsAfterEach();
 const openDemo = demoEachTest();

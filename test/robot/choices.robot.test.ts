@@ -1,15 +1,15 @@
 import {readFileSync, writeFileSync} from 'node:fs';
 import {expect, test} from 'vitest';
-import {closeRobotsAfterEach} from './close-robots.ts';
+import {closeRobotsAfterEach} from './driver/close-robots.ts';
 import {
   consoleEnvironment,
   consoleProgram,
   openConsole,
   temporaryFolder,
   unreachableConfiguration,
-} from './console-program.ts';
-import {typeLine} from './open-demo.ts';
-import {openRobot, type Robot} from './robot.ts';
+} from './driver/console-program.ts';
+import {typeLine} from './driver/open-demo.ts';
+import {openRobot, type Robot} from './driver/robot.ts';
 
 // What a person chooses for the console, and what the terminal can do beside keys. None of it needs a cluster.
 

@@ -1,8 +1,8 @@
 import {expect, test} from 'vitest';
 import {manyClusters} from '../simulator/many-clusters.ts';
-import {closeRobotsAfterEach} from './close-robots.ts';
-import {openConsole, temporaryFolder} from './console-program.ts';
-import {typeLine} from './open-demo.ts';
+import {closeRobotsAfterEach} from './driver/close-robots.ts';
+import {openConsole, temporaryFolder} from './driver/console-program.ts';
+import {typeLine} from './driver/open-demo.ts';
 
 closeRobotsAfterEach();
 

@@ -1,13 +1,13 @@
 import {isDeepStrictEqual} from 'node:util';
 import {beforeAll, expect, test} from 'vitest';
-import {movePrimary} from '../lab/move-primary.ts';
+import {movePrimary} from '../lab/faults/move-primary.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {shortLabs} from '../lab/whole-labs.ts';
-import {closeRobotsAfterEach} from './close-robots.ts';
-import {isHealthy, select, showsPrimary, statesOf, tableIn} from './cluster-table.ts';
-import {openConsole, temporaryFolder} from './console-program.ts';
-import {confirm} from './open-demo.ts';
-import type {Robot} from './robot.ts';
+import {closeRobotsAfterEach} from './driver/close-robots.ts';
+import {isHealthy, select, showsPrimary, statesOf, tableIn} from './driver/cluster-table.ts';
+import {openConsole, temporaryFolder} from './driver/console-program.ts';
+import {confirm} from './driver/open-demo.ts';
+import type {Robot} from './driver/robot.ts';
 
 // The console's main job on a real cluster with the monitor's own timeouts, on the smallest screen: what a person sees and presses.
 

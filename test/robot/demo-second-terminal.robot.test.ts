@@ -2,10 +2,10 @@ import {spawnSync} from 'node:child_process';
 import {existsSync} from 'node:fs';
 import {dirname} from 'node:path';
 import {expect, test} from 'vitest';
-import {closeRobotsAfterEach} from './close-robots.ts';
-import {isHealthy} from './cluster-table.ts';
-import {demoEachTest, typeLine} from './open-demo.ts';
-import type {Robot} from './robot.ts';
+import {closeRobotsAfterEach} from './driver/close-robots.ts';
+import {isHealthy} from './driver/cluster-table.ts';
+import {demoEachTest, typeLine} from './driver/open-demo.ts';
+import type {Robot} from './driver/robot.ts';
 
 closeRobotsAfterEach();
 const openDemo = demoEachTest();

@@ -2,12 +2,12 @@ import {mkdtempSync, readdirSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterEach, beforeEach, expect, test} from 'vitest';
-import {closeRobotsAfterEach} from './close-robots.ts';
-import {isHealthy} from './cluster-table.ts';
-import {consoleEnvironment, consoleProgram} from './console-program.ts';
-import {sessionMembers} from './local-processes.ts';
-import {confirm, typeLine} from './open-demo.ts';
-import {openRobot, type Robot} from './robot.ts';
+import {closeRobotsAfterEach} from './driver/close-robots.ts';
+import {isHealthy} from './driver/cluster-table.ts';
+import {consoleEnvironment, consoleProgram} from './driver/console-program.ts';
+import {sessionMembers} from './driver/local-processes.ts';
+import {confirm, typeLine} from './driver/open-demo.ts';
+import {openRobot, type Robot} from './driver/robot.ts';
 
 closeRobotsAfterEach();
 

@@ -2,10 +2,10 @@ import {expect, test} from 'vitest';
 import {loadCluster} from '../../source/config/load-cluster.ts';
 import {runPgaf} from '../commands/run-pgaf.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
-import {closeRobotsAfterEach} from './close-robots.ts';
-import {openConsole, temporaryFolder} from './console-program.ts';
-import {remoteProcesses, untilNoRemoteProcess} from './remote-processes.ts';
-import type {Robot} from './robot.ts';
+import {closeRobotsAfterEach} from './driver/close-robots.ts';
+import {openConsole, temporaryFolder} from './driver/console-program.ts';
+import {remoteProcesses, untilNoRemoteProcess} from './driver/remote-processes.ts';
+import type {Robot} from './driver/robot.ts';
 
 // Closing an SSH channel does not end what runs behind it: whatever the console starts on a host has to go by other means, also when the
 // console has no chance to say good-bye.

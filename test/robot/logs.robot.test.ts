@@ -2,10 +2,10 @@ import {appendFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {ended, startPgafAt} from '../commands/run-pgaf.ts';
-import {closeRobotsAfterEach} from './close-robots.ts';
-import {consoleEnvironment, consoleProgram, temporaryFolder} from './console-program.ts';
-import {confirm, demoEachTest} from './open-demo.ts';
-import {openRobot} from './robot.ts';
+import {closeRobotsAfterEach} from './driver/close-robots.ts';
+import {consoleEnvironment, consoleProgram, temporaryFolder} from './driver/console-program.ts';
+import {confirm, demoEachTest} from './driver/open-demo.ts';
+import {openRobot} from './driver/robot.ts';
 
 closeRobotsAfterEach();
 const openDemo = demoEachTest();

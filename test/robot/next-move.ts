@@ -1,4 +1,4 @@
-import {hostCommandIn, withoutConditions} from './read-remedy.ts';
+import {hostCommandIn, withoutConditions} from './driver/read-remedy.ts';
 
 /** What a person does who follows a finding to the letter and knows nothing else. */
 export type NextMove =

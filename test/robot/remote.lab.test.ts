@@ -1,12 +1,12 @@
 import {afterEach, beforeAll, describe, expect, test} from 'vitest';
 import {loadCluster} from '../../source/config/load-cluster.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
-import {closeRobotsAfterEach} from './close-robots.ts';
-import {isHealthy, statesOf, tableIn} from './cluster-table.ts';
-import {consoleProgram} from './console-program.ts';
-import {openSshArguments, runOverSsh} from './open-ssh.ts';
-import {remoteProcesses, untilNoRemoteProcess} from './remote-processes.ts';
-import {openRobot, type Robot} from './robot.ts';
+import {closeRobotsAfterEach} from './driver/close-robots.ts';
+import {isHealthy, statesOf, tableIn} from './driver/cluster-table.ts';
+import {consoleProgram} from './driver/console-program.ts';
+import {openSshArguments, runOverSsh} from './driver/open-ssh.ts';
+import {remoteProcesses, untilNoRemoteProcess} from './driver/remote-processes.ts';
+import {openRobot, type Robot} from './driver/robot.ts';
 
 // The console where it is mostly run: on a machine of the cluster, inside `ssh -t`, far away, in tmux or not, on terminals of all kinds.
 

@@ -7,12 +7,12 @@ import {expect, onTestFinished, test} from 'vitest';
 import {loadCluster} from '../../source/config/load-cluster.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {shortLabs} from '../lab/whole-labs.ts';
-import {closeRobotsAfterEach} from './close-robots.ts';
-import {isHealthy, tableIn} from './cluster-table.ts';
-import {consoleEnvironment, consoleProgram, openConsole, temporaryFolder} from './console-program.ts';
-import {runOverSsh} from './open-ssh.ts';
-import {remoteProcesses, untilNoRemoteProcess} from './remote-processes.ts';
-import {openRobot, type Robot} from './robot.ts';
+import {closeRobotsAfterEach} from './driver/close-robots.ts';
+import {isHealthy, tableIn} from './driver/cluster-table.ts';
+import {consoleEnvironment, consoleProgram, openConsole, temporaryFolder} from './driver/console-program.ts';
+import {runOverSsh} from './driver/open-ssh.ts';
+import {remoteProcesses, untilNoRemoteProcess} from './driver/remote-processes.ts';
+import {openRobot, type Robot} from './driver/robot.ts';
 
 // Sessions in real containers, over real sshds and dockers: bytes, keys, full-screen programs, losses, and that nothing is left behind.
 

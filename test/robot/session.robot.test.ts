@@ -4,10 +4,10 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterEach, beforeEach, expect, test} from 'vitest';
 import {clusterWithFile} from '../commands/cluster-with-file.ts';
-import {closeRobotsAfterEach} from './close-robots.ts';
-import {isHealthy} from './cluster-table.ts';
-import {consoleEnvironment, consoleProgram, openConsole, unreachableConfiguration} from './console-program.ts';
-import {openRobot, type Robot} from './robot.ts';
+import {closeRobotsAfterEach} from './driver/close-robots.ts';
+import {isHealthy} from './driver/cluster-table.ts';
+import {consoleEnvironment, consoleProgram, openConsole, unreachableConfiguration} from './driver/console-program.ts';
+import {openRobot, type Robot} from './driver/robot.ts';
 
 // The terminal handed to programs in containers, as a person has it: the built console on the embedded cluster.
 

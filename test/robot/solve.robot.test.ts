@@ -1,9 +1,9 @@
 import {expect, test} from 'vitest';
 import {scenarios} from '../../source/simulator/scenarios/scenarios.ts';
-import {closeRobotsAfterEach} from './close-robots.ts';
-import {consoleEnvironment, consoleProgram, temporaryFolder} from './console-program.ts';
-import {typeLine} from './open-demo.ts';
-import {openRobot, type Robot} from './robot.ts';
+import {closeRobotsAfterEach} from './driver/close-robots.ts';
+import {consoleEnvironment, consoleProgram, temporaryFolder} from './driver/console-program.ts';
+import {typeLine} from './driver/open-demo.ts';
+import {openRobot, type Robot} from './driver/robot.ts';
 import {score, solve, window} from './solve.ts';
 
 closeRobotsAfterEach();

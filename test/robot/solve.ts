@@ -1,6 +1,6 @@
+import {typeLine} from './driver/open-demo.ts';
+import type {Robot} from './driver/robot.ts';
 import {nextMove} from './next-move.ts';
-import {typeLine} from './open-demo.ts';
-import type {Robot} from './robot.ts';
 
 /** The first finding on the cluster screen, as a person reads it. */
 type ShownFinding = {title: string; code: string; remedy: string; isInfo: boolean};

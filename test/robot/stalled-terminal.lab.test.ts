@@ -2,9 +2,9 @@ import {existsSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterEach, expect, test} from 'vitest';
 import {sharedLab} from '../lab/shared-lab.ts';
-import {closeRobotsAfterEach} from './close-robots.ts';
-import {isHealthy} from './cluster-table.ts';
-import {openConsole, temporaryFolder} from './console-program.ts';
+import {closeRobotsAfterEach} from './driver/close-robots.ts';
+import {isHealthy} from './driver/cluster-table.ts';
+import {openConsole, temporaryFolder} from './driver/console-program.ts';
 
 // A terminal that reads no more (a frozen emulator, ctrl-s, a link that stalls) stops nothing but the drawing.
 

@@ -3,15 +3,15 @@ import {readdirSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {describe, expect, test} from 'vitest';
-import {closeRobotsAfterEach} from './close-robots.ts';
+import {closeRobotsAfterEach} from './driver/close-robots.ts';
 import {
   consoleEnvironment,
   consoleProgram,
   openConsole,
   temporaryFolder,
   unreachableConfiguration,
-} from './console-program.ts';
-import {openRobot, type Robot, type RobotOptions} from './robot.ts';
+} from './driver/console-program.ts';
+import {openRobot, type Robot, type RobotOptions} from './driver/robot.ts';
 
 // What the console does to a terminal, and gives back. None of it needs a cluster: every host refuses the connection.
 

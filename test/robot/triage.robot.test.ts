@@ -2,19 +2,19 @@ import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {gzipSync} from 'node:zlib';
 import {expect, test} from 'vitest';
-import {encodeSight} from '../../source/triage/recording.ts';
-import {recordedSince, recordingFolder} from '../../source/triage/recording-files.ts';
+import {encodeSight} from '../../source/triage/recording/recording.ts';
+import {recordedSince, recordingFolder} from '../../source/triage/recording/recording-files.ts';
 import {play} from '../cluster/play.ts';
-import {closeRobotsAfterEach} from './close-robots.ts';
+import {closeRobotsAfterEach} from './driver/close-robots.ts';
 import {
   consoleEnvironment,
   consoleProgram,
   openConsole,
   temporaryFolder,
   unreachableConfiguration,
-} from './console-program.ts';
-import {confirm, demoEachTest, typeLine} from './open-demo.ts';
-import {openRobot} from './robot.ts';
+} from './driver/console-program.ts';
+import {confirm, demoEachTest, typeLine} from './driver/open-demo.ts';
+import {openRobot} from './driver/robot.ts';
 
 closeRobotsAfterEach();
 const openDemo = demoEachTest();

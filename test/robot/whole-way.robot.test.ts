@@ -1,10 +1,10 @@
 import {readdirSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
-import {closeRobotsAfterEach} from './close-robots.ts';
-import {isHealthy} from './cluster-table.ts';
-import {consoleEnvironment, consoleProgram, openConsole, temporaryFolder} from './console-program.ts';
-import {openRobot} from './robot.ts';
+import {closeRobotsAfterEach} from './driver/close-robots.ts';
+import {isHealthy} from './driver/cluster-table.ts';
+import {consoleEnvironment, consoleProgram, openConsole, temporaryFolder} from './driver/console-program.ts';
+import {openRobot} from './driver/robot.ts';
 import {createAndConnect, createCluster, startBootstrap} from './whole-way.ts';
 
 closeRobotsAfterEach();

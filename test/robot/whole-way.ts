@@ -1,4 +1,4 @@
-import type {Robot} from './robot.ts';
+import type {Robot} from './driver/robot.ts';
 
 /** What the console shows to somebody whose application wants to connect. */
 type Connection = {writes: string; reads: string};

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
-import {openAction} from '../../source/actions/action-run.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
+import {openAction} from '../../source/actions/run/action-run.ts';
 import {actionRows} from '../../source/screens/action-screen.ts';
 import {remedyOffer} from '../../source/triage/remedy-action.ts';
 import {play} from '../cluster/play.ts';

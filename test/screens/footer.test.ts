@@ -1,8 +1,8 @@
 import {expect, test} from 'vitest';
 import {actionKinds} from '../../source/actions/registry.ts';
-import {act} from '../../source/cluster/remedy.ts';
-import {bindings} from '../../source/console/bindings.ts';
-import {withChosenKeys} from '../../source/console/key-map.ts';
+import {act} from '../../source/cluster/remedies/remedy.ts';
+import {bindings} from '../../source/console/keys/bindings.ts';
+import {withChosenKeys} from '../../source/console/keys/key-map.ts';
 import {footerText} from '../../source/screens/footer.ts';
 import {createStyle} from '../../source/terminal/style.ts';
 import {degraded} from './fixtures/assessments.ts';

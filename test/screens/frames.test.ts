@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest';
-import {containerRestart} from '../../source/actions/container-restart.ts';
+import {containerRestart} from '../../source/actions/containers/container-restart.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
-import {setPriority} from '../../source/actions/set-priority.ts';
-import {asBeingCreated} from '../../source/cluster/nothing-created.ts';
-import type {BootstrapState} from '../../source/console/bootstrap-state.ts';
-import type {PromptState} from '../../source/console/prompt.ts';
+import {setPriority} from '../../source/actions/settings/set-priority.ts';
+import {asBeingCreated} from '../../source/cluster/verdict/nothing-created.ts';
+import type {BootstrapState} from '../../source/console/bootstrap/bootstrap-state.ts';
+import type {PromptState} from '../../source/console/prompt/prompt.ts';
 import {type ConsoleState, createConsoleStore} from '../../source/console/store.ts';
 import type {FrameSize} from '../../source/screens/frame.ts';
 import {at} from '../snapshots/snapshot.ts';

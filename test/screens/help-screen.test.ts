@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
-import {promotion} from '../../source/actions/promotion.ts';
-import {switchover} from '../../source/actions/switchover.ts';
+import {promotion} from '../../source/actions/primary/promotion.ts';
+import {switchover} from '../../source/actions/primary/switchover.ts';
 import {helpRows} from '../../source/screens/help-screen.ts';
 import {rowWidth} from '../../source/screens/row.ts';
 import {healthy} from './fixtures/assessments.ts';

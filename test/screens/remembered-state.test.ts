@@ -8,7 +8,7 @@ import {withRemembered} from '../../source/screens/remembered-state.ts';
 import {createStyle} from '../../source/terminal/style.ts';
 import {keepLastReading, readLastReading} from '../../source/watch/last-reading.ts';
 import {play} from '../cluster/play.ts';
-import {temporaryFolder} from '../robot/console-program.ts';
+import {temporaryFolder} from '../robot/driver/console-program.ts';
 
 const seen = lastSecond();
 const hourLater = seen.now + 3_600_000;

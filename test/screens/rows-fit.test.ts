@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import {expect, it} from 'vitest';
-import type {ActionRun} from '../../source/actions/action-run.ts';
+import type {ActionRun} from '../../source/actions/run/action-run.ts';
 import type {Assessment, Finding, NodeAssessment} from '../../source/cluster/assessment.ts';
 import {parseLsn} from '../../source/cluster/lsn.ts';
 import {replicationStates} from '../../source/cluster/replication-state.ts';
 import type {ClusterEvent} from '../../source/cluster/snapshot.ts';
-import {nothingPast} from '../../source/console/past-state.ts';
+import {nothingPast} from '../../source/console/incident/past-state.ts';
 import type {ConsoleState, Screen} from '../../source/console/store.ts';
 import {actionFits} from '../../source/screens/action-screen.ts';
 import {drawFrame} from '../../source/screens/frame.ts';

@@ -3,7 +3,7 @@ import type {Appearance} from '../../source/screens/appearance.ts';
 import {rowText} from '../../source/screens/row.ts';
 import {timelineRow} from '../../source/screens/timeline-row.ts';
 import {createStyle} from '../../source/terminal/style.ts';
-import type {Timeline} from '../../source/triage/player.ts';
+import type {Timeline} from '../../source/triage/recording/player.ts';
 
 const appearance: Appearance = {
   style: createStyle(0, false),

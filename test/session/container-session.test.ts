@@ -8,7 +8,7 @@ import {dockerRefusal} from '../../source/session/open-session.ts';
 import {allowedReadOnly} from '../../source/session/reads-only.ts';
 import {sessionEnd} from '../../source/session/session-end.ts';
 import {terminalType} from '../../source/session/terminal-type.ts';
-import {withSession} from '../../source/ssh/lifeline.ts';
+import {withSession} from '../../source/ssh/channels/lifeline.ts';
 import {quoteArgv} from '../../source/ssh/quote.ts';
 
 const node: SessionContainer = {container: 'pg_node1', host: 'vm1', docker: ['docker'], role: 'node', port: 5432};

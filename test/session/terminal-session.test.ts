@@ -4,7 +4,7 @@ import {good} from '../../source/cluster/problem.ts';
 import type {SessionProgram} from '../../source/session/container-session.ts';
 import type {SessionRecord} from '../../source/session/session-record.ts';
 import {sessionOnTerminal} from '../../source/session/terminal-session.ts';
-import type {ContainerPrograms} from '../../source/simulator/model/program.ts';
+import type {ContainerPrograms} from '../../source/simulator/model/machines/program.ts';
 import {run, serve} from '../simulator/host-server/console.ts';
 import {watchedWorld} from '../simulator/host-shell/watched-world.ts';
 import {until} from '../ssh/until.ts';

@@ -1,6 +1,6 @@
-import {openAction} from '../../source/actions/action-run.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
-import {addLag} from '../../source/console/lag-history.ts';
+import {openAction} from '../../source/actions/run/action-run.ts';
+import {addLag} from '../../source/console/state/lag-history.ts';
 import type {ConsoleState, LagPoint, Screen} from '../../source/console/store.ts';
 import {drawFrame, type FrameSize} from '../../source/screens/frame.ts';
 import type {Random} from '../../source/simulator/engine/random.ts';

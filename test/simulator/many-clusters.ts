@@ -3,7 +3,7 @@ import {once} from 'node:events';
 import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {onTestFinished} from 'vitest';
-import {temporaryFolder} from '../robot/console-program.ts';
+import {temporaryFolder} from '../robot/driver/console-program.ts';
 
 type ManyClusters = {
   /** A configuration that has them all. */

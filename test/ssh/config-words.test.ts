@@ -3,12 +3,12 @@ import os from 'node:os';
 import path from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {bad, good} from '../../source/cluster/problem.ts';
-import {parseHop} from '../../source/config/jump-chain.ts';
-import {sshClientReader} from '../../source/config/ssh-client.ts';
-import {sshAliases, sshConfigFileReader} from '../../source/config/ssh-config-file.ts';
-import type {SshOptions} from '../../source/config/ssh-options.ts';
+import {parseHop} from '../../source/config/ssh-config/jump-chain.ts';
+import {sshClientReader} from '../../source/config/ssh-config/ssh-client.ts';
+import {sshAliases, sshConfigFileReader} from '../../source/config/ssh-config/ssh-config-file.ts';
+import type {SshOptions} from '../../source/config/ssh-config/ssh-options.ts';
 import {configWords} from '../../source/ssh/config-words.ts';
-import {withoutSilentDns} from '../../source/ssh/silent-dns.ts';
+import {withoutSilentDns} from '../../source/ssh/transport/silent-dns.ts';
 
 const {homedir: homeDirectory, username: localUser} = os.userInfo();
 const directory = mkdtempSync(path.join(os.tmpdir(), 'pgaf-words-'));

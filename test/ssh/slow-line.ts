@@ -1,7 +1,7 @@
 import {once} from 'node:events';
 import {connect, createServer, type Socket} from 'node:net';
+import {knownHostsName} from '../../source/ssh/host-keys/known-hosts.ts';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
-import {knownHostsName} from '../../source/ssh/known-hosts.ts';
 
 /** A line to a host of loopback that delays every byte. `settings` lead over it. */
 type SlowLine = {settings: HostSettings; close(): Promise<void>};

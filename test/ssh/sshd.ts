@@ -6,9 +6,9 @@ import {tmpdir, userInfo} from 'node:os';
 import path from 'node:path';
 import {promisify} from 'node:util';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
-import {installPackages} from '../lab/packages.ts';
-import {signalProcess} from '../lab/processes.ts';
-import {localProcesses, processTree} from '../robot/local-processes.ts';
+import {installPackages} from '../lab/machines/packages.ts';
+import {signalProcess} from '../lab/machines/processes.ts';
+import {localProcesses, processTree} from '../robot/driver/local-processes.ts';
 import {until} from './until.ts';
 
 const program = '/usr/sbin/sshd';

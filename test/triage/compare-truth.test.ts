@@ -1,5 +1,5 @@
 import {describe, expect, test} from 'vitest';
-import type {StatusDocument} from '../commands/status-document.ts';
+import type {StatusDocument} from '../commands/status/status-document.ts';
 import {compare, couldWrite, longestWrong} from '../lab/truth/compare.ts';
 
 /** An application that gets a row acknowledged every 200 ms from the first to the last time. */

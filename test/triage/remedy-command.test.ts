@@ -1,10 +1,10 @@
 import {describe, expect, test} from 'vitest';
 import type {Situation} from '../../source/actions/action.ts';
+import {situationOf} from '../../source/actions/context.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
-import {situationOf} from '../../source/actions/situation.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import type {Finding} from '../../source/cluster/assessment.ts';
-import {act, advice, inCase, movesOf, onHost, type Remedy, remedyText} from '../../source/cluster/remedy.ts';
+import {act, advice, inCase, movesOf, onHost, type Remedy, remedyText} from '../../source/cluster/remedies/remedy.ts';
 import {remedyOffer} from '../../source/triage/remedy-action.ts';
 import {
   cluster,

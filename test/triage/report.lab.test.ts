@@ -1,12 +1,12 @@
 import {join} from 'node:path';
 import {afterEach, expect, onTestFinished, test} from 'vitest';
 import {ended, startPgafAt} from '../commands/run-pgaf.ts';
-import {movePrimary} from '../lab/move-primary.ts';
+import {movePrimary} from '../lab/faults/move-primary.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {startApplication} from '../lab/truth/application.ts';
 import {waitUntil} from '../lab/wait.ts';
-import {closeRobotsAfterEach} from '../robot/close-robots.ts';
-import {openConsole, temporaryFolder} from '../robot/console-program.ts';
+import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
+import {openConsole, temporaryFolder} from '../robot/driver/console-program.ts';
 
 const lab = await sharedLab();
 const patienceMs = 180_000;

@@ -1,12 +1,12 @@
 import {describe, expect, test} from 'vitest';
-import type {AuditEntry} from '../../source/actions/audit-entries.ts';
-import type {AuditLine} from '../../source/actions/audit-line.ts';
-import {measureWrites} from '../../source/actions/run-course.ts';
+import {measureWrites} from '../../source/actions/run/state-changes.ts';
+import type {AuditEntry} from '../../source/audit/audit-entries.ts';
+import type {AuditLine} from '../../source/audit/audit-line.ts';
 import {good} from '../../source/cluster/problem.ts';
-import {readPast} from '../../source/triage/read-past.ts';
-import {encodeSight, isWorthRecording, type Recorded} from '../../source/triage/recording.ts';
+import {encodeSight, isWorthRecording, type Recorded} from '../../source/triage/recording/recording.ts';
 import {incidentReport} from '../../source/triage/report/incident-report.ts';
-import {storyOf} from '../../source/triage/story.ts';
+import {readPast} from '../../source/triage/sources/read-past.ts';
+import {storyOf} from '../../source/triage/story/story.ts';
 import {play, type Second} from '../cluster/play.ts';
 import {anEntry} from '../logs/an-entry.ts';
 

@@ -1,12 +1,12 @@
 import {expect, test} from 'vitest';
 import type {Finding} from '../../source/cluster/assessment.ts';
-import {moveText} from '../../source/cluster/remedy.ts';
+import {moveText} from '../../source/cluster/remedies/remedy.ts';
 import {runCommand} from '../../source/simulator/model/command.ts';
 import {playScenario} from '../../source/simulator/scenarios/play-scenario.ts';
 import {scenarios} from '../../source/simulator/scenarios/scenarios.ts';
 import {openReader, type Reader} from '../advice/reader.ts';
+import {readMoves} from '../robot/driver/read-remedy.ts';
 import {type NextMove, nextMove} from '../robot/next-move.ts';
-import {readMoves} from '../robot/read-remedy.ts';
 import {settledWorld, truth} from '../simulator/settled-world.ts';
 
 /** From the first finding on. Simulated seconds, as all here. */

@@ -1,7 +1,7 @@
 import {createObserver} from '../../source/simulator/model/observer.ts';
 import type {World} from '../../source/simulator/model/world.ts';
-import type {NamedContainerEvent} from '../../source/triage/container-story.ts';
-import type {StorySources} from '../../source/triage/story.ts';
+import type {NamedContainerEvent} from '../../source/triage/story/container-story.ts';
+import type {StorySources} from '../../source/triage/story/story.ts';
 import {entriesOf} from '../logs/read-entries.ts';
 
 /** Collects what a simulated cluster leaves behind from now on: the monitor's events, Docker's, and the logs. */

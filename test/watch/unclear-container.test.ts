@@ -1,8 +1,8 @@
 import {expect, test} from 'vitest';
-import {openAction, refusalReason} from '../../source/actions/action-run.ts';
-import {containerRestart} from '../../source/actions/container-restart.ts';
-import {maintenanceOn} from '../../source/actions/maintenance.ts';
-import {withNamesOfNow} from '../../source/commands/load-cluster.ts';
+import {containerRestart} from '../../source/actions/containers/container-restart.ts';
+import {maintenanceOn} from '../../source/actions/maintenance/maintenance.ts';
+import {openAction, refusalReason} from '../../source/actions/run/action-run.ts';
+import {withNamesOfNow} from '../../source/commands/target/load-cluster.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {isSettled} from '../../source/watch/settled.ts';
 import {openOperator} from '../actions/operator.ts';

@@ -1,7 +1,7 @@
 import {isOnVolume} from '../../cluster/setup/follow-flaws.ts';
 import type {Check, Situation} from '../action.ts';
-import {check} from '../check.ts';
-import {monitorOf, nodeIn, type Place, primaryOf} from '../cluster-facts.ts';
+import {check} from '../checks/check.ts';
+import {monitorOf, nodeIn, type Place, primaryOf} from '../checks/cluster-facts.ts';
 import {flawChecks, setupsIn} from './setup-guards.ts';
 
 /** The folders that a new copy of the primary fills beside PGDATA. */

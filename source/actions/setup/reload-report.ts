@@ -1,6 +1,6 @@
 import {isFatal} from '../../cluster/setup/start-flaws.ts';
 import type {Check, Progress, Situation} from '../action.ts';
-import {check, warning} from '../check.ts';
+import {check, warning} from '../checks/check.ts';
 import {flawChecks, setupsIn} from './setup-guards.ts';
 
 /** A reload with wrong lines does no harm, because PostgreSQL keeps what it has. One with correct lines can lock everybody out. */

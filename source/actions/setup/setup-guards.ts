@@ -1,18 +1,18 @@
-import {gatherEvidence} from '../../cluster/evidence.ts';
-import {fewNames} from '../../cluster/few-names.ts';
-import {groupsOf} from '../../cluster/group.ts';
-import {memoize} from '../../cluster/memoize.ts';
-import {remedyText} from '../../cluster/remedy.ts';
+import {gatherEvidence} from '../../cluster/analysis/evidence.ts';
+import {groupsOf} from '../../cluster/analysis/group.ts';
+import {remedyText} from '../../cluster/remedies/remedy.ts';
+import {withTypedDocker} from '../../cluster/remedies/typed-docker.ts';
 import {problemOf} from '../../cluster/sample.ts';
 import {clientParameters} from '../../cluster/setup/compared-parameters.ts';
 import type {Flaw} from '../../cluster/setup/flaw.ts';
 import {flawsOf, flawTitle, monitorFlaws, monitorName, monitorServer, serverOf} from '../../cluster/setup/flaws.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
-import {withTypedDocker} from '../../cluster/typed-docker.ts';
+import {memoize} from '../../scheduling/memoize.ts';
+import {fewNames} from '../../text/few-names.ts';
 import type {Check, Situation} from '../action.ts';
-import {check, warning} from '../check.ts';
-import {monitorHost, placeOf, standbysOf} from '../cluster-facts.ts';
+import {check, warning} from '../checks/check.ts';
+import {monitorHost, placeOf, standbysOf} from '../checks/cluster-facts.ts';
 
 /** Whether some of these checks rest on the files of a server, which are then read again right before the change. */
 export function restsOnSetup(checks: readonly Check[]): boolean {

@@ -1,5 +1,5 @@
-import {size} from '../../cluster/size.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {size} from '../../text/size.ts';
 
 /** How far something is that takes long: bytes that went, of how many, and how many a second lately. */
 export type Progress = {

@@ -6,7 +6,7 @@ import {scramVerifier} from '../files/secrets.ts';
 import {applicationPasswordStatement, firstFileBytes, restoringContainer} from '../plan/restore.ts';
 import {restoredFromFile} from '../plan/restore-script.ts';
 import type {BootstrapStep} from '../plan/step.ts';
-import {lookInto} from '../survey/storage.ts';
+import {lookInto} from '../survey/host/storage.ts';
 import {progressWords} from './base-backups.ts';
 import type {ApplyEdges} from './edges.ts';
 

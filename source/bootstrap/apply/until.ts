@@ -1,7 +1,7 @@
-import {duration} from '../../cluster/duration.ts';
 import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {problemOf} from '../../cluster/sample.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {duration} from '../../text/duration.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {nodeOf} from '../survey/membership.ts';
 import {containerTroubles, type Trouble} from './container-trouble.ts';

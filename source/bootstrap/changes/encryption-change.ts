@@ -1,7 +1,7 @@
 import type {Action, Check, Plan, Progress, Situation, Step} from '../../actions/action.ts';
-import {isHealthyStandby, monitorOf, nodeNamed, primaryOf, standbysOf} from '../../actions/cluster-facts.ts';
-import {primaryIsStable, quorumReports, withMonitor} from '../../actions/guards.ts';
-import {both, nothingMoves} from '../../actions/procedure.ts';
+import {isHealthyStandby, monitorOf, nodeNamed, primaryOf, standbysOf} from '../../actions/checks/cluster-facts.ts';
+import {primaryIsStable, quorumReports, withMonitor} from '../../actions/checks/guards.ts';
+import {both, nothingMoves} from '../../actions/procedures/procedure.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {certificateInside, sslMode, sslOptions, sslParameters} from '../files/certificates.ts';
 import {monitorPlace} from '../files/compose-file.ts';
@@ -10,7 +10,7 @@ import {onlyEncrypted, writeHba} from '../files/host-based-access.ts';
 import {writeCommand} from '../files/write-file.ts';
 import {applicationFileSteps} from '../plan/application-steps.ts';
 import {asEncryptedNow, encryptingLess, encryptionNow, serverHas, sslOf} from '../survey/encryption.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {allReported, keeperChange} from './every-keeper.ts';
 
 /** The containers that encrypt less than the configuration says, or accept connections without encryption. */

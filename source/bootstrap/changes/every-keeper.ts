@@ -1,6 +1,6 @@
 import type {Action, ActionKind, Check, Plan, Progress, Situation} from '../../actions/action.ts';
-import {allOf, mayChange, monitorAnswers} from '../../actions/availability.ts';
-import {check} from '../../actions/check.ts';
+import {allOf, mayChange, monitorAnswers} from '../../actions/checks/availability.ts';
+import {check} from '../../actions/checks/check.ts';
 import {
   isHealthyStandby,
   isInMaintenance,
@@ -9,12 +9,18 @@ import {
   type Place,
   primaryOf,
   reportsNow,
-} from '../../actions/cluster-facts.ts';
-import {monitorIsFresh, nothingUnderWay, primaryIsStable, quorumReports, withMonitor} from '../../actions/guards.ts';
-import {formationIdentity} from '../../actions/identity.ts';
-import {allMembers} from '../../actions/member-places.ts';
-import {lastReport} from '../../actions/node-fault.ts';
-import {both, canReachAll, nothingMoves} from '../../actions/procedure.ts';
+} from '../../actions/checks/cluster-facts.ts';
+import {
+  monitorIsFresh,
+  nothingUnderWay,
+  primaryIsStable,
+  quorumReports,
+  withMonitor,
+} from '../../actions/checks/guards.ts';
+import {formationIdentity} from '../../actions/checks/identity.ts';
+import {lastReport} from '../../actions/checks/node-fault.ts';
+import {allMembers} from '../../actions/members/member-places.ts';
+import {both, canReachAll, nothingMoves} from '../../actions/procedures/procedure.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {bootstrapAction} from './bootstrap-action.ts';

@@ -1,12 +1,12 @@
 import type {Action, Plan, Progress, Situation, Step} from '../../actions/action.ts';
-import {worstFirst} from '../../actions/check.ts';
-import {monitorOf, nodeNamed, primaryOf} from '../../actions/cluster-facts.ts';
-import {both, stepsOf as stepsOfAction} from '../../actions/procedure.ts';
-import {setPriority} from '../../actions/set-priority.ts';
+import {worstFirst} from '../../actions/checks/check.ts';
+import {monitorOf, nodeNamed, primaryOf} from '../../actions/checks/cluster-facts.ts';
+import {both, stepsOf as stepsOfAction} from '../../actions/procedures/procedure.ts';
+import {setPriority} from '../../actions/settings/set-priority.ts';
 import {wouldStart} from '../../actions/setup/setup-guards.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {parameterSteps} from '../plan/server-steps.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {allReported, atRest, keeperChange} from './every-keeper.ts';
 

@@ -1,20 +1,20 @@
 import type {Action, Check, Plan, Progress, Situation, Step} from '../../actions/action.ts';
-import {allOf, mayChange, monitorAnswers} from '../../actions/availability.ts';
-import {worstFirst} from '../../actions/check.ts';
-import {monitorOf, placeOf, primaryOf} from '../../actions/cluster-facts.ts';
-import {containerProof} from '../../actions/container-proof.ts';
-import {containerRestart} from '../../actions/container-restart.ts';
-import {monitorIsBack} from '../../actions/container-target.ts';
-import {withMonitor} from '../../actions/guards.ts';
-import {formationIdentity} from '../../actions/identity.ts';
-import {containerAt} from '../../actions/leaving.ts';
-import {both} from '../../actions/procedure.ts';
-import {type Restart, rollingGuards, rollingProgress, rollingSteps} from '../../actions/rolling.ts';
+import {allOf, mayChange, monitorAnswers} from '../../actions/checks/availability.ts';
+import {worstFirst} from '../../actions/checks/check.ts';
+import {monitorOf, placeOf, primaryOf} from '../../actions/checks/cluster-facts.ts';
+import {containerProof} from '../../actions/checks/container-proof.ts';
+import {withMonitor} from '../../actions/checks/guards.ts';
+import {formationIdentity} from '../../actions/checks/identity.ts';
+import {containerRestart} from '../../actions/containers/container-restart.ts';
+import {monitorIsBack} from '../../actions/containers/container-target.ts';
+import {containerAt} from '../../actions/members/leaving.ts';
+import {both} from '../../actions/procedures/procedure.ts';
+import {type Restart, rollingGuards, rollingProgress, rollingSteps} from '../../actions/procedures/rolling.ts';
 import {survivesRecreation} from '../../actions/setup/copy-guards.ts';
 import {composeCommand} from '../files/compose-file.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {Renewal} from '../plan/renewals.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {bootstrapAction} from './bootstrap-action.ts';
 
 /**

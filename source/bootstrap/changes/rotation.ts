@@ -1,5 +1,5 @@
 import type {Action, Plan, Situation, Step} from '../../actions/action.ts';
-import {monitorOf, nodeNamed, primaryOf} from '../../actions/cluster-facts.ts';
+import {monitorOf, nodeNamed, primaryOf} from '../../actions/checks/cluster-facts.ts';
 import type {ApplicationDatabase} from '../../config/configuration.ts';
 import {rotationIsUnderWay} from '../checks/rotation-checks.ts';
 import {applicationFileOf, newPasswordOf} from '../files/application.ts';
@@ -17,7 +17,7 @@ import {
 } from '../files/secrets.ts';
 import {writeCommand} from '../files/write-file.ts';
 import {applicationFiles, keptPassword} from '../plan/application-steps.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {allReported, keeperChange} from './every-keeper.ts';
 
 /** Whether all that is left of a rotation is that some hosts still keep the old passwords beside the new ones. */

@@ -1,12 +1,12 @@
 import type {Action, Check, Plan, Situation, Step} from '../../actions/action.ts';
-import {mayChange} from '../../actions/availability.ts';
-import {byExitStatus} from '../../actions/by-exit-status.ts';
-import {check, warning} from '../../actions/check.ts';
-import {containersIdentity} from '../../actions/identity.ts';
-import {otherFormations} from '../../actions/member-places.ts';
+import {mayChange} from '../../actions/checks/availability.ts';
+import {check, warning} from '../../actions/checks/check.ts';
+import {containersIdentity} from '../../actions/checks/identity.ts';
+import {otherFormations} from '../../actions/members/member-places.ts';
+import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import {latest} from '../../cluster/sample.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
-import type {Remains} from '../survey/remains.ts';
+import type {Remains} from '../survey/host/remains.ts';
 import {bootstrapAction} from './bootstrap-action.ts';
 
 /**

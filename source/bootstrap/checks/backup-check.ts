@@ -1,8 +1,8 @@
 import {basename} from 'node:path';
-import {duration} from '../../cluster/duration.ts';
+import {duration} from '../../text/duration.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
-import {hasNoContainers} from '../survey/chosen-image.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
+import {hasNoContainers} from '../survey/image/chosen-image.ts';
 import {type HostCheck, warned} from './host-check.ts';
 
 /** Whether a bootstrap would create an empty cluster. */

@@ -2,7 +2,7 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {isOwn, projectNames} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {markMistake} from '../files/host-based-access.ts';
-import type {ContainerSurvey, HostSurvey, VolumeSurvey} from '../survey/facts.ts';
+import type {ContainerSurvey, HostSurvey, VolumeSurvey} from '../survey/host/facts.ts';
 import {isMember} from '../survey/membership.ts';
 import {failed, type HostCheck, passed} from './host-check.ts';
 

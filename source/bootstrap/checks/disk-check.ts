@@ -1,6 +1,6 @@
-import {size} from '../../cluster/size.ts';
+import {size} from '../../text/size.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {failed, type HostCheck, passed, warned} from './host-check.ts';
 
 const gibibyte = 1024 ** 3;

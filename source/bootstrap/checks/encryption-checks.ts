@@ -2,7 +2,7 @@ import {composeFile} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import type {BootstrapWishes} from '../files/wishes.ts';
 import {encryptingLess, encryptionNow, sslOf, strengthOf} from '../survey/encryption.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {failed, type HostCheck, passed, warned} from './host-check.ts';
 
 /** Whether the containers of a host encrypt as the configuration says, and what would change that. */

@@ -1,5 +1,5 @@
 import type {DesiredCluster} from '../files/desired-cluster.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {failed, type HostCheck, passed, warned} from './host-check.ts';
 
 /** What is not there, or cannot be read by root, when Docker starts the containers after a reboot. */

@@ -1,8 +1,8 @@
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {ownImageAdvice, ownImageNamed} from '../files/own-image.ts';
-import {hasNoContainers, withOwnImage} from '../survey/chosen-image.ts';
-import type {HostSurvey} from '../survey/facts.ts';
-import {refusalOf} from '../survey/registry-answer.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
+import {hasNoContainers, withOwnImage} from '../survey/image/chosen-image.ts';
+import {refusalOf} from '../survey/image/registry-answer.ts';
 import {failed, type HostCheck, passed, warned} from './host-check.ts';
 import {imageSource} from './image-source.ts';
 

@@ -1,5 +1,5 @@
 import {type OwnImage, ownImageNamed} from '../files/own-image.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 
 /** Where a host gets the image from. */
 type ImageSource =

@@ -1,6 +1,6 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {lostNodes} from '../survey/lost-nodes.ts';
 import {nodeOf} from '../survey/membership.ts';
 import {failed, type HostCheck, passed} from './host-check.ts';

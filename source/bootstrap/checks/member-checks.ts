@@ -1,4 +1,4 @@
-import {hasOtherData} from '../../cluster/other-cluster.ts';
+import {hasOtherData} from '../../cluster/analysis/other-cluster.ts';
 import type {HostSnapshot, MonitorReading} from '../../cluster/snapshot.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {failed, type HostCheck} from './host-check.ts';

@@ -1,6 +1,6 @@
 import {sizeOf} from '../files/container-memory.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {failed, type HostCheck, passed, warned} from './host-check.ts';
 
 const mebibyte = 1024 ** 2;

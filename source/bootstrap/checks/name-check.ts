@@ -1,6 +1,6 @@
 import {isOwn, projectName, projectNameRule} from '../files/compose-project.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {failed, type HostCheck, passed} from './host-check.ts';
 
 /** Whether Compose accepts the name of the cluster. One that exists under a changed name keeps it. */

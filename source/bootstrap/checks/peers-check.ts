@@ -1,6 +1,6 @@
 import type {DesiredCluster} from '../files/desired-cluster.ts';
-import type {HostSurvey} from '../survey/facts.ts';
-import {isLoopback, type PeerSight} from '../survey/peers.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
+import {isLoopback, type PeerSight} from '../survey/host/peers.ts';
 import {failed, type HostCheck, passed, warned} from './host-check.ts';
 
 const title = 'the VMs find each other by their addresses';

@@ -1,12 +1,12 @@
-import {duration} from '../../cluster/duration.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {duration} from '../../text/duration.ts';
 import {certificateMistakes} from '../files/certificates.ts';
 import {clusterOfFile, composeFile, isFileOf, signature} from '../files/compose-file.ts';
 import {isOwn} from '../files/compose-project.ts';
 import {type DesiredCluster, type DesiredContainer, folderOn} from '../files/desired-cluster.ts';
 import {secretsFileName} from '../files/secrets.ts';
 import {type BootstrapWishes, noWishes} from '../files/wishes.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {containerChecks} from './container-checks.ts';
 import {diskCheck} from './disk-check.ts';
 import {encryptionChecks} from './encryption-checks.ts';

@@ -1,6 +1,6 @@
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {keptSecrets} from '../files/secrets.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {failed, type HostCheck} from './host-check.ts';
 
 /**

@@ -2,8 +2,8 @@ import type {Problem} from '../../cluster/problem.ts';
 import {home} from '../files/compose-file.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {ownImageAdvice, ownImageNamed, ownImages} from '../files/own-image.ts';
-import type {HostSurvey} from '../survey/facts.ts';
-import type {Software} from '../survey/software.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
+import type {Software} from '../survey/image/software.ts';
 import {failed, type HostCheck, passed, warned} from './host-check.ts';
 
 /** What has to be the same in every container of a cluster, as far as it is known. */

@@ -1,7 +1,7 @@
 import {createHash} from 'node:crypto';
 import {parse, Scalar, stringify} from 'yaml';
 import {gatePath} from '../../docker/container-inspection.ts';
-import {uriHost} from '../../monitor/connection-string.ts';
+import {uriHost} from '../../monitor/connection/connection-string.ts';
 import {certificateMounts, sslOptions, sslParameters} from './certificates.ts';
 import {madeOfLabel, projectName} from './compose-project.ts';
 import {shmSizeOn} from './container-memory.ts';

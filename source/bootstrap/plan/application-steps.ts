@@ -8,7 +8,7 @@ import {
 } from '../files/application.ts';
 import {type DesiredCluster, type DesiredNode, databasesOf, folderOn, hostsOf} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {dockerOn, type Found, isToCome, type Part, serverOf} from './server-steps.ts';
 import type {BootstrapStep} from './step.ts';
 

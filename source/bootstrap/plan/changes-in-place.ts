@@ -3,7 +3,7 @@ import {monitorPlace} from '../files/compose-file.ts';
 import {isOwn} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {withMask} from '../files/host-based-access.ts';
-import type {HostSurvey, Registration} from '../survey/facts.ts';
+import type {HostSurvey, Registration} from '../survey/host/facts.ts';
 import {nodeOf} from '../survey/membership.ts';
 import type {BootstrapStep} from './step.ts';
 import {standbyProof} from './step-proof.ts';

@@ -2,7 +2,7 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {isOwn} from '../files/compose-project.ts';
 import {type DesiredCluster, databasesOf} from '../files/desired-cluster.ts';
 import {trustedLoopbackIn} from '../files/host-based-access.ts';
-import type {HostSurvey, Stray} from '../survey/facts.ts';
+import type {HostSurvey, Stray} from '../survey/host/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {nodeOf} from '../survey/membership.ts';
 import {neverStarted} from '../survey/never-started.ts';

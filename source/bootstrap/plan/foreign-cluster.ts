@@ -1,9 +1,9 @@
-import {matchNodes} from '../../cluster/match-nodes.ts';
+import {matchNodes} from '../../cluster/analysis/match-nodes.ts';
 import type {HostSnapshot, MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {shownCommand} from '../../ssh/quote.ts';
 import {failed, type HostCheck} from '../checks/host-check.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
-import type {ContainerSurvey, HostSurvey} from '../survey/facts.ts';
+import type {ContainerSurvey, HostSurvey} from '../survey/host/facts.ts';
 import type {BootstrapPlan} from './plan.ts';
 
 /** A container of the configuration that somebody else created. */

@@ -2,8 +2,8 @@ import {imageSource} from '../checks/image-source.ts';
 import {imageNeeds} from '../checks/software-check.ts';
 import {type DesiredCluster, hostsOf} from '../files/desired-cluster.ts';
 import {buildWords, dockerfile} from '../files/own-image.ts';
-import type {HostSurvey} from '../survey/facts.ts';
-import {lookIntoImage} from '../survey/software.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
+import {lookIntoImage} from '../survey/image/software.ts';
 import type {BootstrapStep} from './step.ts';
 
 /** What brings the image to the hosts that lack it: it is pulled or built, checked, and then copied to the others. */

@@ -1,7 +1,7 @@
 import type {Check} from '../../actions/action.ts';
-import {checkSentence} from '../../actions/check.ts';
-import {fewNames} from '../../cluster/few-names.ts';
+import {checkSentence} from '../../actions/checks/check.ts';
 import {shownCommand} from '../../ssh/quote.ts';
+import {fewNames} from '../../text/few-names.ts';
 import {type HostCheck, passed} from '../checks/host-check.ts';
 import type {BootstrapPlan} from './plan.ts';
 import {inOrder, laterSentences, planSentences} from './plan-sentences.ts';

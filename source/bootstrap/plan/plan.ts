@@ -1,4 +1,4 @@
-import {primaryOf} from '../../actions/cluster-facts.ts';
+import {primaryOf} from '../../actions/checks/cluster-facts.ts';
 import {literal} from '../../actions/commands.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {composeCommand, composeFile, home, withoutHostName} from '../files/compose-file.ts';
@@ -8,7 +8,7 @@ import {gateScript} from '../files/gate-script.ts';
 import {mountedPasswordsCommand, passwordFileCommand} from '../files/password-file.ts';
 import {type FreshSecrets, keptSecrets, type Secrets, sameSecrets, secretsFileName} from '../files/secrets.ts';
 import {asEncryptedNow} from '../survey/encryption.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {isMember, nodeOf} from '../survey/membership.ts';
 import {neverStarted} from '../survey/never-started.ts';
 import {databaseSteps} from './application-steps.ts';

@@ -3,7 +3,7 @@ import {shownCommand} from '../../ssh/quote.ts';
 import {failed, type HostCheck, passed} from '../checks/host-check.ts';
 import {composeCommand, monitorPlace} from '../files/compose-file.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
-import type {HostSurvey, Registration} from '../survey/facts.ts';
+import type {HostSurvey, Registration} from '../survey/host/facts.ts';
 import {addressOf} from './changes-in-place.ts';
 import {formerMonitor, type MadeNode, monitorIsLost, primaryOf, standbysOf} from './monitor-rebuild.ts';
 

@@ -1,11 +1,11 @@
-import {primaryOf} from '../../actions/cluster-facts.ts';
+import {primaryOf} from '../../actions/checks/cluster-facts.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {composeFile, registrationOnly} from '../files/compose-file.ts';
 import {isOwn, madeOfLabel} from '../files/compose-project.ts';
 import {recordOf, type Service, serviceIn} from '../files/compose-services.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {passwordMount} from '../files/password-file.ts';
-import type {ContainerSurvey, HostSurvey} from '../survey/facts.ts';
+import type {ContainerSurvey, HostSurvey} from '../survey/host/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 
 /** A container that has to be recreated to match the configuration, and why; `id` is that of the present one. */

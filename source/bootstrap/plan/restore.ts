@@ -1,8 +1,8 @@
 import {literal} from '../../actions/commands.ts';
 import {dataFile, bytesOf as storedBytes} from '../../backup/description.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
-import {size} from '../../cluster/size.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {size} from '../../text/size.ts';
 import {interruptedRestoreId} from '../checks/container-checks.ts';
 import {failed, type HostCheck, passed} from '../checks/host-check.ts';
 import {expectedVersions} from '../checks/software-check.ts';
@@ -10,7 +10,7 @@ import {home} from '../files/compose-file.ts';
 import {projectName} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {ownImages} from '../files/own-image.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {isMember} from '../survey/membership.ts';
 import {keptPassword} from './application-steps.ts';
 import type {BootstrapPlan} from './plan.ts';

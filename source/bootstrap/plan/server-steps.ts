@@ -2,7 +2,7 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {home} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import {hbaLines, linesIn, loopbackChange, trustedLoopbackIn, writeHba} from '../files/host-based-access.ts';
-import type {HostSurvey} from '../survey/facts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {notedText, notesFor, setParametersScript} from '../survey/noted-parameters.ts';
 import type {ServerSurvey} from '../survey/server.ts';

@@ -5,12 +5,12 @@ import type {HostConnection} from '../../ssh/host-connection.ts';
 import {type DesiredCluster, desiredCluster, hostsOf} from '../files/desired-cluster.ts';
 import {ownImageNamed} from '../files/own-image.ts';
 import type {BootstrapWishes} from '../files/wishes.ts';
-import {askRegistry} from './ask-registry.ts';
-import {hasNoContainers, withKeptImage, withOwnImage} from './chosen-image.ts';
-import type {ContainerSurvey, HostSurvey} from './facts.ts';
-import {notConnected, surveyHost} from './host.ts';
-import {isMadeOf} from './made-of.ts';
-import {surveyNeighbours} from './neighbours.ts';
+import {isMadeOf} from './compose-match.ts';
+import type {ContainerSurvey, HostSurvey} from './host/facts.ts';
+import {notConnected, surveyHost} from './host/host.ts';
+import {surveyNeighbours} from './host/neighbours.ts';
+import {askRegistry} from './image/ask-registry.ts';
+import {hasNoContainers, withKeptImage, withOwnImage} from './image/chosen-image.ts';
 import {readBack} from './read-back.ts';
 import {asRegistered} from './registered-addresses.ts';
 

@@ -8,8 +8,8 @@ import {
   parseRegistration,
   type Registration,
   registrationScript,
-} from './facts.ts';
-import type {Run} from './run-on-host.ts';
+} from './host/facts.ts';
+import type {Run} from './host/run-on-host.ts';
 
 /** What Docker says of a container. undefined: there is none. A problem: Docker did not say. */
 export async function containerOf(

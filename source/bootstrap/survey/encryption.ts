@@ -2,7 +2,7 @@ import type {BootstrapSettings} from '../../config/configuration.ts';
 import {certificateInside, sslMode} from '../files/certificates.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {findConfiguration} from './autoctl-configuration.ts';
-import type {Encryption, HostSurvey} from './facts.ts';
+import type {Encryption, HostSurvey} from './host/facts.ts';
 
 type Ssl = BootstrapSettings['ssl'];
 

@@ -3,7 +3,7 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 import type {DesiredCluster, FoundAccess} from '../files/desired-cluster.ts';
 import {accessIn, describedAccess, linesIn} from '../files/host-based-access.ts';
 import type {BootstrapWishes} from '../files/wishes.ts';
-import type {HostSurvey} from './facts.ts';
+import type {HostSurvey} from './host/facts.ts';
 import {numbersOf} from './registered-addresses.ts';
 
 /** The cluster with what its pg_hba.conf needs beside the configuration, so that a bootstrap locks nobody out by surprise. */

@@ -1,6 +1,6 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
-import type {HostSurvey} from './facts.ts';
+import type {HostSurvey} from './host/facts.ts';
 import {nodeOf} from './membership.ts';
 
 /** Nodes that the monitor knows, and of which their hosts have nothing: a disk was wiped, or another machine took the place of one. */

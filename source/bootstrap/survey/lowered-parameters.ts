@@ -1,8 +1,8 @@
-import {primaryOf} from '../../actions/cluster-facts.ts';
+import {primaryOf} from '../../actions/checks/cluster-facts.ts';
 import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
-import type {HostSurvey} from './facts.ts';
+import type {HostSurvey} from './host/facts.ts';
 
 /** Those described with less than the primary runs with, while standbys follow it. While nobody knows the primary, it may be any node. */
 export function loweredParameters(

@@ -1,8 +1,8 @@
-import {otherFormations} from '../../actions/member-places.ts';
+import {otherFormations} from '../../actions/members/member-places.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {isOwn} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
-import type {HostSurvey} from './facts.ts';
+import type {HostSurvey} from './host/facts.ts';
 
 /**
  * The container at which a first bootstrap got stuck: the monitor before any node exists, or the first node before it has completed its

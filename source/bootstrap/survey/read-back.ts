@@ -14,8 +14,8 @@ import {recordOf, type Service, serviceIn} from '../files/compose-services.ts';
 import {shmSizeOn} from '../files/container-memory.ts';
 import {accessIn, linesIn} from '../files/host-based-access.ts';
 import {sslOf, strengthOf} from './encryption.ts';
-import type {HostSurvey} from './facts.ts';
 import {otherNetworks} from './found-access.ts';
+import type {HostSurvey} from './host/facts.ts';
 import {nodeOf} from './membership.ts';
 import type {ServerSurvey} from './server.ts';
 

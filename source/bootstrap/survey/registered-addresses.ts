@@ -3,11 +3,11 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {recordOf, serviceIn} from '../files/compose-services.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import type {BootstrapWishes} from '../files/wishes.ts';
-import type {HostSurvey} from './facts.ts';
+import type {HostSurvey} from './host/facts.ts';
+import {isLoopback} from './host/peers.ts';
 import {lostNodes} from './lost-nodes.ts';
 import {nodeOf} from './membership.ts';
 import {neverStarted} from './never-started.ts';
-import {isLoopback} from './peers.ts';
 
 /** A container whose address in the configuration leads elsewhere than the one that the cluster knows. */
 export type OtherAddress = {host: string; container: string; registered: string; configured: string};

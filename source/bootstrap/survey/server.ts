@@ -1,8 +1,8 @@
 import {literal} from '../../actions/commands.ts';
 import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
 import type {DesiredContainer} from '../files/desired-cluster.ts';
+import type {Run} from './host/run-on-host.ts';
 import {notedFile, parseNoted} from './noted-parameters.ts';
-import type {Run} from './run-on-host.ts';
 import {withoutLibraries} from './try-parameters.ts';
 
 /** What the PostgreSQL of a container says of what a bootstrap may have to change there. */

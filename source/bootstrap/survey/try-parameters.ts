@@ -1,4 +1,4 @@
-import {parameterWords} from '../../config/server-parameters.ts';
+import {parameterWords} from '../../config/schema/server-parameters.ts';
 
 /** Lets a superuser connect where a library that every session loads is missing, so that this can be corrected. */
 export const withoutLibraries = 'PGOPTIONS=-c session_preload_libraries= -c local_preload_libraries=';

@@ -1,6 +1,6 @@
+import type {Evidence} from '../analysis/evidence.ts';
+import type {Situation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
-import type {Evidence} from '../evidence.ts';
-import type {Situation} from '../situation.ts';
 import {loginAttemptFindings, loginOf, probeFindings} from './attempt-findings.ts';
 import {certificateFindings} from './certificate-findings.ts';
 import {connectionFindings} from './connection-findings.ts';

@@ -1,9 +1,9 @@
+import {duration} from '../../text/duration.ts';
+import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
-import {duration} from '../duration.ts';
-import type {Evidence} from '../evidence.ts';
-import {readAge} from '../facts.ts';
-import {readLog} from '../read-log.ts';
-import {advice} from '../remedy.ts';
+import {readLog} from '../remedies/read-log.ts';
+import {advice} from '../remedies/remedy.ts';
+import {readAge} from '../verdict/node-facts.ts';
 import type {LoginAttempt} from './attempts.ts';
 import {overlaps, type Served, stopsAll, stopsSome} from './served.ts';
 

@@ -1,7 +1,7 @@
+import type {NodeEvidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
-import type {NodeEvidence} from '../evidence.ts';
-import {execCommand, portOptions, word} from '../exec-command.ts';
-import {advice, inCase, onHost, type Remedy} from '../remedy.ts';
+import {execCommand, portOptions, word} from '../remedies/exec-command.ts';
+import {advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import {latest} from '../sample.ts';
 import {logged, quote, type Served, stopsAll, stopsSome} from './served.ts';
 

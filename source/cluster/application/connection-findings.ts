@@ -1,7 +1,7 @@
 import type {Found} from '../assessment.ts';
-import {containerWord} from '../exec-command.ts';
-import {problemLines} from '../facts.ts';
-import {advice, inCase, look, type Remedy} from '../remedy.ts';
+import {containerWord} from '../remedies/exec-command.ts';
+import {advice, inCase, look, type Remedy} from '../remedies/remedy.ts';
+import {problemLines} from '../verdict/node-facts.ts';
 import {literal, logged, quote, type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
 
 /** The part of the allowed connections from which on it is said. */

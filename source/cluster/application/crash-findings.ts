@@ -1,10 +1,10 @@
+import {duration} from '../../text/duration.ts';
+import {size} from '../../text/size.ts';
 import type {Found} from '../assessment.ts';
-import type {ContainerMemory} from '../container-checks.ts';
-import {duration} from '../duration.ts';
-import {containerWord} from '../exec-command.ts';
-import {advice, inCase, onHost, type Remedy} from '../remedy.ts';
+import type {ContainerMemory} from '../readings/container-checks.ts';
+import {containerWord} from '../remedies/exec-command.ts';
+import {advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import {latest} from '../sample.ts';
-import {size} from '../size.ts';
 import {logged, quote, type Served} from './served.ts';
 
 /** What has crashed once does so again. Seconds. */

@@ -1,6 +1,6 @@
+import {duration} from '../../text/duration.ts';
 import type {Found} from '../assessment.ts';
-import {duration} from '../duration.ts';
-import {advice, inCase, type Remedy} from '../remedy.ts';
+import {advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import type {Blocker} from './clients-reading.ts';
 import {endSession, logged, quote, type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
 

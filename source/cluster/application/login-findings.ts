@@ -1,6 +1,6 @@
 import type {Found} from '../assessment.ts';
-import {execCommand, word} from '../exec-command.ts';
-import {advice, inCase, onHost, type Remedy} from '../remedy.ts';
+import {execCommand, word} from '../remedies/exec-command.ts';
+import {advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import {latest} from '../sample.ts';
 import type {Barrier, LoggedMessage, Party} from './clients-reading.ts';
 import {

@@ -1,5 +1,5 @@
 import type {Found} from '../assessment.ts';
-import {advice, inCase} from '../remedy.ts';
+import {advice, inCase} from '../remedies/remedy.ts';
 import {canTakeWrites} from '../replication-state.ts';
 import type {Barrier, Party} from './clients-reading.ts';
 import {

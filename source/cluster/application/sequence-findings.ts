@@ -1,9 +1,9 @@
+import type {NodeEvidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
-import type {NodeEvidence} from '../evidence.ts';
-import {readAge} from '../facts.ts';
-import {advice, inCase, type Remedy} from '../remedy.ts';
+import type {Sequence} from '../readings/sequence.ts';
+import {advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import {current} from '../sample.ts';
-import type {Sequence} from '../sequence.ts';
+import {readAge} from '../verdict/node-facts.ts';
 import {logged, quote, type Served, sqlOn, stopsSome} from './served.ts';
 import {timeLeftWords} from './wraparound-findings.ts';
 

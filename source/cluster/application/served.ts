@@ -1,8 +1,8 @@
+import {duration} from '../../text/duration.ts';
+import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
-import {duration} from '../duration.ts';
-import type {Evidence, NodeEvidence} from '../evidence.ts';
-import {psqlCommand} from '../exec-command.ts';
-import {type Move, onHost} from '../remedy.ts';
+import {psqlCommand} from '../remedies/exec-command.ts';
+import {type Move, onHost} from '../remedies/remedy.ts';
 import {current} from '../sample.ts';
 import type {ClientsReading, LoggedMessage, Party} from './clients-reading.ts';
 

@@ -1,8 +1,8 @@
+import {duration} from '../../text/duration.ts';
+import type {NodeEvidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
-import {duration} from '../duration.ts';
-import type {NodeEvidence} from '../evidence.ts';
-import {execCommand} from '../exec-command.ts';
-import {advice, inCase, onHost, type Remedy} from '../remedy.ts';
+import {execCommand} from '../remedies/exec-command.ts';
+import {advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import type {Counter} from './clients-reading.ts';
 import {endSession, literal, type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
 

@@ -1,10 +1,10 @@
+import {duration} from '../../text/duration.ts';
+import {onlyKeeperIsSilent, silentAfterSeconds} from '../analysis/countdown.ts';
+import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
-import {onlyKeeperIsSilent, silentAfterSeconds} from '../countdown.ts';
-import {duration} from '../duration.ts';
-import type {Evidence} from '../evidence.ts';
-import {monitorPsqlCommand} from '../exec-command.ts';
-import {readLog} from '../read-log.ts';
-import {advice, inCase, type Remedy} from '../remedy.ts';
+import {monitorPsqlCommand} from '../remedies/exec-command.ts';
+import {readLog} from '../remedies/read-log.ts';
+import {advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import {problemOf} from '../sample.ts';
 
 /**

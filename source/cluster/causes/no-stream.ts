@@ -1,8 +1,8 @@
-import type {Evidence, NodeEvidence} from '../evidence.ts';
-import {fewNames} from '../few-names.ts';
-import type {FindingCode} from '../finding-code.ts';
-import {reasonIn} from '../log-reasons.ts';
-import type {Remedy} from '../remedy.ts';
+import {fewNames} from '../../text/few-names.ts';
+import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import {reasonIn} from '../analysis/log-reasons.ts';
+import type {FindingCode} from '../codes/finding-code.ts';
+import type {Remedy} from '../remedies/remedy.ts';
 import {errorsOf} from './node-errors.ts';
 
 /** Why standbys that run receive nothing from a primary that runs. `cause` is there where pgaf knows the error. */

@@ -1,6 +1,6 @@
-import type {Evidence, NodeEvidence} from '../evidence.ts';
-import {readAge} from '../facts.ts';
+import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import {current} from '../sample.ts';
+import {readAge} from '../verdict/node-facts.ts';
 
 /** An error is older than this: the node may fail for another reason by now. Seconds. */
 const currentForSeconds = 90;

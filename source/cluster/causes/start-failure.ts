@@ -1,4 +1,4 @@
-import {maskPasswords} from '../mask-passwords.ts';
+import {maskPasswords} from '../secrets/mask-passwords.ts';
 
 /** A line of PostgreSQL's log, also where pg_autoctl repeats it in its own. A tab begins a further line of a statement. */
 const entryPattern = /^(?!\t)(.*?)\b(LOG|WARNING|ERROR|FATAL|PANIC|DETAIL|HINT|CONTEXT|STATEMENT|QUERY): {2}(.*)$/;

@@ -1,4 +1,4 @@
-import {memoize} from '../memoize.ts';
+import {memoize} from '../../scheduling/memoize.ts';
 import {type AccessRule, decidingRules, type Login, matches, ruleText} from './access-rules.ts';
 import {isLoopback} from './network.ts';
 import type {Client, ServerSetup} from './setup-reading.ts';

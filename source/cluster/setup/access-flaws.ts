@@ -1,4 +1,4 @@
-import {act, advice, inCase, type Remedy} from '../remedy.ts';
+import {act, advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import {type AccessDifference, accessDifferences, isOnMachine, refusedClients} from './access-comparison.ts';
 import {type AccessRule, ruleText} from './access-rules.ts';
 import {disableLine, type Flaw, inFiles, placeWords, type Server} from './flaw.ts';

@@ -1,4 +1,4 @@
-import {act, advice, inCase, type Remedy} from '../remedy.ts';
+import {act, advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import {clientParameters, libraryParameters} from './compared-parameters.ts';
 import {disableLine, type Flaw, placeWords, type Server, setParameters} from './flaw.ts';
 import type {Certificate, Parameter} from './setup-reading.ts';

@@ -1,7 +1,7 @@
+import type {Evidence} from '../analysis/evidence.ts';
+import type {Situation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
-import type {Evidence} from '../evidence.ts';
 import {problemOf} from '../sample.ts';
-import type {Situation} from '../situation.ts';
 import {requiredParameters} from './compared-parameters.ts';
 import type {Flaw} from './flaw.ts';
 import {flawTitle, monitorFlaws} from './flaws.ts';

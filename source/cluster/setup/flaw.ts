@@ -1,7 +1,7 @@
-import type {NodeEvidence} from '../evidence.ts';
-import {containerWord, execCommand, word} from '../exec-command.ts';
-import type {FindingCode} from '../finding-code.ts';
-import {type Move, onHost, type Remedy} from '../remedy.ts';
+import type {NodeEvidence} from '../analysis/evidence.ts';
+import type {FindingCode} from '../codes/finding-code.ts';
+import {containerWord, execCommand, word} from '../remedies/exec-command.ts';
+import {type Move, onHost, type Remedy} from '../remedies/remedy.ts';
 import type {Place, SetupReading} from './setup-reading.ts';
 
 /** Something in the setup of a server that does no harm until the server is restarted or promoted. */

@@ -1,5 +1,5 @@
-import type {Evidence, NodeEvidence} from '../evidence.ts';
-import type {Group, GroupNode} from '../group.ts';
+import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import type {Group, GroupNode} from '../analysis/group.ts';
 import {current, latest, type Sample} from '../sample.ts';
 import {accessFlaws, lockouts} from './access-flaws.ts';
 import {clientFlaws, closingParameters} from './client-flaws.ts';

@@ -1,7 +1,7 @@
-import type {Evidence, NodeEvidence} from '../evidence.ts';
-import {execCommand, psqlCommand} from '../exec-command.ts';
-import {reasonIn} from '../log-reasons.ts';
-import {act, advice, onHost, type Remedy} from '../remedy.ts';
+import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import {reasonIn} from '../analysis/log-reasons.ts';
+import {execCommand, psqlCommand} from '../remedies/exec-command.ts';
+import {act, advice, onHost, type Remedy} from '../remedies/remedy.ts';
 import {requiredParameters} from './compared-parameters.ts';
 import {type Flaw, inFiles, nextValue, type Server, setParameters} from './flaw.ts';
 import {startFlaw} from './start-flaws.ts';

@@ -1,5 +1,5 @@
-import {gatherEvidence} from '../evidence.ts';
-import {groupsOf} from '../group.ts';
+import {gatherEvidence} from '../analysis/evidence.ts';
+import {groupsOf} from '../analysis/group.ts';
 import type {Sample} from '../sample.ts';
 import type {Snapshot} from '../snapshot.ts';
 import {flawsOf, monitorFlaws} from './flaws.ts';

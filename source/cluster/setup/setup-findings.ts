@@ -1,9 +1,9 @@
+import {fewNames} from '../../text/few-names.ts';
+import {size} from '../../text/size.ts';
+import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
-import type {Evidence} from '../evidence.ts';
-import {monitorPsqlCommand} from '../exec-command.ts';
-import {fewNames} from '../few-names.ts';
-import {act, advice, inCase, joined, type Remedy} from '../remedy.ts';
-import {size} from '../size.ts';
+import {monitorPsqlCommand} from '../remedies/exec-command.ts';
+import {act, advice, inCase, joined, type Remedy} from '../remedies/remedy.ts';
 import {isOnMachine} from './access-comparison.ts';
 import {type AccessRule, matches, ruleText} from './access-rules.ts';
 import {inFiles, placeWords, type Server} from './flaw.ts';

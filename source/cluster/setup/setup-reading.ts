@@ -1,4 +1,4 @@
-import type {Sequence} from '../sequence.ts';
+import type {Sequence} from '../readings/sequence.ts';
 import type {AccessRule, Login} from './access-rules.ts';
 
 /** How the PostgreSQL of a container is set up, according to its files. The files count at its next start, whatever is in effect now. */

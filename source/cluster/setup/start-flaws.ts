@@ -1,5 +1,5 @@
-import {act, advice, inCase, type Remedy} from '../remedy.ts';
-import {size} from '../size.ts';
+import {size} from '../../text/size.ts';
+import {act, advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import type {AccessRule} from './access-rules.ts';
 import {targetParameters} from './compared-parameters.ts';
 import {disableLine, type Flaw, inFiles, nextValue, placeWords, type Server, setParameters} from './flaw.ts';

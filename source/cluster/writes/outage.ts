@@ -1,10 +1,10 @@
-import {demoteTimeout, secondsOfWaiting} from '../countdown.ts';
-import type {Group, GroupNode} from '../group.ts';
+import {demoteTimeout, secondsOfWaiting} from '../analysis/countdown.ts';
+import type {Group, GroupNode} from '../analysis/group.ts';
+import type {Situation} from '../analysis/situation.ts';
+import {reports} from '../analysis/tolerance.ts';
+import {hasStopped} from '../analysis/writable.ts';
 import type {ReplicationState} from '../replication-state.ts';
 import {latest} from '../sample.ts';
-import type {Situation} from '../situation.ts';
-import {reports} from '../tolerance.ts';
-import {hasStopped} from '../writable.ts';
 
 /** In these states a standby has left the old primary. */
 const leftStates: readonly ReplicationState[] = ['report_lsn', 'fast_forward', 'prepare_promotion', 'stop_replication'];

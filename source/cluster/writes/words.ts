@@ -1,5 +1,5 @@
+import {duration} from '../../text/duration.ts';
 import type {Verdict} from '../assessment.ts';
-import {duration} from '../duration.ts';
 
 /** Whether the application can write, for the first line. */
 export function writesWords({writable}: Pick<Verdict, 'writable'>): string {

@@ -1,14 +1,14 @@
-import {environmentKind} from '../../cluster/environment-word.ts';
+import {environmentKind} from '../../cluster/environment.ts';
 import type {Problem} from '../../cluster/problem.ts';
 import {good} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, Configuration} from '../../config/configuration.ts';
 import {type LoadOptions, loadConfiguration} from '../../config/load-configuration.ts';
 import {type Selection, selectCluster} from '../../config/select-cluster.ts';
 import {safeLine} from '../../text/safe-line.ts';
-import {kindsWithKeys} from '../cluster-kinds.ts';
-import type {CommandIo} from '../command-io.ts';
-import {configurationStatus, unreachableStatus} from '../exit-status.ts';
-import {hasChangingNames, withPresentNames} from '../present-containers.ts';
+import {configurationStatus, unreachableStatus} from '../command-line/exit-status.ts';
+import {kindsWithKeys} from '../console/cluster-kinds.ts';
+import type {CommandIo} from '../io/command-io.ts';
+import {hasChangingNames, withPresentNames} from '../target/present-containers.ts';
 import type {ConnectionEdges} from './connection-edges.ts';
 import {type Trial, tryConnections} from './try-connections.ts';
 

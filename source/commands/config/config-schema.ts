@@ -1,5 +1,5 @@
-import {configurationSchemaText} from '../../config/configuration-schema.ts';
-import type {CommandIo} from '../command-io.ts';
+import {configurationSchemaText} from '../../config/schema/configuration-schema.ts';
+import type {CommandIo} from '../io/command-io.ts';
 
 /** `pgaf config schema`: the JSON Schema of the configuration file, for editors, on standard output. */
 export function configSchema(io: Pick<CommandIo, 'stdout'>): Promise<number> {

@@ -1,6 +1,6 @@
 import {containerOwner} from '../../docker/container-owner.ts';
 import {dockerExec} from '../../docker/docker.ts';
-import {parseConnectionString} from '../../monitor/connection-string.ts';
+import {parseConnectionString} from '../../monitor/connection/connection-string.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 
 /**

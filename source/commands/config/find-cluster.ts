@@ -1,4 +1,4 @@
-import {isNode} from '../../cluster/match-nodes.ts';
+import {isNode} from '../../cluster/analysis/match-nodes.ts';
 import type {MonitorNode, NodeIdentity} from '../../cluster/snapshot.ts';
 import type {FoundContainer, FoundHost} from './found-host.ts';
 import {hasDomain} from './portable-address.ts';

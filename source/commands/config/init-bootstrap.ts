@@ -1,11 +1,11 @@
 import {isIP} from 'node:net';
 import {ownImages} from '../../bootstrap/files/own-image.ts';
-import {isLoopback} from '../../bootstrap/survey/peers.ts';
-import {hostPath} from '../../config/bootstrap-schema.ts';
+import {isLoopback} from '../../bootstrap/survey/host/peers.ts';
 import {type BootstrapSettings, defaultBootstrap} from '../../config/configuration.ts';
-import {hostNamePattern} from '../../config/configuration-schema.ts';
 import type {BootstrapDraft} from '../../config/configuration-text.ts';
-import {isPlainName} from '../../config/plain-name.ts';
+import {hostPath} from '../../config/schema/bootstrap-schema.ts';
+import {hostNamePattern} from '../../config/schema/configuration-schema.ts';
+import {isPlainName} from '../../config/schema/plain-name.ts';
 import type {ChosenMonitor, FoundHost} from './found-host.ts';
 import {whatTheMonitorIs} from './init-monitor.ts';
 import {usualHosts} from './propose-host.ts';

@@ -1,4 +1,4 @@
-import {hostNamePattern} from '../../config/configuration-schema.ts';
+import {hostNamePattern} from '../../config/schema/configuration-schema.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import type {ConnectionEdges} from './connection-edges.ts';
 import {lacksMonitor, missingNodes} from './find-cluster.ts';

@@ -1,5 +1,5 @@
 import type {MonitorNode} from '../../cluster/snapshot.ts';
-import {containerNamePattern} from '../../config/configuration-schema.ts';
+import {containerNamePattern} from '../../config/schema/configuration-schema.ts';
 import {has, isAt, isOfCluster, registeredNodes, rowOf} from './find-cluster.ts';
 import {type ChosenContainer, type FoundContainer, type FoundHost, mayHaveMore} from './found-host.ts';
 import type {Questions} from './questions.ts';

@@ -1,6 +1,6 @@
-import {hostFactsScript, parseHostFacts} from '../../bootstrap/survey/facts.ts';
-import {surveyPeers} from '../../bootstrap/survey/peers.ts';
-import type {Run} from '../../bootstrap/survey/run-on-host.ts';
+import {hostFactsScript, parseHostFacts} from '../../bootstrap/survey/host/facts.ts';
+import {surveyPeers} from '../../bootstrap/survey/host/peers.ts';
+import type {Run} from '../../bootstrap/survey/host/run-on-host.ts';
 import type {Problem} from '../../cluster/problem.ts';
 import type {Container, NodeIdentity} from '../../cluster/snapshot.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';

@@ -1,6 +1,6 @@
 import {isIP} from 'node:net';
 import {good, type Outcome} from '../../cluster/problem.ts';
-import type {GivenHost} from '../../config/resolve-host.ts';
+import type {GivenHost} from '../../config/ssh-config/resolve-host.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
 import type {Given} from './found-host.ts';
 

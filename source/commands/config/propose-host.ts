@@ -1,5 +1,5 @@
-import {isLoopback} from '../../bootstrap/survey/peers.ts';
-import {hostNamePattern} from '../../config/configuration-schema.ts';
+import {isLoopback} from '../../bootstrap/survey/host/peers.ts';
+import {hostNamePattern} from '../../config/schema/configuration-schema.ts';
 import {isAt, isSameName, lacksMonitor, missingNodes} from './find-cluster.ts';
 import type {FoundHost} from './found-host.ts';
 import type {NameResolution} from './portable-address.ts';

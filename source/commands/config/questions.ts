@@ -1,4 +1,4 @@
-import type {Dialog} from '../dialog.ts';
+import type {Dialog} from '../io/dialog.ts';
 
 /** The person ended the dialog (ctrl-C, ctrl-D, hang-up): nothing more is asked. */
 export class DialogEnded extends Error {}

@@ -1,6 +1,6 @@
 import {good, type Outcome, type Problem, type ProblemKind} from '../../cluster/problem.ts';
-import {hostNamePattern} from '../../config/configuration-schema.ts';
-import {parseHop} from '../../config/jump-chain.ts';
+import {hostNamePattern} from '../../config/schema/configuration-schema.ts';
+import {parseHop} from '../../config/ssh-config/jump-chain.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
 import {safeLine} from '../../text/safe-line.ts';

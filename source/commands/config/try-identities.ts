@@ -1,4 +1,4 @@
-import {isNode} from '../../cluster/match-nodes.ts';
+import {isNode} from '../../cluster/analysis/match-nodes.ts';
 import {bad, type Outcome} from '../../cluster/problem.ts';
 import type {MonitorNode, MonitorReading, NodeIdentity} from '../../cluster/snapshot.ts';
 import type {Trial} from './try-connections.ts';

@@ -4,7 +4,7 @@ import path from 'node:path';
 import {errorText, good, type Outcome} from '../../cluster/problem.ts';
 import {personalConfiguration} from '../../config/find-configuration.ts';
 import type {LoadOptions} from '../../config/load-configuration.ts';
-import {parseConfiguration} from '../../config/parse-configuration.ts';
+import {parseConfiguration} from '../../config/parsing/parse-configuration.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import type {Questions} from './questions.ts';
 

@@ -1,5 +1,5 @@
 import type {ActionKind} from '../../actions/action.ts';
-import type {Binding} from '../binding.ts';
+import type {Binding} from '../keys/binding.ts';
 
 const onLog = {screens: ['log'], group: 'look'} as const;
 

@@ -1,10 +1,10 @@
 import {setImmediate as nextTurn} from 'node:timers/promises';
-import {EntryRing} from '../../logs/entry-ring.ts';
-import {ErrorHistory} from '../../logs/error-history.ts';
-import {EventCopies} from '../../logs/event-copies.ts';
+import {EntryRing} from '../../logs/buffer/entry-ring.ts';
+import {ErrorHistory} from '../../logs/buffer/error-history.ts';
+import {EventCopies} from '../../logs/buffer/event-copies.ts';
+import {LogView} from '../../logs/buffer/log-view.ts';
+import type {OverflowFile} from '../../logs/buffer/overflow-file.ts';
 import type {KeptEntry, LogEntry} from '../../logs/log-entry.ts';
-import {LogView} from '../../logs/log-view.ts';
-import type {OverflowFile} from '../../logs/overflow-file.ts';
 import {stateChange} from '../../logs/short-message.ts';
 import {LogPlace} from './log-place.ts';
 

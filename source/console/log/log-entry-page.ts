@@ -1,5 +1,5 @@
 import type {LogEntry} from '../../logs/log-entry.ts';
-import {statesOfEvent} from '../../logs/monitor-entry.ts';
+import {statesOfEvent} from '../../logs/sources/monitor-entry.ts';
 
 const writers: Readonly<Record<LogEntry['component'], string>> = {
   postgres: 'PostgreSQL',

@@ -1,10 +1,10 @@
-import type {EdgeClock} from '../../cluster/back-off.ts';
 import type {Problem} from '../../cluster/problem.ts';
-import {dockerLogInput, postgresLogInput} from '../../logs/container-inputs.ts';
-import {dockerEventsInput} from '../../logs/docker-events.ts';
 import type {LogEntry} from '../../logs/log-entry.ts';
 import type {LogInput} from '../../logs/log-input.ts';
 import {printLogs} from '../../logs/print-logs.ts';
+import {dockerLogInput, postgresLogInput} from '../../logs/sources/container-inputs.ts';
+import {dockerEventsInput} from '../../logs/sources/docker-events.ts';
+import type {EdgeClock} from '../../scheduling/back-off.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {ContinuedLog} from './continued-log.ts';
 import type {LogPane} from './log-pane.ts';

@@ -1,8 +1,8 @@
 import {setImmediate as nextTurn} from 'node:timers/promises';
-import type {EdgeClock} from '../../cluster/back-off.ts';
+import {OverflowFile} from '../../logs/buffer/overflow-file.ts';
 import type {KeptEntry, LogEntry} from '../../logs/log-entry.ts';
-import {OverflowFile} from '../../logs/overflow-file.ts';
 import {printLogs} from '../../logs/print-logs.ts';
+import type {EdgeClock} from '../../scheduling/back-off.ts';
 import {LogContent} from './log-content.ts';
 import {containerLogs, type LogBegin, type LogContainer} from './log-feed.ts';
 import type {LogPane} from './log-pane.ts';

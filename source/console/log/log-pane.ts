@@ -1,12 +1,12 @@
 import type {KeptEntry, LogEntry} from '../../logs/log-entry.ts';
 import {LogContent} from './log-content.ts';
 import {LogFilters} from './log-filters.ts';
-import {FurtherLook} from './log-further.ts';
-import {LogLook} from './log-look.ts';
 import {LogMarks} from './log-marks.ts';
 import {nearby} from './log-place.ts';
+import {FurtherLook} from './log-scan.ts';
 import {LogSearch} from './log-search.ts';
 import type {LogPaneState, LogTime} from './log-state.ts';
+import {LogLook} from './log-style.ts';
 import {type LogPiece, type LogSubject, LogTexts} from './log-texts.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type {LogView} from '../../logs/log-view.ts';
+import type {LogView} from '../../logs/buffer/log-view.ts';
 
 /** The number of entries around the shown place that are filtered before a key is answered. A window has fewer. */
 export const nearby = 1000;

@@ -4,7 +4,7 @@ import {bad, good} from '../../cluster/problem.ts';
 import type {HostConfiguration} from '../../config/configuration.ts';
 import {containerNames} from '../../session/find-container.ts';
 import {momentOf} from '../../text/moment.ts';
-import type {PromptCommand} from '../prompt.ts';
+import type {PromptCommand} from '../prompt/prompt.ts';
 import {logCommandHelp} from './log-command-help.ts';
 import type {LogPane} from './log-pane.ts';
 import {saveLog} from './log-save.ts';

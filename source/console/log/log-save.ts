@@ -1,7 +1,7 @@
 import {open} from 'node:fs/promises';
 import {homedir} from 'node:os';
 import {bad, errorText, good} from '../../cluster/problem.ts';
-import type {PromptAnswer} from '../prompt.ts';
+import type {PromptAnswer} from '../prompt/prompt.ts';
 import type {LogPiece} from './log-texts.ts';
 
 /** Writes a log into a new file that only its owner can read; nothing is overwritten. `tell` hears how much of it is written, in per cent. */

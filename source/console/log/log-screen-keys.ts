@@ -1,7 +1,7 @@
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import type {ConsoleContext} from '../console-context.ts';
-import {keyOf} from '../key-of.ts';
-import {typeInto} from '../typing.ts';
+import {keyOf} from '../keys/key-of.ts';
+import {typeInto} from '../keys/typing.ts';
 import {logCommandOf} from './log-bindings.ts';
 import {entryPage} from './log-entry-page.ts';
 import type {LogPane} from './log-pane.ts';

@@ -1,12 +1,12 @@
+import {LogView} from '../../logs/buffer/log-view.ts';
 import {type LineFilter, parseFilter} from '../../logs/filter.ts';
 import {filterMistake} from '../../logs/filter-mistake.ts';
 import {isNoCopy, type KeptEntry} from '../../logs/log-entry.ts';
-import {LogView} from '../../logs/log-view.ts';
 import type {LogLevel} from '../../logs/severity.ts';
 import type {LogContent} from './log-content.ts';
 import {fits, type LogFilters} from './log-filters.ts';
-import {FurtherLook} from './log-further.ts';
 import {nearby} from './log-place.ts';
+import {FurtherLook} from './log-scan.ts';
 import {LogSeek, type SeekResult, type Sought} from './log-seek.ts';
 import type {LogPaneState} from './log-state.ts';
 

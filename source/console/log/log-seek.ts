@@ -1,6 +1,6 @@
 import type {EntryHint, EntryTest} from '../../logs/log-entry.ts';
 import type {LogContent} from './log-content.ts';
-import {turnMs} from './log-further.ts';
+import {turnMs} from './log-scan.ts';
 
 /** What n, N, E and W look for. */
 export type Sought = {test: EntryTest; hint: EntryHint | undefined};

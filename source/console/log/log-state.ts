@@ -1,4 +1,4 @@
-import type {ErrorCounts} from '../../logs/error-history.ts';
+import type {ErrorCounts} from '../../logs/buffer/error-history.ts';
 import type {FilterMistake} from '../../logs/filter-mistake.ts';
 import type {LogLevel} from '../../logs/severity.ts';
 

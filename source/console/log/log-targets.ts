@@ -1,6 +1,6 @@
+import {containerAt} from '../../cluster/analysis/evidence.ts';
 import type {NodeAssessment} from '../../cluster/assessment.ts';
-import {clusterClock} from '../../cluster/cluster-time.ts';
-import {containerAt} from '../../cluster/evidence.ts';
+import {clusterClock} from '../../cluster/cluster-clock.ts';
 import {good, type Outcome} from '../../cluster/problem.ts';
 import {current, type Sample} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';

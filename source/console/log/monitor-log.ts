@@ -1,8 +1,8 @@
-import {clusterClock} from '../../cluster/cluster-time.ts';
+import {clusterClock} from '../../cluster/cluster-clock.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {LogInput} from '../../logs/log-input.ts';
-import {entryOfEvent, monitorEntry} from '../../logs/monitor-entry.ts';
-import {withoutEvents} from '../../logs/monitor-events.ts';
+import {entryOfEvent, monitorEntry} from '../../logs/sources/monitor-entry.ts';
+import {withoutEvents} from '../../logs/sources/monitor-events.ts';
 import type {ConsoleStore} from '../store.ts';
 
 /** What the console hears from the monitor itself, as a log: its events, and what it says on its channel `log` and in no event. */

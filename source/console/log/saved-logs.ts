@@ -1,9 +1,9 @@
-import type {EdgeClock} from '../../cluster/back-off.ts';
+import {OverflowFile} from '../../logs/buffer/overflow-file.ts';
 import type {LogEntry} from '../../logs/log-entry.ts';
 import type {LogInput} from '../../logs/log-input.ts';
-import {OverflowFile} from '../../logs/overflow-file.ts';
 import {printLogs} from '../../logs/print-logs.ts';
 import type {LogLevel} from '../../logs/severity.ts';
+import type {EdgeClock} from '../../scheduling/back-off.ts';
 import {LogContent} from './log-content.ts';
 import type {LogFeed} from './log-feed.ts';
 import {LogPane} from './log-pane.ts';

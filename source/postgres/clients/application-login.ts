@@ -9,7 +9,7 @@ import {
   connectionValues,
   parseConnectionString,
   serversOf,
-} from '../../monitor/connection-string.ts';
+} from '../../monitor/connection/connection-string.ts';
 
 const attemptMs = 3000;
 

@@ -1,5 +1,5 @@
+import type {Sequence} from '../../cluster/readings/sequence.ts';
 import {latest, type Sample} from '../../cluster/sample.ts';
-import type {Sequence} from '../../cluster/sequence.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import {number, parseRow, text} from '../row.ts';
 

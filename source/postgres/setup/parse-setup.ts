@@ -1,5 +1,5 @@
 import {createPublicKey, X509Certificate} from 'node:crypto';
-import {maskLine} from '../../cluster/mask-passwords.ts';
+import {maskLine} from '../../cluster/secrets/mask-passwords.ts';
 import {type BadFile, fileFaults, type SetupReading} from '../../cluster/setup/setup-reading.ts';
 import {parseSequences} from '../clients/sequences.ts';
 import {parseRow} from '../row.ts';

@@ -1,4 +1,4 @@
-import {word} from '../../cluster/exec-command.ts';
+import {word} from '../../cluster/remedies/exec-command.ts';
 import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
 import {sequencesStatement} from '../clients/sequences.ts';
 import {asOwnerOnly} from '../owner-only.ts';

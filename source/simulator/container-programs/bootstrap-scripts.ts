@@ -1,12 +1,12 @@
 import {writeHbaScript} from '../../bootstrap/files/host-based-access.ts';
 import {encryptionScript} from '../../bootstrap/survey/encryption.ts';
-import {registrationScript} from '../../bootstrap/survey/facts.ts';
+import {registrationScript} from '../../bootstrap/survey/host/facts.ts';
+import {softwareScript} from '../../bootstrap/survey/image/software.ts';
 import {serverSurveyQuery} from '../../bootstrap/survey/server.ts';
-import {softwareScript} from '../../bootstrap/survey/software.ts';
-import {overlayPath} from '../model/container-files.ts';
-import {makeFolders, parentOf} from '../model/files.ts';
-import {dataDirectory} from '../model/places.ts';
-import type {ContainerPlace, SimulatedProcess} from '../model/program.ts';
+import {overlayPath} from '../model/machines/container-files.ts';
+import {makeFolders, parentOf} from '../model/machines/files.ts';
+import {dataDirectory} from '../model/machines/places.ts';
+import type {ContainerPlace, SimulatedProcess} from '../model/machines/program.ts';
 import type {World} from '../model/world.ts';
 import {outputOf} from '../shell/output.ts';
 import {readAll} from '../shell/read-all.ts';

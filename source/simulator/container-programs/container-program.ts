@@ -1,4 +1,4 @@
-import type {ContainerProgram} from '../model/program.ts';
+import type {ContainerProgram} from '../model/machines/program.ts';
 import {interruptible} from '../shell/interruptible.ts';
 import {createShell} from '../shell/shell.ts';
 import {interruptibleTools, tools} from '../shell/tools.ts';

@@ -1,4 +1,4 @@
-import {machineName} from '../model/container-files.ts';
+import {machineName} from '../model/machines/container-files.ts';
 import type {ShellPrompt} from '../shell/shell.ts';
 
 /** The prompt of bash in a container. */

@@ -1,4 +1,4 @@
-import type {ContainerPlace} from '../model/program.ts';
+import type {ContainerPlace} from '../model/machines/program.ts';
 import type {ContainerView, World} from '../model/world.ts';
 import {openMonitorSession} from '../monitor-server/monitor-session.ts';
 import {openNodeSession, serverGone} from './node-session.ts';

@@ -1,6 +1,6 @@
 import {answerMark, prepareStatement, statementName} from '../../postgres/reading-query.ts';
 import {seldomMark, seldomStatement} from '../../postgres/seldom-reading.ts';
-import type {ContainerPlace} from '../model/program.ts';
+import type {ContainerPlace} from '../model/machines/program.ts';
 import type {PostgresView} from '../model/world.ts';
 import {AdvisoryLocks} from '../sql/advisory-locks.ts';
 import {type Catalog, evaluateSelect, type FunctionResult} from '../sql/evaluate.ts';

@@ -1,5 +1,5 @@
 import {probeMark, readOnlyAnswer} from '../../postgres/probe-script.ts';
-import type {ContainerPlace, SimulatedProcess} from '../model/program.ts';
+import type {ContainerPlace, SimulatedProcess} from '../model/machines/program.ts';
 import {takeLines} from '../shell/input.ts';
 import {outputOf} from '../shell/output.ts';
 import {waitFor} from '../shell/wait.ts';

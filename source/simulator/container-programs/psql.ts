@@ -1,6 +1,6 @@
 import {spaceLine} from '../../docker/free-space.ts';
-import {spaceText} from '../model/disk-reading.ts';
-import type {ContainerPlace, SimulatedProcess} from '../model/program.ts';
+import {spaceText} from '../model/machines/disk-reading.ts';
+import type {ContainerPlace, SimulatedProcess} from '../model/machines/program.ts';
 import {createLineReader} from '../shell/input.ts';
 import {type Output, outputOf} from '../shell/output.ts';
 import {waitFor} from '../shell/wait.ts';

@@ -1,5 +1,5 @@
-import {monitorTarget, reachMark} from '../../triage/reach-script.ts';
-import type {ContainerPlace, SimulatedProcess} from '../model/program.ts';
+import {monitorTarget, reachMark} from '../../triage/sources/reach-script.ts';
+import type {ContainerPlace, SimulatedProcess} from '../model/machines/program.ts';
 import {outputOf} from '../shell/output.ts';
 import {waitFor} from '../shell/wait.ts';
 import {openServer} from './find-server.ts';

@@ -1,4 +1,4 @@
-import type {ContainerPlace} from '../model/program.ts';
+import type {ContainerPlace} from '../model/machines/program.ts';
 
 /** What a container's PostgreSQL is, as the files of its PGDATA tell. */
 export function roleWord({world, host, container}: ContainerPlace): string {

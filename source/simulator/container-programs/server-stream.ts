@@ -1,6 +1,6 @@
 import {duplexPair} from 'node:stream';
-import {streamMark} from '../../monitor/container-stream.ts';
-import type {ContainerPlace, SimulatedProcess} from '../model/program.ts';
+import {streamMark} from '../../monitor/connection/container-stream.ts';
+import type {ContainerPlace, SimulatedProcess} from '../model/machines/program.ts';
 import {serveMonitor} from '../monitor-server/serve-monitor.ts';
 import {outputOf} from '../shell/output.ts';
 

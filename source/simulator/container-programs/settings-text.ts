@@ -1,6 +1,6 @@
-import {autoctlFiles, containerFiles} from '../model/container-files.ts';
-import {dataDirectory} from '../model/places.ts';
-import type {ContainerPlace} from '../model/program.ts';
+import {autoctlFiles, containerFiles} from '../model/machines/container-files.ts';
+import {dataDirectory} from '../model/machines/places.ts';
+import type {ContainerPlace} from '../model/machines/program.ts';
 
 /** What the script of a report prints: the files with the settings of PostgreSQL and pg_autoctl. */
 export function settingsText(place: ContainerPlace): string {

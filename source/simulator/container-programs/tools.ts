@@ -1,5 +1,5 @@
-import {dataDirectory, userId} from '../model/places.ts';
-import type {ContainerPlace, ContainerProgram, SimulatedProcess} from '../model/program.ts';
+import {dataDirectory, userId} from '../model/machines/places.ts';
+import type {ContainerPlace, ContainerProgram, SimulatedProcess} from '../model/machines/program.ts';
 import {du} from '../shell/disk-tools.ts';
 import {outputOf, print} from '../shell/output.ts';
 import {openServer} from './find-server.ts';

@@ -1,4 +1,4 @@
-import {duration} from '../../cluster/duration.ts';
+import {duration} from '../../text/duration.ts';
 import type {Score} from './score.ts';
 
 /** The score of a drill beside the best that can be had, as lines of plain text. */

@@ -1,5 +1,5 @@
 import {Worker} from 'node:worker_threads';
-import type {ClusterTime} from '../../cluster/cluster-time.ts';
+import type {ClusterTime} from '../../cluster/cluster-clock.ts';
 import {bad, errorText, type Outcome} from '../../cluster/problem.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {demoConfiguration} from './demo-configuration.ts';

@@ -1,4 +1,4 @@
-import {duration} from '../../cluster/duration.ts';
+import {duration} from '../../text/duration.ts';
 import type {Truth} from '../model/truth.ts';
 
 /** The real state of the simulated cluster, for a person. */

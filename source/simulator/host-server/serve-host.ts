@@ -1,7 +1,7 @@
 import type {Socket} from 'node:net';
 import ssh2, {type AuthContext, type ParsedKey} from 'ssh2';
 import {createHost} from '../host-shell/host.ts';
-import type {ContainerPrograms} from '../model/program.ts';
+import type {ContainerPrograms} from '../model/machines/program.ts';
 import type {World} from '../model/world.ts';
 import {watchGate} from './gate.ts';
 import {Link} from './link.ts';

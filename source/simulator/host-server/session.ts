@@ -1,7 +1,7 @@
 import {PassThrough} from 'node:stream';
 import type {Connection, ServerChannel} from 'ssh2';
 import type {HostRequest} from '../host-shell/host.ts';
-import type {SimulatedProcess, SimulatedTerminal} from '../model/program.ts';
+import type {SimulatedProcess, SimulatedTerminal} from '../model/machines/program.ts';
 import {processOutput} from './process-output.ts';
 
 /** Runs what a session asks for; gives the exit status. It ends soon after the process's signal. */

@@ -1,11 +1,11 @@
 import {systemFolder} from '../../bootstrap/files/desired-cluster.ts';
 import {mountedPasswordsCommand} from '../../bootstrap/files/password-file.ts';
 import {writeCommand} from '../../bootstrap/files/write-file.ts';
-import {folderScript} from '../../bootstrap/survey/folder.ts';
-import {readScript} from '../../bootstrap/survey/read-host-file.ts';
+import {folderScript} from '../../bootstrap/survey/host/folder.ts';
+import {readScript} from '../../bootstrap/survey/host/read-host-file.ts';
 import {defaultBootstrap} from '../../config/configuration.ts';
-import {makeFolders} from '../model/files.ts';
-import type {SimulatedProcess} from '../model/program.ts';
+import {makeFolders} from '../model/machines/files.ts';
+import type {SimulatedProcess} from '../model/machines/program.ts';
 import {outputOf} from '../shell/output.ts';
 import {readAll} from '../shell/read-all.ts';
 import type {HostPlace} from './host-place.ts';

@@ -1,4 +1,4 @@
-import type {ContainerPrograms} from '../model/program.ts';
+import type {ContainerPrograms} from '../model/machines/program.ts';
 import type {World} from '../model/world.ts';
 
 /** A host of the world, as the programs on it see it. */

@@ -1,4 +1,4 @@
-import type {ContainerProgram, SimulatedProcess} from '../model/program.ts';
+import type {ContainerProgram, SimulatedProcess} from '../model/machines/program.ts';
 import {print} from '../shell/output.ts';
 
 /** The small programs that a host has in its own way: its users are not those of a container. */

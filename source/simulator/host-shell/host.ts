@@ -1,6 +1,6 @@
-import {playLoginShell} from '../../ssh/login-shell.ts';
-import type {Files} from '../model/files.ts';
-import type {ContainerPlace, ContainerProgram, ContainerPrograms, SimulatedProcess} from '../model/program.ts';
+import {playLoginShell} from '../../ssh/channels/login-shell.ts';
+import type {Files} from '../model/machines/files.ts';
+import type {ContainerPlace, ContainerProgram, ContainerPrograms, SimulatedProcess} from '../model/machines/program.ts';
 import {outputOf} from '../shell/output.ts';
 import {createShell, type ShellPrompt} from '../shell/shell.ts';
 import {tools} from '../shell/tools.ts';

@@ -2,9 +2,9 @@ import {Readable, Writable} from 'node:stream';
 import {identityMark, outsideIdentityScript} from '../../docker/node-identity.ts';
 import {provenScript, refusedMark, refusedStatus} from '../../docker/proven-command.ts';
 import {dockerLogScript} from '../../logs/scripts/docker-log.ts';
-import {partOfOutputScript} from '../../logs/stopped-files.ts';
+import {partOfOutputScript} from '../../logs/sources/stopped-files.ts';
 import {identityLine, identityOf} from '../model/identity.ts';
-import type {SimulatedProcess} from '../model/program.ts';
+import type {SimulatedProcess} from '../model/machines/program.ts';
 import type {World} from '../model/world.ts';
 import {nowhere, outputOf} from '../shell/output.ts';
 

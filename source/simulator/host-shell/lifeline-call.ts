@@ -1,6 +1,6 @@
 import {PassThrough, Readable} from 'node:stream';
-import {type LifelineInput, withLifeline, withSession} from '../../ssh/lifeline.ts';
-import type {SimulatedProcess} from '../model/program.ts';
+import {type LifelineInput, withLifeline, withSession} from '../../ssh/channels/lifeline.ts';
+import type {SimulatedProcess} from '../model/machines/program.ts';
 
 /** A command that the console wrapped, so that it ends with its session; `session`: its input is its own affair. */
 type LifelineCall = {argv: readonly string[]; input: LifelineInput | {kind: 'session'}};

@@ -1,9 +1,9 @@
 import {parseReplicationState} from '../../cluster/replication-state.ts';
 import type {Notification} from '../engine/happening.ts';
 import {type NodeRow, nodeText} from '../monitor-functions/tables.ts';
+import {insidePids} from './keeper/service-lines.ts';
 import {log} from './log-lines.ts';
-import {routeBetween} from './network.ts';
-import {insidePids} from './service-lines.ts';
+import {routeBetween} from './machines/network.ts';
 import type {DataNode, Simulation} from './simulation.ts';
 
 /** Writes what the monitor says into the logs of those who listen to it: its own listener, and the keepers of the same group. */

@@ -1,7 +1,7 @@
 import {said} from '../monitor-functions/election.ts';
 import {type NodeRow, nodeText} from '../monitor-functions/tables.ts';
-import {routeBetween} from './network.ts';
-import {whenThawed} from './pause.ts';
+import {routeBetween} from './machines/network.ts';
+import {whenThawed} from './machines/pause.ts';
 import type {DataNode, Simulation} from './simulation.ts';
 
 /** What a machine's neighbours take to say that it does not answer. */

@@ -1,7 +1,7 @@
 import {standbyNamesOf} from '../monitor-functions/find-nodes.ts';
 import {beginRound} from './health-checks.ts';
+import {insidePids, listeningLines, servingLines, startLines} from './keeper/service-lines.ts';
 import {log} from './log-lines.ts';
-import {insidePids, listeningLines, servingLines, startLines} from './service-lines.ts';
 import type {Simulation} from './simulation.ts';
 
 /** The monitor's container runs: its Postgres takes connections a second or so later, its health checks begin then. */

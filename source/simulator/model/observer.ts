@@ -1,12 +1,13 @@
-import {withRhythm} from '../../cluster/answer-rhythm.ts';
-import {withCommitStall} from '../../cluster/commit-stall.ts';
-import {complaintsIn} from '../../cluster/complaints.ts';
-import {withTrend} from '../../cluster/disk-trend.ts';
+import {synchronousStandbyNames} from '../../cluster/analysis/standby-names.ts';
 import {parseLsn} from '../../cluster/lsn.ts';
 import type {Problem} from '../../cluster/problem.ts';
+import {withCommitStall} from '../../cluster/readings/commit-stall.ts';
+import {withTrend} from '../../cluster/readings/disk-trend.ts';
+import {complaintsIn} from '../../cluster/readings/log-errors.ts';
+import {withRhythm} from '../../cluster/readings/poll-interval.ts';
+import {withSlotTrends} from '../../cluster/readings/slot-trend.ts';
 import {current, failed, latest, type Sample} from '../../cluster/sample.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
-import {withSlotTrends} from '../../cluster/slot-trend.ts';
 import type {
   ClusterEvent,
   Container,
@@ -18,12 +19,11 @@ import type {
   PostgresReading,
   Snapshot,
 } from '../../cluster/snapshot.ts';
-import {synchronousStandbyNames} from '../../cluster/standby-names.ts';
 import {isInLoop} from '../../docker/restart-loop.ts';
 import {parseSetup} from '../../postgres/setup/parse-setup.ts';
 import {type EventRow, lsnText, type NodeRow} from '../monitor-functions/tables.ts';
-import {diskReading} from './disk-reading.ts';
 import {identityOf} from './identity.ts';
+import {diskReading} from './machines/disk-reading.ts';
 import {setupText} from './setup-text.ts';
 import {type ContainerView, type HostView, outside, type World} from './world.ts';
 

@@ -1,16 +1,16 @@
 import {standbyNamesOf} from '../monitor-functions/find-nodes.ts';
 import {type NodeRow, nodeText} from '../monitor-functions/tables.ts';
-import {exitContainer} from './container.ts';
-import {givePast} from './give-past.ts';
 import {beginRound} from './health-checks.ts';
-import {writeComposeFile} from './host-files.ts';
-import {resumeLoop} from './keeper.ts';
+import {givePast} from './initial-history.ts';
+import {resumeLoop} from './keeper/keeper.ts';
+import {insidePids} from './keeper/service-lines.ts';
+import {exitContainer} from './machines/container.ts';
+import {writeComposeFile} from './machines/host-files.ts';
+import {newContainer, newNode} from './machines/new-container.ts';
 import {writesPossible} from './measure-truth.ts';
-import {newContainer, newNode} from './new-container.ts';
-import {setStandbyNames} from './postgres.ts';
-import {insidePids} from './service-lines.ts';
+import {setStandbyNames} from './postgres/postgres.ts';
+import {connectStream} from './postgres/streaming.ts';
 import type {ContainerState, DataNode, Host, Simulation} from './simulation.ts';
-import {connectStream} from './streaming.ts';
 
 /** A cluster that has run for more than a day, so that its first times of day are not those of now: the first node of every group is its primary. */
 const ranFor = 100_000_000;

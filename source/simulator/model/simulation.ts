@@ -2,7 +2,7 @@ import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {Container} from '../../cluster/snapshot.ts';
 import type {Engine, Timer} from '../engine/engine.ts';
 import type {Database} from '../monitor-functions/database.ts';
-import type {Files} from './files.ts';
+import type {Files} from './machines/files.ts';
 
 /** Everything that the modules of the world share: the machines, the monitor's database and the nodes, as they are now. */
 export type Simulation = {

@@ -1,9 +1,9 @@
 import {gatePath} from '../../docker/container-inspection.ts';
 import {callFunction} from '../monitor-functions/functions.ts';
-import {autoctlFiles} from './container-files.ts';
-import {diskUsed} from './disk.ts';
+import {autoctlFiles} from './machines/container-files.ts';
+import {diskUsed} from './machines/disk.ts';
+import {homeDirectory} from './machines/places.ts';
 import {askStandbyNames} from './monitor.ts';
-import {homeDirectory} from './places.ts';
 import type {ContainerState, DataNode, Host, Monitor, Simulation} from './simulation.ts';
 import type {ContainerView, HostView, KeeperView, World} from './world.ts';
 

@@ -1,17 +1,17 @@
-import {exitContainer, killContainer, nodeOf, startContainer, stopContainer} from './container.ts';
-import {overlayPath} from './container-files.ts';
-import {diskUsed, isDiskFull} from './disk.ts';
 import {flapHealth} from './health-checks.ts';
-import {writeComposeFile} from './host-files.ts';
-import {announce, powerOff, powerOn, settleAll} from './host-power.ts';
-import {endLoop} from './keeper.ts';
+import {endLoop} from './keeper/keeper.ts';
+import {startNode} from './keeper/node-start.ts';
+import {takePidfile} from './keeper/pidfile.ts';
 import {writeLine} from './log-lines.ts';
-import {pairOf} from './network.ts';
-import {startNode} from './node-start.ts';
-import {takePidfile} from './pidfile.ts';
-import {crashPostgres} from './postgres.ts';
+import {exitContainer, killContainer, nodeOf, startContainer, stopContainer} from './machines/container.ts';
+import {overlayPath} from './machines/container-files.ts';
+import {diskUsed, isDiskFull} from './machines/disk.ts';
+import {writeComposeFile} from './machines/host-files.ts';
+import {announce, powerOff, powerOn, settleAll} from './machines/host-power.ts';
+import {pairOf} from './machines/network.ts';
+import {crashPostgres} from './postgres/postgres.ts';
+import {reviewStreams} from './postgres/streaming.ts';
 import type {ContainerState, DataNode, Host, Simulation} from './simulation.ts';
-import {reviewStreams} from './streaming.ts';
 import type {Faults} from './world.ts';
 
 /** The part of a disk that is in use when nothing is wrong. */

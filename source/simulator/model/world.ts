@@ -3,7 +3,7 @@ import type {Container, PostgresReading, ReplicationSlot} from '../../cluster/sn
 import type {DockerEvent, Happening} from '../engine/happening.ts';
 import type {Answer, MonitorCall} from '../monitor-functions/answer.ts';
 import type {EventRow, FormationRow, NodeRow} from '../monitor-functions/tables.ts';
-import type {Files} from './files.ts';
+import type {Files} from './machines/files.ts';
 import type {ServerCatalog} from './simulation.ts';
 import type {Truth} from './truth.ts';
 

@@ -1,5 +1,5 @@
+import {synchronousStandbyNames} from '../../cluster/analysis/standby-names.ts';
 import {canTakeWrites} from '../../cluster/replication-state.ts';
-import {synchronousStandbyNames} from '../../cluster/standby-names.ts';
 import type {Database} from './database.ts';
 import {belongsToPrimary, isBeingDemoted, isDemoted, isParticipatingInPromotion} from './node-predicates.ts';
 import type {NodeRow} from './tables.ts';

@@ -1,7 +1,7 @@
-import {diskKilobytes, folderKilobytes} from '../model/disk-reading.ts';
-import {absolutePath} from '../model/files.ts';
-import {homeDirectory as volume} from '../model/places.ts';
-import type {ContainerPlace, SimulatedProcess} from '../model/program.ts';
+import {diskKilobytes, folderKilobytes} from '../model/machines/disk-reading.ts';
+import {absolutePath} from '../model/machines/files.ts';
+import {homeDirectory as volume} from '../model/machines/places.ts';
+import type {ContainerPlace, SimulatedProcess} from '../model/machines/program.ts';
 import {outputOf} from './output.ts';
 
 /** `df` with -h, -k and -P: of all filesystems, or of those that the paths are on. */

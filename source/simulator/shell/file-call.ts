@@ -1,7 +1,7 @@
-import {filesOf} from '../model/container-files.ts';
-import {absolutePath, type Files} from '../model/files.ts';
-import {homeDirectory} from '../model/places.ts';
-import type {ContainerProgram, SimulatedProcess} from '../model/program.ts';
+import {filesOf} from '../model/machines/container-files.ts';
+import {absolutePath, type Files} from '../model/machines/files.ts';
+import {homeDirectory} from '../model/machines/places.ts';
+import type {ContainerProgram, SimulatedProcess} from '../model/machines/program.ts';
 import {outputOf} from './output.ts';
 
 /** A program that works on the files of its host or container. */

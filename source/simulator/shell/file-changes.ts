@@ -1,5 +1,5 @@
-import {baseName} from '../model/files.ts';
-import type {ContainerProgram} from '../model/program.ts';
+import {baseName} from '../model/machines/files.ts';
+import type {ContainerProgram} from '../model/machines/program.ts';
 import {each, type FileCall, fileTool} from './file-call.ts';
 
 /** Programs that change files, as those of coreutils do. */

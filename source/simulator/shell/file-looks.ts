@@ -1,7 +1,7 @@
 import {createHash} from 'node:crypto';
-import {type FileEntry, sizeOf} from '../model/files.ts';
-import {userId} from '../model/places.ts';
-import type {ContainerProgram, SimulatedProcess} from '../model/program.ts';
+import {type FileEntry, sizeOf} from '../model/machines/files.ts';
+import {userId} from '../model/machines/places.ts';
+import type {ContainerProgram, SimulatedProcess} from '../model/machines/program.ts';
 import {each, type FileCall, fileTool, printed} from './file-call.ts';
 import {takeLines} from './input.ts';
 import {outputOf} from './output.ts';

@@ -1,4 +1,4 @@
-import type {ContainerProgram} from '../model/program.ts';
+import type {ContainerProgram} from '../model/machines/program.ts';
 import {giveBack} from './input.ts';
 
 /** On a terminal, Ctrl-C ends a program that reads no keys itself, with the exit status of an interrupt. */

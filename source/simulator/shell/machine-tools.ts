@@ -1,7 +1,7 @@
-import {machineName} from '../model/container-files.ts';
-import {hostTime} from '../model/host-clock.ts';
-import {homeDirectory} from '../model/places.ts';
-import type {ContainerPlace, ContainerProgram, SimulatedProcess} from '../model/program.ts';
+import {machineName} from '../model/machines/container-files.ts';
+import {hostTime} from '../model/machines/host-clock.ts';
+import {homeDirectory} from '../model/machines/places.ts';
+import type {ContainerPlace, ContainerProgram, SimulatedProcess} from '../model/machines/program.ts';
 import {outputOf, print} from './output.ts';
 import {waitFor} from './wait.ts';
 

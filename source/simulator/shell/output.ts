@@ -1,5 +1,5 @@
 import {Writable} from 'node:stream';
-import type {ContainerPlace, ContainerProgram, SimulatedProcess} from '../model/program.ts';
+import type {ContainerPlace, ContainerProgram, SimulatedProcess} from '../model/machines/program.ts';
 
 /** Prints text of a program; with a terminal every line feed goes with a carriage return, as the terminal driver does it. */
 export type Output = {out(text: string): Promise<void>; error(text: string): Promise<void>};

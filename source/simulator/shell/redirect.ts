@@ -1,7 +1,7 @@
 import {Readable, Writable} from 'node:stream';
-import {filesOf} from '../model/container-files.ts';
-import {absolutePath, type FileComplaint, type Files} from '../model/files.ts';
-import type {ContainerPlace, SimulatedProcess} from '../model/program.ts';
+import {filesOf} from '../model/machines/container-files.ts';
+import {absolutePath, type FileComplaint, type Files} from '../model/machines/files.ts';
+import type {ContainerPlace, SimulatedProcess} from '../model/machines/program.ts';
 import {nowhere} from './output.ts';
 import type {Redirection, ShellCommand} from './shell-words.ts';
 

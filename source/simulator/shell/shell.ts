@@ -1,8 +1,8 @@
 import {PassThrough, Readable, Writable} from 'node:stream';
-import {filesOf} from '../model/container-files.ts';
-import {absolutePath} from '../model/files.ts';
-import {homeDirectory} from '../model/places.ts';
-import type {ContainerPlace, ContainerPrograms, SimulatedProcess} from '../model/program.ts';
+import {filesOf} from '../model/machines/container-files.ts';
+import {absolutePath} from '../model/machines/files.ts';
+import {homeDirectory} from '../model/machines/places.ts';
+import type {ContainerPlace, ContainerPrograms, SimulatedProcess} from '../model/machines/program.ts';
 import {createLineReader} from './input.ts';
 import {outputOf, terminalBytes} from './output.ts';
 import {redirected} from './redirect.ts';

@@ -1,4 +1,4 @@
-import type {ContainerProgram} from '../model/program.ts';
+import type {ContainerProgram} from '../model/machines/program.ts';
 import {type FileCall, fileTool, printed} from './file-call.ts';
 import {takeLines} from './input.ts';
 import {outputOf} from './output.ts';

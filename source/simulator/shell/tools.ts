@@ -1,5 +1,5 @@
-import {baseName, parentOf} from '../model/files.ts';
-import type {ContainerProgram} from '../model/program.ts';
+import {baseName, parentOf} from '../model/machines/files.ts';
+import type {ContainerProgram} from '../model/machines/program.ts';
 import {df} from './disk-tools.ts';
 import {fileChanges} from './file-changes.ts';
 import {fileLooks} from './file-looks.ts';

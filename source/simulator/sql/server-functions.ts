@@ -1,4 +1,4 @@
-import {hostTime} from '../model/host-clock.ts';
+import {hostTime} from '../model/machines/host-clock.ts';
 import type {World} from '../model/world.ts';
 import type {AdvisoryLocks, LockOwner} from './advisory-locks.ts';
 import type {FunctionResult, Given} from './evaluate.ts';

@@ -1,13 +1,13 @@
 import type {Assessment} from '../../cluster/assessment.ts';
-import {exactDuration} from '../../cluster/duration.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {maskEntry} from '../../logs/log-entry.ts';
+import {exactDuration} from '../../text/duration.ts';
 import {safeLine} from '../../text/safe-line.ts';
-import {waitLines} from '../commit-story.ts';
-import type {Failover} from '../failover-reason.ts';
-import type {NamedEntry} from '../log-story.ts';
 import {reachLines} from '../reach.ts';
-import type {Past} from '../read-past.ts';
+import type {Past} from '../sources/read-past.ts';
+import {waitLines} from '../story/commit-story.ts';
+import type {Failover} from '../story/failover-reason.ts';
+import type {NamedEntry} from '../story/log-story.ts';
 import {clockTime, dayTime, gapLength} from '../time-text.ts';
 import {storyText} from '../triage-text.ts';
 import type {Witness} from '../witnesses.ts';

@@ -1,8 +1,8 @@
-import type {AuditEntry} from '../../actions/audit-entries.ts';
-import type {Failover} from '../failover-reason.ts';
-import type {Story} from '../story.ts';
-import type {StoryLine} from '../story-line.ts';
-import type {WriteGap} from '../write-gaps.ts';
+import type {AuditEntry} from '../../audit/audit-entries.ts';
+import type {Failover} from '../story/failover-reason.ts';
+import type {Story} from '../story/story.ts';
+import type {StoryLine} from '../story/story-line.ts';
+import type {WriteGap} from '../story/write-gaps.ts';
 
 /** What happened at one time. Times are milliseconds since 1970; `until` is null while it lasts. */
 export type Occurrence = {from: number; until: number | null; isPlanned: boolean} & (

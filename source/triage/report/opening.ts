@@ -1,5 +1,5 @@
-import type {Past} from '../read-past.ts';
-import type {StoryLine} from '../story-line.ts';
+import type {Past} from '../sources/read-past.ts';
+import type {StoryLine} from '../story/story-line.ts';
 import {dayTime, gapLength} from '../time-text.ts';
 import type {Incident, Occurrence} from './incidents.ts';
 

@@ -1,4 +1,4 @@
-import {mask, maskAndTell} from '../../cluster/mask-passwords.ts';
+import {mask, maskAndTell} from '../../cluster/secrets/mask-passwords.ts';
 import {escapeMarkdown} from './markdown.ts';
 
 export type TextFile = {path: string; text: string};

@@ -1,8 +1,8 @@
 import {gzipSync} from 'node:zlib';
 import {tar} from '../../install/tar.ts';
 import {possibleActions} from '../possible-actions.ts';
-import {eventFiles, type HostFiles} from '../read-files.ts';
-import {encodeSight} from '../recording.ts';
+import {encodeSight} from '../recording/recording.ts';
+import {eventFiles, type HostFiles} from '../sources/read-files.ts';
 import {triageDocument} from '../triage-document.ts';
 import {incidentReport, type ReportFacts, secretsWarning} from './incident-report.ts';
 import {redact, type TextFile} from './redact.ts';

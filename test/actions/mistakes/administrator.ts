@@ -1,10 +1,10 @@
 import {actionKind} from '../../../source/actions/registry.ts';
 import type {Finding} from '../../../source/cluster/assessment.ts';
-import type {FindingCode} from '../../../source/cluster/finding-code.ts';
-import {connectTo} from '../../lab/application-client.ts';
+import type {FindingCode} from '../../../source/cluster/codes/finding-code.ts';
+import {connectTo} from '../../lab/clients/application-client.ts';
+import {primaryOf} from '../../lab/clients/witness.ts';
 import type {Lab, LabServer} from '../../lab/lab.ts';
 import {waitUntil} from '../../lab/wait.ts';
-import {primaryOf} from '../../lab/witness.ts';
 import {type Operator, outcomeOf} from '../operator.ts';
 
 /** Runs lines of a shell in PGDATA of a node. `sql` runs a statement there. */

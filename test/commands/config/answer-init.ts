@@ -1,8 +1,8 @@
 import {PassThrough} from 'node:stream';
 import {bad, good} from '../../../source/cluster/problem.ts';
-import {askThrough} from '../../../source/commands/ask-on-terminal.ts';
 import {configInit, type InitEnvironment} from '../../../source/commands/config/config-init.ts';
-import {openDialog} from '../../../source/commands/dialog.ts';
+import {askThrough} from '../../../source/commands/io/ask-on-terminal.ts';
+import {openDialog} from '../../../source/commands/io/dialog.ts';
 import type {Ask} from '../../../source/ssh/ask.ts';
 import {type FakeHost, fakeEdges, hostSettings} from './fake-edges.ts';
 

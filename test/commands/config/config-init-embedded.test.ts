@@ -4,7 +4,7 @@ import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {connectionEdges} from '../../../source/commands/config/connection-edges.ts';
 import {loadConfiguration, optionsReader} from '../../../source/config/load-configuration.ts';
-import {resolveHost} from '../../../source/config/resolve-host.ts';
+import {resolveHost} from '../../../source/config/ssh-config/resolve-host.ts';
 import {askNobody} from '../../../source/ssh/ask.ts';
 import {startEmbedded} from '../../simulator/embedded/start-embedded.ts';
 import {answerInit, placesIn} from './answer-init.ts';

@@ -2,7 +2,7 @@ import {mkdtempSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:f
 import os from 'node:os';
 import path from 'node:path';
 import {afterEach, beforeEach} from 'vitest';
-import {parseConfiguration} from '../../../source/config/parse-configuration.ts';
+import {parseConfiguration} from '../../../source/config/parsing/parse-configuration.ts';
 import {type Answers, answerInit, type Surroundings} from './answer-init.ts';
 import {container, type FakeHost} from './fake-edges.ts';
 

@@ -1,10 +1,10 @@
 import {spawn} from 'node:child_process';
 import {createInterface} from 'node:readline';
 import {fileURLToPath} from 'node:url';
+import {connectionString} from '../clients/load.ts';
 import {plainEnvironment} from '../command.ts';
 import {planOf} from '../lab.ts';
-import {connectionString} from '../load.ts';
-import {marks} from '../processes.ts';
+import {marks} from '../machines/processes.ts';
 
 /** An application that writes a row every 200 ms. */
 type Application = {

@@ -1,12 +1,12 @@
 import {execFile} from 'node:child_process';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {promisify} from 'node:util';
-import {refusedStatus} from '../../../source/commands/exit-status.ts';
+import {refusedStatus} from '../../../source/commands/command-line/exit-status.ts';
+import {primaryOf} from '../clients/witness.ts';
 import {plainEnvironment} from '../command.ts';
+import {movePrimary} from '../faults/move-primary.ts';
 import type {Lab} from '../lab.ts';
-import {movePrimary} from '../move-primary.ts';
 import {waitUntil} from '../wait.ts';
-import {primaryOf} from '../witness.ts';
 import {type Cast, sql} from './trouble.ts';
 import type {Watcher} from './watcher.ts';
 

@@ -1,4 +1,4 @@
-import type {FindingCode} from '../../../source/cluster/finding-code.ts';
+import type {FindingCode} from '../../../source/cluster/codes/finding-code.ts';
 import type {Shop} from './shop.ts';
 import {inContainer, onHost} from './trouble.ts';
 

@@ -1,4 +1,4 @@
-import type {StatusDocument} from '../../commands/status-document.ts';
+import type {StatusDocument} from '../../commands/status/status-document.ts';
 import {contradicts} from '../../simulator/false-words.ts';
 
 /** An application writes every 200 ms. Where it gets nothing acknowledged for longer than this, it could not write in that time. Milliseconds. */

@@ -1,4 +1,4 @@
-import type {StatusDocument} from '../../commands/status-document.ts';
+import type {StatusDocument} from '../../commands/status/status-document.ts';
 import type {Lab} from '../lab.ts';
 import {waitUntil} from '../wait.ts';
 import {startApplication} from './application.ts';

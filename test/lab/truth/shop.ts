@@ -1,5 +1,5 @@
 import type pg from 'pg';
-import {connectTo} from '../application-client.ts';
+import {connectTo} from '../clients/application-client.ts';
 import type {Lab, LabServer} from '../lab.ts';
 import {inContainer} from './trouble.ts';
 

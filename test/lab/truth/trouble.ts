@@ -1,4 +1,4 @@
-import type {FindingCode} from '../../../source/cluster/finding-code.ts';
+import type {FindingCode} from '../../../source/cluster/codes/finding-code.ts';
 import type {Lab, LabServer} from '../lab.ts';
 
 /** The cluster at rest, by the part that each node plays. The monitor runs beside the node `third`, which is a standby. */

@@ -2,10 +2,10 @@ import {spawn} from 'node:child_process';
 import {mkdirSync} from 'node:fs';
 import {join} from 'node:path';
 import {createInterface} from 'node:readline';
-import {type StatusDocument, statusDocumentSchema} from '../../commands/status-document.ts';
+import {type StatusDocument, statusDocumentSchema} from '../../commands/status/status-document.ts';
 import {plainEnvironment} from '../command.ts';
 import type {Lab} from '../lab.ts';
-import {marks} from '../processes.ts';
+import {marks} from '../machines/processes.ts';
 
 /** `pgaf status --watch --json`, which says every second how the cluster is. */
 export type Watcher = {

@@ -1,6 +1,6 @@
 import {setTimeout as sleep} from 'node:timers/promises';
 import type pg from 'pg';
-import {type ApplicationNode, connectTo, nodesIn} from '../application-client.ts';
+import {type ApplicationNode, connectTo, nodesIn} from '../clients/application-client.ts';
 
 // The process behind application.ts: write-rows.ts CONNECTION-STRING. For each acknowledged row it prints the time in ms since 1970. It runs
 // until it is killed. Every node is tried all the time, so that no second is missed in which an application could have written.

@@ -1,5 +1,5 @@
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
-import {freePart} from '../../../source/cluster/disk-trend.ts';
+import {freePart} from '../../../source/cluster/readings/disk-trend.ts';
 import {current, problemOf, type Sample} from '../../../source/cluster/sample.ts';
 import type {PostgresReading} from '../../../source/cluster/snapshot.ts';
 import {readDisk} from '../../../source/docker/container-disk.ts';
@@ -8,7 +8,7 @@ import {type PostgresWatch, watchPostgres} from '../../../source/postgres/postgr
 import {parseAnswer} from '../../../source/postgres/reading.ts';
 import {answerMark} from '../../../source/postgres/reading-query.ts';
 import {nodeReading} from '../../../source/simulator/container-programs/node-reading.ts';
-import {diskReading} from '../../../source/simulator/model/disk-reading.ts';
+import {diskReading} from '../../../source/simulator/model/machines/disk-reading.ts';
 import type {World} from '../../../source/simulator/model/world.ts';
 import {settledWorld} from '../settled-world.ts';
 import {containerHost} from './container-host.ts';

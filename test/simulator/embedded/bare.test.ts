@@ -1,8 +1,8 @@
 import {spawn} from 'node:child_process';
 import {expect, onTestFinished, test} from 'vitest';
-import {writeAccess} from '../../../source/commands/demo-access.ts';
+import {writeAccess} from '../../../source/commands/demo/demo-access.ts';
 import {scenarioNamed} from '../../../source/simulator/scenarios/scenarios.ts';
-import {consoleProgram} from '../../robot/console-program.ts';
+import {consoleProgram} from '../../robot/driver/console-program.ts';
 import {startEmbedded} from './start-embedded.ts';
 
 test('pgaf bootstrap creates the cluster of the scenario bare, finds nothing more to do, and takes it away again', async () => {

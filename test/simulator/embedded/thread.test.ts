@@ -2,7 +2,7 @@ import {existsSync, readFileSync, statSync} from 'node:fs';
 import {dirname} from 'node:path';
 import {expect, onTestFinished, test, vi} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import {clusterClock} from '../../../source/cluster/cluster-time.ts';
+import {clusterClock} from '../../../source/cluster/cluster-clock.ts';
 import {latest} from '../../../source/cluster/sample.ts';
 import type {Setup} from '../../../source/simulator/embedded/message.ts';
 import type {EmbeddedThread} from '../../../source/simulator/embedded/start-thread.ts';

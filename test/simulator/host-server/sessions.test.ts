@@ -2,7 +2,7 @@ import {once} from 'node:events';
 import {readFile} from 'node:fs/promises';
 import ssh2, {type Client, type ClientChannel} from 'ssh2';
 import {describe, expect, test} from 'vitest';
-import type {ContainerProgram} from '../../../source/simulator/model/program.ts';
+import type {ContainerProgram} from '../../../source/simulator/model/machines/program.ts';
 import {closeAfterTest} from '../../ssh/hosts.ts';
 import {until} from '../../ssh/until.ts';
 import {watchedWorld} from '../host-shell/watched-world.ts';

@@ -1,6 +1,6 @@
 import {afterEach, describe, expect, test} from 'vitest';
 import type {World} from '../../../source/simulator/model/world.ts';
-import {withLifeline} from '../../../source/ssh/lifeline.ts';
+import {withLifeline} from '../../../source/ssh/channels/lifeline.ts';
 import {quoteArgv} from '../../../source/ssh/quote.ts';
 import {endPrograms, program} from './program.ts';
 import {watchedWorld} from './watched-world.ts';

@@ -1,6 +1,6 @@
 import {afterEach, describe, expect, test} from 'vitest';
 import {parseOptions} from '../../../source/simulator/host-shell/options.ts';
-import {withLifeline} from '../../../source/ssh/lifeline.ts';
+import {withLifeline} from '../../../source/ssh/channels/lifeline.ts';
 import {quoteArgv} from '../../../source/ssh/quote.ts';
 import {until} from '../../ssh/until.ts';
 import {endPrograms, program} from './program.ts';

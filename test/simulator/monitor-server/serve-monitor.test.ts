@@ -1,7 +1,7 @@
 import type {Client} from 'pg';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {current, problemOf} from '../../../source/cluster/sample.ts';
-import {connectMonitor} from '../../../source/monitor/connect.ts';
+import {connectMonitor} from '../../../source/monitor/connection/connect.ts';
 import {type MonitorUpdate, type MonitorWatch, watchMonitor} from '../../../source/monitor/monitor.ts';
 import {parseReading} from '../../../source/monitor/reading.ts';
 import {readingOf} from '../../../source/simulator/model/observer.ts';

@@ -1,5 +1,5 @@
-import {hostTime} from '../../model/host-clock.ts';
-import type {ContainerPlace, SimulatedProcess} from '../../model/program.ts';
+import {hostTime} from '../../model/machines/host-clock.ts';
+import type {ContainerPlace, SimulatedProcess} from '../../model/machines/program.ts';
 import type {ContainerView} from '../../model/world.ts';
 import type {NodeRow} from '../../monitor-functions/tables.ts';
 import {outputOf} from '../../shell/output.ts';

@@ -1,6 +1,6 @@
-import {WakeUp} from '../../../monitor/wake-up.ts';
+import {WakeUp} from '../../../scheduling/wake-up.ts';
 import type {Happening} from '../../engine/happening.ts';
-import {hostTime} from '../../model/host-clock.ts';
+import {hostTime} from '../../model/machines/host-clock.ts';
 import type {AutoctlCommand} from './autoctl-command.ts';
 import {failToGetNodes} from './monitor-link.ts';
 

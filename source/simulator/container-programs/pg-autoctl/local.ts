@@ -1,5 +1,5 @@
-import {autoctlFiles, configuration, containerFiles} from '../../model/container-files.ts';
-import {dataDirectory} from '../../model/places.ts';
+import {autoctlFiles, configuration, containerFiles} from '../../model/machines/container-files.ts';
+import {dataDirectory} from '../../model/machines/places.ts';
 import {serverVersion, serverVersionNumber} from '../../sql/server-version.ts';
 import {type AutoctlCommand, exitCode, printJson} from './autoctl-command.ts';
 import {columnsText} from './columns.ts';

@@ -1,4 +1,4 @@
-import {monitorUri} from '../../model/places.ts';
+import {monitorUri} from '../../model/machines/places.ts';
 import {type Answer, type MonitorCall, sqlState} from '../../monitor-functions/answer.ts';
 import {waitFor} from '../../shell/wait.ts';
 import type {AutoctlCommand} from './autoctl-command.ts';

@@ -1,5 +1,5 @@
-import {dataDirectory, userId} from '../../model/places.ts';
-import type {ContainerPlace, SimulatedProcess} from '../../model/program.ts';
+import {dataDirectory, userId} from '../../model/machines/places.ts';
+import type {ContainerPlace, SimulatedProcess} from '../../model/machines/program.ts';
 import {outputOf} from '../../shell/output.ts';
 import {type AutoctlCommand, createCommand, exitCode} from './autoctl-command.ts';
 import {parseAutoctl} from './autoctl-options.ts';

@@ -1,4 +1,4 @@
-import {WakeUp} from '../../../monitor/wake-up.ts';
+import {WakeUp} from '../../../scheduling/wake-up.ts';
 import {type AutoctlCommand, exitCode} from './autoctl-command.ts';
 
 /** `do service restart postgres`: the supervisor ends the service and starts it again; prints its new pid. */

@@ -1,5 +1,5 @@
-import {absolutePath, baseName, parentOf} from '../../model/files.ts';
-import type {SimulatedProcess} from '../../model/program.ts';
+import {absolutePath, baseName, parentOf} from '../../model/machines/files.ts';
+import type {SimulatedProcess} from '../../model/machines/program.ts';
 import type {NewContainer} from '../../model/world.ts';
 import {takeLines} from '../../shell/input.ts';
 import {outputOf} from '../../shell/output.ts';

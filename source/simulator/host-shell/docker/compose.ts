@@ -1,5 +1,5 @@
-import {parentOf} from '../../model/files.ts';
-import type {SimulatedProcess} from '../../model/program.ts';
+import {parentOf} from '../../model/machines/files.ts';
+import type {SimulatedProcess} from '../../model/machines/program.ts';
 import type {NewContainer} from '../../model/world.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';

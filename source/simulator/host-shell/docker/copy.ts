@@ -1,6 +1,6 @@
-import {containerFiles, filesOf, overlayPath} from '../../model/container-files.ts';
-import {absolutePath, baseName, makeFolders, parentOf} from '../../model/files.ts';
-import type {SimulatedProcess} from '../../model/program.ts';
+import {containerFiles, filesOf, overlayPath} from '../../model/machines/container-files.ts';
+import {absolutePath, baseName, makeFolders, parentOf} from '../../model/machines/files.ts';
+import type {SimulatedProcess} from '../../model/machines/program.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';
 import type {Options, OptionTable} from '../options.ts';

@@ -1,4 +1,4 @@
-import type {SimulatedProcess} from '../../model/program.ts';
+import type {SimulatedProcess} from '../../model/machines/program.ts';
 import type {HostPlace} from '../host-place.ts';
 import {type Options, type OptionTable, parseOptions} from '../options.ts';
 import {DockerFailure} from './daemon.ts';

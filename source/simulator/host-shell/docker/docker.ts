@@ -1,4 +1,4 @@
-import type {SimulatedProcess} from '../../model/program.ts';
+import type {SimulatedProcess} from '../../model/machines/program.ts';
 import {interruptible} from '../../shell/interruptible.ts';
 import {outputOf} from '../../shell/output.ts';
 import {TemplateMistake} from '../go-template.ts';

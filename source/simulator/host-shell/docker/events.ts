@@ -1,7 +1,7 @@
-import {WakeUp} from '../../../monitor/wake-up.ts';
+import {WakeUp} from '../../../scheduling/wake-up.ts';
 import type {DockerEvent} from '../../engine/happening.ts';
-import {clockSkewOf} from '../../model/host-clock.ts';
-import type {SimulatedProcess} from '../../model/program.ts';
+import {clockSkewOf} from '../../model/machines/host-clock.ts';
+import type {SimulatedProcess} from '../../model/machines/program.ts';
 import {outputOf} from '../../shell/output.ts';
 import {parseTemplate} from '../go-template.ts';
 import type {HostPlace} from '../host-place.ts';

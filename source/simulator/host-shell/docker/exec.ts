@@ -1,8 +1,8 @@
 import {PassThrough, type Readable, Transform, type Writable} from 'node:stream';
-import {filesOf} from '../../model/container-files.ts';
-import {absolutePath} from '../../model/files.ts';
-import {homeDirectory, userId} from '../../model/places.ts';
-import type {ContainerPlace, ContainerUser, SimulatedProcess} from '../../model/program.ts';
+import {filesOf} from '../../model/machines/container-files.ts';
+import {absolutePath} from '../../model/machines/files.ts';
+import {homeDirectory, userId} from '../../model/machines/places.ts';
+import type {ContainerPlace, ContainerUser, SimulatedProcess} from '../../model/machines/program.ts';
 import type {ContainerView} from '../../model/world.ts';
 import {nowhere, terminalBytes} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';

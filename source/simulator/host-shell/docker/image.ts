@@ -1,8 +1,8 @@
 import {createHash} from 'node:crypto';
-import {hostTime} from '../../model/host-clock.ts';
-import {imageFolder} from '../../model/host-files.ts';
-import {homeDirectory} from '../../model/places.ts';
-import type {SimulatedProcess} from '../../model/program.ts';
+import {hostTime} from '../../model/machines/host-clock.ts';
+import {imageFolder} from '../../model/machines/host-files.ts';
+import {homeDirectory} from '../../model/machines/places.ts';
+import type {SimulatedProcess} from '../../model/machines/program.ts';
 import {outputOf} from '../../shell/output.ts';
 import {waitFor} from '../../shell/wait.ts';
 import {parseTemplate} from '../go-template.ts';

@@ -1,6 +1,6 @@
-import {hostTime} from '../../model/host-clock.ts';
-import {homeDirectory} from '../../model/places.ts';
-import type {SimulatedProcess} from '../../model/program.ts';
+import {hostTime} from '../../model/machines/host-clock.ts';
+import {homeDirectory} from '../../model/machines/places.ts';
+import type {SimulatedProcess} from '../../model/machines/program.ts';
 import type {ContainerView} from '../../model/world.ts';
 import {outputOf} from '../../shell/output.ts';
 import {parseTemplate} from '../go-template.ts';

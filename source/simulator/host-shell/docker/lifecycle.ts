@@ -1,5 +1,5 @@
-import {WakeUp} from '../../../monitor/wake-up.ts';
-import type {SimulatedProcess} from '../../model/program.ts';
+import {WakeUp} from '../../../scheduling/wake-up.ts';
+import type {SimulatedProcess} from '../../model/machines/program.ts';
 import type {ContainerView, DockerCommands} from '../../model/world.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';

@@ -1,6 +1,6 @@
-import {WakeUp} from '../../../monitor/wake-up.ts';
-import {clockSkewOf} from '../../model/host-clock.ts';
-import type {SimulatedProcess} from '../../model/program.ts';
+import {WakeUp} from '../../../scheduling/wake-up.ts';
+import {clockSkewOf} from '../../model/machines/host-clock.ts';
+import type {SimulatedProcess} from '../../model/machines/program.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';
 import type {Options} from '../options.ts';

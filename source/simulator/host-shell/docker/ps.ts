@@ -1,5 +1,5 @@
-import {hostTime} from '../../model/host-clock.ts';
-import type {SimulatedProcess} from '../../model/program.ts';
+import {hostTime} from '../../model/machines/host-clock.ts';
+import type {SimulatedProcess} from '../../model/machines/program.ts';
 import type {ContainerView} from '../../model/world.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';

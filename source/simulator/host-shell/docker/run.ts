@@ -1,6 +1,6 @@
 import {canCopyScript, deleteDataScript, moveAsideScript} from '../../../docker/move-aside.ts';
-import {dataDirectory} from '../../model/places.ts';
-import type {SimulatedProcess} from '../../model/program.ts';
+import {dataDirectory} from '../../model/machines/places.ts';
+import type {SimulatedProcess} from '../../model/machines/program.ts';
 import type {ContainerView} from '../../model/world.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';

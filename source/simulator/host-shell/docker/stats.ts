@@ -1,4 +1,4 @@
-import type {SimulatedProcess} from '../../model/program.ts';
+import type {SimulatedProcess} from '../../model/machines/program.ts';
 import type {ContainerView} from '../../model/world.ts';
 import {outputOf} from '../../shell/output.ts';
 import {waitFor} from '../../shell/wait.ts';

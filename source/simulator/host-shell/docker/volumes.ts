@@ -1,5 +1,5 @@
-import {type Files, makeFolders} from '../../model/files.ts';
-import type {SimulatedProcess} from '../../model/program.ts';
+import {type Files, makeFolders} from '../../model/machines/files.ts';
+import type {SimulatedProcess} from '../../model/machines/program.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';
 import type {Options} from '../options.ts';

@@ -1,0 +1,43 @@
+import type {Availability, Situation} from '../action.ts';
+import {isReachable, monitorHost, monitorOf, nodeNamed, placeOf} from './cluster-facts.ts';
+
+export const available: Availability = {available: true};
+
+export function unavailable(reason: string): Availability {
+  return {available: false, reason};
+}
+
+/** The first reason against it, or that there is none. */
+export function allOf(...conditions: readonly Availability[]): Availability {
+  return conditions.find(condition => !condition.available) ?? available;
+}
+
+/** Nothing that changes the cluster can be started in a read-only console. */
+export function mayChange(situation: Situation): Availability {
+  return situation.snapshot.cluster.readOnly ? unavailable('pgaf is in read-only mode') : available;
+}
+
+export function monitorAnswers(situation: Situation): Availability {
+  if (monitorHost(situation) === undefined) return unavailable('the configuration has no monitor');
+  return monitorOf(situation) === undefined ? unavailable('the monitor is not reachable') : available;
+}
+
+export function nodeIsKnown(situation: Situation, name: string | undefined): Availability {
+  if (name === undefined) return unavailable('no node is selected');
+  return nodeNamed(situation, name) === undefined ? unavailable(`the monitor has no node ${name}`) : available;
+}
+
+/** A container that may be changed: its host answers now, and it is known which node it is. */
+export function containerIsReachable(situation: Situation, name: string | undefined): Availability {
+  const reachable = hostIsReachable(situation, name);
+  const place = placeOf(situation, name);
+  if (!reachable.available || place?.identified === true) return reachable;
+  return unavailable(`pgaf cannot tell yet to which node ${place?.container} on ${place?.host.name} belongs`);
+}
+
+/** A container whose host answers now. */
+export function hostIsReachable(situation: Situation, name: string | undefined): Availability {
+  const place = placeOf(situation, name);
+  if (place === undefined) return unavailable(`the configuration has no container of ${name ?? 'this node'}`);
+  return isReachable(place) ? available : unavailable(`${place.host.name} is not reachable`);
+}

@@ -1,0 +1,31 @@
+import type {Check} from '../action.ts';
+
+/** What a person reads when a check does not pass: what is wrong, and what to do about it. */
+type Wrong = Pick<Check, 'fault' | 'remedy'>;
+
+/** Makes a check that passes or fails. */
+export function check(id: string, passes: boolean, title: string, evidence: string, wrong: Wrong = {}): Check {
+  return {id, result: passes ? 'pass' : 'fail', title, evidence, ...(passes ? {} : wrong)};
+}
+
+/** Makes a check that passes or warns. */
+export function warning(id: string, passes: boolean, title: string, evidence: string, wrong: Wrong = {}): Check {
+  return {id, result: passes ? 'pass' : 'warn', title, evidence, ...(passes ? {} : wrong)};
+}
+
+/** Failed ones first, then those that warn. */
+export function worstFirst(checks: readonly Check[]): readonly Check[] {
+  const order = {fail: 0, warn: 1, pass: 2};
+  return checks.toSorted((a, b) => order[a.result] - order[b.result]);
+}
+
+/** A check as a sentence: what holds, or what is wrong. Everything that prints a check prints this. */
+export function checkSentence({result, title, evidence, fault}: Omit<Check, 'id'>): string {
+  if (result === 'pass') return evidence === '' ? title : `${title}: ${evidence}`;
+  return fault ?? `required: ${title}; found: ${evidence}`;
+}
+
+/** The same with what to do about it, for a place that has one line. */
+export function checkWithRemedy(check: Omit<Check, 'id'>): string {
+  return check.remedy === undefined ? checkSentence(check) : `${checkSentence(check)}; ${check.remedy}`;
+}

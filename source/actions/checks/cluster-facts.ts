@@ -1,0 +1,206 @@
+import {containerAt, findContainerAt} from '../../cluster/analysis/evidence.ts';
+import {clusterClock} from '../../cluster/cluster-clock.ts';
+import {current} from '../../cluster/sample.ts';
+import type {Container, HostSnapshot, MonitorNode, MonitorReading, PostgresReading} from '../../cluster/snapshot.ts';
+import {portInside} from '../../docker/published-ports.ts';
+import type {Situation} from '../action.ts';
+
+/** A report older than this says that the node's keeper is not there (a healthy one reports once a second). */
+export const freshReportSeconds = 5;
+
+/** What the monitor says now; undefined when it does not answer. */
+export function monitorOf(situation: Situation): MonitorReading | undefined {
+  return current(situation.snapshot.monitor);
+}
+
+/** Seconds since the monitor was read. */
+export function monitorAge(situation: Situation): number {
+  const at = situation.snapshot.monitor?.at;
+  return at === undefined ? Number.POSITIVE_INFINITY : Math.max(0, (situation.now - at) / 1000);
+}
+
+export function monitorHost({snapshot}: Situation): HostSnapshot | undefined {
+  return snapshot.hosts.find(host => host.monitor !== undefined);
+}
+
+export function nodeNamed(situation: Situation, name: string | undefined): MonitorNode | undefined {
+  return monitorOf(situation)?.nodes.find(node => node.name === name);
+}
+
+/** The node of a group that the monitor counts on for writes; of the first group when none is given. */
+export function primaryOf(reading: MonitorReading, group?: number): MonitorNode | undefined {
+  const nodes = reading.nodes.filter(node => group === undefined || node.group === group);
+  return (
+    nodes.find(node => node.assignedState === 'primary') ??
+    nodes.find(node => node.assignedState === 'wait_primary') ??
+    nodes.find(node => node.assignedState === 'single')
+  );
+}
+
+/** The other nodes of the primary's group, without those that were dropped. */
+export function standbysOf(reading: MonitorReading, primary: MonitorNode | undefined): readonly MonitorNode[] {
+  return reading.nodes.filter(
+    node => node !== primary && node.group === (primary?.group ?? node.group) && node.assignedState !== 'dropped',
+  );
+}
+
+/** Standbys that could be promoted now, the preferred ones first. */
+export function candidatesOf(reading: MonitorReading, primary: MonitorNode | undefined): readonly MonitorNode[] {
+  return standbysOf(reading, primary)
+    .filter(node => node.candidatePriority > 0 && node.health === 'good' && isSecondary(node))
+    .sort((a, b) => b.candidatePriority - a.candidatePriority);
+}
+
+export function isSecondary(node: MonitorNode): boolean {
+  return node.reportedState === 'secondary' && node.assignedState === 'secondary';
+}
+
+export function isStablePrimary(node: MonitorNode): boolean {
+  return node.reportedState === 'primary' && node.assignedState === 'primary';
+}
+
+export function isInMaintenance(node: MonitorNode): boolean {
+  return [node.reportedState, node.assignedState].some(state => state.includes('maintenance'));
+}
+
+/** A node in one of these states may be writing, or be the one that last did (R20). */
+export function isPrimaryLike(node: MonitorNode): boolean {
+  const states = [
+    'single',
+    'primary',
+    'wait_primary',
+    'join_primary',
+    'apply_settings',
+    'draining',
+    'demote_timeout',
+    'prepare_promotion',
+    'stop_replication',
+  ];
+  return [node.reportedState, node.assignedState].some(state => states.includes(state));
+}
+
+/** Where the container of a node, or of the monitor, is. */
+export type Place = {
+  role: 'node' | 'monitor';
+  host: HostSnapshot;
+  container: string;
+  /** Of its PostgreSQL, in the container. */
+  port: number;
+  inspected: Container | undefined;
+  /** The container has said itself which node it is. */
+  identified: boolean;
+};
+
+/**
+ * The container behind a name: of a node as the table calls it, or of the monitor. `CONTAINER@HOST` names one whatever the monitor has
+ * registered meanwhile.
+ */
+export function placeOf(situation: Situation, name: string | undefined): Place | undefined {
+  if (name === undefined) return undefined;
+  const {snapshot, assessment} = situation;
+  const node = assessment.nodes.find(each => each.name === name);
+  if (node !== undefined) {
+    const host = snapshot.hosts.find(each => each.node !== undefined && isAt(node, each.name, each.node.container));
+    return host?.node && {...place('node', host, host.node), identified: node.identified};
+  }
+  const monitor = monitorPlace(situation);
+  if (monitor?.container === name) return monitor;
+  return findContainerAt(name, nodePlaces(situation), ({host, container}) => ({container, host: host.name}));
+}
+
+/** What stands for a container once the monitor has no row for it any more. */
+export function nameWithoutRow(situation: Situation, place: Place): string {
+  const called = [...nodePlaces(situation), ...[monitorPlace(situation) ?? []].flat()].filter(
+    each => each.container === place.container || nodeIn(situation, each)?.name === place.container,
+  );
+  return called.length <= 1 ? place.container : containerAt(place.container, place.host.name);
+}
+
+/** The containers of the configuration's nodes. */
+export function nodePlaces({snapshot, assessment}: Situation): readonly Place[] {
+  const identified = new Set(
+    assessment.nodes
+      .filter(node => node.identified)
+      .map(({container, host}) => containerAt(container ?? '', host ?? '')),
+  );
+  return snapshot.hosts.flatMap(host => {
+    if (host.node === undefined) return [];
+    const isIdentified = identified.has(containerAt(host.node.container, host.name));
+    return [{...place('node', host, host.node), identified: isIdentified}];
+  });
+}
+
+export function monitorPlace(situation: Situation): Place | undefined {
+  const host = monitorHost(situation);
+  return host?.monitor === undefined ? undefined : {...place('monitor', host, host.monitor), identified: true};
+}
+
+/** The node in a container, when the monitor knows it. */
+export function nodeIn(situation: Situation, {host, container}: Place): MonitorNode | undefined {
+  const node = situation.assessment.nodes.find(each => each.id !== null && isAt(each, host.name, container));
+  return nodeNamed(situation, node?.name);
+}
+
+export function isMonitor(situation: Situation, name: string | undefined): boolean {
+  return monitorPlace(situation)?.container === name;
+}
+
+/** What psql in the container of a node says now. */
+export function postgresOf(situation: Situation, name: string | undefined): PostgresReading | undefined {
+  return current(placeOf(situation, name)?.host.postgres);
+}
+
+/** Whether a node streams from the primary, as the primary itself says; undefined when that cannot be asked. */
+export function streams(
+  situation: Situation,
+  primary: MonitorNode | undefined,
+  node: MonitorNode,
+): boolean | undefined {
+  return postgresOf(situation, primary?.name)?.replication.some(
+    row => row.nodeId === node.id && row.state === 'streaming',
+  );
+}
+
+/** The keeper has reported within the last seconds, and the monitor was read just now. */
+export function reportsNow(situation: Situation, node: MonitorNode): boolean {
+  return node.reportAgeSeconds + monitorAge(situation) <= freshReportSeconds;
+}
+
+/** The keeper has reported since a moment. The monitor still calls a primary healthy that was stopped a second ago (R57). */
+export function hasReportedSince(before: Situation, now: Situation, node: MonitorNode): boolean {
+  const reportedAt = clusterClock(now.snapshot, now.now) - (node.reportAgeSeconds + monitorAge(now)) * 1000;
+  return reportedAt > clusterClock(before.snapshot, before.now) && reportsNow(now, node);
+}
+
+/** A standby that acknowledges commits as far as anyone can tell: reported, reached and streaming. */
+export function isHealthyStandby(situation: Situation, primary: MonitorNode | undefined, node: MonitorNode): boolean {
+  return (
+    isSecondary(node) &&
+    node.health === 'good' &&
+    node.postgresRunning &&
+    reportsNow(situation, node) &&
+    streams(situation, primary, node) !== false
+  );
+}
+
+/** True when the host of a place is connected now. */
+export function isReachable({host}: Place): boolean {
+  return current(host.link) !== undefined;
+}
+
+/** True when a finding says that the host of a place does not answer. After a power cut, that comes seconds before SSH fails. */
+export function isGone({assessment}: Situation, {host}: Place): boolean {
+  const there = assessment.nodes.filter(node => node.host === host.name);
+  return assessment.findings.some(
+    ({code, node}) => code === 'host-unreachable' && there.some(({name}) => name === node),
+  );
+}
+
+function isAt(node: {host: string | null; container: string | null}, host: string, container: string): boolean {
+  return node.host === host && node.container === container;
+}
+
+function place(role: Place['role'], host: HostSnapshot, {container, port}: {container: string; port: number}) {
+  const inspected = current(host.containers)?.find(each => each.name === container);
+  return {role, host, container, port: portInside(inspected ?? {}, port, role), inspected};
+}

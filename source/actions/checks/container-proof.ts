@@ -1,0 +1,75 @@
+import {latest} from '../../cluster/sample.ts';
+import type {MonitorNode, NodeIdentity} from '../../cluster/snapshot.ts';
+import {identityInside, identityOutside} from '../../docker/identify.ts';
+import type {Proof} from '../../docker/proven-command.ts';
+import type {Situation} from '../action.ts';
+import {isPrimaryLike, isSecondary, monitorOf, nodeIn, type Place} from './cluster-facts.ts';
+
+type Role = NodeIdentity['role'] | undefined;
+
+/**
+ * That a container is still the node that it was when the step was planned, and still has the role that the guards of the step have just
+ * seen. The monitor's container must not be a node.
+ */
+export function containerProof(
+  planned: Situation,
+  now: Situation,
+  place: Place,
+  role: Role = place.role === 'monitor' ? undefined : roleOf(now, place),
+): Proof {
+  const {host, container, inspected} = place;
+  const identity = place.role === 'monitor' ? undefined : latest(host.identity)?.value;
+  const opposite = {primary: ['role=standby'], standby: ['role=primary'], stopped: ['role=primary']};
+  const docker = now.docker.get(host.name) ?? ['docker'];
+  const expected = place.role === 'monitor' ? 'the monitor' : words(planned, identity?.nodeId, role);
+  return {
+    identify: [
+      identityInside(docker, container, inspected?.owner),
+      identityOutside(docker, container, inspected?.making?.dataDirectory),
+    ],
+    required:
+      place.role === 'monitor'
+        ? ['node=']
+        : [`node=${identity?.nodeId ?? ''}`, `system=${identity?.systemIdentifier ?? ''}`],
+    forbidden: role === undefined ? [] : opposite[role],
+    refusal: found =>
+      found === undefined
+        ? `cannot tell to which node ${container} on ${host.name} belongs`
+        : `${container} on ${host.name} is ${words(now, found.nodeId, found.role)}; expected ${expected}`,
+  };
+}
+
+/**
+ * The same for an action of one step, with the role that was confirmed: a failover may have made a standby the primary while somebody read what
+ * its restart means.
+ */
+export function confirmedProof(confirmed: Situation, place: Place): (now: Situation) => Proof {
+  const role = place.role === 'monitor' ? undefined : roleOf(confirmed, place);
+  return now => containerProof(confirmed, now, place, role);
+}
+
+/** What its PostgreSQL does: by its own word, else by the monitor's where that is clear. */
+function roleOf(situation: Situation, place: Place): Role {
+  const host = situation.snapshot.hosts.find(each => each.name === place.host.name);
+  const postgres = host?.postgres !== undefined && 'value' in host.postgres ? host.postgres.value : undefined;
+  if (postgres !== undefined) return postgres.inRecovery ? 'standby' : 'primary';
+  const row = nodeIn(situation, place);
+  if (row === undefined) return 'stopped';
+  return isClearlyStandby(row) ? 'standby' : undefined;
+}
+
+function isClearlyStandby(row: MonitorNode): boolean {
+  return isSecondary(row) || (row.reportedState === row.assignedState && !isPrimaryLike(row));
+}
+
+/** `pg_node1, the primary`. */
+function words(situation: Situation, id: number | undefined, role: Role): string {
+  const name =
+    id === undefined
+      ? 'no node of pg_auto_failover'
+      : (monitorOf(situation)?.nodes.find(node => node.id === id)?.name ??
+        `node ${id}, which the monitor does not know`);
+  return role === undefined
+    ? name
+    : `${name}, ${{primary: 'the primary', standby: 'a standby', stopped: 'stopped'}[role]}`;
+}

@@ -1,0 +1,45 @@
+import type {MonitorNode} from '../../cluster/snapshot.ts';
+import {duration} from '../../text/duration.ts';
+import type {Check, Situation} from '../action.ts';
+import {monitorAge, postgresOf} from './cluster-facts.ts';
+
+/** A keeper reports once a second. One that is silent for longer may be that of a lost primary. */
+const silentSeconds = 3;
+/** A standby that only reconnects acknowledges again within this time: three reads, which may add up to a little less than 3 s. */
+const stalledSeconds = 2.9;
+
+/**
+ * A silent primary is replaced within a minute, and the monitor needs its standbys for that: each one that is taken away now, by
+ * maintenance or by a stop, may prevent the failover (R30).
+ */
+export function standbyIsNotNeeded(
+  situation: Situation,
+  primary: MonitorNode | undefined,
+  node: MonitorNode,
+): readonly Check[] {
+  if (primary === undefined || primary === node) return [];
+  const silent = primary.reportAgeSeconds + monitorAge(situation);
+  if (silent <= silentSeconds) return [];
+  const age = `${primary.name} has not reported for ${duration(silent)}`;
+  return [
+    {
+      id: 'failover-ahead',
+      result: 'fail',
+      title: `${primary.name} is silent: the monitor may need ${node.name} for a failover`,
+      evidence: age,
+      fault: `${age}: the monitor may need ${node.name} for a failover (R30)`,
+      remedy: `wait until ${primary.name} reports again, or until there is a new primary`,
+    },
+  ];
+}
+
+/** That commits on the primary are waiting, and for how long; undefined when they are not, or have only begun to. */
+export function waitingCommits(situation: Situation, primary: MonitorNode | undefined): string | undefined {
+  const reading = postgresOf(situation, primary?.name);
+  const stalled = reading?.commitsStalledSeconds ?? 0;
+  if (primary === undefined || reading === undefined || reading.waitingForSyncRep === 0 || stalled < stalledSeconds)
+    return undefined;
+  const {waitingForSyncRep: waiting} = reading;
+  const commits = waiting === 1 ? `1 commit on ${primary.name} has` : `${waiting} commits on ${primary.name} have`;
+  return `${commits} waited for ${duration(stalled)} already`;
+}

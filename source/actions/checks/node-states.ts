@@ -1,0 +1,51 @@
+import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {freshReportSeconds, isSecondary, standbysOf} from './cluster-facts.ts';
+
+/** `secondary -> catchingup`, or the one state when the node is where the monitor wants it. */
+export function statesOf({reportedState, assignedState}: MonitorNode): string {
+  return reportedState === assignedState ? reportedState : `${reportedState} -> ${assignedState}`;
+}
+
+/** The node accepts writes, and is in its assigned state. Only a `primary` has a standby that could take over. */
+export function acceptsWrites(node: MonitorNode): boolean {
+  return (
+    node.reportedState === node.assignedState && ['primary', 'wait_primary', 'single'].includes(node.reportedState)
+  );
+}
+
+/** Its commits wait for no standby, because none is there: `wait_primary` and `single`. */
+export function isAlone(node: MonitorNode): boolean {
+  return acceptsWrites(node) && node.reportedState !== 'primary';
+}
+
+/** `node_considered_unhealthy_timeout`, unless it was changed. */
+const givenUpSeconds = 20;
+
+/** The monitor has given up a silent node: its row keeps the last reported state until the node is back. */
+export function isGivenUp(node: MonitorNode): boolean {
+  return ['catchingup', 'demoted', 'dropped'].includes(node.assignedState) && node.reportAgeSeconds > givenUpSeconds;
+}
+
+/** A primary that is still `wait_primary` although a standby follows it: the monitor makes it `primary` when it reports next, or has told it to. */
+export function aboutToBePrimary(reading: MonitorReading): MonitorNode | undefined {
+  return reading.nodes.find(
+    node =>
+      node.reportedState === 'wait_primary' &&
+      (node.assignedState === 'primary' || (node.assignedState === 'wait_primary' && hasCountedStandby(reading, node))),
+  );
+}
+
+/** What is waited for while that takes a moment. */
+export function becomesPrimary({name}: MonitorNode): string {
+  return `${name} to change from wait_primary to primary`;
+}
+
+function hasCountedStandby(reading: MonitorReading, primary: MonitorNode): boolean {
+  return standbysOf(reading, primary).some(
+    node =>
+      node.replicationQuorum &&
+      isSecondary(node) &&
+      node.postgresRunning &&
+      node.reportAgeSeconds <= freshReportSeconds,
+  );
+}

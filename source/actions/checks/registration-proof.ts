@@ -1,0 +1,29 @@
+import type {MonitorNode} from '../../cluster/snapshot.ts';
+import {identityMark} from '../../docker/node-identity.ts';
+import type {Proof} from '../../docker/proven-command.ts';
+import type {Situation, Step} from '../action.ts';
+import {literal, monitorQuery} from '../commands.ts';
+
+/** Goal states of a node that a group cannot lose without an election (R20). */
+const primaryStates = ['single', 'primary', 'wait_primary', 'join_primary', 'apply_settings'];
+
+/**
+ * That the node that was confirmed still has its name on the monitor, and has not become the primary.
+ */
+export function provenRegistration(situation: Situation, node: MonitorNode): Pick<Step, 'proof'> {
+  const {formation} = situation.snapshot.cluster;
+  const which = `formationid = ${literal(formation)} and nodename = ${literal(node.name)}`;
+  const query = monitorQuery(
+    situation,
+    `select '${identityMark}', nodeid, goalstate from pgautofailover.node where ${which}`,
+    ['-F', ' '],
+  );
+  if (query === undefined) return {};
+  const proof: Proof = {
+    identify: [query.argv],
+    required: [String(node.id)],
+    forbidden: primaryStates,
+    refusal: () => `${node.name} has become the primary, or is no longer node ${node.id}`,
+  };
+  return {proof: () => proof};
+}

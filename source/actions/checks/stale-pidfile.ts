@@ -1,0 +1,13 @@
+import {remedyText} from '../../cluster/remedies/remedy.ts';
+import {stalePidfileRemedy} from '../../cluster/remedies/stale-pidfile.ts';
+import type {Check} from '../action.ts';
+import type {Place} from './cluster-facts.ts';
+
+/** R36: the pidfile is in the container itself, so neither a restart nor new data helps, also not with `--force`. */
+export function noStalePidfile(place: Place | undefined): readonly Check[] {
+  const container = place?.inspected;
+  if (place === undefined || container?.stalePidfile === undefined) return [];
+  const fault = `an old pidfile keeps pg_autoctl in ${container.name} from starting, and this does not remove it`;
+  const remedy = remedyText(stalePidfileRemedy(container, place.host.name));
+  return [{id: 'pidfile', result: 'fail', title: fault, evidence: remedy, fault, remedy, absolute: true}];
+}

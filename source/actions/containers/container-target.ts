@@ -1,0 +1,128 @@
+import type {Container} from '../../cluster/snapshot.ts';
+import type {Action, ActionKind, Availability, Check, Plan, Progress, Request, Situation, Step} from '../action.ts';
+import {allOf, available, containerIsReachable, mayChange, unavailable} from '../checks/availability.ts';
+import {check, checkWithRemedy, worstFirst} from '../checks/check.ts';
+import {isGone, monitorOf, type Place, placeOf, postgresOf, reportsNow} from '../checks/cluster-facts.ts';
+import {confirmedProof} from '../checks/container-proof.ts';
+import {nodeIdentity} from '../checks/identity.ts';
+import {withinGroupOfNode} from '../checks/one-group.ts';
+import {noStalePidfile} from '../checks/stale-pidfile.ts';
+import {docker} from '../commands.ts';
+
+/** pg_autoctl and PostgreSQL get this long for a clean shutdown before they are killed (docker's own 10 s can be too short). */
+const graceSeconds = 60;
+
+/** What differs between the commands of docker on a container. */
+type ContainerCommand = {
+  /** `Restart`: what it is called together with its target. */
+  noun: string;
+  /** The states of a container in which the command works. */
+  from: readonly Container['state'][];
+  guards(situation: Situation, request: Request): readonly Check[];
+  plan(situation: Situation, request: Request): Plan;
+  verify(before: Situation, now: Situation, request: Request): Progress;
+  /** The kind that takes it back. */
+  undo?: string;
+};
+
+/** An action that is one command of docker on the container of a node or of the monitor. */
+export function containerAction(kind: ActionKind, request: Request, command: ContainerCommand): Action {
+  const {undo} = command;
+  return withinGroupOfNode({
+    kind,
+    request,
+    title: `${command.noun} of the container of ${request.node ?? 'a node'}`,
+    tier: kind.tier,
+    available: situation => containerIs(situation, request.node, command.from),
+    preflight: situation =>
+      worstFirst([containerExists(situation, request.node), ...command.guards(situation, request)]),
+    plan: situation => command.plan(situation, request),
+    verify: (before, now) => command.verify(before, now, request),
+    identity: situation => nodeIdentity(situation, request.node),
+    ...(undo === undefined ? {} : {undo: () => ({kind: undo, request})}),
+  });
+}
+
+/** Whether a command of docker works on the container of a node or the monitor, in its present state. */
+function containerIs(
+  situation: Situation,
+  name: string | undefined,
+  states: readonly Container['state'][],
+): Availability {
+  const reachable = allOf(mayChange(situation), containerIsReachable(situation, name));
+  const place = placeOf(situation, name);
+  if (!reachable.available || place === undefined) return reachable;
+  const {inspected, container, host} = place;
+  if (inspected === undefined) return unavailable(`docker on ${host.name} has no container ${container}`);
+  if (states.includes(inspected.state)) return available;
+  // Until SSH fails, the last state that Docker reported still counts as current.
+  return unavailable(isGone(situation, place) ? `${host.name} is not reachable` : `${container} is ${inspected.state}`);
+}
+
+export function containerStep(
+  situation: Situation,
+  name: string | undefined,
+  command: 'start' | 'stop' | 'restart',
+): readonly Step[] {
+  const place = placeOf(situation, name);
+  if (place === undefined) return [];
+  const grace = command === 'start' ? [] : ['-t', String(graceSeconds)];
+  const step = docker(situation, place, [command, ...grace, place.container]);
+  return [command === 'start' ? step : {...step, proof: confirmedProof(situation, place)}];
+}
+
+/** Docker still has the container that was looked at. */
+function containerExists(situation: Situation, name: string | undefined): Check {
+  const place = placeOf(situation, name);
+  const fault = `docker on ${place?.host.name ?? 'its host'} has no container ${place?.container ?? name}`;
+  return check('container', place?.inspected !== undefined, 'docker shows its container', stateOf(place?.inspected), {
+    fault,
+  });
+}
+
+function stateOf(inspected: Container | undefined): string {
+  return inspected === undefined ? 'it does not' : `${inspected.state}, ${inspected.id.slice(0, 12)}`;
+}
+
+/** Done when the same container has another start behind it, and runs. */
+export function containerStarted(before: Situation, now: Situation, name: string | undefined): Progress {
+  const was = placeOf(before, name)?.inspected;
+  const is = placeOf(now, name)?.inspected;
+  if (is === undefined) return {state: 'pending', waitingFor: `docker to show ${name}`};
+  if (is.id !== was?.id)
+    return {state: 'unchanged', message: `the container of ${name} was replaced by ${is.id.slice(0, 12)}`};
+  if (is.startedAt === was.startedAt) return {state: 'unchanged', message: `the container of ${name} was not started`};
+  const [stale] = noStalePidfile(placeOf(now, name));
+  if (stale !== undefined) return {state: 'unchanged', message: checkWithRemedy(stale)};
+  return is.state === 'running'
+    ? {state: 'done', message: `the container of ${name} runs`}
+    : {state: 'pending', waitingFor: `the container of ${name} to run (it is ${is.state})`};
+}
+
+/**
+ * Done when the restarted monitor answers, and the nodes that run have reported to it since: before that it starts no failover, and it still has
+ * their reports of before.
+ */
+export function monitorIsBack(before: Situation, now: Situation): Progress {
+  const reading = monitorOf(now);
+  if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
+  const old = monitorOf(before);
+  const startOf = ({serverTime, uptimeSeconds}: {serverTime: number; uptimeSeconds: number}) =>
+    serverTime - uptimeSeconds * 1000;
+  // The two numbers are rounded each by itself.
+  const restarted = old === undefined || startOf(reading) - startOf(old) > 500;
+  if (!restarted) return {state: 'pending', waitingFor: 'the monitor to restart'};
+  const unheard = reading.nodes.filter(
+    node =>
+      postgresOf(now, node.name) !== undefined &&
+      (!reportsNow(now, node) || node.reportAgeSeconds >= reading.uptimeSeconds || node.health === 'unknown'),
+  );
+  return unheard.length === 0
+    ? {state: 'done', message: `the monitor answers, and the nodes that run have reported`}
+    : {state: 'pending', waitingFor: `${unheard.map(node => node.name).join(', ')} to report to the monitor`};
+}
+
+/** What it is about, for a sentence. */
+export function placeWords(place: Place | undefined, name: string | undefined): string {
+  return place === undefined ? (name ?? 'it') : `${place.container} on ${place.host.name}`;
+}

@@ -1,0 +1,51 @@
+import type {ActionKind} from '../action.ts';
+import {allOf, containerIsReachable, mayChange, unavailable} from '../checks/availability.ts';
+import {check} from '../checks/check.ts';
+import {placeOf} from '../checks/cluster-facts.ts';
+import {nodeIdentity} from '../checks/identity.ts';
+import {inContainer} from '../commands.ts';
+import {both} from '../procedures/procedure.ts';
+import {byExitStatus} from '../run/by-exit-status.ts';
+import {reloadGuards, reloadResult} from '../setup/reload-report.ts';
+
+/** Makes pg_autoctl and PostgreSQL of a node reload their configuration: `pg_autoctl reload` in its container. It works without the monitor. */
+export const reload: ActionKind = {
+  id: 'reload',
+  usage: 'reload NODE',
+  title: 'Reload',
+  help: 'reload the configuration and pg_hba.conf of a node',
+  tier: 'reversible',
+  of: request => ({
+    kind: reload,
+    request,
+    title: `Reload of ${request.node ?? 'a node'}`,
+    tier: 'reversible',
+    available(situation) {
+      const known = allOf(mayChange(situation), containerIsReachable(situation, request.node));
+      const runs = placeOf(situation, request.node)?.inspected?.state === 'running';
+      return known.available && !runs ? unavailable('its container does not run') : known;
+    },
+    preflight(situation) {
+      const state = placeOf(situation, request.node)?.inspected?.state;
+      return [
+        check('container', state === 'running', 'its container runs', state ?? 'not known', {
+          fault: `the container of ${request.node} is ${state ?? 'not there'}`,
+          remedy: `:container start ${request.node}`,
+        }),
+        ...(state === 'running' ? reloadGuards(situation, request.node ?? '') : []),
+      ];
+    },
+    plan(situation) {
+      const place = placeOf(situation, request.node);
+      return {
+        meaning: ['nothing is interrupted; settings that need a restart wait for one'],
+        steps: place === undefined ? [] : [inContainer(situation, place, ['pg_autoctl', 'reload'])],
+        confirmation: request.node ?? '',
+        usualSeconds: 1,
+        budgetSeconds: 30,
+      };
+    },
+    verify: (_before, now, steps) => both(byExitStatus(steps), () => reloadResult(now, request.node ?? '')),
+    identity: situation => nodeIdentity(situation, request.node),
+  }),
+};

@@ -1,0 +1,202 @@
+import {canTakeWrites} from '../../cluster/replication-state.ts';
+import type {MonitorNode} from '../../cluster/snapshot.ts';
+import {sentence} from '../../text/sentence.ts';
+import type {Check, Progress, Situation, Step} from '../action.ts';
+import {check} from '../checks/check.ts';
+import {
+  isSecondary,
+  monitorAge,
+  monitorOf,
+  monitorPlace,
+  nodeIn,
+  nodePlaces,
+  type Place,
+  postgresOf,
+  primaryOf,
+} from '../checks/cluster-facts.ts';
+import {describe} from '../checks/guards.ts';
+import {lastReport} from '../checks/node-fault.ts';
+import {statesOf} from '../checks/node-states.ts';
+import {docker, ownerIn} from '../commands.ts';
+import {containerAt, isSilent, isStopped, silentSeconds} from './leaving.ts';
+
+/** A standby that has been in one state for this long without streaming does not get out of it without help. */
+const stuckSeconds = 30;
+
+/**
+ * The commands after which the node of a container that the monitor does not know is a standby again. A container whose command is
+ * `pg_autoctl create postgres … --run` registers when it starts. One with `pg_autoctl run` refuses to (R15): before it starts, `create` is
+ * run on its files, with what the node's own configuration file says.
+ */
+export function joiningSteps(situation: Situation, place: Place): readonly Step[] {
+  const start: Step = {
+    ...docker(situation, place, ['start', place.container]),
+    until: (_before, now) => joined(now, place),
+  };
+  const policy = usualRestartPolicy(situation, place);
+  const restart: Step = {
+    ...docker(situation, place, ['update', `--restart=${policy}`, place.container]),
+    title: 'let docker start it again after a reboot',
+    holds: now => containerAt(now, place)?.restartPolicy === policy,
+  };
+  return place.inspected?.making?.command === 'run'
+    ? [...createAgain(situation, place), restart, start]
+    : [restart, start];
+}
+
+/** Whether the container can bring its node back, and whether there is a primary that it can follow (R39). */
+export function joiningGuards(situation: Situation, place: Place): readonly Check[] {
+  const command = place.inspected?.making?.command;
+  return [
+    check(
+      'command',
+      command === 'create' || command === 'run',
+      `it is known how ${place.container} comes up`,
+      command === 'create'
+        ? 'its command is pg_autoctl create postgres … --run: it registers when it starts'
+        : command === 'run'
+          ? 'its command is pg_autoctl run: the node is registered before it starts'
+          : 'its command is neither pg_autoctl create postgres … --run nor pg_autoctl run',
+      {
+        fault: `pgaf cannot tell how ${place.container} joins the cluster`,
+        remedy: 'its command is neither pg_autoctl create postgres … --run nor pg_autoctl run',
+      },
+    ),
+    hasPrimaryToFollow(situation, nodeIn(situation, place)?.group),
+  ];
+}
+
+/** R39: the monitor accepts a new standby only while the primary is in a stable state and reports. */
+export function hasPrimaryToFollow(situation: Situation, group?: number): Check {
+  const reading = monitorOf(situation);
+  const primary = reading === undefined ? undefined : primaryOf(reading, group);
+  const title = 'there is a primary to follow, in a stable state';
+  if (primary === undefined) {
+    const fault = reading === undefined ? 'the monitor does not answer' : 'no node is the primary now';
+    return check('primary', false, title, fault, {fault, remedy: 'wait, then try again'});
+  }
+  const age = monitorAge(situation);
+  const silent = isSilent(situation, primary);
+  const stable = primary.reportedState === primary.assignedState && !silent;
+  return check('primary', stable, title, `${primary.name}: ${describe(primary, age)}`, {
+    fault: silent
+      ? lastReport(primary, age, silentSeconds)
+      : `the primary ${primary.name} is changing its state (${statesOf(primary)})`,
+    remedy: 'a standby can join only while the primary is stable and reports (R39)',
+  });
+}
+
+/** After a drop the primary applies its new settings, which takes a moment. One that is silent is not waited for. */
+export function primarySettles(situation: Situation, group: number | undefined): Progress {
+  const moving = monitorOf(situation)?.nodes.find(
+    node =>
+      (group === undefined || node.group === group) &&
+      canTakeWrites(node.assignedState) &&
+      (node.reportedState !== node.assignedState || node.assignedState === 'apply_settings') &&
+      !isSilent(situation, node),
+  );
+  return moving === undefined
+    ? {state: 'done', message: 'the primary is in a stable state'}
+    : {state: 'pending', waitingFor: `${moving.name}: ${statesOf(moving)}`};
+}
+
+/** Registered and a secondary on the primary's timeline; or what it does on the way; or that it will never be. */
+export function joined(now: Situation, place: Place): Progress {
+  const reading = monitorOf(now);
+  if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
+  const node = nodeIn(now, place);
+  const ended = isStopped(now, place) ? containerAt(now, place)?.exitCode : undefined;
+  if (ended !== undefined)
+    return {state: 'unchanged', message: `${place.container} has exited with status ${ended}: its log (l) says why`};
+  if (node === undefined) return {state: 'pending', waitingFor: `${place.container} to register with the monitor`};
+  const primary = primaryOf(reading, node.group);
+  if (isSecondary(node) && node.timeline === primary?.timeline)
+    return {state: 'done', message: `${node.name} is secondary on timeline ${node.timeline}, behind ${primary.name}`};
+  if (primary !== undefined && isCopying(now, primary))
+    return {state: 'pending', waitingFor: `the base backup from ${primary.name}`};
+  if (doesNotFollow(now, node))
+    return {state: 'unchanged', message: whyNotFollowing(now, node, primary?.name ?? 'any node')};
+  return {state: 'pending', waitingFor: `${node.name}: ${node.reportedState} -> ${node.assignedState}`};
+}
+
+/** Until the monitor lets a node catch up, it has no data that could have diverged. */
+function whyNotFollowing({assessment}: Situation, {name, reportedState}: MonitorNode, primary: string): string {
+  const finding = assessment.findings.find(({node, severity}) => node === name && severity !== 'info');
+  const again = `To copy the data again: :reclone ${name}`;
+  if (finding?.code === 'R28')
+    return `${name} cannot follow ${primary}: its data has diverged from the primary's (R28). ${again}`;
+  const seen = `${finding === undefined ? '' : `${sentence(finding.title)}. `}Its log (l) says why`;
+  return reportedState === 'init' || reportedState === 'wait_standby'
+    ? `${name} has not got its copy of ${primary}. ${seen}`
+    : `${name} does not follow ${primary}. ${seen}. If its data has diverged (R28), copy it again: :reclone ${name}`;
+}
+
+function isCopying(situation: Situation, primary: MonitorNode): boolean {
+  return (postgresOf(situation, primary.name)?.activity?.baseBackups ?? 0) > 0;
+}
+
+function doesNotFollow(situation: Situation, node: MonitorNode): boolean {
+  if (node.stateAgeSeconds < stuckSeconds || isSecondary(node)) return false;
+  return postgresOf(situation, node.name)?.receiverStatus !== 'streaming';
+}
+
+/** The policy of the cluster's other containers: that of a dropped node is `no`. */
+function usualRestartPolicy(situation: Situation, place: Place): string {
+  const monitor = monitorPlace(situation);
+  const policies = [...nodePlaces(situation), ...(monitor === undefined ? [] : [monitor])]
+    .filter(each => each.host.name !== place.host.name || each.container !== place.container)
+    .map(each => each.inspected?.restartPolicy)
+    .filter(policy => policy !== undefined && policy !== 'no');
+  return policies[0] ?? 'unless-stopped';
+}
+
+function createAgain(situation: Situation, place: Place): readonly Step[] {
+  return [
+    {
+      ...onFilesOf(situation, place, 'host', ['sh', '-c', createScript]),
+      title: 'register the node with the settings in its configuration file',
+      holds: now => nodeIn(now, place) !== undefined,
+      until: (_before, now) =>
+        nodeIn(now, place) === undefined
+          ? {state: 'pending', waitingFor: `${place.container} to register with the monitor`}
+          : {state: 'done', message: 'it is registered'},
+    },
+  ];
+}
+
+/** Runs a command on the files of a stopped container, in a temporary container. */
+export function onFilesOf(situation: Situation, place: Place, network: 'host' | 'none', argv: readonly string[]): Step {
+  const {making, image = ''} = place.inspected ?? {};
+  const environment = making?.dataDirectory === undefined ? [] : ['-e', `PGDATA=${making.dataDirectory}`];
+  const where = network === 'host' ? (making?.network ?? 'host') : 'none';
+  // What uses the network runs pg_autoctl, which refuses to run as root. Files may belong to another user than that of the image.
+  const as = network === 'host' ? ownerIn(place)?.user : '0';
+  const user = as === undefined ? [] : ['-u', as];
+  const container = [
+    'run',
+    '--rm',
+    '--network',
+    where,
+    '--volumes-from',
+    place.container,
+    ...user,
+    ...environment,
+    image,
+  ];
+  return docker(situation, place, [...container, ...argv]);
+}
+
+/**
+ * One line, as it is shown, so that it can be pasted. pg_autoctl wants the ways of authentication and encryption said again
+ * (cli_create_node.c), though they stand in its configuration file. The monitor's URI, which may have a password, goes through the
+ * environment of this shell only.
+ */
+const createScript = [
+  'set -eu; get() { pg_autoctl config get "$1" 2>/dev/null || true; };',
+  'auth=$(get postgresql.auth_method); case $(get postgresql.hba_level) in',
+  'skip) set -- --skip-pg-hba;; lan) set -- --auth "$auth" --pg-hba-lan;; *) set -- --auth "$auth";; esac;',
+  'if [ "$(get ssl.active)" != 1 ]; then set -- "$@" --no-ssl;',
+  'elif [ -z "$(get ssl.ca_file)" ]; then set -- "$@" --ssl-self-signed; else',
+  'set -- "$@" --ssl-mode "$(get ssl.sslmode)" --ssl-ca-file "$(get ssl.ca_file)" --server-cert "$(get ssl.cert_file)" --server-key "$(get ssl.key_file)"; fi;',
+  'export PG_AUTOCTL_MONITOR="$(get pg_autoctl.monitor)"; exec pg_autoctl create postgres "$@"',
+].join(' ');

@@ -1,0 +1,270 @@
+import {canTakeWrites} from '../../cluster/replication-state.ts';
+import {current} from '../../cluster/sample.ts';
+import type {Container, MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {duration} from '../../text/duration.ts';
+import type {Check, Progress, Situation, Step} from '../action.ts';
+import {check, warning} from '../checks/check.ts';
+import {
+  isHealthyStandby,
+  isPrimaryLike,
+  isReachable,
+  isStablePrimary,
+  monitorAge,
+  monitorOf,
+  nodeNamed,
+  type Place,
+  primaryOf,
+  reportsNow,
+  standbysOf,
+} from '../checks/cluster-facts.ts';
+import {containerProof} from '../checks/container-proof.ts';
+import {describe} from '../checks/guards.ts';
+import {lastReport, nodeFault} from '../checks/node-fault.ts';
+import {statesOf} from '../checks/node-states.ts';
+import {provenRegistration} from '../checks/registration-proof.ts';
+import {docker, monitorFunction, onMonitor} from '../commands.ts';
+import {movingNodes} from '../primary/new-primary.ts';
+
+/** No step waits for a keeper that has been silent for this long. */
+export const silentSeconds = 10;
+
+/**
+ * The commands that take a node out of the cluster and keep it out. Docker must not start its container again: one whose command is
+ * `pg_autoctl create postgres … --run` registers within a second under its old number, one with `run` ends for ever with status 12
+ * (R15). So the restart policy comes first, and a keeper that is alive takes note of the drop before it is stopped.
+ */
+export function leavingSteps(situation: Situation, node: MonitorNode, place: Place | undefined): readonly Step[] {
+  const drop = dropStep(situation, node);
+  if (place === undefined || !canBeStopped(place)) return drop === undefined ? [] : [drop];
+  const [before, after] = [keepDown(situation, place), stopContainer(situation, place)];
+  if (drop === undefined) return [before, after];
+  // A silent node may be on a machine that is gone, and nobody knows that yet: it must not hold up the drop.
+  return isSilent(situation, node) ? [drop, before, after] : [before, drop, after];
+}
+
+/** Docker answers, and the container is known to be this node. */
+export function canBeStopped(place: Place): boolean {
+  return isReachable(place) && place.inspected !== undefined && place.identified;
+}
+
+/** Deletes the row of a node that will not report that it was dropped, and nothing else: the plain drop before has done the rest (R38, R49). */
+export function forgetSteps(situation: Situation, node: MonitorNode): readonly Step[] {
+  const {formation} = situation.snapshot.cluster;
+  const argv = ['drop', 'node', '--formation', formation, '--name', node.name, '--force', '--wait', '0'];
+  const step = onMonitor(situation, argv);
+  if (step === undefined) return [];
+  return [
+    {
+      ...step,
+      ...provenRegistration(situation, node),
+      title: `remove the registration of ${node.name}, which will not report again`,
+      holds: now => isGone(now, node.name),
+      preflight: now => {
+        const row = nodeNamed(now, node.name);
+        const primary = primaryWithout(now, node);
+        const checks = [
+          check(
+            'dropped',
+            row?.assignedState === 'dropped',
+            `${node.name} was dropped before`,
+            row?.assignedState ?? '',
+            // Without a row the step is skipped, unless the monitor is silent.
+            {
+              fault:
+                row === undefined ? 'the monitor does not answer' : `${node.name} is ${row.assignedState}, not dropped`,
+            },
+          ),
+          check(
+            'election',
+            primary !== undefined,
+            'another node is the primary, and in a stable state',
+            primary?.name ?? 'no node is',
+            {fault: `no other node is the primary now: an election may still need ${node.name}`},
+          ),
+        ];
+        return checks.map(each => ({...each, absolute: true as const}));
+      },
+      until: (_before, now) =>
+        isGone(now, node.name)
+          ? {state: 'done', message: `${node.name} is no longer registered`}
+          : {state: 'pending', waitingFor: `the monitor to remove ${node.name}`},
+    },
+  ];
+}
+
+/** True when the monitor answers and has no row of that name. */
+export function isGone(situation: Situation, name: string): boolean {
+  return monitorOf(situation) !== undefined && nodeNamed(situation, name) === undefined;
+}
+
+/** What speaks against taking a node out: it is the primary, or the last standby that could help it. */
+export function leavingGuards(situation: Situation, reading: MonitorReading, node: MonitorNode): readonly Check[] {
+  const primary = primaryOf(reading, node.group);
+  return [
+    isNotThePrimary(situation, node),
+    ...(primary === node ? [] : [groupHasPrimary(situation, node), standbyIsLeft(situation, reading, primary, node)]),
+  ];
+}
+
+/** R20: without its primary a group elects nobody. One that a failover replaced is reported as primary until it comes back. */
+function isNotThePrimary(situation: Situation, node: MonitorNode): Check {
+  const title = `${node.name} is not the primary`;
+  const words = describe(node, monitorAge(situation));
+  if (!isPrimaryLike(node)) return check('not-primary', true, title, words);
+  const successor = primaryWithout(situation, node);
+  // Its PostgreSQL had stopped, or had not been opened for writes yet, when it was lost on the way.
+  const isOnItsWay =
+    ![node.reportedState, node.assignedState].some(canTakeWrites) &&
+    monitorOf(situation)?.nodes.some(({assignedState}) => assignedState === 'join_secondary') === false;
+  if (successor === undefined && isOnItsWay && isSilent(situation, node)) {
+    return check('not-primary', false, title, words, {
+      fault: `the change of the primary waits for ${node.name} (${statesOf(node)})`,
+      remedy: `bring its machine back. Drop it only if it is lost for good: commits that only ${node.name} had are lost then`,
+    });
+  }
+  if (isPrimaryLike({...node, reportedState: node.assignedState}) || successor === undefined) {
+    const wrong = {
+      fault: `${node.name} is the primary${isStablePrimary(node) ? '' : ` (${statesOf(node)})`}`,
+      remedy: 'make another node the primary first: :switchover',
+    };
+    return {...check('not-primary', false, title, words, wrong), absolute: true};
+  }
+  const fault = `${node.name} was the primary and has not reported since`;
+  return warning('not-primary', false, fault, `${words}; ${successor.name} is the primary now`, {
+    fault: `${fault}; ${successor.name} is the primary now`,
+    remedy: `make sure that the machine of ${node.name} is off: it may still accept writes`,
+  });
+}
+
+/** R05, R13: while no node is the primary, a drop decides which one is elected. */
+export function groupHasPrimary(situation: Situation, node: MonitorNode): Check {
+  const primary = primaryWithout(situation, node);
+  return check(
+    'primary',
+    primary !== undefined && reportsNow(situation, primary),
+    'there is a primary in a stable state',
+    primary === undefined ? 'no node is' : describe(primary, monitorAge(situation)),
+    primary === undefined
+      ? {
+          fault: 'no other node is a stable primary now: an election may be under way',
+          remedy: `it would continue without ${node.name}, and data that only ${node.name} has would be lost (R05)`,
+        }
+      : {fault: lastReport(primary, monitorAge(situation))},
+  );
+}
+
+function standbyIsLeft(
+  situation: Situation,
+  reading: MonitorReading,
+  primary: MonitorNode | undefined,
+  node: MonitorNode,
+): Check {
+  const others = standbysOf(reading, primary).filter(each => each !== node && each.group === node.group);
+  const healthy = others.filter(each => isHealthyStandby(situation, primary, each));
+  const title = `${node.name} is not the last healthy standby`;
+  if (healthy.length > 0)
+    return check('last', true, title, `${healthy.map(each => each.name).join(', ')}: healthy and streaming`);
+  const asynchronous = primary?.reportedState === 'wait_primary' && primary.assignedState === 'wait_primary';
+  if (asynchronous && !isHealthyStandby(situation, primary, node))
+    return check('last', true, title, `${primary.name} is wait_primary: its commits do not wait for a standby`);
+  if (others.length > 0) {
+    const age = monitorAge(situation);
+    const states = others.map(each => `${each.name}: ${describe(each, age)}`).join('; ');
+    return check('last', false, title, `no other is healthy (${states})`, {
+      fault: `without ${node.name} commits would wait: no other standby is healthy (R03, R04)`,
+      remedy: others.map(each => nodeFault(each, age, 'secondary')).join('; '),
+    });
+  }
+  if (!isHealthyStandby(situation, primary, node))
+    return check('last', true, title, 'it is not healthy; the primary continues alone and waits for no standby');
+  return check('last', false, title, 'it is the only standby', {
+    fault: `${node.name} is the only standby: without it nothing can take over`,
+    remedy: 'the next failure would stop writes and could lose the newest data',
+  });
+}
+
+/** The other node of the group that is the primary and has nothing under way. */
+function primaryWithout(situation: Situation, node: MonitorNode): MonitorNode | undefined {
+  return monitorOf(situation)?.nodes.find(
+    each =>
+      each.group === node.group &&
+      each.name !== node.name &&
+      (isStablePrimary(each) ||
+        ['wait_primary', 'single'].some(state => each.reportedState === state && each.assignedState === state)),
+  );
+}
+
+/** Docker does not start it again by itself, not even after a reboot. */
+function keepDown(situation: Situation, place: Place): Step {
+  return {
+    ...docker(situation, place, ['update', '--restart=no', place.container]),
+    title: 'keep docker from starting it again (R15)',
+    proof: now => containerProof(situation, now, place),
+    holds: now => containerAt(now, place)?.restartPolicy === 'no',
+  };
+}
+
+/** Stops a container. A keeper that has seen its node dropped has already exited. */
+export function stopContainer(situation: Situation, place: Place): Step {
+  return {
+    ...docker(situation, place, ['stop', '-t', '60', place.container]),
+    holds: now => isStopped(now, place),
+    until: (_before, now) =>
+      isStopped(now, place)
+        ? {state: 'done', message: `${place.container} is stopped`}
+        : {state: 'pending', waitingFor: `${place.container} to stop`},
+  };
+}
+
+/** True when docker says that it does not run; false as well when docker cannot be asked. */
+export function isStopped(situation: Situation, place: Place): boolean {
+  const state = containerAt(situation, place)?.state;
+  return state !== undefined && ['exited', 'created', 'dead'].includes(state);
+}
+
+/** The container as it is in this situation. */
+export function containerAt({snapshot}: Situation, {host, container}: Place): Container | undefined {
+  const containers = current(snapshot.hosts.find(each => each.name === host.name)?.containers);
+  return containers?.find(each => each.name === container);
+}
+
+/**
+ * By the monitor's function, under its lock: `pg_autoctl drop node` lets a report of the node come in between. Of two nodes, the dropped standby is then
+ * promoted beside the primary (ProceedGroupState in group_state_machine.c).
+ */
+function dropStep(situation: Situation, node: MonitorNode): Step | undefined {
+  const step = monitorFunction(situation, `remove_node(${node.id})`);
+  if (step === undefined) return undefined;
+  return {
+    ...step,
+    ...provenRegistration(situation, node),
+    title: `drop ${node.name}`,
+    holds: now => isGone(now, node.name) || nodeNamed(now, node.name)?.assignedState === 'dropped',
+    until: (_before, now) => dropped(now, node),
+  };
+}
+
+/** Out of the cluster: without a row, or with the row of a silent keeper; and the primary has applied the change. */
+function dropped(now: Situation, node: MonitorNode): Progress {
+  const row = nodeNamed(now, node.name);
+  const reading = monitorOf(now);
+  if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
+  if (row !== undefined && row.assignedState !== 'dropped')
+    return {state: 'unchanged', message: `the monitor still has ${node.name} as ${row.assignedState}`};
+  if (row !== undefined && !isSilent(now, row))
+    return {state: 'pending', waitingFor: `pg_autoctl of ${node.name} to see that the node was dropped`};
+  if (primaryWithout(now, node) === undefined) return {state: 'pending', waitingFor: movingNodes(reading)};
+  return {
+    state: 'done',
+    message: row === undefined ? `${node.name} is no longer registered` : `${node.name} is dropped and does not report`,
+  };
+}
+
+export function isSilent(situation: Situation, node: MonitorNode): boolean {
+  return node.reportAgeSeconds + monitorAge(situation) > silentSeconds;
+}
+
+/** For the evidence of checks. */
+export function silence(situation: Situation, node: MonitorNode): string {
+  return `${node.name} last reported ${duration(node.reportAgeSeconds + monitorAge(situation))} ago`;
+}

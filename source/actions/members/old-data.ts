@@ -1,0 +1,66 @@
+import {canCopyScript, deleteDataScript, moveAsideScript} from '../../docker/move-aside.ts';
+import type {Check, Situation, Step} from '../action.ts';
+import {nodePlaces, type Place} from '../checks/cluster-facts.ts';
+import {containerProof} from '../checks/container-proof.ts';
+import {inContainer} from '../commands.ts';
+import {tablespacesFor} from '../setup/copy-guards.ts';
+import {onFilesOf} from './joining.ts';
+
+/** Where the data of a node waits until its new copy streams. */
+function asideOf(place: Place): string {
+  return `${dataOf(place)}.replaced`;
+}
+
+function dataOf({inspected}: Place): string {
+  return inspected?.making?.dataDirectory ?? '';
+}
+
+function withFolders(situation: Situation, place: Place, script: string, deleteFirst: boolean): readonly string[] {
+  return [
+    'sh',
+    '-c',
+    script,
+    'sh',
+    dataOf(place),
+    deleteFirst ? '' : asideOf(place),
+    ...tablespacesFor(situation, place),
+  ];
+}
+
+/** Comes before the first change. */
+export function checkFolders(situation: Situation, place: Place, deleteFirst: boolean): Step {
+  return {
+    ...onFilesOf(situation, place, 'none', withFolders(situation, place, canCopyScript, deleteFirst)),
+    title: 'check that the folders can take the copy',
+  };
+}
+
+/** Moves the data of a stopped node aside, or deletes it where the operator has asked for that. */
+export function clearData(
+  situation: Situation,
+  place: Place,
+  deleteFirst: boolean,
+  preflight: (now: Situation) => readonly Check[],
+): Step {
+  const argv = withFolders(situation, place, deleteFirst ? deleteDataScript : moveAsideScript, deleteFirst);
+  return {
+    ...onFilesOf(situation, place, 'none', argv),
+    title: deleteFirst ? 'delete the old data' : `keep the old data in ${asideOf(place)} until the new copy streams`,
+    proof: now => containerProof(situation, now, place),
+    preflight,
+  };
+}
+
+/** Deletes the old data, once the node streams again. By then it has another number at the monitor. */
+export function deleteAside(situation: Situation, place: Place): Step {
+  return {
+    ...inContainer(situation, place, ['rm', '-rf', '--', asideOf(place)]),
+    title: 'delete the old data: the new copy streams',
+    proof: now => {
+      const same = nodePlaces(now).find(
+        each => each.host.name === place.host.name && each.container === place.container,
+      );
+      return containerProof(now, now, same ?? place);
+    },
+  };
+}

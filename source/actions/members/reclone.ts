@@ -1,0 +1,185 @@
+import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import type {ActionKind, Check, Plan, Progress, Situation, Step} from '../action.ts';
+import {allOf, containerIsReachable, mayChange, monitorAnswers, unavailable} from '../checks/availability.ts';
+import {check, warning} from '../checks/check.ts';
+import {monitorOf, nodeIn, nodeNamed, type Place, placeOf} from '../checks/cluster-facts.ts';
+import {monitorIsFresh, nothingUnderWay, withMonitor} from '../checks/guards.ts';
+import {nodeIdentity} from '../checks/identity.ts';
+import {staysPrimaryAlone} from '../checks/sole-primary.ts';
+import {noStalePidfile} from '../checks/stale-pidfile.ts';
+import {literal, monitorFunction} from '../commands.ts';
+import {copyGuards} from '../setup/copy-guards.ts';
+import {hasPrimaryToFollow, joined, joiningGuards, joiningSteps, primarySettles} from './joining.ts';
+import {forgetSteps, isGone, isStopped, leavingGuards, leavingSteps, stopContainer} from './leaving.ts';
+import {checkFolders, clearData, deleteAside} from './old-data.ts';
+
+/**
+ * Replaces the data of a standby that can no longer follow by a new copy of the primary's (R25, R28): out of the cluster, PGDATA moved aside,
+ * in again. The old data is deleted once the new copy streams. The node's configuration file stays, as it may hold what no command line does:
+ * the replication password, changed timeouts.
+ */
+export const reclone: ActionKind = {
+  id: 'reclone',
+  usage: 'reclone NODE [--delete-first]',
+  title: 'Re-clone',
+  help: 'copy the data of a standby from the primary again. --delete-first: no disk space for two copies',
+  tier: 'destructive',
+  of: ({node: name, options = []}) => ({
+    kind: reclone,
+    request: {...(name === undefined ? {} : {node: name}), options},
+    title: `Re-clone ${name ?? 'a node'}`,
+    tier: 'destructive',
+    available(situation) {
+      const known = allOf(mayChange(situation), monitorAnswers(situation), containerIsReachable(situation, name));
+      const place = placeOf(situation, name);
+      return known.available && place?.inspected === undefined
+        ? unavailable(`docker has no container ${place?.container ?? name}`)
+        : known;
+    },
+    preflight: situation =>
+      withMonitor(situation, reading => {
+        const place = placeOf(situation, name);
+        return place === undefined ? [] : guards(situation, reading, place, isDeletedFirst(options));
+      }),
+    plan: situation => plan(situation, name, isDeletedFirst(options)),
+    verify(before, now) {
+      const place = placeOf(before, name);
+      return place === undefined
+        ? {state: 'unchanged', message: `the configuration has no container of ${name}`}
+        : withItsSettings(before, now, place);
+    },
+    identity: situation => nodeIdentity(situation, name),
+  }),
+};
+
+function isDeletedFirst(options: readonly string[]): boolean {
+  return options.includes('delete-first');
+}
+
+function guards(situation: Situation, reading: MonitorReading, place: Place, deleteFirst: boolean): readonly Check[] {
+  const node = nodeIn(situation, place);
+  const directory = place.inspected?.making?.dataDirectory;
+  return [
+    monitorIsFresh(situation),
+    ...noStalePidfile(place),
+    ...joiningGuards(situation, place).map(absolute),
+    absolute(
+      check('directory', directory !== undefined, 'its data directory is known', directory ?? 'PGDATA is not set', {
+        fault: `pgaf cannot tell where the data of ${place.container} is: PGDATA is not set in its container`,
+      }),
+    ),
+    ...(node === undefined || node.assignedState === 'dropped' ? [] : leavingGuards(situation, reading, node)),
+    ...(node === undefined ? [] : staysPrimaryAlone(reading, node)),
+    nothingUnderWay(reading, node),
+    ...copyGuards(situation, place),
+    warning(
+      'data',
+      false,
+      `nothing is needed of what only ${place.container} has`,
+      deleteFirst
+        ? 'its data is deleted before the copy begins'
+        : 'its data is kept until the new copy streams, then deleted',
+      {
+        fault: `data that only ${place.container} has will be lost`,
+        remedy: deleteFirst
+          ? 'its data is deleted before the copy begins'
+          : 'its data is kept until the new copy streams, then deleted',
+      },
+    ),
+  ];
+}
+
+/** Without a primary to copy from, or a way to join again, the data would be lost for nothing. */
+function absolute(of: Check): Check {
+  return {...of, absolute: true};
+}
+
+function plan(situation: Situation, name = '', deleteFirst: boolean): Plan {
+  const place = placeOf(situation, name);
+  return {
+    meaning: [
+      `the data of ${name} is replaced by a new copy of the primary's (pg_basebackup)`,
+      deleteFirst
+        ? 'the old data is deleted first: until the copy is complete, this node has none'
+        : 'the old data is kept until the new copy streams; if the disk has no room for both, nothing is changed',
+      'the primary has to read all its data for this; until it is done there is one standby fewer',
+    ],
+    steps: place === undefined ? [] : steps(situation, place, deleteFirst),
+    confirmation: name,
+    usualSeconds: 30,
+    budgetSeconds: 4 * 3600,
+  };
+}
+
+function steps(situation: Situation, place: Place, deleteFirst: boolean): readonly Step[] {
+  const node = nodeIn(situation, place);
+  const leaving = node === undefined ? [] : [...leavingSteps(situation, node, place), ...forgetSteps(situation, node)];
+  return [
+    checkFolders(situation, place, deleteFirst),
+    ...leaving,
+    ...(node === undefined && !isStopped(situation, place) ? [stopContainer(situation, place)] : []),
+    {
+      ...clearData(situation, place, deleteFirst, now => mayBeCleared(now, place, node)),
+      ready: now => primarySettles(now, node?.group),
+    },
+    ...joiningSteps(situation, place),
+    ...(node === undefined ? [] : settingsAgain(situation, node)),
+    ...(deleteFirst ? [] : [deleteAside(situation, place)]),
+  ];
+}
+
+function mayBeCleared(now: Situation, place: Place, node: MonitorNode | undefined): readonly Check[] {
+  return [
+    hasPrimaryToFollow(now, node?.group),
+    check('gone', node === undefined || isGone(now, node.name), 'the monitor knows the node no more', '', {
+      fault: `${node?.name} is still registered`,
+    }),
+    check('stopped', isStopped(now, place), `${place.container} is stopped`, '', {
+      fault: `${place.container} still runs`,
+    }),
+  ].map(absolute);
+}
+
+function withItsSettings(before: Situation, now: Situation, place: Place): Progress {
+  const progress = joined(now, place);
+  const [was, is] = [nodeIn(before, place), nodeIn(now, place)];
+  const same =
+    was === undefined ||
+    (was.replicationQuorum === is?.replicationQuorum &&
+      (isUsual(was.candidatePriority) || was.candidatePriority === is.candidatePriority));
+  return progress.state === 'done' && !same ? {state: 'pending', waitingFor: 'its earlier settings'} : progress;
+}
+
+/** 50 is the default; a value outside of 0 to 100 comes from an election, not from a person (R50). */
+function isUsual(priority: number): boolean {
+  return priority === 50 || priority < 0 || priority > 100;
+}
+
+/** A node that registers gets its settings from its command line: those that a person changed are set again. */
+function settingsAgain(
+  situation: Situation,
+  {name, candidatePriority, replicationQuorum}: MonitorNode,
+): readonly Step[] {
+  const of = `${literal(situation.snapshot.cluster.formation)}, ${literal(name)}`;
+  const again = (call: string, holds: (node: MonitorNode) => boolean): readonly Step[] => {
+    const step = monitorFunction(situation, call);
+    const isSet = (now: Situation) => {
+      const node = nodeNamed(now, name);
+      return node !== undefined && holds(node);
+    };
+    const until = (_before: Situation, now: Situation): Progress =>
+      isSet(now) && isSettled(now)
+        ? {state: 'done', message: 'the primary has applied it'}
+        : {state: 'pending', waitingFor: 'the primary to apply it'};
+    return step === undefined ? [] : [{...step, title: 'restore the earlier setting', holds: isSet, until}];
+  };
+  const priority = `set_node_candidate_priority(${of}, ${candidatePriority})`;
+  return [
+    ...(isUsual(candidatePriority) ? [] : again(priority, node => node.candidatePriority === candidatePriority)),
+    ...(replicationQuorum ? [] : again(`set_node_replication_quorum(${of}, false)`, node => !node.replicationQuorum)),
+  ];
+}
+
+function isSettled(situation: Situation): boolean {
+  return monitorOf(situation)?.nodes.every(each => each.reportedState === each.assignedState) === true;
+}

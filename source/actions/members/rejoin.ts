@@ -1,0 +1,101 @@
+import type {ActionKind, Availability, Check, Plan, Situation, Step} from '../action.ts';
+import {
+  allOf,
+  available,
+  containerIsReachable,
+  mayChange,
+  monitorAnswers,
+  unavailable,
+} from '../checks/availability.ts';
+import {check, warning} from '../checks/check.ts';
+import {nameWithoutRow, nodeIn, type Place, placeOf} from '../checks/cluster-facts.ts';
+import {monitorIsFresh, withMonitor} from '../checks/guards.ts';
+import {nodeIdentity} from '../checks/identity.ts';
+import {joined, joiningGuards, joiningSteps} from './joining.ts';
+import {isStopped, stopContainer} from './leaving.ts';
+
+/**
+ * Brings a node back that was dropped and whose data still exists. pg_autoctl uses that data as it is, without a rewind (R15). If it has
+ * diverged from the primary's, the node cannot follow, and the data has to be copied again.
+ */
+export const rejoin: ActionKind = {
+  id: 'rejoin',
+  usage: 'rejoin NODE',
+  title: 'Rejoin',
+  help: 'bring a dropped node back with the data it has',
+  tier: 'reversible',
+  of: ({node: name}) => ({
+    kind: rejoin,
+    request: {...(name === undefined ? {} : {node: name})},
+    title: `Rejoin ${name ?? 'a node'}`,
+    tier: 'reversible',
+    available: situation =>
+      allOf(
+        mayChange(situation),
+        monitorAnswers(situation),
+        containerIsReachable(situation, name),
+        isUnknown(situation, name),
+      ),
+    preflight: situation => withMonitor(situation, () => withPlace(situation, name, place => guards(situation, place))),
+    plan: situation => plan(situation, name),
+    verify(before, now) {
+      const place = placeOf(before, name);
+      return place === undefined
+        ? {state: 'unchanged', message: `the configuration has no container of ${name}`}
+        : joined(now, place);
+    },
+    identity: situation => nodeIdentity(situation, name),
+  }),
+};
+
+function isUnknown(situation: Situation, name: string | undefined): Availability {
+  const place = placeOf(situation, name);
+  const node = place === undefined ? undefined : nodeIn(situation, place);
+  if (node?.assignedState === 'dropped')
+    return unavailable(`${node.name} is dropped but still registered: :drop ${node.name} --lost first`);
+  if (node !== undefined) return unavailable(`${node.name} is in the cluster already: it is ${node.reportedState}`);
+  return place?.inspected === undefined
+    ? unavailable(`docker has no container ${place?.container ?? name}`)
+    : available;
+}
+
+function withPlace(
+  situation: Situation,
+  name: string | undefined,
+  checks: (place: Place) => readonly Check[],
+): readonly Check[] {
+  const place = placeOf(situation, name);
+  if (place !== undefined) return checks(place);
+  const fault = `the configuration has no container of ${name}`;
+  return [{...check('target', false, 'its container is in the configuration', fault, {fault}), absolute: true}];
+}
+
+function guards(situation: Situation, place: Place): readonly Check[] {
+  return [
+    monitorIsFresh(situation),
+    ...joiningGuards(situation, place),
+    warning('data', false, 'its data is a part of the history of the primary', 'that shows when it starts', {
+      fault: 'its data may have diverged from the primary: that shows only when it starts',
+      remedy: `if it does not follow, copy the data again: :reclone ${nameWithoutRow(situation, place)} (R28)`,
+    }),
+  ];
+}
+
+function plan(situation: Situation, name = ''): Plan {
+  const place = placeOf(situation, name);
+  return {
+    meaning: [
+      `${name} registers with the monitor and follows the primary from the point where its data ends`,
+      'its candidate priority and replication quorum are reset to those of its container command (default: 50, on)',
+    ],
+    steps: place === undefined ? [] : [...ended(situation, place), ...joiningSteps(situation, place)],
+    confirmation: name,
+    usualSeconds: 10,
+    budgetSeconds: 4 * 3600,
+  };
+}
+
+/** A container that docker keeps restarting is stopped first, so that its files do not change. */
+function ended(situation: Situation, place: Place): readonly Step[] {
+  return isStopped(situation, place) ? [] : [stopContainer(situation, place)];
+}

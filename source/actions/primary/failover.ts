@@ -1,0 +1,112 @@
+import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import type {Action, ActionKind, Check, Request, Situation} from '../action.ts';
+import {allOf, mayChange, monitorAnswers, unavailable} from '../checks/availability.ts';
+import {check} from '../checks/check.ts';
+import {monitorOf, primaryOf, standbysOf} from '../checks/cluster-facts.ts';
+import {
+  choiceIsCertain,
+  describe,
+  hasNoStandby,
+  monitorIsFresh,
+  nobodyInMaintenance,
+  quorumReports,
+  someoneCanBePromoted,
+  withMonitor,
+} from '../checks/guards.ts';
+import {formationIdentity} from '../checks/identity.ts';
+import {lastReport} from '../checks/node-fault.ts';
+import {isAlone, statesOf} from '../checks/node-states.ts';
+import {groupIsClear, groupOf, withinGroup} from '../checks/one-group.ts';
+import {slotsLeftBehind} from '../checks/slots-left-behind.ts';
+import {literal, perform} from '../commands.ts';
+import {standbysTakeOver} from '../setup/setup-guards.ts';
+import {anotherPrimary, performTimesOut} from './new-primary.ts';
+
+/**
+ * Replaces an unhealthy primary that the monitor itself does not replace, because its keeper still reports (R27): `pg_autoctl perform
+ * failover`. The standbys are checked as in a switchover; the primary has to report, or it would keep accepting writes (R11).
+ */
+export const failover: ActionKind = {
+  id: 'failover',
+  usage: 'failover [--group N]',
+  title: 'Failover',
+  help: 'promote a standby in place of an unhealthy primary',
+  tier: 'service',
+  of: request => withinGroup(failoverOf(request), () => groupOf(request)),
+};
+
+function failoverOf(request: Request): Action {
+  return {
+    kind: failover,
+    request,
+    title: 'Failover',
+    tier: 'service',
+    available(situation) {
+      const reading = monitorOf(situation);
+      const isClear = groupIsClear(situation, request);
+      if (isClear.available && reading !== undefined && primaryOf(reading, groupOf(request)) === undefined)
+        return unavailable('no node is the primary: a change is under way, or the cluster is down');
+      return allOf(mayChange(situation), monitorAnswers(situation), isClear);
+    },
+    preflight: situation => withMonitor(situation, reading => guards(situation, reading, primaryOf(reading))),
+    plan: situation => plan(situation, request),
+    verify: (before, now) => anotherPrimary(before, now),
+    identity: formationIdentity,
+  };
+}
+
+function guards(situation: Situation, reading: MonitorReading, primary: MonitorNode | undefined): readonly Check[] {
+  if (primary !== undefined && isAlone(primary))
+    return [monitorIsFresh(situation), hasNoStandby(situation, reading, primary)];
+  return [
+    monitorIsFresh(situation),
+    ...(primary === undefined ? [] : [primaryReports(primary)]),
+    ...quorumReports(situation, reading, primary),
+    nobodyInMaintenance(reading),
+    someoneCanBePromoted(reading, primary),
+    ...choiceIsCertain(reading, primary),
+    ...standbysTakeOver(
+      situation,
+      standbysOf(reading, primary).map(({name}) => name),
+    ),
+    ...slotsLeftBehind(situation, reading, primary),
+  ];
+}
+
+/** R11: a primary whose keeper is dead keeps accepting writes while the others wait for it. */
+function primaryReports(primary: MonitorNode): Check {
+  const reports = primary.reportAgeSeconds <= silentSeconds;
+  return check(
+    'primary-reports',
+    reports && primary.assignedState === 'primary',
+    `the keeper of ${primary.name} reports, so that it can be told to stop`,
+    describe(primary, 0),
+    reports
+      ? {fault: `${primary.name} is ${statesOf(primary)}: the monitor allows a failover only while it is primary (R13)`}
+      : {
+          fault: lastReport(primary, 0, silentSeconds),
+          remedy: 'pg_autoctl there would not stop PostgreSQL, which would keep accepting writes (R11)',
+        },
+  );
+}
+
+const silentSeconds = 10;
+
+function plan(situation: Situation, {group}: Request) {
+  const reading = monitorOf(situation);
+  const primary = reading === undefined ? undefined : primaryOf(reading);
+  const {formation} = situation.snapshot.cluster;
+  const inside = group === undefined ? [] : ['--group', group];
+  const call = `perform_failover(${literal(formation)}, ${group ?? primary?.group ?? 0})`;
+  const step = perform(situation, call, ['failover', '--formation', formation, ...inside]);
+  return {
+    meaning: [
+      `${primary?.name ?? 'the primary'} stops, and the best standby becomes the primary`,
+      'this takes about 3 s, or up to 30 s longer if PostgreSQL on the old primary does not respond',
+    ],
+    steps: step === undefined ? [] : [{...step, tolerates: performTimesOut}],
+    confirmation: primary?.name ?? '',
+    usualSeconds: 3,
+    budgetSeconds: 90,
+  };
+}

@@ -1,0 +1,62 @@
+import type {Action, ActionKind, Situation} from '../action.ts';
+import {allOf, mayChange, monitorAnswers, nodeIsKnown, unavailable} from '../checks/availability.ts';
+import {isPrimaryLike, monitorOf, nodeNamed, primaryOf} from '../checks/cluster-facts.ts';
+import {electionGuards, withNode} from '../checks/guards.ts';
+import {formationIdentity, nodeIdentity} from '../checks/identity.ts';
+import {withinGroupOfNode} from '../checks/one-group.ts';
+import {literal, perform} from '../commands.ts';
+import {anotherPrimary, lossOnTheWay, performTimesOut} from './new-primary.ts';
+
+/** Makes one node the primary, as `pg_autoctl perform promotion` does, with the guards of a switchover and those of its target. */
+export const promotion: ActionKind = {
+  id: 'promote',
+  key: 'P',
+  usage: 'promote NODE',
+  title: 'Promote',
+  help: 'make a standby the primary',
+  tier: 'service',
+  of(request) {
+    const {node: name} = request;
+    const action: Action = {
+      kind: promotion,
+      request,
+      title: `Promote ${name ?? 'a node'}`,
+      tier: 'service',
+      available(situation) {
+        const known = allOf(mayChange(situation), monitorAnswers(situation), nodeIsKnown(situation, name));
+        const node = nodeNamed(situation, name);
+        if (!known.available || node === undefined) return known;
+        return isPrimaryLike(node) && node.assignedState === 'primary'
+          ? unavailable(`${node.name} is already the primary`)
+          : known;
+      },
+      preflight: situation =>
+        withNode(situation, name, (reading, target) =>
+          electionGuards(situation, reading, primaryOf(reading, target.group), target),
+        ),
+      plan: situation => plan(situation, name),
+      verify: (before, now) => anotherPrimary(before, now, {target: name, group: nodeNamed(before, name)?.group}),
+      identity: situation => `${formationIdentity(situation)} ${nodeIdentity(situation, name)}`,
+    };
+    return withinGroupOfNode(action);
+  },
+};
+
+function plan(situation: Situation, name = '') {
+  const reading = monitorOf(situation);
+  const primary = reading === undefined ? undefined : primaryOf(reading, nodeNamed(situation, name)?.group);
+  const {formation} = situation.snapshot.cluster;
+  const call = `perform_promotion(${literal(formation)}, ${literal(name)})`;
+  const step = perform(situation, call, ['promotion', '--formation', formation, '--name', name]);
+  return {
+    meaning: [
+      `${primary?.name ?? 'the primary'} stops accepting writes; ${name} becomes the primary, the others follow it`,
+      'clients see about 3 s without a writable primary; open transactions on the old primary are lost',
+      lossOnTheWay,
+    ],
+    steps: step === undefined ? [] : [{...step, tolerates: performTimesOut}],
+    confirmation: name,
+    usualSeconds: 3,
+    budgetSeconds: 60,
+  };
+}

@@ -1,0 +1,63 @@
+import type {Action, ActionKind, Request, Situation} from '../action.ts';
+import {allOf, mayChange, monitorAnswers} from '../checks/availability.ts';
+import {candidatesOf, monitorOf, primaryOf} from '../checks/cluster-facts.ts';
+import {electionGuards, withMonitor} from '../checks/guards.ts';
+import {formationIdentity} from '../checks/identity.ts';
+import {groupIsClear, groupOf, withinGroup} from '../checks/one-group.ts';
+import {literal, perform} from '../commands.ts';
+import {anotherPrimary, lossOnTheWay, performTimesOut} from './new-primary.ts';
+import {promotion} from './promotion.ts';
+
+/**
+ * Makes another node the primary, as `pg_autoctl perform switchover` does; with `--to`, the promotion of that node. With three nodes
+ * the monitor itself checks nothing (perform_failover, node_active_protocol.c), and an election waits forever for a silent quorum node, so
+ * pgaf checks that (R07).
+ */
+export const switchover: ActionKind = {
+  id: 'switchover',
+  key: 'S',
+  usage: 'switchover [--to NODE] [--group N]',
+  title: 'Switchover',
+  help: 'make the best standby the primary',
+  tier: 'service',
+  of: request => (request.node === undefined ? toTheBest(switchover, request) : promotion.of(request)),
+};
+
+function toTheBest(kind: ActionKind, request: Request): Action {
+  const action: Action = {
+    kind,
+    request,
+    title: kind.title,
+    tier: kind.tier,
+    available: situation => allOf(mayChange(situation), monitorAnswers(situation), groupIsClear(situation, request)),
+    preflight: situation => withMonitor(situation, reading => electionGuards(situation, reading, primaryOf(reading))),
+    plan: situation => plan(situation, request),
+    verify: (before, now) => anotherPrimary(before, now),
+    identity: formationIdentity,
+  };
+  return withinGroup(action, () => groupOf(request));
+}
+
+function plan(situation: Situation, {group}: Request) {
+  const reading = monitorOf(situation);
+  const primary = reading === undefined ? undefined : primaryOf(reading);
+  const candidates = reading === undefined ? [] : candidatesOf(reading, primary);
+  const best = candidates
+    .filter(node => node.candidatePriority === candidates[0]?.candidatePriority)
+    .map(node => node.name);
+  const {formation} = situation.snapshot.cluster;
+  const inside = group === undefined ? [] : ['--group', group];
+  const call = `perform_failover(${literal(formation)}, ${group ?? primary?.group ?? 0})`;
+  const step = perform(situation, call, ['switchover', '--formation', formation, ...inside]);
+  return {
+    meaning: [
+      `${primary?.name ?? 'the primary'} stops accepting writes; ${best.join(' or ') || 'no standby'} becomes the primary, the others follow it`,
+      'clients see about 3 s without a writable primary; open transactions on the old primary are lost',
+      lossOnTheWay,
+    ],
+    steps: step === undefined ? [] : [{...step, tolerates: performTimesOut}],
+    confirmation: primary?.name ?? '',
+    usualSeconds: 3,
+    budgetSeconds: 60,
+  };
+}

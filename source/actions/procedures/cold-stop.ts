@@ -1,0 +1,230 @@
+import type {Container, MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import type {ActionKind, Availability, Check, Plan, Progress, Situation, Step} from '../action.ts';
+import {allOf, available, mayChange, unavailable} from '../checks/availability.ts';
+import {check, warning, worstFirst} from '../checks/check.ts';
+import {
+  isInMaintenance,
+  isMonitor,
+  isReachable,
+  monitorAge,
+  monitorOf,
+  monitorPlace,
+  nodeIn,
+  type Place,
+  primaryOf,
+  reportsNow,
+  standbysOf,
+} from '../checks/cluster-facts.ts';
+import {
+  clientsOfPrimary,
+  describe,
+  monitorIsFresh,
+  nobodyInMaintenance,
+  nothingUnderWay,
+  primaryIsStable,
+  quorumReports,
+} from '../checks/guards.ts';
+import {containersIdentity} from '../checks/identity.ts';
+import {whyAlone} from '../checks/missing-standby.ts';
+import {nodeFault} from '../checks/node-fault.ts';
+import {isAlone} from '../checks/node-states.ts';
+import {checksOfGroups} from '../checks/one-group.ts';
+import {containerAt, isStopped, stopContainer} from '../members/leaving.ts';
+import {
+  allMembers,
+  memberPlaces,
+  membersAreKnown,
+  monitorServesOnlyThis,
+  strangerPlaces,
+} from '../members/member-places.ts';
+import {monitorWouldStart, wouldStart} from '../setup/setup-guards.ts';
+import {canReachAll, writesByItself} from './procedure.ts';
+
+/**
+ * Stops the whole cluster so that it comes up again without a failover: the monitor first, so that it starts no failover; then the
+ * primary, whose last WAL still reaches the standbys; then these (R57).
+ */
+export const coldStop: ActionKind = {
+  id: 'cold-stop',
+  usage: 'cold stop',
+  title: 'Cold stop',
+  help: 'stop the whole cluster, so that it can start again without a failover',
+  tier: 'service',
+  of: request => ({
+    kind: coldStop,
+    request,
+    title: coldStop.title,
+    tier: 'service',
+    available: situation => allOf(mayChange(situation), somethingRuns(situation)),
+    preflight: situation => worstFirst(guards(situation)),
+    plan,
+    verify,
+    identity: containersIdentity,
+    undo: () => ({kind: 'cold-start', request: {}}),
+  }),
+};
+
+function somethingRuns(situation: Situation): Availability {
+  return allMembers(situation).every(place => isStopped(situation, place))
+    ? unavailable('every container of the cluster is stopped already')
+    : available;
+}
+
+function guards(situation: Situation): readonly Check[] {
+  const reading = monitorOf(situation);
+  const all = allMembers(situation);
+  return [
+    canReachAll(all),
+    ...membersAreKnown(situation),
+    ...monitorServesOnlyThis(situation),
+    ...(reading === undefined ? [monitorWasStopped(situation)] : checksOfGroups(situation, reading, guardsOfGroup)),
+    ...comesBackByItself(all),
+    ...(reading === undefined
+      ? []
+      : [
+          ...monitorWouldStart(situation),
+          ...wouldStart(
+            situation,
+            reading.nodes.map(({name}) => name),
+          ),
+        ]),
+  ];
+}
+
+function guardsOfGroup(situation: Situation, reading: MonitorReading): readonly Check[] {
+  const primary = primaryOf(reading);
+  return [
+    monitorIsFresh(situation),
+    ...(primary !== undefined && isAlone(primary)
+      ? [hasAllData(situation, reading, primary), ...staysInMaintenance(reading)]
+      : [
+          primaryIsStable(situation, primary),
+          ...quorumReports(situation, reading, primary),
+          nobodyInMaintenance(reading),
+        ]),
+    nothingUnderWay(reading),
+    ...clientsOfPrimary(situation, primary),
+  ];
+}
+
+/** A primary without a standby waits for no other node: its data is the newest. */
+function hasAllData(situation: Situation, reading: MonitorReading, primary: MonitorNode): Check {
+  return check(
+    'primary',
+    primary.health === 'good' && primary.postgresRunning && reportsNow(situation, primary),
+    `${primary.name} has the newest data and reports`,
+    `${describe(primary, monitorAge(situation))}; ${whyAlone(situation, reading, primary)}`,
+    {
+      fault: nodeFault(primary, monitorAge(situation), 'primary'),
+      remedy: 'it has the newest data: wait until it is healthy',
+    },
+  );
+}
+
+function staysInMaintenance(reading: MonitorReading): readonly Check[] {
+  return reading.nodes.filter(isInMaintenance).map(({name}) =>
+    warning(`maintenance-${name}`, false, `${name} is in maintenance`, 'it stays so after the next start', {
+      fault: `${name} is in maintenance: its PostgreSQL stays stopped after the next start`,
+      remedy: `:maintenance off ${name} starts it then`,
+    }),
+  );
+}
+
+/** An interrupted stop is resumed. A monitor that is silent for another reason may know a newer primary. */
+function monitorWasStopped(situation: Situation): Check {
+  const place = monitorPlace(situation);
+  const stopped = place !== undefined && isStopped(situation, place);
+  return check(
+    'monitor',
+    stopped,
+    'the monitor answers, or was stopped',
+    stopped
+      ? 'it was stopped: the nodes themselves show which one is the primary'
+      : 'it does not answer, and its container was not stopped',
+    {fault: 'the monitor does not answer, so the state of the nodes is not known'},
+  );
+}
+
+/** R57: `unless-stopped` stays stopped; `always` starts them all at once when their machines boot. */
+function comesBackByItself(places: readonly Place[]): readonly Check[] {
+  const starting = places.filter(({inspected}) => restartsAlways(inspected));
+  const always = starting.map(({container}) => container);
+  const commands = [...Map.groupBy(starting, ({host}) => host.name)].map(
+    ([host, here]) =>
+      `on ${host}: docker update --restart=unless-stopped ${here.map(({container}) => container).join(' ')}`,
+  );
+  return always.length === 0
+    ? []
+    : [
+        warning(
+          'restart-policy',
+          false,
+          'no container starts by itself when its machine does',
+          `restart policy always: ${always.join(', ')}`,
+          {
+            fault: `docker starts ${always.join(' and ')} when the machines boot: a standby may then be promoted (R57)`,
+            remedy: `to prevent that, ${commands.join('; ')}`,
+          },
+        ),
+      ];
+}
+
+function restartsAlways(container: Container | undefined): boolean {
+  return container?.restartPolicy === 'always';
+}
+
+function plan(situation: Situation): Plan {
+  const reading = monitorOf(situation);
+  const standbys = reading === undefined ? [] : standbysOf(reading, primaryOf(reading)).length;
+  return {
+    meaning: [
+      'the database is down until :cold start; every client is disconnected',
+      `the monitor stops first, then the primary, then ${standbys === 1 ? 'its standby' : 'its standbys'}`,
+      ...strangerPlaces(situation).map(
+        ({container}) => `${container} does not belong to this cluster and stays as it is`,
+      ),
+    ],
+    steps: inOrder(situation).map(place => stopStep(situation, place)),
+    confirmation: situation.snapshot.cluster.name,
+    usualSeconds: 15,
+    budgetSeconds: 300,
+  };
+}
+
+function inOrder(situation: Situation): readonly Place[] {
+  const nodes = memberPlaces(situation).toSorted(
+    (a, b) => Number(isPrimary(situation, b)) - Number(isPrimary(situation, a)),
+  );
+  const monitor = monitorPlace(situation);
+  return (monitor === undefined ? nodes : [monitor, ...nodes]).filter(isReachable);
+}
+
+function isPrimary(situation: Situation, place: Place): boolean {
+  const reading = monitorOf(situation);
+  const node = nodeIn(situation, place);
+  if (reading === undefined || node === undefined) return writesByItself(situation, place);
+  return primaryOf(reading, node.group) === node;
+}
+
+function stopStep(situation: Situation, place: Place): Step {
+  const what = isMonitor(situation, place.container)
+    ? 'stop the monitor, so that it starts no failover'
+    : isPrimary(situation, place)
+      ? 'stop the primary, which sends its last WAL to the standbys'
+      : 'stop a standby';
+  return {...stopContainer(situation, place), title: what};
+}
+
+function verify(_before: Situation, now: Situation): Progress {
+  const running = allMembers(now).filter(place => !isStopped(now, place));
+  const [first] = running;
+  if (first === undefined)
+    return {
+      state: 'done',
+      message: `all ${allMembers(now).length} containers are stopped; :cold start starts them again`,
+      endsWrites: true,
+    };
+  return isReachable(first)
+    ? {state: 'unchanged', message: `${first.container} is ${containerAt(now, first)?.state ?? 'not known to docker'}`}
+    : {state: 'unchanged', message: `${first.container} cannot be reached: ${first.host.name} does not answer`};
+}

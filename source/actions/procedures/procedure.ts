@@ -1,0 +1,71 @@
+import {current} from '../../cluster/sample.ts';
+import type {Action, Check, Progress, Situation, Step} from '../action.ts';
+import {check} from '../checks/check.ts';
+import {isReachable, monitorOf, type Place} from '../checks/cluster-facts.ts';
+import {aboutToBePrimary, becomesPrimary, isGivenUp, statesOf} from '../checks/node-states.ts';
+
+/**
+ * An action as a part of a procedure, with its own guards and its own end. It is left out where its result is there already, so that an
+ * interrupted procedure can be started again.
+ */
+export function stepsOf(
+  situation: Situation,
+  action: Action,
+  holds: (situation: Situation) => boolean,
+  until: NonNullable<Step['until']> = (before, now) => action.verify(before, now, []),
+): readonly Step[] {
+  const {steps} = action.plan(situation);
+  return steps.map((step, index) => ({
+    ...step,
+    title: step.title ?? action.title,
+    holds,
+    ...(index === 0 ? {preflight: now => action.preflight(now)} : {}),
+    ...(index === steps.length - 1 ? {until} : {}),
+  }));
+}
+
+/** Done when both are, with the words of the second. */
+export function both(first: Progress, second: () => Progress): Progress {
+  return first.state === 'done' ? second() : first;
+}
+
+/** Docker answers on every host, and has the container there. */
+export function canReachAll(places: readonly Place[]): Check {
+  const away = places.filter(place => !isReachable(place) || place.inspected === undefined);
+  const missing = away.map(place =>
+    isReachable(place)
+      ? `docker on ${place.host.name} has no container ${place.container}`
+      : `${place.host.name}, the host of ${place.container}, is not reachable`,
+  );
+  return check(
+    'reachable',
+    away.length === 0,
+    'every container of the cluster can be reached',
+    away.length === 0 ? places.map(place => place.container).join(', ') : missing.join(', '),
+    {fault: missing.join('; ')},
+  );
+}
+
+/** Whether every node is where the monitor wants it; what is waited for otherwise. */
+export function nothingMoves(situation: Situation): Progress {
+  const reading = monitorOf(situation);
+  if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
+  const moving = reading.nodes.find(
+    node =>
+      // R38: the row of a dropped node stays until its keeper reports, which may be never.
+      node.assignedState !== 'dropped' &&
+      !isGivenUp(node) &&
+      (node.reportedState !== node.assignedState || node.assignedState === 'apply_settings'),
+  );
+  if (moving !== undefined) return {state: 'pending', waitingFor: `${moving.name}: ${statesOf(moving)}`};
+  const alone = aboutToBePrimary(reading);
+  return alone === undefined
+    ? {state: 'done', message: 'every node is where the monitor wants it'}
+    : {state: 'pending', waitingFor: becomesPrimary(alone)};
+}
+
+/** Without the monitor: whether the PostgreSQL in a container accepts writes, according to itself. */
+export function writesByItself({snapshot}: Situation, place: Place): boolean {
+  const postgres = current(snapshot.hosts.find(host => host.name === place.host.name)?.postgres);
+  return postgres !== undefined && !postgres.inRecovery;
+}

@@ -1,0 +1,212 @@
+import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import type {Check, Progress, Situation, Step} from '../action.ts';
+import {check, warning} from '../checks/check.ts';
+import {
+  candidatesOf,
+  isHealthyStandby,
+  isInMaintenance,
+  isSecondary,
+  monitorOf,
+  nodeNamed,
+  nodePlaces,
+  type Place,
+  primaryOf,
+  reportsNow,
+  standbysOf,
+} from '../checks/cluster-facts.ts';
+import {
+  clientsOfPrimary,
+  monitorIsFresh,
+  nothingUnderWay,
+  primaryIsStable,
+  quorumReports,
+  someoneCanBePromoted,
+} from '../checks/guards.ts';
+import {statesOf} from '../checks/node-states.ts';
+import {checksOfGroups, groupsIn} from '../checks/one-group.ts';
+import {maintenanceOff, maintenanceOn} from '../maintenance/maintenance.ts';
+import {promotion} from '../primary/promotion.ts';
+import {readyForElection} from '../setup/setup-guards.ts';
+import {both, canReachAll, nothingMoves, stepsOf} from './procedure.ts';
+
+/** A node whose container has to be restarted or recreated: by which command, and how to know that it was. */
+export type Restart = {name: string; place: Place; command: Step; isRestarted(situation: Situation): boolean};
+
+/** What has to hold before containers are restarted one after the other. */
+export function rollingGuards(situation: Situation, reading: MonitorReading): readonly Check[] {
+  return checksOfGroups(situation, reading, guardsOfGroup);
+}
+
+function guardsOfGroup(situation: Situation, reading: MonitorReading): readonly Check[] {
+  const primary = primaryOf(reading);
+  const resting = restingIn(reading);
+  if (primary !== undefined && standbysOf(reading, primary).length === 0)
+    return [
+      monitorIsFresh(situation),
+      check('primary', false, `${primary.name} is the only node`, 'nothing can take over while it restarts', {
+        fault: `${primary.name} is the only node: nothing can take over while it restarts`,
+        remedy: `to restart it anyway: :container restart ${primary.name}`,
+      }),
+    ];
+  return [
+    monitorIsFresh(situation),
+    primaryIsStable(situation, primary),
+    canReachAll(nodePlaces(situation)),
+    ...quorumReports(situation, reading, primary).filter(each => !resting.some(node => each.id.endsWith(node.name))),
+    nothingUnderWay(reading),
+    someoneCanBePromoted(reading, primary),
+    eachCanRest(reading, primary),
+    ...readyForElection(situation, reading, primary, {restartsFirst: true}),
+    ...clientsOfPrimary(situation, primary),
+    ...resting.map(node =>
+      warning('maintenance', false, `${node.name} is in maintenance`, 'it is restarted', {
+        fault: `${node.name} is in maintenance: this restarts it and ends its maintenance (R47)`,
+      }),
+    ),
+  ];
+}
+
+function restingIn(reading: MonitorReading): readonly MonitorNode[] {
+  return reading.nodes.filter(node => isInMaintenance(node) && node.assignedState !== 'dropped');
+}
+
+/** Each standby is away for a while; commits must not wait for it. */
+function eachCanRest(reading: MonitorReading, primary: MonitorNode | undefined): Check {
+  const {numberSyncStandbys} = reading.formation;
+  const quorum = standbysOf(reading, primary).filter(node => node.replicationQuorum).length;
+  const enough = numberSyncStandbys === 0 || quorum > numberSyncStandbys;
+  const counts = `number-sync-standbys is ${numberSyncStandbys}, synchronous standbys: ${quorum}`;
+  return check(
+    'writes',
+    enough,
+    enough ? 'commits do not wait for a standby that restarts' : 'commits would wait for each standby that restarts',
+    counts,
+    {
+      fault: `commits would wait for each standby that restarts (${counts})`,
+      remedy: `:set sync-standbys ${Math.max(0, quorum - 1)} first`,
+    },
+  );
+}
+
+/** The standbys in maintenance, then a switchover, then the old primary (R55, R56): there is always a node that can take over. */
+export function rollingSteps(
+  situation: Situation,
+  reading: MonitorReading,
+  restarts: readonly Restart[],
+): readonly Step[] {
+  return groupsIn(reading).flatMap(group => stepsOfGroup(situation, reading, group, restarts));
+}
+
+/** What is left to do, or that every container was restarted and no node changes its state any more. */
+export function rollingProgress(now: Situation, restarts: readonly Restart[]): Progress {
+  const reading = monitorOf(now);
+  if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
+  const left = restarts.filter(each => !each.isRestarted(now));
+  if (left.length > 0) return {state: 'unchanged', message: `not restarted: ${left.map(each => each.name).join(', ')}`};
+  const [resting] = restingIn(reading);
+  if (resting !== undefined) return {state: 'pending', waitingFor: `the end of the maintenance of ${resting.name}`};
+  const behind = reading.nodes.find(
+    node =>
+      restarts.some(each => each.name === node.name) && !isSecondary(node) && primaryOf(reading, node.group) !== node,
+  );
+  if (behind !== undefined) return {state: 'pending', waitingFor: wordsOf(behind)};
+  const primaries = groupsIn(reading).map(group => primaryOf(reading, group)?.name ?? 'no node');
+  return both(nothingMoves(now), () => ({
+    state: 'done',
+    message: `${restarts.length} containers were restarted; ${primaries.join(' and ')} ${primaries.length === 1 ? 'is the primary' : 'are the primaries'}`,
+  }));
+}
+
+function stepsOfGroup(
+  situation: Situation,
+  reading: MonitorReading,
+  group: number,
+  restarts: readonly Restart[],
+): readonly Step[] {
+  const primary = primaryOf(reading, group);
+  const restartOf = (node: MonitorNode) => restarts.filter(each => each.name === node.name);
+  const standbys = standbysOf(reading, primary).filter(node => node.group === group);
+  const [successor] = candidatesOf(reading, primary).filter(node => node.group === group);
+  const last = primary === undefined ? [] : restartOf(primary);
+  return [
+    ...standbys.flatMap(restartOf).flatMap(each => restartSteps(situation, each)),
+    ...last.flatMap(each => (successor === undefined ? [] : switchAway(situation, each, successor.name))),
+    ...last.flatMap(each => restartSteps(situation, each)),
+  ];
+}
+
+function restartSteps(situation: Situation, restart: Restart): readonly Step[] {
+  const {name, command, isRestarted} = restart;
+  const node = (now: Situation) => nodeNamed(now, name);
+  const resting = (now: Situation) => node(now)?.reportedState === 'maintenance';
+  const serving = (now: Situation) => {
+    const seen = node(now);
+    return seen !== undefined && isSecondary(seen) && seen.health === 'good' && seen.postgresRunning;
+  };
+  return [
+    ...stepsOf(situation, maintenanceOn.of({node: name}), now => isRestarted(now) || resting(now)),
+    {
+      ...command,
+      holds: isRestarted,
+      preflight: now => [
+        check('maintenance', resting(now), `${name} is in maintenance`, node(now)?.reportedState ?? '', {
+          fault: `${name} is ${node(now)?.reportedState ?? 'not known to the monitor'}, not in maintenance`,
+        }),
+      ],
+      until: (_before, now) => isBack(now, restart),
+    },
+    ...stepsOf(
+      situation,
+      maintenanceOff.of({node: name}),
+      now => isRestarted(now) && serving(now),
+      (_before, now) =>
+        both(serving(now) ? standbysServe(now) : {state: 'pending', waitingFor: wordsOf(node(now))}, () =>
+          nothingMoves(now),
+        ),
+    ),
+  ];
+}
+
+/** Required by the next step: the monitor calls a node secondary before it is seen to stream. */
+function standbysServe(now: Situation): Progress {
+  const reading = monitorOf(now);
+  if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
+  const late = reading.nodes.find(
+    node => isSecondary(node) && node.replicationQuorum && !isHealthyStandby(now, primaryOf(reading, node.group), node),
+  );
+  return late === undefined ? done : {state: 'pending', waitingFor: `${late.name} to be healthy and to stream`};
+}
+
+const done: Progress = {state: 'done', message: 'every standby is healthy'};
+
+function switchAway(situation: Situation, {name, isRestarted}: Restart, successor: string): readonly Step[] {
+  const isOther = (now: Situation) => {
+    const node = nodeNamed(now, name);
+    return node !== undefined && (isSecondary(node) || isInMaintenance(node));
+  };
+  const action = promotion.of({node: successor});
+  return stepsOf(
+    situation,
+    action,
+    now => isRestarted(now) || isOther(now),
+    (before, now) =>
+      both(action.verify(before, now, []), () =>
+        both(isOther(now) ? standbysServe(now) : {state: 'pending', waitingFor: wordsOf(nodeNamed(now, name))}, () =>
+          nothingMoves(now),
+        ),
+      ),
+  );
+}
+
+/** In maintenance its keeper leaves PostgreSQL alone, also stopped (R47): that it reports is all there is to see. */
+function isBack(now: Situation, {name, isRestarted}: Restart): Progress {
+  const node = nodeNamed(now, name);
+  if (!isRestarted(now)) return {state: 'pending', waitingFor: `the container of ${name} to start`};
+  return node !== undefined && reportsNow(now, node)
+    ? {state: 'done', message: `pg_autoctl of ${name} reports`}
+    : {state: 'pending', waitingFor: `pg_autoctl of ${name} to report`};
+}
+
+function wordsOf(node: MonitorNode | undefined): string {
+  return node === undefined ? 'the monitor to answer' : `${node.name}: ${statesOf(node)}`;
+}

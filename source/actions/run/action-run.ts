@@ -1,0 +1,134 @@
+import {isProduction} from '../../cluster/environment.ts';
+import {typableNames} from '../../cluster/remedies/typable-names.ts';
+import type {ReplicationState} from '../../cluster/replication-state.ts';
+import type {Action, Check, Plan, Request, Situation, Step, StepResult} from '../action.ts';
+import {checkWithRemedy} from '../checks/check.ts';
+import {clearContainers, firstHostAnswers} from '../checks/step-host.ts';
+
+/** One action from the key to its outcome; immutable, replaced at every change. Times are in ms; `startedAt`, `endedAt` and transitions use the cluster's clock. */
+export type ActionRun = {
+  action: Action;
+  phase: 'confirm' | 'running' | 'ended';
+  checks: readonly Check[];
+  /** The person asked to override failed checks; recorded in the audit log. */
+  forced: boolean;
+  plan: Plan;
+  /** What takes it back once it is done. Decided before it begins, because the old value is known only then. */
+  undo: {kind: string; request: Request} | undefined;
+  /** What the person has typed so far into the confirmation. */
+  typed: string;
+  /** By this machine's clock, like the times of keys. */
+  openedAt: number;
+  /** True once the dialog has been visible long enough to read. Keys are ignored before that. */
+  armed: boolean;
+  startedAt: number | undefined;
+  endedAt: number | undefined;
+  /** The steps, each with its output so far and how it ended. */
+  steps: readonly StepRun[];
+  /** Asked to end before its next step. */
+  stopping: boolean;
+  /** How each node's states moved since the start, oldest first. */
+  transitions: readonly Transition[];
+  waitingFor: string | undefined;
+  /** Seconds without a proven writable primary since the start; null when none was lost. */
+  withoutWritesSeconds: number | null;
+  /** There was none at the last look either: the seconds are not all yet. */
+  lacksWrites: boolean;
+  outcome: ActionOutcome | undefined;
+};
+
+export type StepRun = Pick<Step, 'host' | 'argv' | 'title'> & StepResult & {output: readonly string[]};
+
+export type Transition = {
+  at: number;
+  node: string;
+  reportedState: ReplicationState;
+  assignedState: ReplicationState;
+};
+
+/** `unknown` is not `failed`: the change may still be under way, and the run keeps watching the monitor. */
+export type ActionOutcome =
+  | {kind: 'done'; message: string}
+  | {kind: 'failed'; message: string}
+  | {kind: 'refused'; message: string}
+  | {kind: 'unknown'; message: string};
+
+/** The first state of a run: preflight and plan, nothing started. */
+export function openAction(action: Action, situation: Situation, forced = false): ActionRun {
+  const plan = action.plan(situation);
+  return {
+    action,
+    phase: 'confirm',
+    checks: checksOf(action, plan, situation),
+    forced,
+    plan,
+    undo: action.undo?.(situation),
+    typed: '',
+    openedAt: situation.now,
+    armed: false,
+    startedAt: undefined,
+    endedAt: undefined,
+    steps: plan.steps.map(step => ({
+      host: step.host,
+      argv: step.argv,
+      ...(step.title === undefined ? {} : {title: step.title}),
+      state: step.holds?.(situation) === true ? 'skipped' : 'waiting',
+      exitCode: null,
+      output: [],
+    })),
+    stopping: false,
+    transitions: [],
+    waitingFor: undefined,
+    withoutWritesSeconds: null,
+    lacksWrites: false,
+    outcome: undefined,
+  };
+}
+
+/** What has to hold now for a plan to begin. */
+export function checksOf(action: Action, plan: Plan, situation: Situation): readonly Check[] {
+  const typable = typableNames(situation.assessment.nodes, situation.snapshot.hosts);
+  const checks = [
+    ...clearContainers(situation, action.request, plan.steps),
+    ...action.preflight(situation),
+    ...firstHostAnswers(situation, plan.steps),
+  ];
+  return checks.map(check => (check.remedy === undefined ? check : {...check, remedy: typable(check.remedy)}));
+}
+
+/** A run that never begins. */
+export function refusedRun(run: ActionRun, message: string): ActionRun {
+  return {...run, phase: 'ended', outcome: {kind: 'refused', message}, endedAt: run.openedAt};
+}
+
+/** True when there is something to run, and no failed check forbids it. */
+export function mayRun(run: Pick<ActionRun, 'checks' | 'forced' | 'plan'>): boolean {
+  return refusalReason(run) === undefined;
+}
+
+/** Why a run may not begin; undefined when it may. */
+export function refusalReason({
+  checks,
+  forced,
+  plan,
+}: Pick<ActionRun, 'checks' | 'forced' | 'plan'>): string | undefined {
+  const failed = forbidding(checks, forced);
+  if (failed !== undefined) return checkWithRemedy(failed);
+  return plan.steps.length === 0 ? 'there is nothing that pgaf could run for this' : undefined;
+}
+
+/** The first failed check that counts: with `forced`, only an absolute one. */
+export function forbidding(checks: readonly Check[], forced: boolean): Check | undefined {
+  return checks.find(check => check.result === 'fail' && (!forced || check.absolute === true));
+}
+
+/** What has to be typed before it runs. To override a failed check it is always the name. */
+export function confirmationOf(
+  {action, plan, checks}: Pick<ActionRun, 'action' | 'plan' | 'checks'>,
+  cluster: {name: string; environment: string | undefined},
+): string {
+  const overridden = checks.some(check => check.result === 'fail');
+  if (action.tier === 'destructive') return `${cluster.name}/${plan.confirmation}`;
+  if (overridden || (action.tier === 'service' && isProduction(cluster.environment))) return plan.confirmation;
+  return 'y';
+}

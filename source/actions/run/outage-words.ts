@@ -1,0 +1,37 @@
+import {clusterClock} from '../../cluster/cluster-clock.ts';
+import type {FindingCode} from '../../cluster/codes/finding-code.ts';
+import type {Situation} from '../action.ts';
+
+/** Findings of a change that cannot complete without help. Until it completes, nobody can write. */
+const deadlocks: readonly FindingCode[] = ['R04', 'R05', 'R06', 'R07', 'R08', 'R09', 'R10'];
+
+/** A node that has only restarted reports again by then. Milliseconds. */
+const patienceMs = 20_000;
+
+/**
+ * Watches whether a change has got stuck on its way, as after the loss of a machine. The function returns what the cluster is in then, and what to
+ * type.
+ */
+export function watchDeadlock(before: Situation): (now: Situation) => string | undefined {
+  let since: number | undefined;
+  return now => {
+    const isStuck = now.assessment.findings.some(
+      ({code, severity}) => severity === 'critical' && deadlocks.includes(code),
+    );
+    const time = clusterClock(now.snapshot, now.now);
+    since = isStuck ? (since ?? time) : undefined;
+    return since === undefined || time - since < patienceMs ? undefined : outageWords(before, now);
+  };
+}
+
+/** These say that a machine is away, or what another node does: not why nobody can write. */
+const besides: readonly FindingCode[] = ['host-unreachable', 'monitor-unseen', 'not-fenced'];
+
+/** Where nobody can write any more: why, and what to do about it. undefined: that is not so, as far as is known, or the reason is not known. */
+export function outageWords(before: Situation, {assessment: {verdict, findings}}: Situation): string | undefined {
+  const isOut = verdict.level === 'down' || verdict.level === 'blocked';
+  if (!isOut || before.assessment.verdict.writable !== true) return undefined;
+  const critical = findings.filter(({code, severity}) => severity === 'critical' && !besides.includes(code));
+  const worst = critical.find(({code}) => deadlocks.includes(code)) ?? critical[0];
+  return worst === undefined ? undefined : `nobody can write now: ${worst.title}. ${worst.remedy}`;
+}

@@ -1,0 +1,71 @@
+import {outagesOf} from '../../cluster/analysis/history.ts';
+import {clusterClock} from '../../cluster/cluster-clock.ts';
+import type {Situation} from '../action.ts';
+import {monitorOf} from '../checks/cluster-facts.ts';
+import type {Transition} from './action-run.ts';
+
+/** Collects the changes of states from here on: from the monitor's events, which miss none, and from its rows. */
+export function followStates(
+  before: Situation,
+): (known: readonly Transition[], situation: Situation) => readonly Transition[] {
+  let lastEvent = before.snapshot.events.at(-1)?.id ?? (monitorOf(before) === undefined ? undefined : 0);
+  return (known, situation) => {
+    const {events: all} = situation.snapshot;
+    const from = lastEvent;
+    // The first answer of a monitor contains its old events.
+    const events = from === undefined ? [] : all.filter(event => event.id > from);
+    lastEvent = all.at(-1)?.id ?? lastEvent;
+    const seen = [...events.map(event => ({...event, name: event.nodeName})), ...(monitorOf(situation)?.nodes ?? [])];
+    const fresh: Transition[] = [];
+    for (const {name, reportedState, assignedState} of seen) {
+      const last = [...known, ...fresh].findLast(each => each.node === name);
+      if (last?.reportedState === reportedState && last.assignedState === assignedState) continue;
+      fresh.push({at: clockOf(situation), node: name, reportedState, assignedState});
+    }
+    return fresh;
+  };
+}
+
+/** Writes have to come back only where they were possible before. */
+export function writesAreBack(before: Situation, situation: Situation): boolean {
+  return situation.assessment.verdict.writable === true || before.assessment.verdict.writable !== true;
+}
+
+/** Nodes are asked once a second, and slowly while they change. Milliseconds. */
+const lookingErrorMs = 3000;
+
+/**
+ * Adds up the time between two snapshots whenever writes were not proven possible at the later one. Where the monitor's events explain all of it, their
+ * times count: they are more exact, and every other console and report has the same.
+ */
+export function measureWrites(before: Situation): (situation: Situation) => number | null {
+  let total = 0;
+  let last = clockOf(before);
+  let lost = false;
+  return situation => {
+    if (situation.assessment.verdict.writable !== true) {
+      total += clockOf(situation) - last;
+      lost = true;
+    }
+    last = clockOf(situation);
+    const ofEvents = switchedMs(before, situation);
+    if (ofEvents > 0 && situation.assessment.verdict.writable === true && Math.abs(total - ofEvents) <= lookingErrorMs)
+      return ofEvents / 1000;
+    return lost ? total / 1000 : null;
+  };
+}
+
+/** How long the switchovers since then took, by the monitor's events. */
+function switchedMs(before: Situation, {snapshot: {events}}: Situation): number {
+  const since = before.snapshot.events.at(-1)?.at ?? Number.POSITIVE_INFINITY;
+  const groups = new Set(events.filter(({at}) => at > since).map(({group}) => group));
+  return [...groups]
+    .flatMap(group => outagesOf(events, group).ended)
+    .filter(({beganAt, cause}) => beganAt > since && (cause === 'switchover' || cause === 'maintenance'))
+    .reduce((sum, {writesEndedAt, endedAt}) => sum + endedAt - writesEndedAt, 0);
+}
+
+/** The cluster's own time. That of an embedded cluster may run fast or stand still. */
+export function clockOf({snapshot, now}: Situation): number {
+  return clusterClock(snapshot, now);
+}

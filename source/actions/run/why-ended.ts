@@ -1,0 +1,67 @@
+import {notRun} from '../../docker/proven-command.ts';
+import type {Progress} from '../action.ts';
+import type {ActionRun} from './action-run.ts';
+import {refusalIn} from './refusal.ts';
+
+/** True when steps are left that will not run. */
+export function stoppedEarly(run: ActionRun): boolean {
+  return run.steps.some(step => step.state === 'waiting' || step.state === 'failed');
+}
+
+/** The monitor has refused the command, so nothing will follow. */
+export function isRefused(run: ActionRun): boolean {
+  const failed = run.steps.find(step => step.state === 'failed');
+  return failed !== undefined && refusalIn(failed.output)?.meaning !== undefined;
+}
+
+/** The first command was not run, because its host found another container than the one that was confirmed: nothing was changed. */
+export function isStoppedByProof(run: ActionRun): boolean {
+  const first = run.steps.find(step => step.state !== 'skipped');
+  return first?.state === 'failed' && first.output.some(line => line.startsWith(notRun));
+}
+
+/** Why the steps stopped early: the monitor's own words and what they mean, or the last line of the step. */
+function endedBy(run: ActionRun): string | undefined {
+  const failed = run.steps.find(step => step.state === 'failed');
+  const lost = run.steps.find(step => step.state === 'unknown');
+  if (failed === undefined && lost !== undefined)
+    return `${lost.output.at(-1) ?? `the connection to ${lost.host} was lost`}; ${resumes}`;
+  if (failed === undefined) {
+    const left = run.steps.filter(step => step.state === 'waiting').length;
+    return left === 0 ? undefined : `stopped before its last ${left === 1 ? 'step' : `${left} steps`}; ${resumes}`;
+  }
+  const refusal = refusalIn(failed.output);
+  // The command itself ended well where what had to follow did not come.
+  if (refusal === undefined)
+    return failed.exitCode === null || failed.exitCode === 0 ? failed.output.at(-1) : undefined;
+  return refusal.meaning === undefined ? refusal.words : `${refusal.words}: ${refusal.meaning}`;
+}
+
+const resumes = 'start it again to resume there';
+
+/** What to say of a run whose steps have ended early: why, or what the cluster shows. */
+export function endMessage(run: ActionRun, progress: Progress): string {
+  const why = endedBy(run);
+  if (why !== undefined || progress.state !== 'pending') return why ?? messageOf(progress);
+  const failed = run.steps.find(step => step.state === 'failed');
+  const words = failed?.output.at(-1);
+  return failed === undefined
+    ? messageOf(progress)
+    : `the command on ${failed.host} ended with status ${failed.exitCode}${words === undefined ? '' : `: ${words}`}`;
+}
+
+/** What a run waits for before its end can show. */
+export function waitingStep(run: ActionRun): string {
+  const step = run.steps.find(each => each.state === 'running' || each.state === 'watching');
+  if (step === undefined) return 'its next step';
+  return step.title === undefined ? `the command on ${step.host}` : `this step: ${step.title}`;
+}
+
+export function messageOf(progress: Progress): string {
+  return progress.state === 'pending' ? `waiting for ${progress.waitingFor}` : progress.message;
+}
+
+export function unknownMessage(why: string, progress: Progress): string {
+  const waiting = progress.state === 'pending' ? `; waiting for ${progress.waitingFor}` : '';
+  return `${why}; it may still succeed${waiting}`;
+}

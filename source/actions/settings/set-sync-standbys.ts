@@ -1,0 +1,176 @@
+import type {MonitorReading} from '../../cluster/snapshot.ts';
+import type {ActionKind, Availability, Check, Request, Situation} from '../action.ts';
+import {allOf, available, mayChange, monitorAnswers, unavailable} from '../checks/availability.ts';
+import {check, warning} from '../checks/check.ts';
+import {
+  isHealthyStandby,
+  monitorAge,
+  monitorOf,
+  placeOf,
+  primaryOf,
+  reportsNow,
+  standbysOf,
+} from '../checks/cluster-facts.ts';
+import {describe, monitorIsFresh, withMonitor} from '../checks/guards.ts';
+import {formationIdentity} from '../checks/identity.ts';
+import {checksOfGroups, groupsIn} from '../checks/one-group.ts';
+import {literal, monitorFunction} from '../commands.ts';
+import {appliesWithoutWaiting, byFunction, countedButAway, primaryTakesSettings, settingApplied} from './settings.ts';
+
+/**
+ * Sets how many standbys have to acknowledge a commit, through the monitor's database. The monitor counts dead standbys as well, and 0 set
+ * too early blocks the primary instead of freeing it (R03, R04), so pgaf checks both.
+ */
+export const setSyncStandbys: ActionKind = {
+  id: 'set-sync-standbys',
+  usage: 'set sync-standbys N',
+  title: 'Synchronous standbys',
+  help: 'set how many standbys must acknowledge a commit; 0: one, or none while no standby is healthy',
+  tier: 'reversible',
+  of: request => ({
+    kind: setSyncStandbys,
+    request,
+    title: setSyncStandbys.title,
+    // Commits may be lost in a failover from then on.
+    tier: request.value === '0' ? 'service' : 'reversible',
+    available: situation => availability(situation, request),
+    preflight: situation => withMonitor(situation, reading => guards(situation, reading, wantedOf(request))),
+    plan: situation => plan(situation, request),
+    verify: (_before, now) => verify(now, request),
+    identity: situation => `${formationIdentity(situation)} ${presentOf(situation)}`,
+    undo(before) {
+      const value = presentOf(before);
+      return value === undefined ? undefined : {kind: setSyncStandbys.id, request: {value: String(value)}};
+    },
+  }),
+};
+
+function wantedOf({value}: Request): number {
+  return value === undefined || value === '' ? Number.NaN : Number(value);
+}
+
+function presentOf(situation: Situation): number | undefined {
+  return monitorOf(situation)?.formation.numberSyncStandbys;
+}
+
+function availability(situation: Situation, request: Request): Availability {
+  const wanted = wantedOf(request);
+  const known = allOf(mayChange(situation), monitorAnswers(situation));
+  if (!known.available) return known;
+  if (!Number.isInteger(wanted) || wanted < 0) return unavailable('number-sync-standbys is a number from 0 up');
+  return presentOf(situation) === wanted ? unavailable(`it is already ${wanted}`) : available;
+}
+
+/** The value is that of the whole formation. The monitor makes only the primary of group 0 apply it at once. */
+function guards(situation: Situation, reading: MonitorReading, wanted: number): readonly Check[] {
+  const primary = primaryOf(reading, 0);
+  const standbys = standbysOf(reading, primary);
+  return [
+    monitorIsFresh(situation),
+    primaryTakesSettings(situation, primary),
+    ...(wanted === 0
+      ? [...nobodyIsTakenForAlive(situation, reading), asynchronous()]
+      : checksOfGroups(situation, reading, (seen, own) =>
+          waitsForNobody(own) ? [] : [enoughAreHealthy(seen, own, wanted, groupsIn(reading).length > 1)],
+        )),
+    appliesWithoutWaiting(situation, primary, standbys, wanted),
+  ];
+}
+
+/** R03: 0 frees the writes when both standbys are lost, but only after the monitor has given them up. */
+function nobodyIsTakenForAlive(situation: Situation, reading: MonitorReading): readonly Check[] {
+  const primary = primaryOf(reading, 0);
+  const away = countedButAway(situation, primary, standbysOf(reading, primary));
+  const title = 'no standby is counted that is dead or cut off';
+  if (away.length === 0) return [check('counted', true, title, 'every quorum secondary streams, or is given up')];
+  const silence = reading.settings.nodeConsideredUnhealthyTimeout / 1000;
+  return away.map(node =>
+    check(
+      `counted-${node.name}`,
+      false,
+      `R04: ${node.name} is dead or cut off, and still counted as secondary`,
+      describe(node, monitorAge(situation)),
+      {
+        fault: `${node.name} is down or cut off, but the monitor still counts it: the primary would wait for it forever (R04)`,
+        remedy:
+          reportsNow(situation, node) && placeOf(situation, node.name)?.inspected?.state === 'running'
+            ? `:maintenance on ${node.name} first: the monitor does not see that it is cut off (R30)`
+            : `wait until it is assigned catchingup (${silence} s after its last report), or :maintenance on ${node.name}`,
+      },
+    ),
+  );
+}
+
+function asynchronous(): Check {
+  return warning(
+    'asynchronous',
+    false,
+    'commits are not acknowledged by a standby when none is there',
+    'number-sync-standbys becomes 0',
+    {
+      fault: 'with no standby connected, commits are acknowledged by the primary alone and can be lost in a failover',
+      remedy: 'set it back as soon as two standbys are secondary (R49)',
+    },
+  );
+}
+
+/** A further group of one node has no standby that its commits could wait for. Of group 0 the monitor demands standbys. */
+function waitsForNobody({nodes}: MonitorReading): boolean {
+  return nodes.filter(node => node.assignedState !== 'dropped').length === 1 && nodes[0]?.group !== 0;
+}
+
+/** The monitor looks at group 0 only and counts dead standbys as well, but these acknowledge nothing. */
+function enoughAreHealthy(
+  situation: Situation,
+  reading: MonitorReading,
+  wanted: number,
+  isOneOfSeveral: boolean,
+): Check {
+  const primary = primaryOf(reading);
+  const group = isOneOfSeveral ? `group ${reading.nodes[0]?.group}: ` : '';
+  const quorum = standbysOf(reading, primary).filter(node => node.replicationQuorum);
+  const healthy = quorum.filter(node => isHealthyStandby(situation, primary, node));
+  return check(
+    'healthy',
+    healthy.length > wanted,
+    `${group}${wanted + 1} standbys of the quorum are healthy, so that one may fail`,
+    `${healthy.length} of ${quorum.length}: ${healthy.map(node => node.name).join(', ') || 'none'}`,
+    {
+      fault: `${group}number-sync-standbys ${wanted} needs ${wanted + 1} healthy standbys in the quorum, so that one can fail; ${healthy.length} ${healthy.length === 1 ? 'is' : 'are'} healthy`,
+      remedy: 'with fewer, commits wait and elections do not complete (R06)',
+    },
+  );
+}
+
+function plan(situation: Situation, {value = ''}: Request) {
+  const call = `set_formation_number_sync_standbys(${literal(situation.snapshot.cluster.formation)}, ${Number(value)})`;
+  const reading = monitorOf(situation);
+  const primary = reading === undefined ? undefined : primaryOf(reading, 0);
+  return {
+    meaning: [
+      value === '0'
+        ? 'commits that wait for a standby complete; while no standby is healthy, commits wait for none'
+        : `every commit waits for ${value} ${value === '1' ? 'standby' : 'standbys'}, so that a failover loses none`,
+      ...(value === '0'
+        ? []
+        : [
+            `while only ${value} ${value === '1' ? 'standby is' : 'standbys are'} healthy, there is no failover; with fewer, nobody can write (R06)`,
+          ]),
+      'nothing is interrupted',
+    ],
+    steps: byFunction(monitorFunction(situation, call)),
+    confirmation: primary?.name ?? '',
+    change: {what: 'number-sync-standbys', from: String(presentOf(situation) ?? '?'), to: value},
+    usualSeconds: 2,
+    budgetSeconds: 30,
+  };
+}
+
+function verify(now: Situation, {value = ''}: Request) {
+  const present = presentOf(now);
+  return settingApplied(now, 0, {
+    holds: present === Number(value),
+    message: `number-sync-standbys is ${value}`,
+    otherwise: `number-sync-standbys is ${present ?? 'not known'}`,
+  });
+}

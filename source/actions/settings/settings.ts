@@ -1,0 +1,125 @@
+import type {MonitorNode} from '../../cluster/snapshot.ts';
+import type {Check, Progress, Situation, Step} from '../action.ts';
+import {check} from '../checks/check.ts';
+import {
+  isHealthyStandby,
+  isSecondary,
+  monitorAge,
+  monitorOf,
+  postgresOf,
+  primaryOf,
+  reportsNow,
+  streams,
+} from '../checks/cluster-facts.ts';
+import {describe} from '../checks/guards.ts';
+import {nodeFault} from '../checks/node-fault.ts';
+import {movingNodes} from '../primary/new-primary.ts';
+
+/** The step that calls a setting's function; pg_autoctl 2.0 to 2.2 can take a valid value for an invalid one (cli_get_set_properties.c). */
+export function byFunction(step: Step | undefined): readonly Step[] {
+  return step === undefined ? [] : [{...step, title: "use the monitor's database: pg_autoctl may refuse valid values"}];
+}
+
+/** A setting goes through apply_settings in a moment; this long in it, nothing there acknowledges (R04). */
+const stuckSeconds = 10;
+
+/** R04: the primary should have applied a setting, or have taken in a standby, and be primary, but does not get there. */
+export function isStuckApplying(primary: MonitorNode | undefined): boolean {
+  if (primary === undefined || primary.stateAgeSeconds < stuckSeconds) return false;
+  const {reportedState, assignedState} = primary;
+  return reportedState === 'wait_primary'
+    ? assignedState === 'primary'
+    : reportedState === 'apply_settings' && assignedState !== 'apply_settings';
+}
+
+/** R13, R04: the monitor accepts a setting only while the primary is in its assigned state, and its keeper has to apply it. */
+export function primaryTakesSettings(situation: Situation, primary: MonitorNode | undefined): Check {
+  const title = 'the primary can apply a setting';
+  if (primary === undefined) {
+    const fault = 'no node is the primary: a failover is under way, or the cluster is down';
+    return check('primary', false, title, fault, {fault});
+  }
+  const stable = primary.reportedState === primary.assignedState;
+  const sound = stable && primary.health === 'good' && primary.postgresRunning && reportsNow(situation, primary);
+  const age = monitorAge(situation);
+  return check(
+    'primary',
+    sound,
+    title,
+    `${primary.name}: ${describe(primary, age)}`,
+    isStuckApplying(primary)
+      ? {
+          fault: `${primary.name} is stuck in ${primary.reportedState} (R04)`,
+          remedy: `start a quorum standby, or set the same priority again: :set ${primary.name} priority ${primary.candidatePriority}`,
+        }
+      : {fault: nodeFault(primary, age, 'primary')},
+  );
+}
+
+/**
+ * R04: while it applies a setting the primary waits for a synchronous standby, forever if none streams that the monitor counts.
+ * `standbys` and `numberSyncStandbys` as they will be.
+ */
+export function appliesWithoutWaiting(
+  situation: Situation,
+  primary: MonitorNode | undefined,
+  standbys: readonly MonitorNode[],
+  numberSyncStandbys: number,
+): Check {
+  const quorum = standbys.filter(node => node.replicationQuorum);
+  const streaming = quorum.filter(node => isHealthyStandby(situation, primary, node));
+  const counted = quorum.filter(isSecondary);
+  const waits = quorum.length > 0 && streaming.length === 0 && (numberSyncStandbys > 0 || counted.length > 0);
+  const name = primary?.name ?? 'the primary';
+  const states = quorum.map(node => `${node.name} ${whereItIs(situation, primary, node)}`).join(', ');
+  return check(
+    'acknowledged',
+    !waits,
+    `${name} will finish applying it`,
+    waits
+      ? `no quorum standby streams: ${states}`
+      : streaming.length > 0
+        ? `${streaming.map(node => node.name).join(', ')} in the quorum and streaming`
+        : 'no standby has to acknowledge',
+    {
+      fault: `no standby of the quorum streams: ${name} would stay in apply_settings (R04)`,
+      remedy: `start ${quorum.map(node => node.name).join(' or ')} first`,
+    },
+  );
+}
+
+/** R03, R04: the standbys that are dead or cut off, and that the monitor still counts. */
+export function countedButAway(
+  situation: Situation,
+  primary: MonitorNode | undefined,
+  standbys: readonly MonitorNode[],
+): readonly MonitorNode[] {
+  return standbys.filter(
+    node => node.replicationQuorum && isSecondary(node) && !isHealthyStandby(situation, primary, node),
+  );
+}
+
+function whereItIs(situation: Situation, primary: MonitorNode | undefined, node: MonitorNode): string {
+  return streams(situation, primary, node) === false
+    ? 'does not stream'
+    : `is ${describe(node, monitorAge(situation))}`;
+}
+
+/** Done when the value is on the monitor and the primary has applied it; both change in one transaction. */
+export function settingApplied(
+  now: Situation,
+  group: number | undefined,
+  {holds, message, otherwise}: {holds: boolean; message: string; otherwise: string},
+): Progress {
+  const reading = monitorOf(now);
+  if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
+  if (!holds) return {state: 'unchanged', message: otherwise};
+  const primary = primaryOf(reading, group);
+  if (primary === undefined || primary.reportedState !== primary.assignedState)
+    return {state: 'pending', waitingFor: movingNodes(reading)};
+  const names = postgresOf(now, primary.name)?.synchronousStandbyNames;
+  // The monitor's value is that of group 0 only.
+  if (primary.group === 0 && names !== undefined && names !== reading.synchronousStandbyNames)
+    return {state: 'pending', waitingFor: `${primary.name} to set synchronous_standby_names`};
+  return {state: 'done', message: `${message}, and ${primary.name} is ${primary.reportedState} with it`};
+}

@@ -1,0 +1,74 @@
+import {madeOfLabel, projectName} from '../../files/compose-project.ts';
+import {type DesiredCluster, systemFolder} from '../../files/desired-cluster.ts';
+import type {Run} from './run-on-host.ts';
+
+/** Where a host keeps the files of a cluster, and what decides whether they work there. */
+export type FolderSurvey = {
+  path: string;
+  /** The SSH user may write it, or create it. */
+  isWritable: boolean;
+  /** As `stat -f` calls it: `ext2/ext3`, `nfs`. */
+  fileSystem: string;
+  /** The names of the files in it. */
+  names: readonly string[];
+  user: string;
+  home: string;
+  /** Docker is a snap, which sees little of the host beside the homes. */
+  isSnap: boolean;
+  /** ID of /etc/os-release. */
+  distribution: string;
+};
+
+/**
+ * Prints a fact a line. Its arguments: the cluster, its Compose project, the folder of the configuration or nothing, and the command for Docker.
+ * A cluster stays where it is: the folder that its containers were created from comes first, then one with its files.
+ */
+export const folderScript = [
+  'cluster=$1 project=$2 folder=$3 own=$HOME/pgaf/$2 snap=; shift 3',
+  'exec 2>/dev/null',
+  'case $("$@" info --format "{{.DockerRootDir}}") in /var/snap/*) snap=yes ;; esac',
+  'writable() { at=$1; while [ ! -e "$at" ]; do at=$(dirname "$at"); done; [ -d "$at" ] && [ -w "$at" ] && [ -x "$at" ]; }',
+  `[ -n "$folder" ] || folder=$("$@" ps --all --filter label=${madeOfLabel} --filter "label=com.docker.compose.project=$project" \\`,
+  `  --format '{{.Label "com.docker.compose.project.working_dir"}}' | grep ^/ | head -n 1)`,
+  'if [ -n "$folder" ]; then :',
+  `elif grep -qiF " of the cluster $cluster: " ${systemFolder}/docker-compose.yml; then folder=${systemFolder}`,
+  `elif [ ! -d "$own" ] && [ -z "$snap" ] && writable ${systemFolder}; then folder=${systemFolder}`,
+  'else folder=$own; fi',
+  'if writable "$folder"; then echo "writable yes"; fi',
+  'echo "file-system $(stat -f -c %T "$at")"',
+  // Docker creates a folder in the place of a file that it should mount and that is missing.
+  'ls -p "$folder" | sed -n "/\\/$/!s/^/name /p"',
+  'echo "user $(id -un)"; echo "home $HOME"; echo "snap $snap"',
+  'echo "distribution $(. /etc/os-release; echo "$ID")"',
+  'echo "folder $folder"',
+].join('\n');
+
+/** undefined: the host did not say. */
+export async function surveyFolder(
+  {name, settings}: Pick<DesiredCluster, 'name' | 'settings'>,
+  docker: readonly string[],
+  run: Run,
+): Promise<FolderSurvey | undefined> {
+  const answer = await run([
+    'sh',
+    '-c',
+    folderScript,
+    'folder',
+    name,
+    projectName(name),
+    settings.folder ?? '',
+    ...docker,
+  ]);
+  return answer.ok ? parseFolder(answer.value.stdout) : undefined;
+}
+
+export function parseFolder(output: string): FolderSurvey | undefined {
+  const all = (name: string) =>
+    output.split('\n').flatMap(line => (line.startsWith(`${name} `) ? [line.slice(name.length + 1)] : []));
+  const one = (name: string) => all(name)[0] ?? '';
+  if (!one('folder').startsWith('/')) return undefined;
+  return {
+    ...{path: one('folder'), isWritable: one('writable') === 'yes', fileSystem: one('file-system'), names: all('name')},
+    ...{user: one('user'), home: one('home'), isSnap: one('snap') === 'yes', distribution: one('distribution')},
+  };
+}

@@ -1,0 +1,265 @@
+import {bad, type Outcome, type Problem} from '../../../cluster/problem.ts';
+import {problemOf} from '../../../cluster/sample.ts';
+import type {HostConfiguration} from '../../../config/configuration.ts';
+import {dockerProblem} from '../../../docker/docker-problem.ts';
+import {identityOutside} from '../../../docker/identify.ts';
+import {parseIdentity} from '../../../docker/node-identity.ts';
+import type {CommandResult, HostConnection} from '../../../ssh/host-connection.ts';
+import {isApplicationFile} from '../../files/application.ts';
+import type {DesiredCluster, DesiredContainer} from '../../files/desired-cluster.ts';
+import {passwordFileName} from '../../files/password-file.ts';
+import {parseSecrets, secretsFileName} from '../../files/secrets.ts';
+import {containerOf, encryptionOf, registrationOf} from '../container.ts';
+import {lookIntoContainer, lookIntoImage, surveySoftware} from '../image/software.ts';
+import type {ServerSurvey} from '../server.ts';
+import {surveyServer} from '../server.ts';
+import {surveyCertificates} from './certificate-files.ts';
+import {type ContainerSurvey, type HostSurvey, hostFactsScript, parseHostFacts, type VolumeSurvey} from './facts.ts';
+import {type FolderSurvey, surveyFolder} from './folder.ts';
+import {listenerOn} from './listener.ts';
+import {projectOn} from './project-on-host.ts';
+import {type HiddenFile, readHostFile} from './read-host-file.ts';
+import type {Run} from './run-on-host.ts';
+import {surveyStorage} from './storage.ts';
+
+/** The files that a bootstrap keeps in its folder on a host. */
+const fileNames = ['docker-compose.yml', 'gate.sh'] as const;
+
+const deadlineMs = 15_000;
+/** Compose v1 takes long to start on a busy host. */
+const composeDeadlineMs = 60_000;
+
+/** Learns everything about one host that a plan needs; nothing there is changed. */
+export async function surveyHost(
+  cluster: DesiredCluster,
+  {name, docker}: Pick<HostConfiguration, 'name' | 'docker'>,
+  connection: HostConnection,
+  now: () => number,
+): Promise<HostSurvey> {
+  const run = (argv: readonly string[], milliseconds = deadlineMs) => connection.run(argv, {deadlineMs: milliseconds});
+  const here = [cluster.monitor, ...cluster.nodes].filter(each => each.host === name);
+  const askedAt = now();
+  // A monitor takes little: where it is alone, its own disk counts.
+  const nodes = here.filter(each => each !== cluster.monitor);
+  const folders = [
+    ...storageFolders(nodes.length > 0 ? nodes : here),
+    '/var/lib/docker/volumes',
+    '/var/snap/docker/common',
+    '/var/lib/docker',
+    '/',
+  ];
+  const facts = await run(['sh', '-c', hostFactsScript, 'survey', ...folders]);
+  if (!facts.ok) return unreachableHost(name, problemOf(connection.link()) ?? facts.problem);
+  const answeredAt = now();
+  const [version, files, image, compose] = await Promise.all([
+    run([...docker, 'version', '--format', '{{.Server.Version}}']),
+    surveyFolder(cluster, docker, run).then(folder => filesOf(folder, run)),
+    imageOf(cluster.image, docker, run),
+    composeOf(docker, run),
+  ]);
+  const known = {...unreachableHost(name, undefined), ...parseHostFacts(facts.value.stdout, askedAt, answeredAt)};
+  const dockerVersion = versionOf(version, name, docker);
+  if ('problem' in dockerVersion) return {...known, docker: dockerVersion, ...files};
+
+  const containers = new Map<string, ContainerSurvey>();
+  const volumes = new Map<string, VolumeSurvey>();
+  const servers = new Map<string, ServerSurvey>();
+  let silent: Problem | undefined;
+  const inspect = async (container: string) => {
+    const found = await containerOf(cluster, container, docker, run);
+    if (!found.ok) silent = found.problem;
+    return found.ok ? found.value : undefined;
+  };
+  const look = async (each: DesiredContainer) => {
+    const {container, storage} = each;
+    const found = await inspect(container);
+    if (found !== undefined) containers.set(container, found);
+    if (found?.state !== 'running') {
+      volumes.set(container, await surveyStorage(cluster.image, storage, docker, image !== undefined, run));
+      return;
+    }
+    const [server, registration, encryption, software] = await Promise.all([
+      surveyServer(each, docker, run),
+      registrationOf(container, docker, run),
+      encryptionOf(each, docker, run),
+      surveySoftware(lookIntoContainer(docker, container), run),
+    ]);
+    if (server !== undefined) servers.set(container, server);
+    containers.set(container, {
+      ...found,
+      ...(registration && {registration}),
+      ...(encryption && {encryption}),
+      ...(software.ok && {software: software.value}),
+    });
+  };
+  const lookForFormerMonitor = async () => {
+    // One that is to move has to be stopped where it was.
+    const former = await inspect(cluster.monitor.container);
+    if (former !== undefined) containers.set(cluster.monitor.container, former);
+  };
+  const [certificates, strays] = await Promise.all([
+    image === undefined ? undefined : surveyCertificates(cluster, name, docker, run),
+    straysOf(cluster, docker, run),
+    ...here.map(look),
+    ...(cluster.monitor.host === name ? [] : [lookForFormerMonitor()]),
+  ]);
+  // A container that Docker says nothing of may run all the same.
+  if (silent !== undefined) return {...known, docker: {problem: silent}, ...files};
+  const taken = here.filter(({container, port}) => !containers.has(container) && known.listeningPorts.includes(port));
+  const listeners = new Map<number, string>();
+  for (const {port} of taken) {
+    const listener = await listenerOn(port, docker, run);
+    if (listener !== undefined) listeners.set(port, listener);
+  }
+  return {
+    ...known,
+    listeners,
+    docker: dockerVersion,
+    compose,
+    image,
+    containers,
+    ...strays,
+    volumes,
+    servers,
+    certificates,
+    ...files,
+  };
+}
+
+/** Those of the host that data is to go to, and what is above of them where they are not there yet. */
+function storageFolders(here: readonly DesiredContainer[]): readonly string[] {
+  return here.flatMap(({storage}) => {
+    if ('volume' in storage) return [];
+    const parts = storage.path.split('/').filter(part => part !== '');
+    return parts.map((_, index) => `/${parts.slice(0, parts.length - index).join('/')}`);
+  });
+}
+
+function unreachableHost(host: string, unreachable: Problem | undefined): HostSurvey {
+  return {
+    host,
+    unreachable,
+    ...{architecture: undefined, memoryBytes: undefined, freeBytes: undefined, clockSkewSeconds: undefined},
+    ...{
+      docker: undefined,
+      compose: undefined,
+      image: undefined,
+      listeningPorts: [],
+      addresses: [],
+      cutOff: [],
+      peers: [],
+    },
+    containers: new Map(),
+    ...{strays: [], strayVolumes: []},
+    volumes: new Map(),
+    servers: new Map(),
+    ...{folder: undefined, files: new Map(), hidden: []},
+    ...{certificates: undefined, secrets: undefined, applications: new Map()},
+  };
+}
+
+function versionOf(
+  result: Outcome<CommandResult>,
+  host: string,
+  docker: readonly string[],
+): NonNullable<HostSurvey['docker']> {
+  if (!result.ok) return {problem: result.problem};
+  const {exitCode, stdout, stderr} = result.value;
+  const version = stdout.trim();
+  if (exitCode === 0 && version !== '') return {version};
+  return {problem: dockerProblem({host, docker, exitCode, stderr})};
+}
+
+/** The plugin where there is one, else the program of its own (1.29). */
+async function composeOf(docker: readonly string[], run: Run): Promise<readonly string[] | undefined> {
+  const plugin = [...docker, 'compose'];
+  const standalone = [...docker.slice(0, -1), 'docker-compose'];
+  const answers = await Promise.all(
+    [plugin, standalone].map(argv => run([...argv, 'version', '--short'], composeDeadlineMs)),
+  );
+  return [plugin, standalone].find((_, index) => {
+    const answer = answers[index];
+    return answer?.ok === true && answer.value.exitCode === 0 && readsFilesWithoutVersion(answer.value.stdout);
+  });
+}
+
+/** Before 1.27 a file without `version` was one of the first format, which has no `services`. */
+function readsFilesWithoutVersion(version: string): boolean {
+  const [, major, minor] = /(\d+)\.(\d+)/.exec(version) ?? [];
+  return major === undefined || Number(major) > 1 || Number(minor) >= 27;
+}
+
+async function imageOf(image: string, docker: readonly string[], run: Run): Promise<HostSurvey['image']> {
+  const answer = await run([...docker, 'image', 'inspect', '--format', '{{.ID}} {{.Architecture}}', image]);
+  if (!answer.ok || answer.value.exitCode !== 0) return undefined;
+  const [id = '', architecture = ''] = answer.value.stdout.trim().split(' ');
+  return {id, architecture, software: await surveySoftware(lookIntoImage(docker, image), run)};
+}
+
+/** Whose data a container has, whether it runs or not. */
+async function systemIdentifierOf(container: string, docker: readonly string[], run: Run): Promise<string | undefined> {
+  const answer = await run(identityOutside(docker, container));
+  if (!answer.ok) return undefined;
+  return answer.value.stdout.split('\n').flatMap(line => parseIdentity(line) ?? [])[0]?.systemIdentifier;
+}
+
+/** What earlier bootstraps of the cluster created on a host and the configuration does not name. */
+async function straysOf(
+  cluster: DesiredCluster,
+  docker: readonly string[],
+  run: Run,
+): Promise<Pick<HostSurvey, 'strays' | 'strayVolumes'>> {
+  const {containers, volumes} = await projectOn(cluster, docker, run);
+  const described = [cluster.monitor, ...cluster.nodes];
+  // Somebody else's project has the same name: its volumes look like those of the cluster.
+  const isShared = containers.some(each => !each.isOwn);
+  const strays = containers.filter(
+    each => each.isOwn && described.every(({container}) => container !== each.container),
+  );
+  return {
+    strays: await Promise.all(
+      strays.map(async ({container, status}) => ({
+        ...{container, isRunning: /^(Up|Restarting)/.test(status)},
+        systemIdentifier: await systemIdentifierOf(container, docker, run),
+      })),
+    ),
+    strayVolumes: isShared
+      ? []
+      : volumes.filter(volume => described.every(({storage}) => !('volume' in storage) || storage.volume !== volume)),
+  };
+}
+
+/** The files of the cluster's folder, those with passwords apart. */
+async function filesOf(
+  folder: FolderSurvey | undefined,
+  run: Run,
+): Promise<Pick<HostSurvey, 'folder' | 'files' | 'secrets' | 'applications' | 'hidden' | 'hasPasswordFile'>> {
+  const hidden: HiddenFile[] = [];
+  const read = async (names: readonly string[]) => {
+    const texts = new Map<string, string>();
+    if (folder === undefined) return texts;
+    const found = await Promise.all(names.map(name => readHostFile(`${folder.path}/${name}`, run)));
+    for (const [index, name] of names.entries()) {
+      const text = found[index];
+      if (typeof text === 'string') texts.set(name, text);
+      else if (text !== undefined) hidden.push(text);
+    }
+    return texts;
+  };
+  const names = folder?.names ?? [];
+  const [files, secrets, applications] = await Promise.all([
+    read(fileNames),
+    read([secretsFileName]),
+    read(names.filter(isApplicationFile)),
+  ]);
+  return {
+    ...{folder, files, applications, hidden},
+    secrets: parseSecrets(secrets.get(secretsFileName) ?? ''),
+    hasPasswordFile: names.includes(passwordFileName),
+  };
+}
+
+/** A host that is not connected, as its survey says it. */
+export function notConnected(host: string): HostSurvey {
+  return unreachableHost(host, bad('not-connected', `${host} is not connected`).problem);
+}

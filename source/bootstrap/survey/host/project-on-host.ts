@@ -1,0 +1,42 @@
+import {madeOfLabel, projectNames} from '../../files/compose-project.ts';
+import type {DesiredCluster} from '../../files/desired-cluster.ts';
+import type {Run} from './run-on-host.ts';
+
+/** `status` as docker ps shows it. `isOwn`: a bootstrap created it; otherwise somebody gave a project the cluster's name. */
+type ProjectContainer = {container: string; status: string; isOwn: boolean};
+
+/** What the Compose projects with the name of a cluster have on a host. `answers`: Docker listed everything. */
+type ProjectOnHost = {
+  containers: readonly ProjectContainer[];
+  volumes: readonly string[];
+  networks: readonly string[];
+  answers: boolean;
+};
+
+/** Asks Docker on a host; nothing there is changed. */
+export async function projectOn(cluster: DesiredCluster, docker: readonly string[], run: Run): Promise<ProjectOnHost> {
+  let answers = true;
+  const list = async (argv: readonly string[], ...labels: readonly string[]) => {
+    const filters = labels.flatMap(label => ['--filter', `label=${label}`]);
+    const answer = await run([...docker, ...argv, ...filters]);
+    if (!answer.ok || answer.value.exitCode !== 0) {
+      answers = false;
+      return [];
+    }
+    return answer.value.stdout.split('\n').filter(line => line !== '');
+  };
+  const projects = projectNames(cluster).map(name => `com.docker.compose.project=${name}`);
+  const ofProjects = async (argv: readonly string[], ...labels: readonly string[]) =>
+    (await Promise.all(projects.map(project => list(argv, project, ...labels)))).flat();
+  const [all, own, volumes, networks] = await Promise.all([
+    ofProjects(['ps', '--all', '--format', '{{.Names}}|{{.Status}}']),
+    ofProjects(['ps', '--all', '--format', '{{.Names}}'], madeOfLabel),
+    ofProjects(['volume', 'ls', '--format', '{{.Name}}']),
+    ofProjects(['network', 'ls', '--format', '{{.Name}}']),
+  ]);
+  const containers = all.map(line => {
+    const [container = '', status = ''] = line.split('|');
+    return {container, status, isOwn: own.includes(container)};
+  });
+  return {containers, volumes, networks, answers};
+}

@@ -1,0 +1,106 @@
+import {bad, type Problem} from '../../../cluster/problem.ts';
+import {problemOf} from '../../../cluster/sample.ts';
+import type {HostConfiguration} from '../../../config/configuration.ts';
+import type {HostConnection} from '../../../ssh/host-connection.ts';
+import {isApplicationFile} from '../../files/application.ts';
+import {isFileOf} from '../../files/compose-file.ts';
+import type {DesiredCluster} from '../../files/desired-cluster.ts';
+import {passwordFileName} from '../../files/password-file.ts';
+import {secretsFileName} from '../../files/secrets.ts';
+import {surveyFolder} from './folder.ts';
+import {projectOn} from './project-on-host.ts';
+import {readHostFile} from './read-host-file.ts';
+import type {Run} from './run-on-host.ts';
+
+/** What a host has of a cluster: only what carries a mark of pgaf, and volumes and networks that nobody else uses. */
+export type Remains = {
+  host: string;
+  /** Nothing else is known then. */
+  unreachable: Problem | undefined;
+  containers: readonly string[];
+  volumes: readonly string[];
+  networks: readonly string[];
+  folder: string;
+  /** Below the folder; the Compose file, which marks the others as the cluster's, is the last. */
+  files: readonly string[];
+  /** What looks like the cluster's and stays, because it may be somebody else's. */
+  strange: readonly string[];
+};
+
+/** Whether a bootstrap may have written a file of this name into its folder. A write that was killed leaves NAME.new. */
+function isOwnFile(file: string): boolean {
+  const name = file.replace(/\.new$/, '');
+  return ['gate.sh', secretsFileName, passwordFileName, composeFileName].includes(name) || isApplicationFile(name);
+}
+
+const composeFileName = 'docker-compose.yml';
+
+const deadlineMs = 15_000;
+
+/** Looks at one host; nothing there is changed. */
+export async function remainsOn(
+  cluster: DesiredCluster,
+  {name: host, docker}: Pick<HostConfiguration, 'name' | 'docker'>,
+  connection: HostConnection | undefined,
+): Promise<Remains> {
+  const run: Run = argv =>
+    connection?.run(argv, {deadlineMs}) ?? Promise.resolve(bad('not-connected', `${host} is not connected`));
+  const found = await surveyFolder(cluster, docker, run);
+  const folder = found?.path ?? '';
+  const [project, all, file] = await Promise.all([
+    projectOn(cluster, docker, run),
+    run([...docker, 'ps', '--all', '--no-trunc', '--format', '{{.Names}}|{{.Mounts}}']),
+    readHostFile(`${folder}/${composeFileName}`, run),
+  ]);
+  // What could not be listed may still be there.
+  if (found === undefined || !project.answers || !all.ok || all.value.exitCode !== 0) {
+    const message = `Docker on ${host} does not answer`;
+    const unreachable = problemOf(connection?.link()) ?? {kind: 'not-connected' as const, message};
+    return {host, folder, unreachable, containers: [], volumes: [], networks: [], files: [], strange: []};
+  }
+  const mounts = linesOf(all.value.stdout).map(line => {
+    const [container = '', volumes = ''] = line.split('|');
+    return {container, volumes: volumes.split(',')};
+  });
+  const text = typeof file === 'string' ? file : undefined;
+  const isOurs = text !== undefined && isFileOf(cluster, text);
+  const described = [cluster.monitor, ...cluster.nodes];
+  const isDescribed = (container: string) => described.some(each => each.container === container);
+  const own = project.containers.filter(each => each.isOwn).map(each => each.container);
+  const strangers = project.containers.filter(each => !each.isOwn).map(each => each.container);
+  const containers = own.filter(isDescribed);
+  /** Used by containers of pgaf alone; where none uses it any more, the file says that it was made for one. */
+  const isOwnVolume = (volume: string) => {
+    const users = mounts.filter(({volumes}) => volumes.includes(volume)).map(({container}) => container);
+    const isWanted = described.some(({storage}) => 'volume' in storage && storage.volume === volume);
+    if (!isWanted || !users.every(each => containers.includes(each))) return false;
+    return users.length > 0 || (isOurs && linesOf(text).some(line => line.trim() === `name: ${volume}`));
+  };
+  const volumes = project.volumes.filter(isOwnVolume);
+  const networks = strangers.length === 0 && (isOurs || own.length > 0) ? project.networks : [];
+  const files = found.names
+    .filter(isOwnFile)
+    .toSorted((a, b) => Number(a === composeFileName) - Number(b === composeFileName));
+  return {
+    ...{host, folder, unreachable: undefined, containers, volumes, networks},
+    files: isOurs ? files : [],
+    strange: [
+      ...mounts
+        .filter(({container}) => isDescribed(container) && !own.includes(container))
+        .map(({container}) => `the container ${container}, which pgaf did not create`),
+      ...own.filter(each => !isDescribed(each)).map(each => `the container ${each}, which is not in the configuration`),
+      ...project.volumes
+        .filter(each => !volumes.includes(each))
+        .map(each => `the volume ${each}, which may belong to something else`),
+      ...described
+        .filter(each => each.host === host)
+        .flatMap(({container, storage}) => ('path' in storage ? [`the data of ${container} in ${storage.path}`] : [])),
+      ...(text !== undefined && !isOurs ? [`${folder}, whose docker-compose.yml is not of ${cluster.name}`] : []),
+      ...(typeof file === 'object' ? [`${file.path}, which belongs to ${file.owner}`] : []),
+    ],
+  };
+}
+
+function linesOf(text: string): readonly string[] {
+  return text.split('\n').filter(line => line !== '');
+}

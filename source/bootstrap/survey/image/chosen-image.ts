@@ -1,0 +1,33 @@
+import type {ClusterConfiguration} from '../../../config/configuration.ts';
+import {inPlaceOfKey, isFileOf} from '../../files/compose-file.ts';
+import {isOwn} from '../../files/compose-project.ts';
+import {contentOf} from '../../files/compose-services.ts';
+import type {DesiredCluster} from '../../files/desired-cluster.ts';
+import {ownImageFor, ownImageNamed} from '../../files/own-image.ts';
+import type {HostSurvey} from '../host/facts.ts';
+
+/** The cluster with the image that it was created with, where the configuration names none, or still the one that could not be had. */
+export function withKeptImage(
+  cluster: DesiredCluster,
+  {omits = []}: Pick<ClusterConfiguration, 'omits'>,
+  surveys: readonly HostSurvey[],
+): DesiredCluster {
+  const files = surveys.map(each => each.files.get('docker-compose.yml') ?? '').filter(file => isFileOf(cluster, file));
+  const [inPlaceOf] = files.map(file => contentOf(file)[inPlaceOfKey]).filter(each => typeof each === 'string');
+  const [running] = surveys.flatMap(({containers}) => [...containers.values()]).filter(each => isOwn(cluster, each));
+  const replaced = inPlaceOf === undefined ? undefined : withOwnImage({...cluster, image: inPlaceOf});
+  if (!omits.includes('image')) return (inPlaceOf === cluster.image ? replaced : undefined) ?? cluster;
+  if (running === undefined || running.image === replaced?.image) return replaced ?? cluster;
+  return {...cluster, image: running.image};
+}
+
+/** The cluster with pgaf's image in place of its own; undefined: there is none that fits. */
+export function withOwnImage(cluster: DesiredCluster): DesiredCluster | undefined {
+  const own = ownImageNamed(cluster.image) === undefined ? ownImageFor(cluster.image) : undefined;
+  return own && {...cluster, image: own.name, inPlaceOf: cluster.image};
+}
+
+/** Whether no host has a container of the cluster: only then may it get another image than the configured one. */
+export function hasNoContainers(surveys: readonly HostSurvey[]): boolean {
+  return surveys.every(({docker, containers}) => docker !== undefined && 'version' in docker && containers.size === 0);
+}

@@ -1,0 +1,75 @@
+import {bad, good, type Outcome} from '../../../cluster/problem.ts';
+import {home} from '../../files/compose-file.ts';
+import type {Run} from '../host/run-on-host.ts';
+
+/** What an image has, or a container that runs. undefined: the program is missing, or does not say. */
+export type Software = {
+  userId: number;
+  user: string;
+  home: string;
+  /** Folders that the user has to write and may not. */
+  closed: readonly string[];
+  /** Programs that a cluster needs and that are not in the PATH. */
+  lacks: readonly string[];
+  /** The major version. */
+  postgres: number | undefined;
+  /** The version of the extension that pg_autoctl works with. */
+  extension: string | undefined;
+  /** The version of the C library, which sorts text. */
+  libc: string | undefined;
+  /** As `locale -a` lists them; empty: not known. */
+  locales: readonly string[];
+};
+
+const programs = [
+  ...['pg_autoctl', 'postgres', 'pg_ctl', 'initdb', 'psql', 'pg_isready', 'pg_controldata', 'pg_basebackup'],
+  ...['pg_rewind', 'pg_verifybackup', 'openssl', 'awk', 'sed', 'grep', 'tar'],
+];
+
+/** Prints a fact a line. */
+export const softwareScript = [
+  'echo "user $(id -u) $(id -un 2>/dev/null)"',
+  'echo "home $HOME"',
+  `for folder in ${home} /var/run/postgresql; do [ -w "$folder" ] || echo "closed $folder"; done`,
+  `for program in ${programs.join(' ')}; do command -v "$program" >/dev/null || echo "lacks $program"; done`,
+  'exec 2>/dev/null',
+  'libraries=$(pg_config --pkglibdir) && [ -d "$libraries" ] && [ ! -f "$libraries/pgautofailover.so" ] && echo "lacks pgautofailover.so"',
+  'postgres --version',
+  'pg_autoctl version --json',
+  'getconf GNU_LIBC_VERSION',
+  'echo locales $(locale -a)',
+].join('\n');
+
+/** The command that looks into an image, with a container that is gone afterwards. */
+export function lookIntoImage(docker: readonly string[], image: string): readonly string[] {
+  return [...docker, 'run', '--rm', '--network', 'none', '--entrypoint', 'sh', image, '-c', softwareScript, 'software'];
+}
+
+export function lookIntoContainer(docker: readonly string[], container: string): readonly string[] {
+  return [...docker, 'exec', container, 'sh', '-c', softwareScript, 'software'];
+}
+
+/** Runs one of these commands. */
+export async function surveySoftware(argv: readonly string[], run: Run): Promise<Outcome<Software>> {
+  const answer = await run(argv, 60_000);
+  if (!answer.ok) return answer;
+  const software = parseSoftware(answer.value.stdout);
+  if (software !== undefined) return good(software);
+  return bad('command-failed', answer.value.stderr.trim().split('\n')[0] || 'it printed nothing');
+}
+
+/** undefined: the script did not run to its end. */
+export function parseSoftware(output: string): Software | undefined {
+  const all = (name: string) =>
+    [...output.matchAll(new RegExp(`^${name} (.*)$`, 'gm'))].flatMap(([, value]) => value ?? []);
+  const [, userId, user = ''] = /^user (\d+) ?(.*)$/m.exec(output) ?? [];
+  if (userId === undefined || !/^locales/m.test(output)) return undefined;
+  const postgres = /^postgres \(PostgreSQL\) (\d+)/m.exec(output)?.[1];
+  return {
+    ...{userId: Number(userId), user, home: all('home')[0] ?? '', closed: all('closed'), lacks: all('lacks')},
+    postgres: postgres === undefined ? undefined : Number(postgres),
+    extension: /"pgautofailover": *"([\d.]+)"/.exec(output)?.[1],
+    libc: all('glibc')[0],
+    locales: all('locales')[0]?.split(' ') ?? [],
+  };
+}

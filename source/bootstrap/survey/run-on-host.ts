@@ -1,5 +1,0 @@
-import type {Outcome} from '../../cluster/problem.ts';
-import type {CommandResult} from '../../ssh/host-connection.ts';
-
-/** Runs a command on the host that is looked at. */
-export type Run = (argv: readonly string[], milliseconds?: number) => Promise<Outcome<CommandResult>>;

@@ -1,0 +1,27 @@
+import {problemOf} from '../sample.ts';
+import type {HostSnapshot} from '../snapshot.ts';
+import {type NodeEvidence, problemSince} from './evidence.ts';
+
+/** What cannot be seen of a group, or of all there is. */
+export type Sight = {
+  /** Hosts from which neither good nor bad news has come yet. */
+  unheard: readonly string[];
+  /** What cannot be seen for the moment, even where that is no alarm: enough not to call the cluster healthy. */
+  unreadable: string | undefined;
+  /** Hosts that cannot be reached. */
+  unreachable: readonly string[];
+};
+
+export function sightOf(nodes: readonly NodeEvidence[], hosts: readonly HostSnapshot[]): Sight {
+  const problems = hosts.map(host => problemOf(host.link) ?? problemSince(host, host.containers));
+  const unread = hosts.find(host => problemOf(host.containers) !== undefined);
+  const silent = nodes.filter(node => node.pending).map(node => node.host?.name ?? node.name);
+  const unseen = hosts.filter(host => host.link === undefined || host.containers === undefined);
+  return {
+    unheard: [...new Set([...silent, ...unseen.map(host => host.name)])],
+    unreadable:
+      [...problems, ...nodes.map(node => node.problem)].find(problem => problem !== undefined)?.message ??
+      (unread === undefined ? undefined : `${unread.name} is back, and is being read`),
+    unreachable: hosts.filter(host => problemOf(host.link) !== undefined).map(host => host.name),
+  };
+}

@@ -1,0 +1,159 @@
+import {duration} from '../../text/duration.ts';
+import {fewNames} from '../../text/few-names.ts';
+import type {Countdown} from '../assessment.ts';
+import type {MonitorNode, MonitorSettings} from '../snapshot.ts';
+import {isHeldBack} from './blocked-failover.ts';
+import {electionObstacle, type Obstacle} from './election.ts';
+import type {MonitorEvidence} from './evidence.ts';
+import type {Group, GroupNode} from './group.ts';
+import {canBePromoted, isSoundStandby} from './tolerance.ts';
+import {hasStopped} from './writable.ts';
+
+/** A healthy keeper reports once a second; one that has not for this long is called silent. */
+export const silentAfterSeconds = 4;
+
+/** One whose PostgreSQL does not answer waits for it in each round, and reports in between. */
+const slowReportSeconds = 12;
+
+/** The monitor is read once a second: with a reading this old, it is pgaf that has heard nothing. */
+const lateReadingSeconds = 2.5;
+
+/** What follows from the primary's silence. */
+export type PrimarySilence = {
+  node: GroupNode;
+  seconds: number;
+  /** Present when the monitor is going to act by itself. */
+  countdown: Countdown | undefined;
+  /** Why it will not (R27), when it will not. */
+  hindrance: string | undefined;
+  /** The nodes that an election would need, where that is why. */
+  obstacle?: Obstacle;
+};
+
+/** The primary does not report: when the monitor fails over, or why it does not (group_state_machine.c, IsUnhealthy). */
+export function primarySilence(group: Group, monitor: MonitorEvidence | undefined): PrimarySilence | undefined {
+  const node = group.primary;
+  if (monitor?.current !== true || node?.row === undefined || node.reportAge === null) return undefined;
+  const unheard = monitor.ageSeconds > lateReadingSeconds ? monitor.ageSeconds : 0;
+  const patience = node.silent === 'postgres' ? slowReportSeconds : silentAfterSeconds;
+  const isSilent = node.reportAge - unheard > patience || node.gone !== null || hasStopped(node);
+  if (!isSilent || node.row.reportedState !== node.row.assignedState) return undefined;
+  const seconds = Math.max(1, node.reportAge);
+  const hindrance = hindranceOf(group, node, seconds);
+  if (hindrance !== undefined) return {node, seconds, countdown: undefined, hindrance};
+  const obstacle = electionObstacle(group);
+  if (obstacle !== undefined) {
+    return {node, seconds, countdown: undefined, hindrance: obstacleWords(obstacle, group), obstacle};
+  }
+  const secondsLeft = secondsToFailover(group.settings, node, seconds, monitor);
+  const text = `${node.name} silent for ${duration(seconds)}: ${failoverWords(secondsLeft)}`;
+  return {node, seconds, countdown: {kind: 'failover', node: node.name, secondsLeft, text}, hindrance: undefined};
+}
+
+/** `the monitor fails over in about 12 s`. */
+export function failoverWords(secondsLeft: number): string {
+  return `the monitor fails over ${secondsLeft < 0.5 ? 'now' : `in about ${duration(secondsLeft)}`}`;
+}
+
+/**
+ * Where number_sync_standbys is 0, the monitor lets the primary continue alone once it has given up every standby: how long that takes.
+ * undefined: it does not, or nobody knows when.
+ */
+export function secondsOfWaiting({
+  monitorCurrent,
+  numberSyncStandbys,
+  settings,
+  nodes,
+  primary,
+}: Group): number | undefined {
+  const standbys = nodes.filter(node => node !== primary && node.row?.replicationQuorum === true);
+  // Where only PostgreSQL hangs, pg_autoctl still reports now and then.
+  const areGone = standbys.every(
+    node =>
+      node.silent !== 'postgres' &&
+      ((node.reportAge ?? 0) > silentAfterSeconds || node.gone !== null || hasStopped(node)),
+  );
+  if (!monitorCurrent || numberSyncStandbys > 0 || standbys.length === 0 || !areGone) return undefined;
+  const silence = Math.min(...standbys.map(({reportAge}) => reportAge ?? 0));
+  const left = settings.nodeConsideredUnhealthyTimeout / 1000 - silence;
+  return left < 0 ? undefined : left;
+}
+
+/** `writes resume in about 12 s`. */
+export function resumeWords(secondsLeft: number): string {
+  return secondsLeft < 0.5 ? 'writes resume now' : `writes resume in about ${duration(secondsLeft)}`;
+}
+
+/** A health check that succeeds this much later than the last report was made without the keeper. Seconds. */
+const laterSeconds = 3;
+
+/**
+ * The monitor has connected to the node's PostgreSQL since its keeper fell silent, so it does not replace the node (IsUnhealthy). That pgaf
+ * reaches this PostgreSQL proves nothing: the monitor may be cut off from it.
+ */
+export function onlyKeeperIsSilent({
+  row,
+  reportAge,
+  healthAge,
+}: Pick<GroupNode, 'reportAge' | 'healthAge'> & {row: Pick<MonitorNode, 'health'> | undefined}): boolean {
+  return row?.health === 'good' && reportAge !== null && healthAge !== null && reportAge - healthAge >= laterSeconds;
+}
+
+/** The candidate waits until the old primary is fenced for sure. */
+export function demoteTimeout(group: Group): Countdown | undefined {
+  const old = group.nodes.find(node => node.rowCurrent && node.row?.assignedState === 'demote_timeout');
+  if (old?.row === undefined || old.row.reportedState === 'demote_timeout' || old.stateAge === null) return undefined;
+  const secondsLeft = Math.max(0, group.settings.primaryDemoteTimeout / 1000 - old.stateAge);
+  return {kind: 'demote-timeout', node: old.name, secondsLeft, text: resumeWords(secondsLeft)};
+}
+
+/** Longest time from a PostgreSQL that stops answering to health "bad": every try runs into its timeout. */
+function slowestHealthCheckSeconds(settings: MonitorSettings): number {
+  const tries = settings.healthCheckMaxRetries + 1;
+  const round = tries * settings.healthCheckTimeout + settings.healthCheckMaxRetries * settings.healthCheckRetryDelay;
+  return (settings.healthCheckPeriod + round) / 1000;
+}
+
+function hindranceOf(group: Group, node: GroupNode, silent: number): string | undefined {
+  const {settings} = group;
+  const standbys = group.nodes.filter(each => each !== node && each.row?.assignedState !== 'dropped');
+  const candidates = standbys.filter(each => isSoundStandby(each) && canBePromoted(each));
+  if (standbys.length === 0) return 'there is no standby';
+  if (candidates.length === 0)
+    return isHeldBack(group) ? 'every standby has candidate priority 0' : 'no healthy standby can take over';
+  if (standbys.length > 1 && node.row?.assignedState === 'wait_primary') {
+    return 'the monitor does not replace a primary in the state wait_primary';
+  }
+  const limit = settings.nodeConsideredUnhealthyTimeout / 1000 + slowestHealthCheckSeconds(settings);
+  // After a start, the monitor finds a machine healthy that is gone, until its first checks have failed.
+  if (node.gone === null && (onlyKeeperIsSilent(node) || (node.row?.health === 'good' && silent > limit))) {
+    return 'only pg_autoctl is silent, the monitor still connects to PostgreSQL';
+  }
+  return undefined;
+}
+
+/** Completes `there is no failover: …`. */
+function obstacleWords({kind, nodes}: Obstacle, group: Group): string {
+  const names = fewNames(nodes.map(node => node.name));
+  const are = nodes.length === 1 ? 'is' : 'are';
+  if (kind === 'silent') return `${names} ${are} silent too`;
+  if (kind === 'maintenance') return `${names} ${are} in maintenance`;
+  return `an election needs ${group.numberSyncStandbys + 1} standbys (number_sync_standbys is ${group.numberSyncStandbys})`;
+}
+
+function secondsToFailover(
+  settings: MonitorSettings,
+  node: GroupNode,
+  silent: number,
+  monitor: MonitorEvidence,
+): number {
+  const grace = settings.startupGracePeriod / 1000 - monitor.reading.uptimeSeconds - monitor.ageSeconds;
+  const silence = settings.nodeConsideredUnhealthyTimeout / 1000 - silent;
+  return Math.max(0, grace, silence, node.row?.health === 'bad' ? 0 : healthLeft(settings, node));
+}
+
+/** Until the checks of a PostgreSQL that refuses connections have all failed. */
+function healthLeft(settings: MonitorSettings, node: GroupNode): number {
+  const usual = (settings.healthCheckPeriod + settings.healthCheckMaxRetries * settings.healthCheckRetryDelay) / 1000;
+  return usual - (node.healthAge ?? 0);
+}

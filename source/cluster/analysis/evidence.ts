@@ -1,0 +1,254 @@
+import type {Problem} from '../problem.ts';
+import {lateAfterSeconds} from '../readings/poll-interval.ts';
+import {type SilentPart, silentPart} from '../readings/silent-part.ts';
+import {current, latest, problemOf, type Sample} from '../sample.ts';
+import type {Container, HostSnapshot, MonitorNode, MonitorReading, PostgresReading, Snapshot} from '../snapshot.ts';
+import {silenceOfMachine} from './gone-machine.ts';
+import {matchNodes, type NodeMatch, sameNodeName} from './match-nodes.ts';
+
+/** A reading that should come once a second and is older than this is not current any more. */
+const currentForSeconds = 5;
+
+/** The snapshot sorted by node, with ages brought up to `now`: what the rules read. */
+export type Evidence = {
+  snapshot: Snapshot;
+  now: number;
+  monitor: MonitorEvidence | undefined;
+  nodes: readonly NodeEvidence[];
+  /** The node that is configured on a host. */
+  nodeOn(host: HostSnapshot): NodeEvidence | undefined;
+};
+
+/** The newest reading of the monitor. `current` is false when the last attempt failed or the reading is old. */
+export type MonitorEvidence = {
+  reading: MonitorReading;
+  current: boolean;
+  ageSeconds: number;
+  /** The monitor's clock now, milliseconds since 1970. */
+  time: number;
+};
+
+/** Everything that was observed of one node. Ages are in seconds, at `now`; null when not known. */
+export type NodeEvidence = {
+  /** No other node of this evidence has it, and neither has the monitor's container. */
+  name: string;
+  /** Its container has said itself that it is this node, or that the monitor has no row for it. */
+  identified: boolean;
+  row: MonitorNode | undefined;
+  /** The row is what the monitor says now. */
+  rowCurrent: boolean;
+  reportAge: number | null;
+  stateAge: number | null;
+  healthAge: number | null;
+  host: HostSnapshot | undefined;
+  /** In the configuration (not only known to the monitor). */
+  configured: boolean;
+  containerName: string | null;
+  container: Container | undefined;
+  /** The container's state is what Docker says now. */
+  containerCurrent: boolean;
+  /** psql inside the container, when it answers now. */
+  postgres: PostgresReading | undefined;
+  postgresAge: number | null;
+  /** Since psql's last answer, whatever has failed since. */
+  lastAnswerAge: number | null;
+  /** psql has answered so lately that its answer is true of the present. */
+  answersNow: boolean;
+  /** What does not answer, while psql is silent. */
+  silent: SilentPart | undefined;
+  /** Seconds since the last sign of life of its machine, where everything on it fell silent together; else null. */
+  gone: number | null;
+  /** Nothing has been tried yet to the end: no good or bad news from the host or psql. */
+  pending: boolean;
+  /** The worst problem between the console and this node: link, then docker, then container, then psql. */
+  problem: Problem | undefined;
+};
+
+export function gatherEvidence(snapshot: Snapshot, now: number): Evidence {
+  const monitor = monitorEvidence(snapshot, now);
+  const matches = matchNodes(monitor?.reading.nodes ?? [], snapshot.hosts);
+  const names = uniqueNames(matches, snapshot.hosts);
+  const nodes = matches.map((match, index) => nodeEvidence(match, names[index] ?? '?', monitor, {snapshot, now}));
+  const configured = new Map(nodes.flatMap(node => (node.configured ? [[node.host, node]] : [])));
+  return {snapshot, now, monitor, nodes, nodeOn: host => configured.get(host)};
+}
+
+/**
+ * What each node is called: by the monitor's name, else by the one that it has itself. A container without either has its own name, and its
+ * host's as well where that name stands for something else too.
+ */
+function uniqueNames(matches: readonly NodeMatch[], hosts: readonly HostSnapshot[]): readonly string[] {
+  const called = matches.map(({row, host}) => row?.name ?? latest(host?.identity)?.value.name);
+  const containers = hosts.flatMap(({node, monitor}) => [node, monitor].flatMap(each => each?.container ?? []));
+  const isOne = (names: readonly (string | undefined)[], name: string) =>
+    names.filter(each => each === name).length <= 1;
+  return matches.map(({row, host, container}, index) => {
+    if (row !== undefined) return row.name;
+    const own = called[index];
+    if (own !== undefined && isOne(called, own)) return own;
+    const name = container ?? host.name;
+    return isOne([...called, ...containers], name) ? name : containerAt(name, host.name);
+  });
+}
+
+/** A container together with its host, as it can be typed: `db@vm2`. */
+export function containerAt(container: string, host: string): string {
+  return `${container}@${host}`;
+}
+
+type At = {container: string | null; host: string | null};
+
+/**
+ * The one that is typed so. Of several nodes of one machine, each but the first has a host of its own here: `db2@box` can mean `db2` on
+ * `box-db2`, but only if `box` itself has no `db2`.
+ */
+export function findContainerAt<T>(word: string, all: readonly T[], at: (each: T) => At): T | undefined {
+  const isAt = (each: T, suffix: string) => {
+    const {container, host} = at(each);
+    return container !== null && host !== null && `${word}${suffix}` === containerAt(container, host);
+  };
+  const [container] = word.split('@');
+  return all.find(each => isAt(each, '')) ?? all.find(each => isAt(each, `-${container}`));
+}
+
+/** Seconds since the sample was made; never negative. */
+function sampleAge(sample: Sample<unknown>, now: number): number {
+  return Math.max(0, (now - sample.at) / 1000);
+}
+
+function monitorEvidence(snapshot: Snapshot, now: number): MonitorEvidence | undefined {
+  const newest = latest(snapshot.monitor);
+  if (newest === undefined) return undefined;
+  const ageSeconds = Math.max(0, (now - newest.at) / 1000);
+  return {
+    reading: newest.value,
+    current: current(snapshot.monitor) !== undefined && ageSeconds <= currentForSeconds,
+    ageSeconds,
+    time: newest.value.serverTime + ageSeconds * 1000,
+  };
+}
+
+function nodeEvidence(
+  match: NodeMatch,
+  name: string,
+  monitor: MonitorEvidence | undefined,
+  {snapshot, now}: {snapshot: Snapshot; now: number},
+): NodeEvidence {
+  const {row, host} = match;
+  const past = monitor?.ageSeconds ?? 0;
+  const configured = match.container !== undefined;
+  const containers = host?.containers;
+  const linkUp = host !== undefined && problemOf(host.link) === undefined;
+  const silent = configured && host !== undefined ? silentPart(host, now) : undefined;
+  const others = [host?.node?.container, host?.monitor?.container];
+  const container = latest(containers)?.value.find(each =>
+    configured
+      ? each.name === match.container
+      : !others.includes(each.name) && sameNodeName(each.name, row?.name ?? ''),
+  );
+  const sample = configured ? host?.postgres : undefined;
+  const postgresAge = sample === undefined ? null : sampleAge(sample, now);
+  const lastAnswer = latest(sample);
+  const fresh = postgresAge !== null && postgresAge <= currentForSeconds;
+  const heard =
+    row === undefined || monitor?.current !== true
+      ? undefined
+      : {
+          reportAge: Math.max(0, row.reportAgeSeconds) + past,
+          connectedAge:
+            row.health !== 'good' || row.healthAgeSeconds === undefined ? undefined : row.healthAgeSeconds + past,
+        };
+  return {
+    name,
+    identified: match.identified,
+    row,
+    rowCurrent: row !== undefined && monitor?.current === true,
+    reportAge: row === undefined ? null : Math.max(0, row.reportAgeSeconds) + past,
+    stateAge: row === undefined ? null : Math.max(0, row.stateAgeSeconds) + past,
+    healthAge: row?.healthAgeSeconds === undefined ? null : row.healthAgeSeconds + past,
+    host,
+    configured,
+    containerName: match.container ?? container?.name ?? null,
+    container,
+    containerCurrent: linkUp && current(containers) !== undefined,
+    postgres: fresh ? current(sample) : undefined,
+    postgresAge,
+    lastAnswerAge: lastAnswer === undefined ? null : Math.max(0, (now - lastAnswer.at) / 1000),
+    answersNow: fresh && current(sample) !== undefined && postgresAge <= lateAfterSeconds(sample),
+    gone: configured && host !== undefined ? silenceOfMachine(snapshot, host, {nodeId: row?.id, heard}, now) : null,
+    silent,
+    pending: configured && host !== undefined && isPending(host),
+    problem: host === undefined ? undefined : nodeProblem(host, match.container, container, silent),
+  };
+}
+
+function isPending(host: HostSnapshot): boolean {
+  if (problemOf(host.link) !== undefined || problemOf(host.containers) !== undefined) return false;
+  return host.link === undefined || host.postgres === undefined;
+}
+
+/** Why nobody knows which container the node of a host is: the configuration fits several. */
+export function unclearContainer({postgres}: HostSnapshot): Problem | undefined {
+  const problem = problemOf(postgres);
+  // Other mistakes of the configuration come with an answer of SSH.
+  return problem?.kind === 'configuration' && postgres?.source === 'configuration' ? problem : undefined;
+}
+
+function nodeProblem(
+  host: HostSnapshot,
+  configuredContainer: string | undefined,
+  container: Container | undefined,
+  silent: SilentPart | undefined,
+): Problem | undefined {
+  const reaching = problemOf(host.link) ?? problemSince(host, host.containers);
+  if (reaching !== undefined) return reaching;
+  if (configuredContainer === undefined) return undefined;
+  const unclear = unclearContainer(host);
+  if (unclear !== undefined) return unclear;
+  if (current(host.containers) !== undefined) {
+    if (container === undefined) {
+      return {
+        kind: 'container-missing',
+        message: `no container ${configuredContainer} on ${host.name}`,
+        remedy: 'create it there (docker compose up -d), or correct its name in the configuration',
+      };
+    }
+    if (container.state !== 'running') {
+      return {
+        kind: 'container-not-running',
+        message: `container ${container.name} on ${host.name} ${containerState(container)}`,
+        remedy: `docker start ${container.name}`,
+      };
+    }
+  }
+  if (silent === 'postgres') return {kind: 'timeout', message: `PostgreSQL in ${configuredContainer} does not answer`};
+  if (silent !== undefined)
+    return {kind: 'timeout', message: `${host.name} does not answer; the cause is not known yet`};
+  return problemSince(host, host.postgres);
+}
+
+/** What failed with an earlier connection says nothing of now: it is being read again. */
+export function problemSince({link}: HostSnapshot, sample: Sample<unknown> | undefined): Problem | undefined {
+  return (sample?.at ?? 0) < (current(link)?.connectedAt ?? 0) ? undefined : problemOf(sample);
+}
+
+/** `exited (137, out of memory)`, `restarting (12)`, `paused`. */
+export function containerWords(container: Container): string {
+  const facts = [
+    ['running', 'paused'].includes(container.state) || container.exitCode === undefined
+      ? undefined
+      : String(container.exitCode),
+    container.outOfMemory ? 'out of memory' : undefined,
+  ].filter(fact => fact !== undefined);
+  return facts.length === 0 ? container.state : `${container.state} (${facts.join(', ')})`;
+}
+
+/** The same as the end of a sentence: `has exited (137)`, `is paused`. */
+export function containerState(container: Container): string {
+  return `${container.state === 'exited' ? 'has' : 'is'} ${containerWords(container)}`;
+}
+
+/** It has ended in good order, as after `docker stop`. */
+export function isStoppedByHand({state, exitCode}: Container): boolean {
+  return state === 'exited' && (exitCode === 0 || exitCode === 143);
+}

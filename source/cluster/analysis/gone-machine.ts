@@ -1,0 +1,96 @@
+import type {ProblemKind} from '../problem.ts';
+import {lateAfterSeconds} from '../readings/poll-interval.ts';
+import {current, problemOf, type Sample} from '../sample.ts';
+import type {HostSnapshot, Snapshot} from '../snapshot.ts';
+
+/** What an attempt ends with when nobody answers. Every other failure is an answer, and a sign of life. */
+const unanswered: readonly ProblemKind[] = ['timeout', 'unreachable', 'closed', 'not-connected', 'cancelled'];
+
+/** Until the rhythm of answers is known. Seconds. */
+const soonestSeconds = 2.5;
+
+/** SSH makes a round trip every 5 s, and pg_autoctl reports as seldom while its PostgreSQL hangs. Seconds. */
+const roundTripSeconds = 7.5;
+/** psql answers once a second: what was heard this much later has outlived it. Seconds. */
+const outlivesSeconds = 2;
+
+/** By then a primary has ended the connection of a standby that is gone (wal_sender_timeout, which pg_autoctl sets to 30 s): one that shows is alive. */
+export const connectionProvesSeconds = 36;
+
+/** What the monitor knows now of the node on a machine. Ages in seconds, at `now`. */
+type HeardByMonitor = {reportAge: number; connectedAge: number | undefined};
+
+/**
+ * For how many seconds nothing has been heard from a machine, where SSH, Docker, PostgreSQL and pg_autoctl fell silent together: its power
+ * or its network is gone. null as long as one of them gives a sign of life, or when nobody else answers.
+ */
+export function silenceOfMachine(
+  snapshot: Snapshot,
+  host: HostSnapshot,
+  {nodeId, heard}: {nodeId: number | undefined; heard: HeardByMonitor | undefined},
+  now: number,
+): number | null {
+  const problem = problemOf(host.link);
+  if (host.link === undefined || problem?.jumpHost !== undefined) return null;
+  if (problem !== undefined && !unanswered.includes(problem.kind)) return null;
+  // A psql that was refused is asked again only after a while: that is no silence.
+  if (problem === undefined && (!isUnanswered(host.postgres) || isPaused(host))) return null;
+  const monitor = host.monitor === undefined ? undefined : heardAt(snapshot.monitor);
+  if (heard === undefined && monitor === undefined) return null;
+  const usual = current(host.postgres)?.answersEverySeconds === undefined ? 0 : lateAfterSeconds(host.postgres);
+  const known = [answerAge(snapshot, host, now), heard?.reportAge, heard?.connectedAge];
+  const heardAgo = Math.min(...known.filter(age => age !== undefined));
+  // Where PostgreSQL alone hangs, the others are heard seldom.
+  const psqlAgo = (now - (heardAt(host.postgres) ?? Number.NEGATIVE_INFINITY)) / 1000;
+  const isOutlived = problem === undefined && psqlAgo - heardAgo > outlivesSeconds;
+  const longest = Math.max(isOutlived ? roundTripSeconds : soonestSeconds, usual);
+  // Most machines have just said something. Asking all others about each of them takes long where there are hundreds.
+  if (heardAgo <= longest) return null;
+  const acknowledgedAgo = nodeId === undefined ? undefined : acknowledgedAge(snapshot, nodeId, now);
+  const silent = Math.min(heardAgo, acknowledgedAgo ?? heardAgo);
+  if (silent <= longest) return null;
+  // If no other machine has answered since, pgaf's own network may be gone.
+  if (!snapshot.hosts.some(each => each !== host && answerAge(snapshot, each, now) < silent / 2)) return null;
+  if (silent > connectionProvesSeconds && nodeId !== undefined && isShownStreaming(snapshot, nodeId)) return null;
+  return silent;
+}
+
+/** Docker says why PostgreSQL and pg_autoctl are silent. */
+function isPaused({containers, node}: HostSnapshot): boolean {
+  return current(containers)?.some(({name, state}) => name === node?.container && state === 'paused') === true;
+}
+
+function isUnanswered(sample: Sample<unknown> | undefined): boolean {
+  const problem = problemOf(sample);
+  return sample !== undefined && (problem === undefined || unanswered.includes(problem.kind));
+}
+
+/** Seconds since pgaf itself has last heard anything from a machine. */
+function answerAge({monitor}: Snapshot, host: HostSnapshot, now: number): number {
+  const samples = [host.postgres, host.link, host.containers, host.monitor === undefined ? undefined : monitor];
+  return (now - Math.max(...samples.flatMap(sample => heardAt(sample) ?? []))) / 1000;
+}
+
+/** When something came from there for the last time. */
+function heardAt(sample: Sample<unknown> | undefined): number | undefined {
+  if (sample === undefined) return undefined;
+  if ('value' in sample || !unanswered.includes(sample.error.kind)) return sample.at;
+  return sample.last?.at;
+}
+
+/** Since a primary has last received an acknowledgement of this standby. */
+function acknowledgedAge({hosts}: Snapshot, nodeId: number, now: number): number | undefined {
+  const ages = hosts.flatMap(({postgres}) => {
+    const reading = current(postgres);
+    const row = reading?.replication.find(each => each.nodeId === nodeId);
+    const age = row === undefined ? undefined : reading?.flushedAgoSeconds?.get(row.applicationName);
+    return age === undefined || postgres === undefined ? [] : [age + (now - postgres.at) / 1000];
+  });
+  return ages.length === 0 ? undefined : Math.min(...ages);
+}
+
+function isShownStreaming({hosts}: Snapshot, nodeId: number): boolean {
+  return hosts.some(({postgres}) =>
+    current(postgres)?.replication.some(row => row.nodeId === nodeId && row.state === 'streaming'),
+  );
+}

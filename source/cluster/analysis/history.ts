@@ -1,0 +1,102 @@
+import {memoize} from '../../scheduling/memoize.ts';
+import {canTakeWrites, type ReplicationState} from '../replication-state.ts';
+import type {ClusterEvent} from '../snapshot.ts';
+
+/** What the monitor's events tell about the group's primary. Times are the monitor's clock, milliseconds since 1970. */
+export type History = {
+  /** The outage of writes that goes on at the end of the events. */
+  outage: Outage | undefined;
+  /** The last one that has ended. */
+  lastOutage: EndedOutage | undefined;
+};
+
+/** From the event after which no node could take writes. */
+export type Outage = {
+  /** The event that took the primary out of service. */
+  beganAt: number;
+  /** When writes ended: earlier than `beganAt` when the primary had been marked unhealthy before. */
+  writesEndedAt: number;
+  from: string;
+  cause: 'switchover' | 'failover' | 'maintenance' | 'drop';
+};
+
+/** An outage with its end, the node that has accepted writes since, and those that have followed it: what they do later has another cause. */
+export type EndedOutage = Outage & {endedAt: number; to: string; followed: ReadonlySet<number>};
+
+type NodeStates = {name: string; reported: ReplicationState; assigned: ReplicationState};
+
+/** How many of the newest events are replayed: far more than any change has. */
+const replayedEvents = 500;
+
+/** The history of every group that has events. The events change seldom and are looked at many times a second. */
+export const historiesOf = memoize((events: readonly ClusterEvent[]): ReadonlyMap<number, History> => {
+  const groups = Map.groupBy(events.slice(-replayedEvents), event => event.group);
+  return new Map([...groups].map(([group, own]) => [group, replayHistory(own, group)]));
+});
+
+export function replayHistory(events: readonly ClusterEvent[], group: number): History {
+  const {outage, ended} = outagesOf(events, group);
+  return {outage, lastOutage: ended.at(-1)};
+}
+
+/** Replays the events, oldest first: every outage of a group. Knows nothing of what happened before the first event. */
+export function outagesOf(
+  events: readonly ClusterEvent[],
+  group: number,
+): {outage: Outage | undefined; ended: readonly EndedOutage[]} {
+  const states = new Map<number, NodeStates>();
+  let writer: {id: number; name: string} | undefined;
+  let unhealthySince: number | undefined;
+  let outage: Outage | undefined;
+  const ended: EndedOutage[] = [];
+  let followed = new Set<number>();
+  for (const event of events) {
+    if (event.group !== group) continue;
+    if (event.description.startsWith('Removing node')) states.delete(event.nodeId);
+    else states.set(event.nodeId, {name: event.nodeName, reported: event.reportedState, assigned: event.assignedState});
+    if (event.nodeId === writer?.id) unhealthySince = healthMark(event, unhealthySince);
+    const next = writerOf(states, event.nodeId);
+    if (next !== undefined) {
+      if (outage !== undefined) {
+        followed = new Set();
+        ended.push({...outage, endedAt: event.at, to: next.name, followed});
+      }
+      if (event.reportedState === 'secondary' && event.assignedState === 'secondary') followed.add(event.nodeId);
+      if (next.id !== writer?.id) unhealthySince = undefined;
+      outage = undefined;
+    } else if (writer !== undefined) {
+      outage = {
+        beganAt: event.at,
+        writesEndedAt: unhealthySince ?? event.at,
+        from: writer.name,
+        cause: causeOf(event.description),
+      };
+    }
+    writer = next;
+  }
+  return {outage, ended};
+}
+
+/** The node of the newest event first: one that was dropped by force leaves no event, and would else stay the writer for ever. */
+function writerOf(states: ReadonlyMap<number, NodeStates>, newest: number): {id: number; name: string} | undefined {
+  const latest = states.get(newest);
+  if (latest !== undefined && writes(latest)) return {id: newest, name: latest.name};
+  for (const [id, node] of states) if (writes(node)) return {id, name: node.name};
+  return undefined;
+}
+
+function writes(node: NodeStates): boolean {
+  return canTakeWrites(node.reported) && canTakeWrites(node.assigned);
+}
+
+function healthMark(event: ClusterEvent, since: number | undefined): number | undefined {
+  if (event.description.includes('is marked as unhealthy')) return event.at;
+  return event.description.includes('is marked as healthy') ? undefined : since;
+}
+
+function causeOf(description: string): Outage['cause'] {
+  if (description.includes('user-initiated failover')) return 'switchover';
+  if (description.includes('start_maintenance')) return 'maintenance';
+  if (/remov|dropped/i.test(description)) return 'drop';
+  return 'failover';
+}

@@ -1,0 +1,168 @@
+import {latest} from '../sample.ts';
+import type {HostSnapshot, MonitorNode, NodeIdentity} from '../snapshot.ts';
+
+/** One node of the cluster as the monitor registered it, as the configuration has it, or both. */
+export type NodeMatch = {
+  /** The container itself has said which node it is. Otherwise names and addresses propose it, and nothing there may be changed. */
+  identified: boolean;
+} & (
+  | {row: MonitorNode; host: HostSnapshot | undefined; container: string | undefined}
+  | {row: undefined; host: HostSnapshot; container: string}
+);
+
+/**
+ * Puts the monitor's rows and the configured containers together. What a container says of itself decides. Where it has said nothing yet,
+ * address and port, then machine name and port, then names, then the address alone propose a row. Configured nodes come first, in their own
+ * order; then those that only the monitor knows, by id.
+ */
+export function matchNodes(rows: readonly MonitorNode[], hosts: readonly HostSnapshot[]): readonly NodeMatch[] {
+  const configured = hosts.filter(host => host.node !== undefined);
+  const identified = matchIdentities(rows, configured);
+  const rowOf = propose(rows, configured, identified);
+  const taken = new Set(rowOf.values());
+  const matched = configured.map((host): NodeMatch => {
+    const row = rowOf.get(host);
+    const isKnown = identified.has(host) || isStoppedRemainder(host, row);
+    const place = {host, container: host.node?.container ?? host.name, identified: isKnown};
+    return row === undefined ? {...place, row} : {...place, row};
+  });
+  const unconfigured = rows.filter(row => !taken.has(row)).sort((a, b) => a.id - b.id);
+  if (unconfigured.length === 0) return matched;
+  const known = hostsByKey(hosts, byAddress.ofHost);
+  return [
+    ...matched,
+    ...unconfigured.map(
+      (row): NodeMatch => ({
+        row,
+        host: known.get(byAddress.ofRow(row))?.[0],
+        container: undefined,
+        identified: false,
+      }),
+    ),
+  ];
+}
+
+/** Names that differ only in `-` and `_` are the same: Compose files and pg_auto_failover do not agree on them. */
+export function sameNodeName(one: string, other: string): boolean {
+  return plain(one) === plain(other);
+}
+
+/** Whether a container with this identity holds the data of this row. The monitor has no system identifier before a node has data. */
+export function isNode(identity: NodeIdentity, row: MonitorNode): boolean {
+  return (
+    identity.nodeId === row.id &&
+    (row.systemIdentifier === undefined ||
+      identity.systemIdentifier === undefined ||
+      row.systemIdentifier === identity.systemIdentifier)
+  );
+}
+
+/**
+ * A container that has lost the keeper's state, or never had one, and runs no PostgreSQL: it can be no other node's that works. Its data has
+ * to be of the same cluster as the row that is proposed for it.
+ */
+function isStoppedRemainder(host: HostSnapshot, row: MonitorNode | undefined): boolean {
+  const identity = latest(host.identity)?.value;
+  if (identity === undefined || identity.nodeId !== undefined || identity.role !== 'stopped') return false;
+  const {systemIdentifier: system} = identity;
+  return system !== undefined && (row?.systemIdentifier === undefined || row.systemIdentifier === system);
+}
+
+/**
+ * The hosts whose containers are identified, with their row; undefined where the monitor has none for them. Two containers that claim the
+ * same row are copies of one: the one at the registered address is the node, and the other one stays unidentified.
+ */
+function matchIdentities(
+  rows: readonly MonitorNode[],
+  hosts: readonly HostSnapshot[],
+): ReadonlyMap<HostSnapshot, MonitorNode | undefined> {
+  const found = new Map<HostSnapshot, MonitorNode | undefined>();
+  const claims = new Map<MonitorNode, HostSnapshot[]>();
+  const byId = Map.groupBy(rows, row => row.id);
+  for (const host of hosts) {
+    const identity = latest(host.identity)?.value;
+    if (identity?.nodeId === undefined) continue;
+    const row = byId.get(identity.nodeId)?.find(each => isNode(identity, each));
+    if (row === undefined) found.set(host, undefined);
+    else claims.set(row, [...(claims.get(row) ?? []), host]);
+  }
+  for (const [row, claimants] of claims) {
+    const atHome = claimants.filter(host => byAddress.ofHost(host).includes(row.host));
+    const [only, ...others] = claimants.length === 1 ? claimants : atHome;
+    if (only !== undefined && others.length === 0) found.set(only, row);
+  }
+  return found;
+}
+
+/** Every host with a row, those that are identified and those for which one is proposed. */
+function propose(
+  rows: readonly MonitorNode[],
+  hosts: readonly HostSnapshot[],
+  identified: ReadonlyMap<HostSnapshot, MonitorNode | undefined>,
+): ReadonlyMap<HostSnapshot, MonitorNode> {
+  const rowOf = new Map<HostSnapshot, MonitorNode>();
+  for (const [host, row] of identified) if (row !== undefined) rowOf.set(host, row);
+  const open = hosts.filter(host => !identified.has(host));
+  if (open.length === 0) return rowOf;
+  const taken = new Set(rowOf.values());
+  for (const fit of [byEndpoint, byMachineAndPort, byName, byAddress]) {
+    const known = hostsByKey(open, fit.ofHost);
+    for (const row of rows) {
+      if (taken.has(row)) continue;
+      const fitting = known.get(fit.ofRow(row)) ?? [];
+      const host = fit.isVague === true && fitting.length > 1 ? undefined : fitting.find(each => !rowOf.has(each));
+      if (host === undefined) continue;
+      rowOf.set(host, row);
+      taken.add(row);
+    }
+  }
+  return rowOf;
+}
+
+/** What a row and a host have in common when they fit: the row's only key is one of the host's. A vague one counts only where one host has it. */
+type Fit = {
+  ofRow: (row: MonitorNode) => string;
+  ofHost: (host: HostSnapshot) => readonly string[];
+  isVague?: boolean;
+};
+
+const byAddress: Fit = {ofRow: row => row.host, ofHost: host => [host.address, host.name]};
+const byEndpoint: Fit = {
+  ofRow: row => `${row.host} ${row.port}`,
+  ofHost: host => byAddress.ofHost(host).map(address => `${address} ${host.node?.port ?? ''}`),
+};
+/** The same without domains: a node registers under `db1.example.com` where ssh says `db1`. */
+const byMachineAndPort: Fit = {
+  ofRow: row => `${machineName(row.host)} ${row.port}`,
+  ofHost: host => byAddress.ofHost(host).map(address => `${machineName(address)} ${host.node?.port ?? ''}`),
+  isVague: true,
+};
+const byName: Fit = {
+  ofRow: row => plain(row.name),
+  ofHost: host => [plain(host.node?.container ?? host.name), plain(host.name)],
+};
+
+/** Every host under each of its keys, in their own order. */
+function hostsByKey(
+  hosts: readonly HostSnapshot[],
+  keysOf: Fit['ofHost'],
+): ReadonlyMap<string, readonly HostSnapshot[]> {
+  const known = new Map<string, HostSnapshot[]>();
+  for (const host of hosts) {
+    for (const key of new Set(keysOf(host))) {
+      const others = known.get(key);
+      if (others === undefined) known.set(key, [host]);
+      else others.push(host);
+    }
+  }
+  return known;
+}
+
+function machineName(address: string): string {
+  const isNumeric = /^[\d.]+$|:/.test(address);
+  return (isNumeric ? address : address.replace(/\..*/, '')).toLowerCase();
+}
+
+function plain(name: string): string {
+  return name.toLowerCase().replaceAll('-', '_');
+}

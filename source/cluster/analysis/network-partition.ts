@@ -1,0 +1,40 @@
+import {current} from '../sample.ts';
+import type {HostSnapshot} from '../snapshot.ts';
+import {onlyKeeperIsSilent} from './countdown.ts';
+import type {Evidence} from './evidence.ts';
+import type {GroupNode} from './group.ts';
+import {reports} from './tolerance.ts';
+
+const wasPrimary: readonly string[] = ['primary', 'wait_primary', 'join_primary', 'apply_settings', 'single'];
+/** A node that is cut off answers pgaf for longer than this after its last report. Seconds. */
+const outlivesReportSeconds = 3;
+/** Where the monitor does not reach its PostgreSQL either, a shorter silence of pg_autoctl is no delay. Seconds. */
+const unheardSeconds = 6;
+
+/**
+ * The host of the monitor, if the network between it and the node may be cut: the node's container has run since before its last report, and
+ * the monitor neither hears from the node nor connects to its PostgreSQL. A primary that is cut off stops its PostgreSQL. That of another node
+ * continues: one that does not answer has another fault, or pg_autoctl rewinds or copies its data, and does not report until that is done.
+ */
+export function unheardBy(node: GroupNode, {monitor, snapshot}: Evidence): HostSnapshot | undefined {
+  const {row, host, container, containerCurrent, reportAge, gone, configured} = node;
+  const isSeen = configured && containerCurrent && gone === null && current(host?.link) !== undefined;
+  if (monitor?.current !== true || row === undefined || reportAge === null || !isSeen) return undefined;
+  const isUnheard = !reports(node) || (row.health === 'bad' && reportAge > unheardSeconds);
+  if (!isUnheard || onlyKeeperIsSilent(node) || container?.state !== 'running') return undefined;
+  if (!wasPrimary.includes(row.reportedState) && node.postgres === undefined) return undefined;
+  // PostgreSQL that had stopped before is why pg_autoctl is silent.
+  const stoppedFirst = node.postgres === undefined && (node.lastAnswerAge ?? 0) > reportAge - outlivesReportSeconds;
+  if (stoppedFirst) return undefined;
+  if (container.startedAt === undefined || monitor.time - container.startedAt < reportAge * 1000) return undefined;
+  const other = snapshot.hosts.find(each => each.monitor !== undefined);
+  return other === host ? undefined : other;
+}
+
+/**
+ * The same, where pgaf has seen PostgreSQL of the node answer after its last report. Without that, PostgreSQL may have ended first, and a
+ * pg_autoctl that hangs looks the same.
+ */
+export function cutOffFrom(node: GroupNode, evidence: Evidence): HostSnapshot | undefined {
+  return node.lastAnswerAge === null ? undefined : unheardBy(node, evidence);
+}

@@ -1,0 +1,25 @@
+import {current, latest} from '../sample.ts';
+import type {HostSnapshot, MonitorReading} from '../snapshot.ts';
+import type {Evidence, NodeEvidence} from './evidence.ts';
+
+/**
+ * The configuration has a container of another cluster, or of another formation. It may well accept writes there: it is no second primary here,
+ * and nobody may be told to stop it.
+ */
+export function isOfAnotherCluster(
+  {row, host, configured}: NodeEvidence,
+  {monitor}: Pick<Evidence, 'monitor'>,
+): boolean {
+  return configured && row === undefined && monitor !== undefined && hasOtherData(host, monitor.reading);
+}
+
+/** The configured container of a host has the data of another cluster, or is a node of another formation, whatever it is called. */
+export function hasOtherData(host: HostSnapshot | undefined, {nodes, elsewhere = []}: MonitorReading): boolean {
+  if (nodes.length === 0) return false;
+  const identity = latest(host?.identity)?.value;
+  const own = current(host?.postgres)?.systemIdentifier ?? identity?.systemIdentifier;
+  const known = nodes.flatMap(node => node.systemIdentifier ?? []);
+  // A new monitor counts its nodes from 1 again, so the data says more than the number of the node.
+  if (own !== undefined && known.length > 0) return !known.includes(own);
+  return elsewhere.some(({id}) => id === identity?.nodeId);
+}

@@ -1,0 +1,33 @@
+import {canTakeWrites} from '../replication-state.ts';
+import type {MonitorNode} from '../snapshot.ts';
+
+/** What the monitor's choice of synchronous standbys depends on. */
+type GroupMember = Pick<
+  MonitorNode,
+  'id' | 'reportedState' | 'assignedState' | 'candidatePriority' | 'replicationQuorum'
+>;
+
+/**
+ * The `synchronous_standby_names` that the monitor asks of the primary of one group; '' means asynchronous. Follows
+ * `pgautofailover.synchronous_standby_names()` (node_active_protocol.c), which pgaf never calls: in a group of two without a
+ * writable node it crashes the monitor's PostgreSQL. Dead standbys, those in maintenance and Citus read replicas stay listed.
+ */
+export function synchronousStandbyNames(members: readonly GroupMember[], numberSyncStandbys: number): string {
+  const nodes = members.filter(node => node.assignedState !== 'dropped').sort((one, other) => one.id - other.id);
+  const primary = nodes.find(node => canTakeWrites(node.assignedState));
+  if (primary === undefined) return '';
+  const standbys = nodes.filter(node => node !== primary && node.replicationQuorum);
+  if (nodes.length === 2)
+    return listed(
+      1,
+      standbys.filter(node => node.assignedState === 'secondary'),
+    );
+  if (primary.assignedState === 'wait_primary' && primary.reportedState === 'wait_primary') return '';
+  const byPriority = standbys.toSorted((one, other) => other.candidatePriority - one.candidatePriority);
+  return listed(Math.max(1, numberSyncStandbys), byPriority);
+}
+
+function listed(required: number, standbys: readonly GroupMember[]): string {
+  if (standbys.length === 0) return '';
+  return `ANY ${required} (${standbys.map(({id}) => `pgautofailover_standby_${id}`).join(', ')})`;
+}

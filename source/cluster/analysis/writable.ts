@@ -1,0 +1,130 @@
+import type {ReplicationState} from '../replication-state.ts';
+import {canTakeWrites} from '../replication-state.ts';
+import {current, latest} from '../sample.ts';
+import type {NodeEvidence} from './evidence.ts';
+
+/** A disk with less room than this is full. */
+export const fullBytes = 1_048_576;
+
+/** A report older than this proves nothing. */
+export const freshReportSeconds = 10;
+
+/** A keeper reports once a second; one that has not for this long is silent. */
+const silentAfterSeconds = 4;
+/** A report no older than this is the usual one. */
+const punctualSeconds = 2.5;
+
+/** Whether a node takes writes: proven (true), proven not (false), or not known (null); and from what that was concluded. */
+export type WriteProof = {writable: boolean | null; reason: string; source: 'node' | 'monitor' | null};
+
+/**
+ * The node's own psql is the strongest evidence; without it, the monitor's row proves writes only when it is stable, healthy and fresh.
+ * A node that the monitor is taking out of service is never called writable: with a dead keeper it may still accept writes.
+ */
+export function writeProof(node: NodeEvidence): WriteProof {
+  const {row, postgres} = node;
+  if (postgres !== undefined) {
+    if (postgres.inRecovery) return {writable: false, reason: 'in recovery', source: 'node'};
+    if (postgres.readOnly) {
+      const isPromoted = row?.reportedState === 'stop_replication' || row?.assignedState === 'stop_replication';
+      const reason = isPromoted ? 'still read-only, its promotion has not ended' : 'read-only';
+      return {writable: false, reason, source: 'node'};
+    }
+    if (row !== undefined && isBeingDemoted(row) && node.rowCurrent) {
+      return node.gone === null
+        ? {writable: null, reason: 'being replaced, but still accepts writes', source: 'node'}
+        : {writable: null, reason: 'being replaced, but may still accept writes', source: 'monitor'};
+    }
+    if (hasNoRoom(node)) return {writable: null, reason: 'not certain: its disk is full', source: 'node'};
+    if (isHeardNow(node)) return {writable: true, reason: 'accepts writes', source: 'node'};
+    return {
+      writable: null,
+      reason: 'not certain: it does not answer now',
+      source: row === undefined ? null : 'monitor',
+    };
+  }
+  const stopped = stoppedFor(node);
+  if (stopped !== undefined) return {writable: false, reason: stopped, source: 'node'};
+  if (row === undefined) return {writable: null, reason: 'no answer yet', source: null};
+  if (!node.rowCurrent) return {writable: null, reason: 'not known without the monitor', source: null};
+  if (node.silent === 'postgres' && statesTakeWrites(row.reportedState, row.assignedState))
+    return {writable: isSilentForOthers(node) ? false : null, reason: 'PostgreSQL does not answer', source: null};
+  return proofFromMonitor(node);
+}
+
+/** Tables cannot grow any more, while PostgreSQL runs on until its WAL needs room too. */
+function hasNoRoom({host}: NodeEvidence): boolean {
+  return current(host?.nodeDisk)?.filesystems.some(({freeBytes}) => freeBytes < fullBytes) === true;
+}
+
+/** Its psql answers, or its keeper has just reported: one late answer is no alarm. */
+function isHeardNow({answersNow, gone, row, rowCurrent, reportAge}: NodeEvidence): boolean {
+  if (gone !== null) return false;
+  const reports = rowCurrent && row?.postgresRunning === true && reportAge !== null && reportAge <= punctualSeconds;
+  return answersNow || reports;
+}
+
+/** The node is on its way out of being the primary, or is to do what a primary cannot (R41): never show it as writable. */
+export function isBeingDemoted({reportedState, assignedState}: NodeStates): boolean {
+  if (['draining', 'demote_timeout', 'demoted', 'prepare_maintenance'].includes(assignedState)) return true;
+  return canTakeWrites(reportedState) && !canTakeWrites(assignedState);
+}
+
+type NodeStates = {reportedState: ReplicationState; assignedState: ReplicationState};
+
+/** The pair of states alone says that the node accepts writes. */
+function statesTakeWrites(reported: ReplicationState, assigned: ReplicationState): boolean {
+  if (assigned === 'apply_settings') return ['primary', 'wait_primary', 'apply_settings'].includes(reported);
+  if (reported === 'apply_settings') return canTakeWrites(assigned);
+  return reported === assigned && canTakeWrites(reported);
+}
+
+/**
+ * The monitor does not reach its PostgreSQL either, or its own pg_autoctl learns nothing from it. Of a primary without standbys, pg_autoctl
+ * reports the same while all is well.
+ */
+export function isSilentForOthers({row, host}: Pick<NodeEvidence, 'row' | 'host'>): boolean {
+  if (row?.health === 'bad') return true;
+  const hadStandbys = (latest(host?.postgres)?.value.replication ?? []).length > 0;
+  return hadStandbys && row?.assignedState === 'primary' && row.replicationState === 'unknown';
+}
+
+function proofFromMonitor(node: NodeEvidence): WriteProof {
+  const {row} = node;
+  if (row === undefined) return {writable: null, reason: 'no answer yet', source: null};
+  if (statesTakeWrites(row.reportedState, row.assignedState)) {
+    if (!row.postgresRunning) return {writable: false, reason: 'PostgreSQL is stopped', source: 'monitor'};
+    if (node.gone !== null) return {writable: null, reason: 'not certain: its machine is gone', source: 'monitor'};
+    if (node.reportAge === null || node.reportAge > silentAfterSeconds) {
+      return {writable: null, reason: 'not certain: pg_autoctl is silent', source: 'monitor'};
+    }
+    if (row.health !== 'good') {
+      return {writable: null, reason: 'not certain: the monitor cannot connect to it', source: 'monitor'};
+    }
+    return {writable: true, reason: 'accepts writes, according to the monitor', source: 'monitor'};
+  }
+  if (canTakeWrites(row.reportedState)) {
+    return isBeingDemoted(row)
+      ? {writable: null, reason: 'being replaced, but may still accept writes', source: 'monitor'}
+      : {writable: null, reason: 'not certain: it is changing its state', source: 'monitor'};
+  }
+  if (row.reportedState === 'unknown') return {writable: null, reason: 'its state is not known', source: 'monitor'};
+  return {writable: false, reason: 'does not accept writes', source: 'monitor'};
+}
+
+/** Docker says that its container does not run. Where psql answers in it, it has been started since the list of containers was read. */
+export function hasStopped({configured, container, containerCurrent, postgres}: NodeEvidence): boolean {
+  if (!configured || !containerCurrent || container === undefined || postgres !== undefined) return false;
+  return !['running', 'paused'].includes(container.state);
+}
+
+/** Proof from the node's own side that its PostgreSQL does not run. */
+function stoppedFor(node: NodeEvidence): string | undefined {
+  if (!node.containerCurrent || !node.configured) return undefined;
+  // A keeper that goes on reporting runs somewhere: then the configuration has the wrong name, which stops nobody's writes.
+  const reports = node.rowCurrent && node.reportAge !== null && node.reportAge <= silentAfterSeconds;
+  if (node.problem?.kind === 'container-missing') return reports ? undefined : 'no container';
+  if (node.container !== undefined && hasStopped(node)) return `container ${node.container.state}`;
+  const fresh = node.postgresAge !== null && node.postgresAge <= freshReportSeconds;
+  return fresh && node.problem?.kind === 'postgres-down' ? 'PostgreSQL is down' : undefined;
+}

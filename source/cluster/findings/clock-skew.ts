@@ -1,0 +1,59 @@
+import {exactDuration} from '../../text/duration.ts';
+import type {Evidence} from '../analysis/evidence.ts';
+import type {Found} from '../assessment.ts';
+import {clusterClock} from '../cluster-clock.ts';
+import {current, type Sample} from '../sample.ts';
+
+/** Clocks that differ by no more than this are called the same. Milliseconds. */
+const toleratedSkew = 2000;
+
+/** Clocks of hosts that differ (R51): ages do not depend on them, but logs merged by time do. */
+export function skewFindings(evidence: Evidence): readonly Found[] {
+  const offsets = clockOffsets(evidence).sort((a, b) => a.offset - b.offset);
+  const slowest = offsets.toSorted((a, b) => a.most - b.most)[0];
+  const fastest = offsets.at(-1);
+  const tolerated = toleratedSkew * Math.max(1, evidence.snapshot.time?.pace ?? 1);
+  // A slow answer says less about the clock: only what is certain counts.
+  if (slowest === undefined || fastest === undefined || fastest.offset - slowest.most <= tolerated) return [];
+  const difference = exactDuration((fastest.offset - slowest.offset) / 1000);
+  const reference = evidence.snapshot.time === undefined ? 'this machine' : 'simulated time';
+  return [
+    {
+      code: 'R51',
+      severity: 'info',
+      node: null,
+      title: `clocks differ by ${difference}: ${fastest.host} is ahead of ${slowest.host}`,
+      evidence: offsets.map(({host, offset}) => `${host}: ${signed(offset)} against ${reference}`),
+      remedy:
+        'See on each host whether its clock is synchronized: timedatectl. Until it is, logs merged by time are out of order',
+    },
+  ];
+}
+
+/** A host's clock against the cluster's time, in milliseconds: `offset` if it was read at the end of the answer's way, `most` if at its begin. */
+type ClockOffset = {offset: number; most: number};
+
+export function clockOffsets({snapshot}: Pick<Evidence, 'snapshot'>): (ClockOffset & {host: string})[] {
+  const offsetOf = (sample: Sample<{serverTime: number}> | undefined) => {
+    const reading = current(sample);
+    if (sample === undefined || reading === undefined || !Number.isFinite(reading.serverTime)) return undefined;
+    const askedAt = sample.at - ('value' in sample ? (sample.tookMs ?? 0) : 0);
+    // Before that, time ran otherwise.
+    if (snapshot.time !== undefined && askedAt < snapshot.time.steadySince) return undefined;
+    return {
+      offset: reading.serverTime - clusterClock(snapshot, sample.at),
+      most: reading.serverTime - clusterClock(snapshot, askedAt),
+    };
+  };
+  const offsets = new Map<string, ClockOffset>();
+  const note = (host: string | undefined, offset: ClockOffset | undefined) => {
+    if (host !== undefined && offset !== undefined && !offsets.has(host)) offsets.set(host, offset);
+  };
+  for (const host of snapshot.hosts) note(host.name, offsetOf(host.postgres));
+  note(snapshot.hosts.find(host => host.monitor !== undefined)?.name, offsetOf(snapshot.monitor));
+  return [...offsets].map(([host, offset]) => ({host, ...offset}));
+}
+
+function signed(milliseconds: number): string {
+  return `${milliseconds < 0 ? '-' : '+'}${exactDuration(Math.abs(milliseconds) / 1000)}`;
+}

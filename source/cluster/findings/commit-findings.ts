@@ -1,0 +1,120 @@
+import {duration} from '../../text/duration.ts';
+import {failoverWords} from '../analysis/countdown.ts';
+import {inMaintenance} from '../analysis/election.ts';
+import type {Evidence} from '../analysis/evidence.ts';
+import type {GroupNode} from '../analysis/group.ts';
+import {monitorSight} from '../analysis/monitor-reachability.ts';
+import {type Blocked, type Situation, waitingWords} from '../analysis/situation.ts';
+import {isSoundStandby} from '../analysis/tolerance.ts';
+import type {Found} from '../assessment.ts';
+import {whyNoStream} from '../causes/no-stream.ts';
+import {bringBack, bringOneBack} from '../remedies/bring-back.ts';
+import {act, advice, inCase, joined, type Remedy, remedyText} from '../remedies/remedy.ts';
+import {startMonitor} from '../remedies/start-monitor.ts';
+import {current} from '../sample.ts';
+import {nodeFacts} from '../verdict/node-facts.ts';
+
+/** A cut link often heals by itself, and a keeper that has just fallen silent looks like one that reports. Seconds. */
+const lastingSeconds = 10;
+
+/** R03 (standbys lost) and R30 (all report, and none streams): commits wait for an acknowledgement that does not come. */
+export function commitFindings(evidence: Evidence, situation: Situation): readonly Found[] {
+  const {blocked, group} = situation;
+  const {primary} = group;
+  if (blocked === undefined || primary === undefined) return [];
+  const standbys = group.nodes.filter(node => node !== primary && node.row?.replicationQuorum === true);
+  const green = standbys.filter(node => isSoundStandby(node) && isHeard(node));
+  const cut = group.monitorCurrent && green.length > 0 && green.length >= standbys.length - blocked.live;
+  // pg_autoctl reports the same when PostgreSQL hangs, which has a finding of its own.
+  const hangs = primary.problem?.kind === 'timeout' && current(primary.host?.link) !== undefined;
+  if (cut && blocked.source === 'monitor' && hangs) return [];
+  const waits = waitingWords(blocked, primary.name);
+  const unless = blocked.waiting > 0 ? '' : blocked.unless.map(node => node.name).join(' or ');
+  const why = cut ? whyNoStream(evidence, primary.name, green) : undefined;
+  return [
+    {
+      code: why?.cause?.code ?? (cut ? 'R30' : 'R03'),
+      severity: 'critical',
+      node: primary.name,
+      title: cut
+        ? `${waits}: ${why?.cause?.title ?? 'the standbys run, but receive nothing from it'}`
+        : unless === ''
+          ? `${waits}: no synchronous standby is left`
+          : `${waits} unless ${unless} acknowledges it: no other synchronous standby is left`,
+      evidence: [
+        ...(why?.evidence ?? []),
+        ...(blocked.stalledSeconds > 0
+          ? [`${primary.name} itself: no commit was acknowledged for ${duration(blocked.stalledSeconds)}`]
+          : []),
+        blocked.source === 'node'
+          ? `${primary.name} itself: ${blocked.live} of ${blocked.required} synchronous standbys stream, synchronous_standby_names '${primary.postgres?.synchronousStandbyNames ?? ''}'`
+          : primary.row?.replicationState === 'unknown'
+            ? `monitor: ${primary.name} reports that no standby is connected`
+            : 'every standby that could acknowledge a commit is away',
+        ...standbys.flatMap(node => nodeFacts(evidence, node)),
+      ],
+      remedy:
+        waitRemedy(situation) ??
+        (why === undefined
+          ? lostRemedy(evidence, situation, standbys)
+          : cutRemedy(situation, blocked, green, why.remedy)),
+    },
+  ];
+}
+
+/** A standby that has just fallen silent looks sound for a while: only one that is heard now is called running. */
+function isHeard({answersNow, reportAge}: GroupNode): boolean {
+  return answersNow || (reportAge !== null && reportAge < 2);
+}
+
+/** A primary that is cut off from the monitor too is replaced by itself, but only while its standbys may be promoted. */
+function waitRemedy({silence}: Situation): Remedy | undefined {
+  if (silence?.countdown === undefined) return undefined;
+  return `Do nothing: ${failoverWords(silence.countdown.secondsLeft)}. Maintenance of a standby would prevent that`;
+}
+
+/** The order counts: with number_sync_standbys 0 first, the primary waits in apply_settings for a standby that it does not hear (R04). */
+function cutRemedy({group}: Situation, {stalledSeconds}: Blocked, cut: readonly GroupNode[], repair: Remedy): Remedy {
+  const {primary} = group;
+  // With a silent keeper the monitor may fail over soon, and needs the standbys for it.
+  if (stalledSeconds < lastingSeconds || (primary?.reportAge ?? Number.POSITIVE_INFINITY) > 3) return repair;
+  const steps = [
+    ...cut.map(node => inCase(act('maintenance-on', node.name))),
+    ...(group.numberSyncStandbys > 0 ? [inCase(act('set-sync-standbys', undefined, {value: 0}))] : []),
+  ];
+  const order = steps.length > 1 ? ', in this order' : '';
+  return advice`${repair}. Or accept commits without a standby${order}: ${joined(steps, ', ')}`;
+}
+
+/** What brings the monitor back, where it is down: a standby that is started without it does not come up (R59). */
+function monitorFirst({monitor, snapshot, nodeOn}: Evidence): Remedy | undefined {
+  if (monitor?.current === true) return undefined;
+  const sight = monitorSight(snapshot, nodeOn);
+  return sight.state === 'down' ? startMonitor(sight) : undefined;
+}
+
+function lostRemedy(evidence: Evidence, {group, silence}: Situation, standbys: readonly GroupNode[]): Remedy {
+  const monitor = monitorFirst(evidence);
+  const resting = standbys.filter(inMaintenance);
+  const gone = standbys.filter(
+    node =>
+      !inMaintenance(node) &&
+      !isSoundStandby(node) &&
+      // With the machine of the monitor, the standby on it returns too.
+      (monitor === undefined || remedyText(bringBack(node)) !== remedyText(monitor)),
+  );
+  const ways = [
+    ...(gone.length > 0 ? [bringOneBack(evidence, gone)] : []),
+    ...resting.map((node): Remedy => [act('maintenance-off', node.name)]),
+  ];
+  const back = ways.length === 0 ? 'start a standby' : joined(ways, '; or ');
+  if (monitor !== undefined) {
+    const then = ways.length === 0 ? '' : advice`. Then bring one standby back: ${inCase(back)}`;
+    return advice`First bring the monitor back, because no standby starts without it: ${monitor}${then}. Do not cancel the waiting commits`;
+  }
+  const first = advice`Bring one standby back: ${back}. Do not cancel the waiting commits`;
+  const counted = standbys.some(node => node.row?.assignedState === 'secondary');
+  const settled = group.monitorCurrent && silence === undefined && !counted && group.numberSyncStandbys > 0;
+  const alone = inCase(act('set-sync-standbys', undefined, {value: 0}));
+  return settled ? advice`${first}. Or accept commits without a standby: ${alone}` : first;
+}

@@ -1,0 +1,164 @@
+import {
+  containerState,
+  containerWords,
+  type Evidence,
+  isStoppedByHand,
+  type NodeEvidence,
+} from '../analysis/evidence.ts';
+import {monitorSight} from '../analysis/monitor-reachability.ts';
+import {isBack, loopWords, restartLoop} from '../analysis/restart-loop.ts';
+import type {Situation} from '../analysis/situation.ts';
+import type {Found} from '../assessment.ts';
+import type {Problem} from '../problem.ts';
+import {act, advice, onHost, type Remedy} from '../remedies/remedy.ts';
+import {startRemedy} from '../remedies/start-remedy.ts';
+import {current} from '../sample.ts';
+import type {Container, HostSnapshot} from '../snapshot.ts';
+import {reportLine} from '../verdict/node-facts.ts';
+
+export function monitorContainer(evidence: Evidence, host: HostSnapshot): readonly Found[] {
+  const name = host.monitor?.container;
+  const containers = current(host.containers);
+  if (name === undefined || containers === undefined) return [];
+  const seen = containers.find(each => each.name === name);
+  if (seen === undefined) return [noMonitorContainer(evidence, host, name, containers)];
+  const answers = evidence.monitor?.current === true;
+  const container = restartLoop(evidence, seen, answers) ?? seen;
+  if (container.state === 'running') return [];
+  return [
+    {
+      code: container.stalePidfile === undefined ? 'R37' : 'R36',
+      severity:
+        container.stalePidfile !== undefined ? 'critical' : answers && isBack(evidence, seen) ? 'info' : 'warning',
+      node: null,
+      title: `the monitor's container ${name} ${loopWords(container) ?? containerState(container)}${pidfileWords(container)}`,
+      evidence: containerEvidence(host, container),
+      remedy: advice`${startRemedy(container, host, name)}${answers ? '' : '. Do not restart a node until the monitor answers'}`,
+    },
+  ];
+}
+
+function noMonitorContainer(
+  evidence: Evidence,
+  host: HostSnapshot,
+  name: string,
+  containers: readonly Container[],
+): Found {
+  const answers = evidence.monitor?.current === true;
+  return {
+    code: 'container-missing',
+    severity: answers ? 'info' : 'warning',
+    node: null,
+    title: answers
+      ? `Docker on ${host.name} has no container ${name}, although the monitor answers`
+      : `no container ${name} on ${host.name}: the monitor is not there`,
+    evidence: seenInstead(containers),
+    remedy: answers
+      ? `Correct the name of the monitor's container in the configuration`
+      : `If it has another name, correct the configuration. If it was removed, create it again with its old volume (docker compose up -d)`,
+  };
+}
+
+export function noNodeContainer(
+  host: HostSnapshot,
+  node: NodeEvidence,
+  problem: Problem,
+  severity: Found['severity'],
+): Found {
+  // A second container with the same data would destroy it.
+  const runs = node.rowCurrent && node.reportAge !== null && node.reportAge < 10;
+  return {
+    code: 'container-missing',
+    severity: runs ? 'warning' : severity,
+    node: node.name,
+    title: problem.message,
+    evidence: [...seenInstead(current(host.containers) ?? []), ...reportLine(node)],
+    remedy: runs
+      ? `${node.name} reports to the monitor, so it runs: correct the name of its container in the configuration. Do not create a container`
+      : 'If it has another name, correct the configuration. If it was removed, create it again with its old volume (docker compose up -d)',
+  };
+}
+
+type StoppedNode = NodeEvidence & {container: Container};
+
+export function stoppedFinding(
+  evidence: Evidence,
+  host: HostSnapshot,
+  node: StoppedNode,
+  {severity, situation}: {severity: Found['severity']; situation: Situation | undefined},
+): Found {
+  const {container} = node;
+  const {state, stalePidfile} = container;
+  const monitorDown =
+    evidence.monitor?.current !== true && monitorSight(evidence.snapshot, evidence.nodeOn).state === 'down';
+  const loops = state === 'restarting';
+  return {
+    code: stalePidfile !== undefined ? 'R36' : loops && monitorDown ? 'R59' : loops ? 'R12' : 'R37',
+    severity,
+    node: node.name,
+    title: `container ${container.name} on ${host.name} ${loopWords(container) ?? containerState(container)}${pidfileWords(container)}`,
+    evidence: [...containerEvidence(host, container), ...reportLine(node)],
+    remedy: stoppedRemedy(host, node, {monitorDown, situation}),
+  };
+}
+
+function pidfileWords({stalePidfile}: Container): string {
+  return stalePidfile === undefined ? '' : ': an old pidfile keeps pg_autoctl from starting';
+}
+
+function stoppedRemedy(
+  host: HostSnapshot,
+  node: StoppedNode,
+  {monitorDown, situation}: {monitorDown: boolean; situation: Situation | undefined},
+): Remedy {
+  const {container} = node;
+  if (monitorDown && container.stalePidfile === undefined) {
+    return container.state === 'restarting'
+      ? 'Start the monitor: this node cannot start without it, and starts automatically afterwards'
+      : 'Start the monitor first: this node does not start without it';
+  }
+  // R57: started in any order, a standby may be promoted in place of the last primary.
+  const nodes = situation?.group.nodes ?? [];
+  const allDown =
+    nodes.length > 1 && nodes.every(each => each.container !== undefined && each.container.state === 'exited');
+  if (allDown) return advice`All nodes are down. Start them in the right order: ${act('cold-start')}`;
+  // Without a view of the monitor pgaf refuses its own action; the node may find the monitor all the same.
+  return node.rowCurrent || container.state !== 'exited'
+    ? startRemedy(container, host, node.name)
+    : advice`${onHost(host.name, `docker start ${container.name}`)}. It comes up only if it reaches the monitor`;
+}
+
+function containerEvidence(host: HostSnapshot, container: Container): readonly string[] {
+  // The end is by the host's clock: only the text of Docker is shown, no age is made of it.
+  const finished = container.finishedAt;
+  const when =
+    finished === undefined || !isTime(finished)
+      ? ''
+      : ` at ${new Date(finished).toISOString()} (clock of ${host.name})`;
+  const restarts = container.restarts > 0 ? [`${container.restarts} restarts`] : [];
+  // That of a node is named by its reason.
+  const error = container.name === host.monitor?.container ? (container.lastWords ?? []).slice(-1) : [];
+  return [
+    `docker on ${host.name}: ${containerWords(container)}${when}`,
+    ...error.map(line => `log of ${container.name}: ${line}`),
+    ...restarts,
+    ...exitMeaning(container),
+  ].filter(line => line !== '');
+}
+
+function exitMeaning(container: Container): readonly string[] {
+  if (container.outOfMemory) return ['killed by the kernel: out of memory'];
+  if (container.exitCode === 137) return ['137: killed'];
+  if (container.exitCode === 12) return ['12: pg_autoctl gave up (dropped, configuration, access or version)'];
+  if (isStoppedByHand(container)) return [`${container.exitCode}: stopped by hand`];
+  return [];
+}
+
+function seenInstead(containers: readonly Container[]): readonly string[] {
+  const names = containers.map(container => container.name).slice(0, 8);
+  return [names.length === 0 ? 'Docker has no container there' : `Docker has: ${names.join(', ')}`];
+}
+
+function isTime(milliseconds: number): boolean {
+  return !Number.isNaN(new Date(milliseconds).getTime());
+}

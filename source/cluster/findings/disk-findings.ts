@@ -1,0 +1,161 @@
+import {duration} from '../../text/duration.ts';
+import {size} from '../../text/size.ts';
+import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import type {Situation} from '../analysis/situation.ts';
+import {fullBytes} from '../analysis/writable.ts';
+import type {Found, Severity} from '../assessment.ts';
+import {fillRate, freePart, secondsUntilFull} from '../readings/disk-trend.ts';
+import {act, advice, joined, type Remedy} from '../remedies/remedy.ts';
+import {current, type Sample} from '../sample.ts';
+import type {DiskReading, Filesystem, HostSnapshot, ReplicationSlot} from '../snapshot.ts';
+import {readAge} from '../verdict/node-facts.ts';
+import {slotRemedy, unreadSlots} from './slot-findings.ts';
+
+/** Parts that are free, and times until full in seconds, below which it is said. */
+const low = {warning: 0.2, critical: 0.1};
+const soon = {warning: 3600, critical: 900};
+
+/** An older look says nothing of now: the next should have come three times. Seconds. */
+const currentForSeconds = 90;
+
+/** R32: disks that are full or soon will be. A full one stops PostgreSQL, and a failover follows. */
+export function diskFindings(evidence: Evidence, situations: readonly Situation[]): readonly Found[] {
+  return evidence.snapshot.hosts.flatMap(host =>
+    disksOf(evidence, host).flatMap(disk => {
+      const severity = severityOf(disk);
+      return severity === undefined
+        ? []
+        : [finding(host, disk, {severity, remedy: remedy(evidence, situations, host, disk)})];
+    }),
+  );
+}
+
+/** A filesystem of a host, and what stands on it: a node, the monitor, or both. */
+type Disk = {
+  filesystem: Filesystem;
+  node: NodeEvidence | undefined;
+  monitor: boolean;
+  reading: DiskReading;
+  source: string;
+  age: number;
+};
+
+function disksOf(evidence: Evidence, host: HostSnapshot): readonly Disk[] {
+  const node = evidence.nodeOn(host);
+  const ofNode = disksIn(evidence, host.nodeDisk, {node, monitor: false});
+  const ofMonitor = disksIn(evidence, host.monitorDisk, {node: undefined, monitor: true});
+  const shared = (disk: Disk) => ofMonitor.some(other => isSame(disk.filesystem, other.filesystem));
+  return [
+    ...ofNode.map(disk => (shared(disk) ? {...disk, monitor: true} : disk)),
+    ...ofMonitor.filter(disk => !ofNode.some(other => isSame(disk.filesystem, other.filesystem))),
+  ];
+}
+
+function disksIn(
+  evidence: Evidence,
+  sample: Sample<DiskReading> | undefined,
+  holder: Pick<Disk, 'node' | 'monitor'>,
+): readonly Disk[] {
+  const reading = current(sample);
+  if (sample === undefined || reading === undefined) return [];
+  const age = Math.max(0, (evidence.now - sample.at) / 1000);
+  if (age > currentForSeconds) return [];
+  return reading.filesystems.map(filesystem => ({filesystem, ...holder, reading, source: sample.source, age}));
+}
+
+/** Two containers of a host see a disk of its own under the same device. */
+function isSame(one: Filesystem, other: Filesystem): boolean {
+  return one.device === other.device && one.totalBytes === other.totalBytes;
+}
+
+function severityOf({filesystem, age}: Disk): Severity | undefined {
+  const free = freePart(filesystem);
+  const left = (secondsUntilFull(filesystem) ?? Number.POSITIVE_INFINITY) - age;
+  if (free < low.critical || left < soon.critical) return 'critical';
+  return free < low.warning || left < soon.warning ? 'warning' : undefined;
+}
+
+/** PostgreSQL of this node has stopped, and the disk below it has no room, or has none any more by the forecast. */
+export function hasFullDisk(evidence: Evidence, node: NodeEvidence): boolean {
+  const {host, problem} = node;
+  if (host === undefined || problem?.kind !== 'postgres-down') return false;
+  return disksOf(evidence, host).some(disk => disk.node === node && isFull(disk));
+}
+
+function isFull({filesystem, age}: Disk): boolean {
+  return filesystem.freeBytes < fullBytes || (secondsUntilFull(filesystem) ?? Number.POSITIVE_INFINITY) - age < 1;
+}
+
+function finding(host: HostSnapshot, disk: Disk, said: Pick<Found, 'severity' | 'remedy'>): Found {
+  const {filesystem, node, monitor, reading, source, age} = disk;
+  const holders = [node?.name, monitor ? 'the monitor' : undefined].filter(each => each !== undefined).join(' and ');
+  const {mount, totalBytes, usedBytes, freeBytes} = filesystem;
+  return {
+    code: 'R32',
+    severity: said.severity,
+    node: node?.name ?? null,
+    title: `${filesystem.holds === 'WAL' ? 'the WAL disk' : 'the disk'} of ${holders} on ${host.name} is ${fullness(disk)}`,
+    evidence: [
+      `${source}${readAge(age)}: ${size(usedBytes)} of ${size(totalBytes)} used, ${size(freeBytes)} left, on ${mount}`,
+      ...rateLine(filesystem),
+      ...(reading.walBytes === undefined ? [] : [`pg_wal has ${size(reading.walBytes)}`]),
+      ...pinning(node).map(slot => slotLine(slot)),
+      ...((reading.logBytes ?? 0) > totalBytes / 100 ? [`PGDATA/log has ${size(reading.logBytes ?? 0)}`] : []),
+      ...(reading.leftovers.length > 0 ? [`left over from pg_basebackup: backup/${reading.leftovers.join(', ')}`] : []),
+    ],
+    remedy: said.remedy,
+  };
+}
+
+function fullness(disk: Disk): string {
+  const {filesystem, age, node} = disk;
+  if (node?.problem?.kind === 'postgres-down' && isFull(disk)) return 'full: PostgreSQL has stopped';
+  const {freeBytes} = filesystem;
+  if (freeBytes < fullBytes) return 'full: PostgreSQL cannot write';
+  const left = secondsUntilFull(filesystem);
+  const until =
+    left === undefined ? '' : left - age < 1 ? ', probably full by now' : `, full in about ${duration(left - age)}`;
+  return `${Math.floor((1 - freePart(filesystem)) * 100)} % full${until}`;
+}
+
+function rateLine(filesystem: Filesystem): readonly string[] {
+  const rate = fillRate(filesystem);
+  const [first, last] = [filesystem.trend?.[0], filesystem.trend?.at(-1)];
+  if (rate === undefined || first === undefined || last === undefined) return [];
+  return [`it fills by ${size(rate)} a second, measured over ${duration((last.at - first.at) / 1000)}`];
+}
+
+/** Slots that nobody reads from, and that keep more than a few segments; the largest first. */
+function pinning(node: NodeEvidence | undefined): readonly ReplicationSlot[] {
+  return (node === undefined ? [] : unreadSlots(node))
+    .filter(slot => (slot.retainedBytes ?? 0) > 67_108_864)
+    .toSorted((one, other) => (other.retainedBytes ?? 0) - (one.retainedBytes ?? 0));
+}
+
+function slotLine({name, retainedBytes}: ReplicationSlot): string {
+  return `replication slot ${name} keeps ${size(retainedBytes ?? 0)} of WAL, and nothing reads it`;
+}
+
+/** Whether the disk of the primary is full before anybody can make it larger, and another node can take over. */
+function escapes(situations: readonly Situation[], {node, filesystem, age}: Disk): boolean {
+  const left = (secondsUntilFull(filesystem) ?? Number.POSITIVE_INFINITY) - age;
+  const situation = situations.find(({group}) => node !== undefined && group.primary?.name === node.name);
+  return left > 0 && left < soon.critical && (situation?.tolerates ?? 0) > 0 && situation?.change === undefined;
+}
+
+function remedy(evidence: Evidence, situations: readonly Situation[], host: HostSnapshot, disk: Disk): Remedy {
+  const {node, reading} = disk;
+  const [largest] = pinning(node);
+  const steps = [
+    ...(escapes(situations, disk)
+      ? [advice`Move the primary away before the disk is full: ${act('switchover')}, which takes about 3 s`]
+      : []),
+    `Make the disk of ${host.name} larger, or delete old logs on it: those in PGDATA/log and those of Docker`,
+    ...(reading.leftovers.length > 0
+      ? [`If no base backup is running, delete backup/${reading.leftovers.join(', backup/')}`]
+      : []),
+    'Never delete files in pg_wal',
+    ...(node === undefined || largest === undefined ? [] : [slotRemedy(evidence, node, largest)]),
+  ];
+  return joined(steps, '. ');
+}

@@ -1,0 +1,208 @@
+import {furthest, isHeldBack} from '../analysis/blocked-failover.ts';
+import {onlyKeeperIsSilent} from '../analysis/countdown.ts';
+import {electionObstacle, inMaintenance, type Obstacle} from '../analysis/election.ts';
+import type {Evidence} from '../analysis/evidence.ts';
+import type {GroupNode} from '../analysis/group.ts';
+import type {Situation} from '../analysis/situation.ts';
+import {reports} from '../analysis/tolerance.ts';
+import {freshReportSeconds} from '../analysis/writable.ts';
+import type {Found} from '../assessment.ts';
+import {bringAllBack, bringBack} from '../remedies/bring-back.ts';
+import {containerWord} from '../remedies/exec-command.ts';
+import {act, advice, asSentence, inCase, joined, onHost, type Remedy} from '../remedies/remedy.ts';
+import {canTakeWrites} from '../replication-state.ts';
+import {problemOf} from '../sample.ts';
+import {nextStandbyLoss} from '../verdict/fatal-loss.ts';
+import {nodeFacts} from '../verdict/node-facts.ts';
+
+/** Elections that cannot complete, and the ones that could not if the primary were lost now. */
+export function electionFindings(evidence: Evidence, situation: Situation): readonly Found[] {
+  if (situation.election !== undefined) return stuckElection(evidence, situation);
+  return [...noFailover(evidence, situation), ...nextFailover(evidence, situation)];
+}
+
+function stuckElection(evidence: Evidence, situation: Situation): readonly Found[] {
+  const {election, group, change} = situation;
+  if (election?.stuck === undefined) return [];
+  const words = election.message === undefined ? [] : [`monitor: ${election.message}`];
+  const critical = {severity: 'critical' as const};
+  switch (election.stuck) {
+    case 'R05': {
+      const names = election.missing.map(node => node.name).join(', ');
+      const [first] = election.missing;
+      return [
+        {
+          ...critical,
+          code: change?.kind === 'switchover' ? 'R07' : 'R05',
+          node: first?.name ?? null,
+          title: `no primary: the election waits for ${names}, which ${election.missing.length === 1 ? 'does' : 'do'} not report`,
+          evidence: [...words, ...election.missing.flatMap(node => nodeFacts(evidence, node))],
+          remedy: advice`${asSentence(bringAllBack(evidence, election.missing))}. The election completes once ${election.missing.length === 1 ? 'it reports' : 'they report'}. Only if ${names} ${election.missing.length === 1 ? 'is' : 'are'} lost for good: ${joined(election.missing.map(forceDrop), ', ')}, which loses the commits that only ${names} had`,
+        },
+      ];
+    }
+    case 'R06': {
+      const absent = group.nodes.filter(inMaintenance);
+      const names = absent.map(node => node.name).join(', ');
+      return [
+        {
+          ...critical,
+          code: 'R06',
+          node: absent[0]?.name ?? null,
+          title:
+            names === ''
+              ? `no primary: the election has ${election.candidates} of the ${election.required} candidates that it needs`
+              : `no primary: ${names} ${absent.length === 1 ? 'is' : 'are'} in maintenance`,
+          evidence: [
+            ...words,
+            `the election needs ${election.required} candidates and has ${election.candidates} (number_sync_standbys is ${group.numberSyncStandbys})`,
+            ...absent.flatMap(node => nodeFacts(evidence, node)),
+          ],
+          remedy:
+            absent.length > 0
+              ? endMaintenance(absent)
+              : bringAllBack(
+                  evidence,
+                  group.nodes.filter(node => node.row?.replicationQuorum === true && !reports(node)),
+                ),
+        },
+      ];
+    }
+    case 'R08':
+      return [
+        {
+          ...critical,
+          code: 'R08',
+          node: null,
+          title: election.nobodyMayWin
+            ? 'no primary: every node has candidate priority 0'
+            : 'no primary: all nodes have reported and none is chosen',
+          evidence: [...words, ...group.nodes.flatMap(node => nodeFacts(evidence, node).slice(0, 1))],
+          remedy: election.nobodyMayWin
+            ? advice`Allow one to be promoted: ${act('set-priority', furthest(group.nodes)?.name ?? 'NODE', {value: 50})}`
+            : "Read the monitor's message above: it names the candidate that is unhealthy, or too far behind. Repair that node",
+        },
+      ];
+    case 'R09':
+    case 'R10':
+      return [
+        {
+          ...critical,
+          code: election.stuck,
+          node: election.candidate?.name ?? null,
+          title: `${election.candidate?.name ?? 'the candidate'} ${isAway(election.candidate) ? 'was lost' : 'is stuck'} on its way to primary (${election.candidate?.row?.assignedState ?? '?'})`,
+          evidence: [...words, ...(election.candidate === undefined ? [] : nodeFacts(evidence, election.candidate))],
+          remedy:
+            election.stuck === 'R09'
+              ? `Bring back the standby with the newest data, or let ${election.candidate?.name ?? 'the candidate'} connect to it (pg_hba.conf)${fromItself(election.candidate)}`
+              : isAway(election.candidate)
+                ? returnOf(election.candidate, group.nodes)
+                : restartCandidate(election.candidate),
+        },
+      ];
+  }
+}
+
+function isAway(candidate: GroupNode | undefined): candidate is GroupNode {
+  return candidate !== undefined && (candidate.gone !== null || problemOf(candidate.host?.link) !== undefined);
+}
+
+/** Once others wait for a candidate to accept writes, the monitor can ask them for no other election. */
+function returnOf(candidate: GroupNode, nodes: readonly GroupNode[]): Remedy {
+  const {name, row} = candidate;
+  const isFinal =
+    (row !== undefined && canTakeWrites(row.assignedState)) ||
+    nodes.some(node => node.row?.reportedState === 'join_secondary' || node.row?.assignedState === 'join_secondary');
+  const back = advice`${asSentence(bringBack(candidate))}. Its promotion then continues`;
+  return isFinal
+    ? back
+    : advice`${back}. Only if ${name} is lost for good: ${forceDrop(candidate)}, which loses the commits that only ${name} had`;
+}
+
+/** By hand: an action of pgaf waits for the end of a change, and this one does not end. */
+function restartCandidate(candidate: GroupNode | undefined): Remedy {
+  if (candidate === undefined) return 'Restart it';
+  return advice`Restart it, ${onHost(candidate.host?.name, `docker restart ${containerWord(candidate)}`)}`;
+}
+
+/** A candidate that was the last to report may be told to fetch from itself, which never ends. */
+function fromItself(candidate: GroupNode | undefined): string {
+  if (candidate?.row === undefined) return '';
+  const sql = `update pgautofailover.node set goalstate = 'report_lsn' where nodeid = ${candidate.row.id} and goalstate = 'fast_forward'`;
+  return `. If its own log says that it fetches from itself, start the election again: in the monitor's database, as its superuser, ${sql}`;
+}
+
+/** The primary is silent, and the monitor cannot replace it (R27). */
+function noFailover(evidence: Evidence, {group, silence}: Situation): readonly Found[] {
+  // A keeper that alone is silent has its own finding (R11).
+  if (silence?.hindrance === undefined || onlyKeeperIsSilent(silence.node)) return [];
+  const {node, hindrance, obstacle} = silence;
+  // On a busy machine pg_autoctl reports late now and then.
+  const answers = node.proof.writable === true && node.proof.source === 'node';
+  if (answers && silence.seconds < freshReportSeconds) return [];
+  return [
+    {
+      code: 'R27',
+      severity: 'critical',
+      node: node.name,
+      title: `${node.name} is silent, and there will be no failover: ${hindrance}`,
+      evidence: [...nodeFacts(evidence, node), ...(obstacle?.nodes ?? []).flatMap(each => nodeFacts(evidence, each))],
+      remedy: isHeldBack(group)
+        ? letTakeOver(group, node, silence.seconds)
+        : obstacle === undefined || obstacle.nodes.length === 0
+          ? advice`${asSentence(bringBack(node))}. Until then nobody takes over`
+          : advice`${asSentence(clearing(evidence, obstacle))}. The monitor then fails over automatically`,
+    },
+  ];
+}
+
+/** Somebody wanted no automatic failover, and may want the primary back in place of one. */
+function letTakeOver({nodes}: Situation['group'], primary: GroupNode, silentSeconds: number): Remedy {
+  const back = asSentence(bringBack(primary));
+  const next = furthest(nodes.filter(node => node !== primary));
+  // Before that, the action does not believe that it is lost.
+  if (next === undefined || silentSeconds < freshReportSeconds) return advice`${back}. Until then nobody takes over`;
+  const loss = next.row?.replicationQuorum === false ? ', which loses the newest commits' : '';
+  return advice`${back}. Or let ${next.name} take over${loss}: ${act('set-priority', next.name, {value: 50})}`;
+}
+
+/** What lets an election complete. */
+function clearing(evidence: Evidence, {kind, nodes}: Obstacle): Remedy {
+  return kind === 'maintenance' ? endMaintenance(nodes) : bringAllBack(evidence, nodes);
+}
+
+function endMaintenance(nodes: readonly GroupNode[]): Remedy {
+  return joined(
+    nodes.map(node => [act('maintenance-off', node.name)]),
+    '; ',
+  );
+}
+
+function forceDrop({name}: GroupNode): Remedy {
+  return inCase(act('drop', name, {isForced: true}));
+}
+
+/** Said before the incident: with this node silent or absent, losing the primary stops writes for good. */
+function nextFailover(evidence: Evidence, situation: Situation): readonly Found[] {
+  const {group, silence, change, starting} = situation;
+  if (starting || silence !== undefined || !group.monitorCurrent || group.primary === undefined) return [];
+  if (change !== undefined && !change.overdue && change.kind !== 'join') return [];
+  const obstacle = electionObstacle(group);
+  if (obstacle === undefined) return [];
+  return obstacle.nodes.map(node => ({
+    code: 'next-failover-blocks',
+    severity: 'warning',
+    node: node.name,
+    title: `no failover is possible while ${node.name} is ${obstacle.kind === 'maintenance' ? 'in maintenance' : 'silent'}`,
+    evidence: [
+      ...nodeFacts(evidence, node),
+      'an election needs the report of every standby in the replication quorum',
+      ...nextStandbyLoss(situation),
+    ],
+    // Somebody may be working on a node in maintenance, and nothing is urgent yet.
+    remedy:
+      obstacle.kind === 'maintenance'
+        ? advice`When the work is done: ${inCase(endMaintenance([node]))}. Do not start a switchover before that`
+        : advice`${asSentence(bringAllBack(evidence, [node]))}. Do not start a switchover before that`,
+  }));
+}

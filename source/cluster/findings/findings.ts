@@ -1,0 +1,123 @@
+import type {Steps} from '../../scheduling/steps.ts';
+import type {Evidence} from '../analysis/evidence.ts';
+import type {Situation} from '../analysis/situation.ts';
+import {applicationFindings} from '../application/application-findings.ts';
+import type {Found, Severity} from '../assessment.ts';
+import {noReportFindings} from '../causes/no-reports.ts';
+import type {FindingCode} from '../codes/finding-code.ts';
+import {acuteFlawFindings, isExplainedPause, latentFlawFindings, monitorFlawFindings} from '../setup/flaw-findings.ts';
+import {setupFindings} from '../setup/setup-findings.ts';
+import {backupFindings} from './backup-findings.ts';
+import {diskFindings} from './disk-findings.ts';
+import {electionFindings} from './election-findings.ts';
+import {hostFindings} from './host-findings.ts';
+import {identityFindings, wrongClusterFindings} from './identity-findings.ts';
+import {machineFindings} from './machine-findings.ts';
+import {monitorFindings} from './monitor-findings.ts';
+import {nodeFindings} from './node-findings.ts';
+import {pastFindings} from './past-findings.ts';
+import {reachFindings} from './reach-findings.ts';
+import {withReasons} from './reason-findings.ts';
+import {replicationFindings} from './replication-findings.ts';
+import {serverFindings} from './server-findings.ts';
+import {settingsFindings} from './settings-findings.ts';
+import {slotFindings} from './slot-findings.ts';
+import {standingFindings} from './standing-findings.ts';
+
+const rank: Record<Severity, number> = {critical: 0, warning: 1, info: 2};
+
+type Rule = (evidence: Evidence, situations: readonly Situation[]) => readonly Found[];
+
+/** In the order of their findings among equals: data path, elections, hosts, nodes. */
+const rules: readonly Rule[] = [
+  ofGroups(acuteFlawFindings),
+  (evidence, all) => ofGroups(replicationFindings)(evidence, all).filter(found => !isExplainedPause(found, all)),
+  ofGroups(electionFindings),
+  monitorFindings,
+  ofNodes(diskFindings),
+  ofGroups(applicationFindings),
+  ofNodes(machineFindings),
+  ofNodes(slotFindings),
+  ofNodes(serverFindings),
+  ofNodes(reachFindings),
+  ofNodes(hostFindings),
+  ofNodes(wrongClusterFindings),
+  ofNodes(identityFindings),
+  ofGroups(nodeFindings),
+  ofGroups(latentFlawFindings),
+  monitorFlawFindings,
+  ofGroups(pastFindings),
+  ofGroups(settingsFindings),
+];
+
+/** These blame a node for its silence, or pgaf's own way to the monitor. While the monitor refuses everybody, they would mislead. */
+const ofSilentNodes: readonly FindingCode[] = ['R11', 'R27', 'node-silent', 'next-failover-blocks', 'monitor-unseen'];
+
+/** All that is wrong or worth knowing, worst first. */
+export function* findingsOf(evidence: Evidence, situations: readonly Situation[]): Steps<readonly Found[]> {
+  const found = [...noReportFindings(evidence)];
+  const misleading = found.length === 0 ? [] : ofSilentNodes;
+  for (const rule of rules) {
+    found.push(...rule(evidence, situations).filter(({code}) => !misleading.includes(code)));
+    yield;
+  }
+  const isCalm = found.every(({severity}) => severity === 'info');
+  // Clients that refuse a certificate say more than its date.
+  const isNew = ({code, node}: Found) =>
+    code !== 'certificate-expires' || !found.some(each => each.code === code && each.node === node);
+  const standing = [
+    ...withGroups(
+      [...standingFindings(evidence, isCalm).filter(isNew), ...setupFindings(evidence, isCalm)],
+      situations,
+    ),
+    ...backupFindings(evidence),
+  ];
+  const later = consequences(evidence);
+  const place = ({severity, code, stops}: Found) =>
+    rank[severity] - (stops === 'some' ? 0.25 : 0) + (later.includes(code) ? 0.5 : 0);
+  return withReasons(evidence, situations, [...found, ...standing]).toSorted((a, b) => place(a) - place(b));
+}
+
+/** What another finding leads to. Among equals the cause comes first: it says what to repair. */
+function consequences({snapshot, nodes, nodeOn}: Evidence): readonly FindingCode[] {
+  const host = snapshot.hosts.find(each => each.monitor !== undefined);
+  const isGone = host !== undefined && (nodeOn(host)?.gone ?? null) !== null;
+  const isMachineGone = snapshot.hosts.some(each => (nodeOn(each)?.gone ?? null) !== null);
+  const dropped = nodes.filter(({row, identified}) => row === undefined && identified);
+  // A dropped node that restarts has a finding that says why. One that has exited has only this one.
+  const hasExited = dropped.some(({container}) => container?.state === 'exited');
+  const always: readonly FindingCode[] = [
+    ...(['next-failover-blocks', 'lagging'] as const),
+    ...(hasExited ? [] : (['not-registered'] as const)),
+    ...(dropped.length > 0 ? (['single'] as const) : []),
+    ...(isMachineGone ? (['not-fenced'] as const) : []),
+  ];
+  return isGone ? [...always, 'monitor-unseen', 'R18'] : always;
+}
+
+function ofGroups(rule: (evidence: Evidence, situation: Situation) => readonly Found[]): Rule {
+  return (evidence, situations) =>
+    situations.flatMap(situation => {
+      const found = rule(evidence, situation);
+      return situations.length > 1 ? found.map(finding => ofGroup(finding, situation.group.number)) : found;
+    });
+}
+
+function ofNodes(rule: Rule): Rule {
+  return (evidence, situations) => withGroups(rule(evidence, situations), situations);
+}
+
+/** A finding that names no node would not say where to look. */
+function ofGroup(finding: Found, group: number): Found {
+  return {...finding, group, title: finding.node === null ? `group ${group}: ${finding.title}` : finding.title};
+}
+
+/** Findings of hosts belong to the group of the node there, if one is there. */
+function withGroups(findings: readonly Found[], situations: readonly Situation[]): readonly Found[] {
+  if (situations.length < 2 || findings.length === 0) return findings;
+  const groupOf = new Map(situations.flatMap(({group}) => group.nodes.map(node => [node.name, group.number])));
+  return findings.map(finding => {
+    const group = finding.node === null ? undefined : groupOf.get(finding.node);
+    return group === undefined ? finding : {...finding, group};
+  });
+}

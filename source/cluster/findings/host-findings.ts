@@ -1,0 +1,94 @@
+import {type Evidence, type NodeEvidence, problemSince} from '../analysis/evidence.ts';
+import {unheardBy} from '../analysis/network-partition.ts';
+import {isBack, restartLoop} from '../analysis/restart-loop.ts';
+import type {Situation} from '../analysis/situation.ts';
+import type {Found} from '../assessment.ts';
+import {errorsOf} from '../causes/node-errors.ts';
+import {startFailureAmong} from '../causes/start-failure.ts';
+import type {FindingCode} from '../codes/finding-code.ts';
+import type {Problem} from '../problem.ts';
+import {current} from '../sample.ts';
+import type {HostSnapshot} from '../snapshot.ts';
+import {lastSeen, problemLines, reportLine} from '../verdict/node-facts.ts';
+import {monitorContainer, noNodeContainer, stoppedFinding} from './container-findings.ts';
+import {hasFullDisk} from './disk-findings.ts';
+import {stillThere} from './reach-findings.ts';
+import {silentPostgres} from './silent-postgres-findings.ts';
+
+/** Docker that does not answer, containers that do not run, psql that fails. */
+export function hostFindings(evidence: Evidence, situations: readonly Situation[]): readonly Found[] {
+  return evidence.snapshot.hosts.flatMap(host => {
+    // Not reached, still being connected to, or a person is being asked: what fails meanwhile is not Docker's fault.
+    if (current(host.link) === undefined) return [];
+    // One cause for all of it: the machine.
+    if ((evidence.nodeOn(host)?.gone ?? null) !== null) return [];
+    const docker = problemSince(host, host.containers);
+    if (docker !== undefined) return [dockerFinding(evidence, host, docker)];
+    return [...monitorContainer(evidence, host), ...nodeContainer(evidence, situations, host)];
+  });
+}
+
+function dockerFinding(evidence: Evidence, host: HostSnapshot, problem: Problem): Found {
+  return {
+    code: dockerCode(problem),
+    severity: 'warning',
+    node: evidence.nodeOn(host)?.name ?? null,
+    title: problem.message.includes(host.name) ? problem.message : `Docker on ${host.name}: ${problem.message}`,
+    evidence: [...problemLines(problem), ...lastSeen(evidence, host.containers), ...stillThere(evidence, host)],
+    remedy: problem.remedy ?? `Look at Docker on ${host.name}: systemctl status docker`,
+  };
+}
+
+function dockerCode({kind}: Problem): FindingCode {
+  return kind === 'docker-missing' || kind === 'docker-permission' || kind === 'docker-down' ? kind : 'docker-failed';
+}
+
+function nodeContainer(evidence: Evidence, situations: readonly Situation[], host: HostSnapshot): readonly Found[] {
+  const node = evidence.nodeOn(host);
+  if (node === undefined || node.configured === false) return [];
+  const {problem} = node;
+  const loop = node.containerCurrent ? restartLoop(evidence, node.container, node.postgres !== undefined) : undefined;
+  if (loop === undefined && problem === undefined) return [];
+  const situation = situations.find(({group}) => group.nodes.some(each => each.name === node.name));
+  if (loop !== undefined) {
+    const isPrimary = situation?.group.primary?.name === node.name;
+    const severity =
+      node.postgres === undefined ? (isPrimary ? 'critical' : 'warning') : isBack(evidence, loop) ? 'info' : 'warning';
+    return [stoppedFinding(evidence, host, {...node, container: loop}, {severity, situation})];
+  }
+  // Until it is known what is silent, nothing is blamed.
+  if (problem === undefined || node.silent === 'unknown') return [];
+  // It has a finding of its own.
+  if (problem.kind === 'no-free-connection' && situation !== undefined) return [];
+  const member = situation?.group.nodes.find(each => each.name === node.name);
+  const hasStartFailure = startFailureAmong(errorsOf(evidence, node)?.lines ?? []).length > 0;
+  // Each of these causes has a finding of its own.
+  const isExplained =
+    hasFullDisk(evidence, node) ||
+    (member !== undefined && unheardBy(member, evidence) !== undefined && !hasStartFailure);
+  if (problem.kind === 'postgres-down' && isExplained) return [];
+  const primary = situation?.group.primary?.name === node.name;
+  const severity =
+    (primary || wasPrimary(node, situation)) && node.postgres === undefined && node.container?.state !== 'running'
+      ? 'critical'
+      : 'warning';
+  if (problem.kind === 'configuration') {
+    const remedy = 'In the configuration, write more of the name, so that only the container of this cluster fits';
+    return [
+      {
+        ...{code: 'configuration', severity: 'warning', node: node.name, title: problem.message},
+        ...{evidence: reportLine(node), remedy},
+      },
+    ];
+  }
+  if (problem.kind === 'container-missing') return [noNodeContainer(host, node, problem, severity)];
+  if (problem.kind === 'container-not-running' && node.container !== undefined && node.container.state !== 'running') {
+    return [stoppedFinding(evidence, host, {...node, container: node.container}, {severity, situation})];
+  }
+  return [silentPostgres(evidence, host, {...node, problem}, primary ? situation : undefined)];
+}
+
+/** The primary of the monitor's last reading, while nobody knows of another one. */
+function wasPrimary({row}: NodeEvidence, situation: Situation | undefined): boolean {
+  return situation !== undefined && situation.group.primary === undefined && row?.assignedState === 'primary';
+}

@@ -1,0 +1,76 @@
+import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import {wrongDataRemedy} from '../analysis/log-reasons.ts';
+import type {Found} from '../assessment.ts';
+import {execCommand} from '../remedies/exec-command.ts';
+import {advice, onHost} from '../remedies/remedy.ts';
+import {latest} from '../sample.ts';
+import type {NodeIdentity} from '../snapshot.ts';
+
+/** R31: the monitor has another number for the database than the files in the container. R40: another formation has this node. */
+export function wrongClusterFindings({nodes, monitor}: Evidence): readonly Found[] {
+  if (monitor?.current !== true) return [];
+  const systems = new Set(nodes.flatMap(({row}) => row?.systemIdentifier ?? []));
+  return nodes.flatMap((node): readonly Found[] => {
+    const {row, host, name, configured} = node;
+    if (!configured) return [];
+    const {nodeId, systemIdentifier: own} = latest(host?.identity)?.value ?? {};
+    // Of several groups each has a database of its own.
+    const expected = row?.systemIdentifier === undefined ? [...systems] : [row.systemIdentifier];
+    const elsewhere = row === undefined ? monitor.reading.elsewhere?.find(({id}) => id === nodeId) : undefined;
+    if (elsewhere !== undefined) return [anotherFormation(node, elsewhere.formation, monitor.reading.formation.name)];
+    if (own === undefined || expected.length === 0 || expected.includes(own)) return [];
+    return [
+      {
+        code: 'R31',
+        severity: 'warning',
+        node: name,
+        title: `the data of ${name} belongs to another cluster`,
+        evidence: [
+          `files in ${node.containerName} on ${host?.name}: system identifier ${own}`,
+          `monitor: ${expected.join(' or ')}`,
+        ],
+        remedy: wrongDataRemedy(node),
+      },
+    ];
+  });
+}
+
+function anotherFormation({name}: NodeEvidence, formation: string, wanted: string): Found {
+  return {
+    code: 'R40',
+    severity: 'warning',
+    node: name,
+    title: `${name} belongs to formation ${formation}, not to ${wanted}`,
+    evidence: [`monitor: the node is registered in formation ${formation}`],
+    remedy: 'If the configuration is wrong, correct `formation` in it. :explain R40 says how to move the node',
+  };
+}
+
+/** Containers that were asked which node they are, and cannot be matched to one: nothing is changed in them. */
+export function identityFindings(evidence: Evidence): readonly Found[] {
+  return evidence.nodes.flatMap(node => {
+    const identity = latest(node.host?.identity)?.value;
+    if (!node.configured || node.identified || node.host === undefined || identity === undefined) return [];
+    const place = `${node.containerName} on ${node.host.name}`;
+    return [
+      {
+        code: 'not-identified',
+        severity: 'warning' as const,
+        node: node.name,
+        title: `pgaf cannot tell to which node container ${place} belongs`,
+        evidence: [why(identity, node), ...proposal(node)],
+        remedy: advice`pgaf does not change this container. Look at its state, ${onHost(node.host.name, `${execCommand(node)} pg_autoctl show file --state --contents`)}`,
+      },
+    ];
+  });
+}
+
+function why({nodeId}: NodeIdentity, {containerName}: NodeEvidence): string {
+  return nodeId === undefined
+    ? `pg_autoctl in ${containerName} has no state file, which would name the node`
+    : `another container also claims to be node ${nodeId}: one is a copy of the other`;
+}
+
+function proposal({row, name}: NodeEvidence): readonly string[] {
+  return row === undefined ? [] : [`its name or address fits ${name}, which is registered as ${row.host}:${row.port}`];
+}

@@ -1,0 +1,94 @@
+import {duration} from '../../text/duration.ts';
+import {size} from '../../text/size.ts';
+import type {GroupNode} from '../analysis/group.ts';
+import {type Lag, replicationLag, replicationRow} from '../analysis/lag.ts';
+import type {Situation} from '../analysis/situation.ts';
+import type {Found} from '../assessment.ts';
+
+/** Seconds behind from which on it is said. Queries on a standby may hold back its replay for 30 s (max_standby_streaming_delay). */
+const noteworthySeconds = {arriving: 10, replaying: 40};
+/** Standbys acknowledge WAL within milliseconds. One that is silent for this long receives none, or hangs. */
+const owedForSeconds = 6;
+
+/** Standbys that fall behind: by time, and by size (R24: too far to win an election), with the step that is slow. */
+export function lagFindings({group, blocked}: Situation): readonly Found[] {
+  const {primary, settings} = group;
+  // Where nothing is acknowledged at all, that is the finding.
+  if (primary === undefined || blocked !== undefined) return [];
+  return group.nodes.flatMap((node): readonly Found[] => {
+    const lag = replicationLag(node, primary);
+    // A machine that is gone is not slow, and has a finding of its own.
+    if (lag.bytes === null || node.gone !== null) return [];
+    const isFar = lag.bytes > settings.promoteWalLogThreshold;
+    const step = slowStep(lag);
+    const owed = owedSeconds(node, primary);
+    // On a connection on which nothing comes back, PostgreSQL keeps the last time that it measured.
+    const seconds = Math.max(owed, lag.seconds ?? 0);
+    if (!isFar && (step === undefined || !isLate(step, seconds, owed))) return [];
+    return [
+      {
+        code: isFar ? 'R24' : 'lagging',
+        severity: 'warning',
+        node: node.name,
+        title: isFar
+          ? `${node.name} is ${size(lag.bytes)} behind: too far to be promoted`
+          : `${node.name} is ${duration(seconds)} behind ${primary.name}: ${
+              owed >= owedForSeconds ? 'it acknowledges nothing' : stepWords[step ?? 'receive']
+            }`,
+        evidence: [
+          `${size(lag.bytes)} to replay (${lag.source === 'node' ? 'pg_stat_replication' : 'the monitor'})`,
+          ...(isFar && step !== undefined ? [stepWords[step]] : []),
+        ],
+        remedy: `${cause(step, node, primary)}. Do not start a switchover until it has caught up`,
+      },
+    ];
+  });
+}
+
+type Step = 'send' | 'receive' | 'write' | 'replay';
+
+const stepWords: Readonly<Record<Step, string>> = {
+  send: 'the WAL is sent too slowly',
+  receive: 'the WAL arrives too slowly',
+  write: 'the WAL is written too slowly',
+  replay: 'the WAL arrives, and is replayed too slowly',
+};
+
+/** The step in which most of what is missing waits; undefined when only the sum is known. */
+function slowStep({steps}: Lag): Step | undefined {
+  if (steps === null) return undefined;
+  const [sent, written, flushed, replayed] = [steps.sent ?? 0, steps.write ?? 0, steps.flush ?? 0, steps.replay ?? 0];
+  const waiting: readonly (readonly [Step, number])[] = [
+    ['send', sent],
+    ['receive', written - sent],
+    ['write', flushed - written],
+    ['replay', replayed - flushed],
+  ];
+  return waiting.reduce((most, each) => (each[1] > most[1] ? each : most))[0];
+}
+
+function isLate(step: Step, seconds: number, owed: number): boolean {
+  if (step === 'replay') return seconds >= noteworthySeconds.replaying;
+  return seconds >= noteworthySeconds.arriving || owed >= owedForSeconds;
+}
+
+/** For how long a standby has acknowledged nothing of what it has still to flush. */
+function owedSeconds(node: GroupNode, primary: GroupNode): number {
+  const row = replicationRow(node, primary);
+  return (row === undefined ? undefined : primary.postgres?.owedSeconds?.get(row.applicationName)) ?? 0;
+}
+
+function cause(step: Step | undefined, {name, host}: GroupNode, primary: GroupNode): string {
+  const [here, there] = [host?.name ?? name, primary.host?.name ?? primary.name];
+  switch (step) {
+    case 'send':
+    case 'receive':
+      return `Look at the network between ${there} and ${here}, and at the load of both`;
+    case 'write':
+      return `Look at the disk of ${here}`;
+    case 'replay':
+      return `Look for long queries on ${name}, and at the disk of ${here}`;
+    case undefined:
+      return `Look for the cause: the disk of ${here}, the network to ${there}, long queries on ${name}`;
+  }
+}

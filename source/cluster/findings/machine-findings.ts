@@ -1,0 +1,80 @@
+import {duration} from '../../text/duration.ts';
+import {size} from '../../text/size.ts';
+import type {Evidence} from '../analysis/evidence.ts';
+import type {Found} from '../assessment.ts';
+import {advice, look} from '../remedies/remedy.ts';
+import {current, type Sample} from '../sample.ts';
+import type {DiskReading, HostSnapshot} from '../snapshot.ts';
+import {readAge} from '../verdict/node-facts.ts';
+
+/** Less free memory than this part, and the kernel soon ends a process. */
+const littleMemory = 0.04;
+/** That the kernel has ended a process is said for this long. Seconds. */
+const toldSeconds = 1800;
+/** Parts of the files that a filesystem can still have. */
+const fewFiles = {warning: 0.05, critical: 0.01};
+/** An older look says nothing of now. Seconds. */
+const currentForSeconds = 90;
+
+/** What a machine runs out of beside bytes on its disks: memory, and files. */
+export function machineFindings(evidence: Evidence): readonly Found[] {
+  return evidence.snapshot.hosts.flatMap(host => {
+    const sample = current(host.nodeDisk) === undefined ? host.monitorDisk : host.nodeDisk;
+    const reading = current(sample);
+    const age = sample === undefined ? 0 : Math.max(0, (evidence.now - sample.at) / 1000);
+    if (sample === undefined || reading === undefined || age > currentForSeconds) return [];
+    const source = `${sample.source}${readAge(age)}`;
+    return [...memoryFindings(evidence, host, reading, age), ...inodeFindings(evidence, host, sample, source)];
+  });
+}
+
+function memoryFindings(
+  evidence: Evidence,
+  host: HostSnapshot,
+  {memory, containerMemory}: DiskReading,
+  age: number,
+): readonly Found[] {
+  if (memory === undefined) return [];
+  const {totalBytes, availableBytes, killedAt} = memory;
+  const killedFor = killedAt === undefined ? undefined : (evidence.now - killedAt) / 1000;
+  const isLow = availableBytes < totalBytes * littleMemory;
+  // The machine also counts what is killed at the limit of a container, which has a finding of its own.
+  const isKilled = killedFor !== undefined && killedFor < toldSeconds && containerMemory?.killedAt !== killedAt;
+  if (!isLow && !isKilled) return [];
+  return [
+    {
+      code: 'out-of-memory',
+      severity: isLow ? 'warning' : 'info',
+      node: evidence.nodeOn(host)?.name ?? null,
+      title: isKilled
+        ? `the kernel of ${host.name} ended a process ${duration(killedFor)} ago, because no memory was left`
+        : `${host.name} has hardly any free memory`,
+      evidence: [
+        `memory of ${host.name}${readAge(age)}: ${size(availableBytes)} of ${size(totalBytes)} are available`,
+        'PostgreSQL uses most of the memory, so the kernel often ends one of its processes',
+      ],
+      remedy: advice`See what uses the memory, ${look(host.name, 'ps aux --sort=-rss | head')}. Then give the machine more memory, or PostgreSQL less`,
+    },
+  ];
+}
+
+function inodeFindings(
+  evidence: Evidence,
+  host: HostSnapshot,
+  sample: Sample<DiskReading>,
+  source: string,
+): readonly Found[] {
+  return (current(sample)?.filesystems ?? []).flatMap(({inodes, mount}) => {
+    if (inodes === undefined || inodes.free >= inodes.total * fewFiles.warning) return [];
+    return [
+      {
+        code: 'R32',
+        severity: inodes.free < inodes.total * fewFiles.critical ? 'critical' : 'warning',
+        node: evidence.nodeOn(host)?.name ?? null,
+        title: `the disk of ${host.name} has room for only ${inodes.free} more files: without one PostgreSQL stops`,
+        evidence: [`${source}: ${inodes.total - inodes.free} of ${inodes.total} inodes are in use on ${mount}`],
+        remedy: advice`Find the folder with too many files, ${look(host.name, 'du --inodes -x / | sort -n | tail')}. Do not delete files in PGDATA`,
+      },
+    ];
+  });
+}

@@ -1,0 +1,135 @@
+import {sentence} from '../../text/sentence.ts';
+import type {Evidence} from '../analysis/evidence.ts';
+import {type MonitorSight, monitorSight} from '../analysis/monitor-reachability.ts';
+import type {Situation} from '../analysis/situation.ts';
+import type {Found} from '../assessment.ts';
+import {bringBack} from '../remedies/bring-back.ts';
+import {advice, asSentence, inCase, joined} from '../remedies/remedy.ts';
+import {startMonitor} from '../remedies/start-monitor.ts';
+import {problemOf} from '../sample.ts';
+import {problemLines, readAge} from '../verdict/node-facts.ts';
+import {stillThere} from './reach-findings.ts';
+
+/** No reading of the monitor: it is down, or only pgaf cannot see it. */
+export function monitorAwayFindings(evidence: Evidence, situations: readonly Situation[]): readonly Found[] {
+  const {snapshot, monitor} = evidence;
+  if (snapshot.monitor === undefined || monitor?.current === true) return [];
+  const problem = problemOf(snapshot.monitor);
+  if (problem?.kind === 'formation-unknown') {
+    const {message: title, remedy = ''} = problem;
+    return [
+      {code: 'configuration', severity: 'critical', node: null, title, evidence: ['the monitor answers'], remedy},
+    ];
+  }
+  const sight = monitorSight(evidence.snapshot, evidence.nodeOn);
+  const away = sight.state === 'down' ? downFinding(evidence, situations, sight) : unseenFinding(evidence, sight);
+  return [...fencingFinding(evidence, situations, sight), ...away];
+}
+
+/** R18: nobody fails over, and a node that starts now does not come up. */
+function downFinding(evidence: Evidence, situations: readonly Situation[], sight: MonitorSight): readonly Found[] {
+  const {problem} = sight;
+  const writable = situations.some(({group}) => group.open.length > 0);
+  return [
+    {
+      code: 'R18',
+      severity: writable ? 'warning' : 'critical',
+      node: null,
+      title: `the monitor is down: ${problem?.message ?? 'no answer for some seconds'}`,
+      evidence: [
+        ...(problem === undefined ? [] : problemLines(problem)),
+        lastRead(evidence),
+        writable
+          ? 'writes continue; without the monitor there is no failover, no change of settings, and no node can join'
+          : 'nodes that stop or start without the monitor stay down',
+      ],
+      remedy: joined(
+        [
+          advice`${asSentence(startMonitor(sight))}. Do not restart a node until it answers: the node would not come up`,
+          ...((!writable && sight.isGone === true) || nodesAreLost(evidence, situations) ? [withoutMonitor] : []),
+        ],
+        '. ',
+      ),
+    },
+  ];
+}
+
+/** Every node is seen, and none has a PostgreSQL that runs: they have lost the monitor as well. */
+function nodesAreLost({nodes}: Evidence, situations: readonly Situation[]): boolean {
+  const seen = nodes.every(node => node.containerCurrent && !node.pending);
+  return (
+    seen && nodes.length > 0 && situations.every(({group}) => group.nodes.every(({postgres}) => postgres === undefined))
+  );
+}
+
+/** The gate of a container that a bootstrap made does it automatically where it is safe. */
+const withoutMonitor = 'Only if the data of the monitor is lost for good: :explain R60';
+
+function unseenFinding(evidence: Evidence, {problem, host}: MonitorSight): readonly Found[] {
+  // Its jump host or its machine has a finding that says what to do.
+  if (problem?.jumpHost !== undefined) return [];
+  const where = host === undefined ? '' : ` on ${host.name}`;
+  const answers = problemOf(evidence.snapshot.monitor)?.answers;
+  return [
+    {
+      code: 'monitor-unseen',
+      severity: 'warning',
+      node: null,
+      title: `pgaf cannot see the monitor${where}: ${problem?.message ?? 'no connection yet'}`,
+      evidence: [
+        ...(problem === undefined ? [] : problemLines(problem)),
+        lastRead(evidence),
+        ...(host === undefined ? [] : stillThere(evidence, host)),
+        answers === undefined
+          ? 'the nodes may still report to it: then it fails over as usual, and pgaf does not see it'
+          : `the nodes still report to it, as it answers ${answers}: it fails over as usual, and pgaf does not see it`,
+      ],
+      remedy: `Change nothing in the cluster. ${sentence(problem?.remedy ?? `Look at ${host?.name ?? 'the host of the monitor'} from its own console`)}`,
+    },
+  ];
+}
+
+/**
+ * R19: a primary without a monitor and without a standby cannot know that nobody replaced it. pg_autoctl stops PostgreSQL then, but only if it has
+ * seen a standby while the monitor was away, now or at an earlier time: nobody else knows that.
+ */
+function fencingFinding(evidence: Evidence, situations: readonly Situation[], sight: MonitorSight): readonly Found[] {
+  const {state} = sight;
+  const alone = situations.find(
+    ({group}) => group.primary !== undefined && group.synchronous?.live.length === 0,
+  )?.group;
+  const {primary} = alone ?? {};
+  if (alone === undefined || primary === undefined) return [];
+  const standbys = alone.nodes.filter(node => node !== primary);
+  return [
+    {
+      code: 'R19',
+      severity: 'critical',
+      node: primary.name,
+      title:
+        state === 'down'
+          ? `${primary.name} has neither the monitor nor a standby: it may stop PostgreSQL`
+          : `${primary.name} has no standby: if it does not reach the monitor either, it may stop PostgreSQL`,
+      evidence: [
+        `${primary.name} itself: no standby is connected`,
+        lastRead(evidence),
+        'pg_autoctl stops PostgreSQL after 20 s without both, so that there are never two primaries',
+      ],
+      // A standby does not start without the monitor (R59).
+      remedy: advice`Bring them back at once, in this order: ${joined(
+        state === 'down'
+          ? [startMonitor(sight), ...standbys.map(node => inCase(bringBack(node)))]
+          : standbys.length === 0
+            ? ['a standby, and the way to the monitor']
+            : standbys.map(bringBack),
+        '; ',
+      )}`,
+    },
+  ];
+}
+
+function lastRead({monitor}: Evidence): string {
+  return monitor === undefined
+    ? 'the monitor has not answered since pgaf started'
+    : `the monitor was last read${readAge(monitor.ageSeconds).replace(',', '')}`;
+}

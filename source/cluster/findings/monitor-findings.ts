@@ -1,0 +1,112 @@
+import {duration} from '../../text/duration.ts';
+import {fewNames} from '../../text/few-names.ts';
+import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import {isOfAnotherCluster} from '../analysis/other-cluster.ts';
+import type {Situation} from '../analysis/situation.ts';
+import type {Found} from '../assessment.ts';
+import {containerWord} from '../remedies/exec-command.ts';
+import {act, advice, onHost, type Remedy} from '../remedies/remedy.ts';
+import {skewFindings} from './clock-skew.ts';
+import {monitorAwayFindings} from './monitor-away-findings.ts';
+
+/** The monitor away or freshly started, what it knows and the configuration does not (and the reverse), clocks that differ. */
+export function monitorFindings(evidence: Evidence, situations: readonly Situation[]): readonly Found[] {
+  return [
+    ...monitorAwayFindings(evidence, situations),
+    ...empty(evidence),
+    ...startup(evidence),
+    ...strangers(evidence),
+    ...unregistered(evidence),
+    ...skewFindings(evidence),
+  ];
+}
+
+function startup(evidence: Evidence): readonly Found[] {
+  const {monitor} = evidence;
+  if (monitor?.current !== true) return [];
+  const up = monitor.reading.uptimeSeconds + monitor.ageSeconds;
+  const grace = monitor.reading.settings.startupGracePeriod / 1000;
+  if (up >= grace) return [];
+  return [
+    {
+      code: 'monitor-startup',
+      severity: 'info',
+      node: null,
+      title: `the monitor started ${duration(up)} ago: no failover for another ${duration(grace - up)}`,
+      evidence: [`pgautofailover.startup_grace_period ${duration(grace)}`],
+      remedy: 'Wait until then',
+    },
+  ];
+}
+
+/** R22: a new monitor, or another formation than the nodes belong to. */
+function empty(evidence: Evidence): readonly Found[] {
+  const {monitor, snapshot} = evidence;
+  if (monitor?.current !== true || monitor.reading.nodes.length > 0) return [];
+  return [
+    {
+      code: 'R22',
+      severity: 'critical',
+      node: null,
+      title: `the monitor knows no node in formation ${snapshot.cluster.formation}`,
+      evidence: [`monitor: version ${monitor.reading.version}, no row for this formation`],
+      remedy:
+        'Check the name of the formation in the configuration. If the monitor has lost its data, register the nodes again, the primary first: :explain R22 says how. If the cluster is new: create its nodes',
+    },
+  ];
+}
+
+function strangers(evidence: Evidence): readonly Found[] {
+  if (evidence.monitor?.current !== true) return [];
+  // A configured container that has not said which node it is may be the one.
+  if (evidence.nodes.some(node => node.row === undefined && !node.identified)) return [];
+  return evidence.nodes
+    .filter(node => node.row !== undefined && !node.configured && node.row.assignedState !== 'dropped')
+    .map(node => ({
+      code: 'not-configured',
+      severity: 'info',
+      node: node.name,
+      title: `${node.name} is registered with the monitor, but is not in the configuration`,
+      evidence: [`registered as ${node.row?.host ?? '?'}:${node.row?.port ?? '?'}`],
+      remedy: 'Add its host to the configuration: pgaf then sees its container, its log and its PostgreSQL',
+    }));
+}
+
+function unregistered(evidence: Evidence): readonly Found[] {
+  if (evidence.monitor?.current !== true || evidence.monitor.reading.nodes.length === 0) return [];
+  const registered = evidence.nodes.filter(node => node.row !== undefined);
+  const known = fewNames(registered.map(node => node.name)) || 'no node';
+  return evidence.nodes
+    .filter(node => node.row === undefined && node.identified)
+    .map(node => {
+      const open = isOpen(node) && !isOfAnotherCluster(node, evidence);
+      return {
+        code: open ? ('R20' as const) : ('not-registered' as const),
+        severity: open ? ('critical' as const) : ('warning' as const),
+        node: node.name,
+        title: open
+          ? `${node.name} accepts writes, but the monitor has no node of this name`
+          : `${node.name} is in the configuration, but the monitor does not know it`,
+        evidence: [`the monitor knows ${known}`, ...(node.problem === undefined ? [] : [node.problem.message])],
+        remedy: open
+          ? strayRemedy(node, registered)
+          : advice`Bring it back: ${act('rejoin', node.name)}. If it left for good, take it out of the configuration`,
+      };
+    });
+}
+
+/** A node may be registered under another name: only one that accepts writes beside the primary is a second one. */
+function strayRemedy(node: NodeEvidence, registered: readonly NodeEvidence[]): Remedy {
+  // Each group has a primary and a database of its own.
+  const system = node.postgres?.systemIdentifier;
+  const primary = registered.find(each => isOpen(each) && each.postgres?.systemIdentifier === system);
+  if (primary === undefined) {
+    return `Do not stop it: it may be the primary under another name. Compare the addresses of \`pg_autoctl show state\` with the configuration`;
+  }
+  const stop = onHost(node.host?.name, `docker stop ${containerWord(node)}`);
+  return advice`${primary.name} is the primary. Stop ${node.name} before an application writes to it: ${stop}`;
+}
+
+function isOpen({postgres}: NodeEvidence): boolean {
+  return postgres !== undefined && !postgres.inRecovery && !postgres.readOnly;
+}

@@ -1,0 +1,249 @@
+import {duration} from '../../text/duration.ts';
+import {size} from '../../text/size.ts';
+import {stateWords} from '../analysis/change.ts';
+import {onlyKeeperIsSilent, silentAfterSeconds} from '../analysis/countdown.ts';
+import {inMaintenance} from '../analysis/election.ts';
+import type {Evidence} from '../analysis/evidence.ts';
+import {isPossible, knowsEdgesOf} from '../analysis/fsm-edges.ts';
+import type {GroupNode} from '../analysis/group.ts';
+import {isRefused, stoppedByDesign} from '../analysis/health-check.ts';
+import {registeredElsewhere} from '../analysis/lag.ts';
+import {cutOffFrom, unheardBy} from '../analysis/network-partition.ts';
+import type {Situation} from '../analysis/situation.ts';
+import {isLost} from '../analysis/synchronous.ts';
+import {isConnected, isSoundStandby, reports} from '../analysis/tolerance.ts';
+import type {Found} from '../assessment.ts';
+import {whyNoStream} from '../causes/no-stream.ts';
+import {bringBack} from '../remedies/bring-back.ts';
+import {execCommand, word} from '../remedies/exec-command.ts';
+import {readLog} from '../remedies/read-log.ts';
+import {act, advice, asSentence, inCase, look, onHost} from '../remedies/remedy.ts';
+import {nextStandbyLoss} from '../verdict/fatal-loss.ts';
+import {nodeFacts} from '../verdict/node-facts.ts';
+import {refusedFinding} from './refused-finding.ts';
+
+type Rule = (
+  node: GroupNode,
+  evidence: Evidence,
+  situation: Situation,
+) => (Omit<Found, 'node' | 'evidence'> & {evidence?: readonly string[]}) | undefined;
+
+/** What is wrong with a node by the monitor's row; the first rule that fits speaks for it. */
+export function nodeFindings(evidence: Evidence, situation: Situation): readonly Found[] {
+  const {group} = situation;
+  if (!group.monitorCurrent) return [];
+  return group.nodes.flatMap(node => {
+    for (const rule of rules) {
+      const found = rule(node, evidence, situation);
+      if (found === undefined) continue;
+      const facts = nodeFacts(evidence, node);
+      return [{...found, node: node.name, evidence: [...(found.evidence ?? []), ...facts]}];
+    }
+    return [];
+  });
+}
+
+/** Only a node that has been silent for this long can be called lost for good (R38). */
+export const lostSeconds = 60;
+
+const dropped: Rule = node => {
+  if (node.row?.assignedState !== 'dropped') return undefined;
+  if (reports(node)) return undefined;
+  return {
+    code: 'R38',
+    severity: 'warning',
+    title: `${node.name} was dropped and does not report, so it stays in the table`,
+    remedy:
+      (node.reportAge ?? 0) > lostSeconds
+        ? advice`Nothing depends on it. If its machine is gone for good: ${inCase(act('drop', node.name, {options: ['lost']}))}`
+        : 'Nothing depends on it. It leaves the table when it reports again',
+  };
+};
+
+const impossible: Rule = (node, evidence) => {
+  const {row} = node;
+  const version = evidence.monitor?.reading.version ?? '';
+  if (row === undefined || !knowsEdgesOf(version) || isPossible(row.reportedState, row.assignedState)) return undefined;
+  if ((node.stateAge ?? 0) <= 5) return undefined;
+  return {
+    code: 'R41',
+    severity: 'critical',
+    title: `${node.name} cannot change from ${row.reportedState} to ${row.assignedState}: pg_auto_failover has no such step`,
+    remedy:
+      row.reportedState === 'wait_primary' && row.assignedState === 'draining'
+        ? 'Wait 30 s: the monitor assigns another state when its timeout ends'
+        : advice`Read its log: ${readLog(node)}. Then correct its assigned state on the monitor: :explain R41 says how`,
+  };
+};
+
+const keeperDead: Rule = (node, _evidence, {group, starting}) => {
+  if (starting) return undefined;
+  const primary = node === group.primary;
+  if (node.reportAge === null || node.reportAge <= silentAfterSeconds || !onlyKeeperIsSilent(node)) return undefined;
+  // A standby does not report while it copies or rewinds its data.
+  if (!primary && reports(node)) return undefined;
+  return {
+    code: 'R11',
+    severity: 'warning',
+    title: `pg_autoctl of ${node.name} has been silent for ${duration(node.reportAge)}${primary ? ': no failover' : ''}`,
+    remedy: primary
+      ? advice`Start only pg_autoctl, ${onHost(node.host?.name, `${execCommand(node, ['-d'])} pg_autoctl run`)}. Do not restart the container or switch over: writes would stop`
+      : [act('container-restart', node.name)],
+  };
+};
+
+const cutOff: Rule = (node, evidence, {starting}) => {
+  const monitorHost = starting ? undefined : unheardBy(node, evidence);
+  if (monitorHost === undefined || node.host === undefined) return undefined;
+  const between = `the network between ${node.host.name} and ${monitorHost.name}`;
+  if (cutOffFrom(node, evidence) === undefined) {
+    const ready = `${execCommand(node)} pg_isready -h ${word(monitorHost.address)} -p ${monitorHost.monitor?.port}`;
+    return {
+      code: 'node-silent',
+      severity: 'warning',
+      title: `${node.name} has not reported for ${duration(node.reportAge ?? 0)}: its container runs, and its PostgreSQL does not`,
+      remedy: advice`See whether it reaches the monitor, ${look(node.host.name, ready)}. If there is no response, repair ${between}. If the monitor accepts connections, pg_autoctl hangs: ${inCase(act('container-restart', node.name))}`,
+    };
+  }
+  return {
+    code: 'node-silent',
+    severity: 'warning',
+    title: `${between} is cut: ${node.name} runs, and has not reached the monitor for ${duration(node.reportAge ?? 0)}`,
+    remedy: `Repair ${between}. ${node.name} then joins again automatically`,
+  };
+};
+
+const silent: Rule = (node, _evidence, {group, change, starting}) => {
+  if (starting) return undefined;
+  if (node.row === undefined || reports(node) || node.reportAge === null) return undefined;
+  if (node === group.primary && change === undefined) return undefined;
+  // The host's or the container's own finding says why.
+  if (isLost(node)) return undefined;
+  if (node.problem !== undefined && !['query', 'no-free-connection'].includes(node.problem.kind)) return undefined;
+  return {
+    code: 'node-silent',
+    severity: 'warning',
+    title: `${node.name} has not reported for ${duration(node.reportAge)} (${stateWords(node)})`,
+    remedy: asSentence(bringBack(node)),
+  };
+};
+
+/** Work on a machine ends on the same day. Seconds. */
+const forgottenSeconds = 86_400;
+
+const maintenance: Rule = node => {
+  if (node.row?.assignedState !== 'maintenance' || node.row.reportedState !== 'maintenance') return undefined;
+  const age = node.stateAge ?? 0;
+  return {
+    code: 'R47',
+    severity: 'warning',
+    title: `${node.name} has been in maintenance for ${duration(age)}${age > forgottenSeconds ? ': perhaps somebody forgot to end it' : ''}`,
+    remedy: advice`When the work is done: ${inCase(act('maintenance-off', node.name))}`,
+  };
+};
+
+const catchingUp: Rule = (node, _evidence, {group}) => {
+  const {row} = node;
+  if (row?.assignedState !== 'catchingup' || (node.stateAge ?? 0) <= 60) return undefined;
+  if (registeredElsewhere(node, group.primary)) return undefined;
+  // A node that does not report is not catching up: what keeps it away has its own finding.
+  if (!reports(node)) return undefined;
+  const copy = copyProgress(group.primary, node.stateAge ?? 0);
+  return {
+    code: 'R23',
+    severity: 'warning',
+    title: `${node.name} has been catching up for ${duration(node.stateAge ?? 0)} (${copy?.title ?? stateWords(node)})`,
+    ...(copy === undefined ? {} : {evidence: [copy.evidence]}),
+    remedy:
+      copy === undefined
+        ? advice`If it copies data, wait. Otherwise read its log: ${readLog(node)}`
+        : 'Wait: it copies the data of the primary',
+  };
+};
+
+/** How far the base backup is that the primary sends. Of several at a time nobody knows whose is whose. */
+function copyProgress(primary: GroupNode | undefined, seconds: number): {title: string; evidence: string} | undefined {
+  const {baseBackups, copied} = primary?.postgres?.activity ?? {};
+  if (primary === undefined || baseBackups !== 1 || copied === undefined || copied.totalBytes <= 0) return undefined;
+  const part = Math.min(1, copied.sentBytes / copied.totalBytes);
+  const left = part < 0.02 ? '' : `, about ${duration(seconds / part - seconds)} left`;
+  return {
+    title: `${Math.floor(part * 100)} % copied${left}`,
+    evidence: `${primary.name} itself: ${size(copied.sentBytes)} of ${size(copied.totalBytes)} sent by pg_basebackup`,
+  };
+}
+
+const neverJoins: Rule = node => {
+  const waits = node.row?.assignedState === 'wait_standby' && node.row.reportedState === 'wait_standby';
+  if (!waits || (node.stateAge ?? 0) <= 30) return undefined;
+  return {
+    code: 'R39',
+    severity: 'warning',
+    title: `${node.name} has waited for ${duration(node.stateAge ?? 0)} to join`,
+    remedy:
+      'It joins automatically once the primary reports and no other change is under way. Repair the primary first',
+  };
+};
+
+const unhealthy: Rule = (node, evidence, {change}) => {
+  const {row} = node;
+  if (change?.kind === 'join' && !change.overdue) return undefined;
+  if (row === undefined || !reports(node) || inMaintenance(node) || node.silent === 'postgres') return undefined;
+  if (!isRefused(row, {reportAge: node.reportAge ?? 0, stateAge: node.stateAge ?? 0})) return undefined;
+  return refusedFinding(node, row, evidence);
+};
+
+const disconnected: Rule = (node, evidence, situation) => {
+  const {group, blocked} = situation;
+  const {primary} = group;
+  if (blocked !== undefined || primary?.postgres === undefined || !isSoundStandby(node) || isConnected(group, node))
+    return undefined;
+  if ((node.stateAge ?? 0) <= 5 || (primary.stateAge ?? 0) <= 5 || node.problem !== undefined) return undefined;
+  const why = whyNoStream(evidence, primary.name, [node]);
+  return {
+    code: 'not-streaming',
+    severity: 'warning',
+    title: `${node.name} receives nothing from ${primary.name}, although the monitor finds it healthy`,
+    evidence: [...why.evidence, ...nextStandbyLoss(situation)],
+    remedy: why.remedy,
+  };
+};
+
+const postgresStopped: Rule = node => {
+  const {row} = node;
+  if (row === undefined || row.postgresRunning || !reports(node) || inMaintenance(node)) return undefined;
+  if (stoppedByDesign.includes(row.reportedState) || row.reportedState !== row.assignedState) return undefined;
+  return {
+    code: 'R34',
+    severity: 'warning',
+    title: `PostgreSQL does not run on ${node.name}, although pg_autoctl does`,
+    remedy: advice`Read its log: ${readLog(node)}. Read startup.log in PGDATA, too`,
+  };
+};
+
+const stuck: Rule = (node, _evidence, {group}) => {
+  const {row} = node;
+  if (row === undefined || row.reportedState === row.assignedState || !reports(node)) return undefined;
+  if ((node.stateAge ?? 0) <= 60 || node === group.primary) return undefined;
+  return {
+    code: 'stuck-transition',
+    severity: 'warning',
+    title: `${node.name} has been changing its state for ${duration(node.stateAge ?? 0)} (${stateWords(node)})`,
+    remedy: advice`Its log shows what it is doing: ${readLog(node)}`,
+  };
+};
+
+const rules: readonly Rule[] = [
+  dropped,
+  impossible,
+  keeperDead,
+  cutOff,
+  silent,
+  maintenance,
+  catchingUp,
+  neverJoins,
+  unhealthy,
+  disconnected,
+  postgresStopped,
+  stuck,
+];

@@ -1,0 +1,111 @@
+import {fewNames} from '../../text/few-names.ts';
+import type {Evidence} from '../analysis/evidence.ts';
+import type {Situation} from '../analysis/situation.ts';
+import type {Found} from '../assessment.ts';
+import type {Problem} from '../problem.ts';
+import {problemOf} from '../sample.ts';
+import type {HostSnapshot} from '../snapshot.ts';
+import {lastSeen, problemLines, reportLine} from '../verdict/node-facts.ts';
+import {goneFinding} from './gone-findings.ts';
+
+/** Hosts that pgaf cannot reach. Those behind a jump host that is away are one finding: nothing is known to be wrong with them. */
+export function reachFindings(evidence: Evidence, situations: readonly Situation[]): readonly Found[] {
+  const gone = evidence.snapshot.hosts.flatMap(host => {
+    const node = evidence.nodeOn(host);
+    return node === undefined || node.gone === null ? [] : [{host, node: {...node, gone: node.gone}}];
+  });
+  const away = evidence.snapshot.hosts.flatMap(host => {
+    const problem = problemOf(host.link);
+    return problem === undefined || gone.some(each => each.host === host) ? [] : [{host, problem}];
+  });
+  const jumps = new Set(away.flatMap(({problem}) => problem.jumpHost ?? []));
+  return [
+    ...gone.map(({host, node}) => goneFinding(evidence, situations, host, node)),
+    ...[...jumps].map(jump => jumpFinding(evidence, situations, jump, away)),
+    ...away
+      .filter(({host, problem}) => problem.jumpHost === undefined && !jumps.has(host.name))
+      .map(({host, problem}) => hostFinding(evidence, host, problem)),
+  ];
+}
+
+type Away = {host: HostSnapshot; problem: Problem};
+
+function jumpFinding(evidence: Evidence, situations: readonly Situation[], jump: string, away: readonly Away[]): Found {
+  const behind = away.filter(({problem}) => problem.jumpHost === jump);
+  const hidden = [...behind, ...away.filter(({host}) => host.name === jump)];
+  const all = hidden.length === evidence.snapshot.hosts.length;
+  const names = fewNames(behind.map(({host}) => host.name));
+  const node = evidence.nodes.find(each => each.host?.name === jump);
+  const wasPrimary = node !== undefined && situations.some(({group}) => lastPrimary(group.nodes) === node.name);
+  return {
+    code: 'jump-host-unreachable',
+    severity: all || behind.some(({host}) => host.monitor !== undefined) ? 'critical' : 'warning',
+    node: null,
+    title: all
+      ? `pgaf cannot reach ${jump}, and every host lies behind it: it sees nothing of the cluster`
+      : `pgaf cannot reach ${jump}, and ${names} ${behind.length === 1 ? 'lies' : 'lie'} behind it`,
+    evidence: [
+      ...behind.slice(0, 1).map(({problem}) => problem.message),
+      `${names}: nothing is known to be wrong there`,
+      ...(wasPrimary
+        ? [`${node.name} on ${jump} was the primary: if ${jump} is down, the monitor fails over automatically`]
+        : []),
+    ],
+    remedy: `Change nothing in the cluster. Use another jump host: \`ProxyJump\` in ssh_config, or \`jump\` in the configuration. Or bring the machine ${jump} back`,
+  };
+}
+
+/** The primary of the monitor's last reading, however old. */
+function lastPrimary(nodes: Situation['group']['nodes']): string | undefined {
+  return nodes.find(node => node.row?.assignedState === 'primary')?.name;
+}
+
+function hostFinding(evidence: Evidence, host: HostSnapshot, problem: Problem): Found {
+  const node = evidence.nodeOn(host);
+  const holds = [node?.name, host.monitor === undefined ? undefined : 'the monitor'].filter(each => each !== undefined);
+  return {
+    code: 'host-unreachable',
+    severity: 'warning',
+    node: node?.name ?? null,
+    title:
+      problem.brief === undefined
+        ? `pgaf cannot reach ${host.name}: ${problem.message}`
+        : `${host.name}: ${problem.brief}`,
+    evidence: [
+      ...problemLines(problem),
+      ...lastSeen(evidence, host.link),
+      ...(holds.length === 0 ? [] : [`it runs ${holds.join(' and ')}`]),
+      ...(node === undefined ? [] : reportLine(node)),
+      ...stillThere(evidence, host),
+    ],
+    remedy: reachRemedy(host, problem, stillThere(evidence, host).length > 0),
+  };
+}
+
+/** Without an answer nobody knows more than that: a machine that others still hear has an sshd that hangs. */
+function reachRemedy({name}: HostSnapshot, {kind, remedy}: Problem, runs: boolean): string {
+  const check = `Check that ${name} is up and that ssh reaches it`;
+  if (kind !== 'timeout') return remedy ?? check;
+  return runs ? `${check}. If its sshd hangs, type on its own console: systemctl restart ssh` : check;
+}
+
+/** What others still hear of a machine that does not answer pgaf. */
+export function stillThere(evidence: Evidence, host: HostSnapshot): readonly string[] {
+  const node = evidence.nodeOn(host);
+  if (node?.row === undefined) return [];
+  if (node.rowCurrent && node.reportAge !== null && node.reportAge < 5) {
+    return [`${node.name} still reports to the monitor: the machine runs`];
+  }
+  const {id} = node.row;
+  const primary = evidence.nodes.find(({postgres}) =>
+    postgres?.replication.some(row => row.nodeId === id && row.state === 'streaming' && flushedLately(postgres, row)),
+  );
+  return primary === undefined ? [] : [`${node.name} still streams from ${primary.name}: the machine runs`];
+}
+
+function flushedLately(
+  {flushedAgoSeconds}: NonNullable<Evidence['nodes'][number]['postgres']>,
+  {applicationName}: {applicationName: string},
+): boolean {
+  return (flushedAgoSeconds?.get(applicationName) ?? Number.POSITIVE_INFINITY) < 5;
+}

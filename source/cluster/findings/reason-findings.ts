@@ -1,0 +1,102 @@
+import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import {reasonIn, somePrimary} from '../analysis/log-reasons.ts';
+import type {Situation} from '../analysis/situation.ts';
+import type {Found} from '../assessment.ts';
+import {errorsOf, type NodeErrors} from '../causes/node-errors.ts';
+import {startFailureAmong} from '../causes/start-failure.ts';
+import type {FindingCode} from '../codes/finding-code.ts';
+import {containerWord} from '../remedies/exec-command.ts';
+import {advice, inCase} from '../remedies/remedy.ts';
+import {reportLine} from '../verdict/node-facts.ts';
+
+/** Findings that say only that a node does not start or follow. Its log may say why. */
+const vague: readonly FindingCode[] = [
+  'R12',
+  'R23',
+  'R34',
+  'R37',
+  'not-streaming',
+  'postgres-down',
+  'stuck-transition',
+];
+
+/** What follows from a cause, and need not be said beside it. */
+const consequences: Partial<Record<FindingCode, readonly FindingCode[]>> = {
+  R12: ['R34', 'node-silent', 'stuck-transition', 'unsteady'],
+  R31: ['not-identified', 'not-registered', 'R12'],
+  R40: ['not-registered', 'R12'],
+};
+
+/**
+ * Puts the reason that a log gives in the place of the findings that do not know it. An error that pgaf does not know is quoted in the first of
+ * them.
+ */
+export function withReasons(
+  evidence: Evidence,
+  situations: readonly Situation[],
+  findings: readonly Found[],
+): readonly Found[] {
+  const explained = new Map<Found, readonly Found[]>();
+  const byNode = Map.groupBy(findings, finding => finding.node);
+  for (const node of evidence.nodes) {
+    const own = byNode.get(node.name) ?? [];
+    // Another timeline is only a guess while the server has failed to start for a reason of its own.
+    const hasFailed =
+      own.length > 0 &&
+      node.postgres === undefined &&
+      startFailureAmong(errorsOf(evidence, node)?.lines ?? []).length > 0;
+    const isVague = ({code}: Found) => vague.includes(code) || (code === 'R28' && hasFailed);
+    const [first, ...others] = own.filter(finding => isVague(finding) && !isOver(finding));
+    const errors = first === undefined ? undefined : errorsOf(evidence, node);
+    if (first === undefined || errors === undefined) continue;
+    const primary = situations.find(({group}) => group.nodes.some(({name}) => name === node.name))?.group.primary;
+    const isPrimary = primary?.name === node.name;
+    const failure = startFailure(first, node, isPrimary, errors);
+    // What a server has logged before the error that ended it is not why it is down.
+    const found = reasonIn(failure === undefined ? errors.lines : errors.lines.slice(-1), isPrimary);
+    const quote = `${errors.source}: ${found?.line ?? errors.lines.at(-1)}`;
+    if (found === undefined) {
+      explained.set(first, [failure ?? {...first, evidence: [...new Set([quote, ...first.evidence])]}]);
+      if (failure !== undefined) for (const other of others) explained.set(other, []);
+      continue;
+    }
+    const {code, title, remedy} = found.reason;
+    const cause: Found = {
+      ...first,
+      code,
+      severity: first.severity === 'info' ? 'warning' : first.severity,
+      title: title(node.name, found.found),
+      evidence: [...new Set([quote, ...first.evidence])],
+      remedy: remedy(node, primary?.name ?? somePrimary, found.found, evidence),
+    };
+    // It may be known without the log.
+    explained.set(first, own.some(finding => finding.code === code && !isVague(finding)) ? [] : [cause]);
+    for (const other of others) explained.set(other, []);
+  }
+  const replaced = findings.flatMap(finding => explained.get(finding) ?? [finding]);
+  const causes = Map.groupBy(replaced, finding => finding.node);
+  return replaced.filter(
+    ({code, node}) => !causes.get(node)?.some(cause => consequences[cause.code]?.includes(code) === true),
+  );
+}
+
+/** Its container serves again after the restarts: what kept it from starting is repaired, and still the last error in its log. */
+function isOver({code, severity}: Found): boolean {
+  return code === 'R12' && severity === 'info';
+}
+
+/** PostgreSQL does not run, and its log says why, whether pgaf knows the message or not. */
+function startFailure(first: Found, node: NodeEvidence, isPrimary: boolean, errors: NodeErrors): Found | undefined {
+  const [fatal, ...more] = startFailureAmong(errors.lines);
+  if (fatal === undefined || node.postgres !== undefined) return undefined;
+  const hasEnded = node.container?.state === 'exited';
+  const then = hasEnded ? advice`Then: ${inCase(first.remedy)}` : 'pg_autoctl then starts PostgreSQL automatically';
+  return {
+    ...first,
+    code: first.code === 'R28' ? 'postgres-down' : first.code,
+    severity: isPrimary || first.severity === 'critical' ? 'critical' : 'warning',
+    title: `PostgreSQL of ${node.name} does not start: ${fatal.replace(/^\w+: /, '')}`,
+    evidence: [`${errors.source}: ${fatal}`, ...more, ...reportLine(node)],
+    remedy: advice`Correct what this error names, in the container ${containerWord(node)} on ${node.host?.name ?? 'its host'}, or in its volume. ${then}`,
+  };
+}

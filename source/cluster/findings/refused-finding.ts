@@ -1,0 +1,74 @@
+import {duration} from '../../text/duration.ts';
+import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import type {Found} from '../assessment.ts';
+import {execCommand, word} from '../remedies/exec-command.ts';
+import {advice, onHost, type Remedy} from '../remedies/remedy.ts';
+import {current} from '../sample.ts';
+import type {MonitorNode, Snapshot} from '../snapshot.ts';
+
+type Refused = Omit<Found, 'node'>;
+
+/** R26: the health check of the monitor fails while the node reports that all is well. R46: it looks for the node at an old address. */
+export function refusedFinding(node: NodeEvidence, row: MonitorNode, {snapshot, now}: Evidence): Refused {
+  const refusal = snapshot.refusals?.find(({nodeId}) => nodeId === row.id);
+  const address = `${row.host}:${row.port}`;
+  const evidence =
+    refusal === undefined
+      ? []
+      : [`the monitor connects to ${address}, ${duration((now - refusal.at) / 1000)} ago: ${refusal.text}`];
+  const title = `the monitor cannot connect to PostgreSQL on ${node.name}; it neither replaces nor promotes this node`;
+  if (refusal !== undefined && isElsewhere(node, row) && /timeout|timed out|No route|unreachable/i.test(refusal.text)) {
+    return {
+      code: 'R46',
+      severity: 'warning',
+      title: `the monitor looks for ${node.name} at ${row.host}, and pgaf reaches its host at ${node.host?.address}`,
+      evidence,
+      remedy:
+        'If the host has a new address, write it into the configuration, then: `pgaf bootstrap --change-addresses`. If not, repair the network between the monitor and the node',
+    };
+  }
+  return {code: 'R26', severity: 'warning', title, evidence, remedy: remedyFor(refusal?.text, node, row, snapshot)};
+}
+
+function remedyFor(
+  text: string | undefined,
+  node: NodeEvidence,
+  {host, port}: MonitorNode,
+  snapshot: Snapshot,
+): Remedy {
+  if (text === undefined) {
+    const target = `host=${host} port=${port} user=pgautofailover_monitor dbname=postgres`;
+    return advice`See why, ${inMonitor(snapshot, `psql ${word(target)} -c 'select 1'`)}`;
+  }
+  if (/pg_hba\.conf|authentication failed/.test(text)) return letIn(node, /host "([\da-f:.]+)"/i.exec(text)?.[1]);
+  if (/too many clients|remaining connection slots/.test(text)) {
+    return `Restart the application that uses all connections of ${node.name}. :explain connections shows how to find it`;
+  }
+  if (/Connection refused/.test(text))
+    return `Its machine refuses connections to ${host}:${port}. Check listen_addresses, the port that the container publishes, and the firewall`;
+  if (!/timeout|timed out|No route|unreachable|translate host name/i.test(text))
+    return 'Correct what this error names. The monitor then connects again automatically';
+  return `Repair the way from the monitor to ${host}:${port}: the network, the firewall, or the port that the container publishes`;
+}
+
+function inMonitor({hosts}: Snapshot, line: string): Remedy {
+  const host = hosts.find(({monitor}) => monitor !== undefined);
+  const name = host?.monitor?.container;
+  if (host === undefined || name === undefined) return `in the monitor's container: ${line}`;
+  const container = current(host.containers)?.find(each => each.name === name);
+  return [onHost(host.name, `${execCommand({name, containerName: name, container})} ${line}`)];
+}
+
+/** The first line that matches counts: at the end of the file, one that rejects or asks for a password would come before it. */
+function letIn(node: NodeEvidence, from: string | undefined): Remedy {
+  const address = from === undefined ? 'samenet' : `${from}/${from.includes(':') ? 128 : 32}`;
+  const line = `host all pgautofailover_monitor ${address} trust`;
+  const edit = `sed -i "1i ${line}" "$PGDATA"/pg_hba.conf && pg_autoctl reload`;
+  return [onHost(node.host?.name, `${execCommand(node)} sh -c '${edit}'`)];
+}
+
+/** The address in the configuration is another one than that at the monitor. Names can stand for the same machine. */
+function isElsewhere({host}: NodeEvidence, row: MonitorNode): boolean {
+  const isAddress = (text: string | undefined) => /^[\d.]+$|:.*:/.test(text ?? '');
+  return isAddress(host?.address) && isAddress(row.host) && host?.address !== row.host;
+}

@@ -1,0 +1,264 @@
+import {duration} from '../../text/duration.ts';
+import {fewNames} from '../../text/few-names.ts';
+import {inMaintenance} from '../analysis/election.ts';
+import type {Evidence} from '../analysis/evidence.ts';
+import type {GroupNode} from '../analysis/group.ts';
+import {registeredElsewhere, timelineOf} from '../analysis/lag.ts';
+import {cutOffFrom} from '../analysis/network-partition.ts';
+import type {Situation} from '../analysis/situation.ts';
+import {commitsWait, synchronousReplication} from '../analysis/synchronous.ts';
+import {canBePromoted, isSoundStandby, reports} from '../analysis/tolerance.ts';
+import {isBeingDemoted} from '../analysis/writable.ts';
+import type {Found} from '../assessment.ts';
+import {bringBack, bringOneBack} from '../remedies/bring-back.ts';
+import {containerWord, psqlCommand} from '../remedies/exec-command.ts';
+import {act, advice, asSentence, inCase, joined, type Move, onHost, type Remedy} from '../remedies/remedy.ts';
+import {nodeFacts} from '../verdict/node-facts.ts';
+import {commitFindings} from './commit-findings.ts';
+import {lagFindings} from './lag-findings.ts';
+
+/** The data path: two primaries, commits that wait, asynchronous commits, timelines, lag. */
+export function replicationFindings(evidence: Evidence, situation: Situation): readonly Found[] {
+  return [
+    ...split(evidence, situation),
+    ...commitFindings(evidence, situation),
+    ...stuckSettings(evidence, situation),
+    ...asynchronous(evidence, situation),
+    ...timelines(evidence, situation),
+    ...lagFindings(situation),
+    ...pausedReplay(evidence, situation),
+    ...primaryInRecovery(evidence, situation),
+  ];
+}
+
+/** R29: more than one node proves that it accepts writes, or one does that should not. */
+function split(evidence: Evidence, {group}: Situation): readonly Found[] {
+  const stray = group.nodes.filter(
+    node =>
+      node !== group.primary &&
+      node.gone === null &&
+      node.postgres !== undefined &&
+      !node.postgres.inRecovery &&
+      !node.postgres.readOnly &&
+      // The next primary accepts writes a moment before the monitor has heard of it.
+      node.row?.assignedState !== 'stop_replication' &&
+      node.row?.assignedState !== 'wait_primary' &&
+      // While its commits wait, none is acknowledged, and none can be lost. A living pg_autoctl stops it soon.
+      !(hasKeeper(evidence, node, group) && commitsWait(synchronousReplication(node, group.nodes))),
+  );
+  if (group.open.length > 1) {
+    const names = group.open.map(node => node.name);
+    const primary = group.primary?.name;
+    const wrong = names.filter(name => name !== primary);
+    return [
+      {
+        code: 'R29',
+        severity: 'critical',
+        node: wrong[0] ?? null,
+        title: `two nodes accept writes: ${names.join(' and ')}`,
+        evidence: group.open.flatMap(node => nodeFacts(evidence, node)),
+        remedy:
+          primary === undefined
+            ? 'Find out to which one the application writes, and stop the other: docker stop'
+            : advice`${primary} is the primary. Stop ${wrong.join(' and ')} at once, and keep its data, which has commits of its own: ${joined(
+                group.open.filter(node => node.name !== primary).map(node => [stopCommand(node)]),
+                '; ',
+              )}`,
+      },
+    ];
+  }
+  return [...unfenced(evidence, group), ...strayFindings(evidence, group, stray)];
+}
+
+/** Its pg_autoctl reports, or only the network keeps it from that. Then it stops PostgreSQL within the time that the monitor gives it. */
+function hasKeeper(evidence: Evidence, node: GroupNode, {settings}: Situation['group']): boolean {
+  const isCutOff = cutOffFrom(node, evidence) !== undefined;
+  return reports(node) || (isCutOff && (node.stateAge ?? 0) * 1000 < settings.primaryDemoteTimeout);
+}
+
+/** A new primary is there, and the old one was never seen stopping: its keeper or its machine is gone. */
+function unfenced(evidence: Evidence, group: Situation['group']): readonly Found[] {
+  if (group.primary?.proof.writable !== true) return [];
+  return group.nodes
+    .filter(node => node !== group.primary && node.proof.writable === null && node.proof.source === 'monitor')
+    .filter(node => node.row !== undefined && isBeingDemoted(node.row) && !reports(node))
+    .map(node => ({
+      code: 'not-fenced',
+      severity: 'warning',
+      node: node.name,
+      title: `${node.name} may still accept writes: nothing shows that it has stopped`,
+      evidence: nodeFacts(evidence, node),
+      remedy: advice`${asSentence(asStandby(node))}. It then follows ${group.primary?.name ?? 'the new primary'} automatically. Until then, make sure that no application reaches it`,
+    }));
+}
+
+/** What makes an old primary follow the new one. Where its container runs, pg_autoctl or PostgreSQL in it hangs, or has ended. */
+function asStandby(node: GroupNode): Remedy {
+  const {host, container, containerCurrent, gone} = node;
+  const hangs = containerCurrent && gone === null && container?.state === 'running';
+  return hangs ? [onHost(host?.name, `docker restart ${container.name}`)] : bringBack(node);
+}
+
+function strayFindings(evidence: Evidence, group: Situation['group'], stray: readonly GroupNode[]): readonly Found[] {
+  // A living keeper stops its PostgreSQL within seconds; a dead one never does.
+  const lasting = stray.filter(node => (node.stateAge ?? 0) > (hasKeeper(evidence, node, group) ? 10 : 2));
+  return lasting.map(node => ({
+    code: 'not-fenced',
+    severity: 'critical',
+    node: node.name,
+    title: `${node.name} still accepts writes, although it is not the primary`,
+    evidence: nodeFacts(evidence, node),
+    remedy: advice`Its commits will be lost. Stop it: ${stopCommand(node)}`,
+  }));
+}
+
+function stopCommand(node: GroupNode): Move {
+  return onHost(node.host?.name, `docker stop ${containerWord(node)}`);
+}
+
+/** R04: the primary waits for a standby before it changes its state, and that standby is gone. */
+function stuckSettings(evidence: Evidence, {group}: Situation): readonly Found[] {
+  const {primary} = group;
+  const row = primary?.row;
+  if (primary === undefined || (primary.stateAge ?? 0) <= 10) return [];
+  const away = group.nodes.filter(node => node !== primary && node.row?.replicationQuorum === true && !reports(node));
+  const isJoining = row?.reportedState === 'wait_primary' && row.assignedState === 'primary';
+  if (row?.reportedState !== 'apply_settings' && !(isJoining && reports(primary) && away.length > 0)) return [];
+  const back = advice`Bring a standby back: ${away.length === 0 ? 'start a standby' : bringOneBack(evidence, away)}`;
+  return [
+    {
+      code: 'R04',
+      severity: 'critical',
+      node: primary.name,
+      title: isJoining
+        ? `${primary.name} waits for ${fewNames(away.map(({name}) => name))}, which was lost while it joined`
+        : `${primary.name} has been applying a setting for ${duration(primary.stateAge ?? 0)}: it waits for a standby`,
+      evidence: nodeFacts(evidence, primary),
+      remedy:
+        group.numberSyncStandbys === 0
+          ? advice`${back}. Or let the monitor decide again: ${inCase(act('set-priority', primary.name, {value: primary.row?.candidatePriority ?? 50}))}`
+          : back,
+    },
+  ];
+}
+
+/** R21 and single nodes: writes go on with nobody to acknowledge them. */
+function asynchronous(evidence: Evidence, situation: Situation): readonly Found[] {
+  const {group, change} = situation;
+  const {primary} = group;
+  if (primary === undefined || primary.proof.writable !== true) return [];
+  if (change !== undefined && !change.overdue && change.kind !== 'join') return [];
+  const names = primary.postgres?.synchronousStandbyNames;
+  const alone = group.nodes.length === 1;
+  const waiting = primary.row?.assignedState === 'wait_primary' && (primary.stateAge ?? 0) > 60;
+  if (alone) {
+    return [
+      {
+        code: 'single',
+        severity: 'warning',
+        node: primary.name,
+        title: `${primary.name} has no standby`,
+        evidence: nodeFacts(evidence, primary),
+        remedy: 'Add a standby: without one, a broken disk means that the data is lost',
+      },
+    ];
+  }
+  if (!waiting && (names !== '' || (primary.stateAge ?? 0) < 10)) return [];
+  const lost = group.nodes.filter(node => node !== primary && !isSoundStandby(node));
+  return [
+    {
+      code: waiting ? 'R21' : 'asynchronous',
+      severity: 'warning',
+      node: primary.name,
+      title: waiting
+        ? `${primary.name} has had no standby for ${duration(primary.stateAge ?? 0)}`
+        : `no standby acknowledges commits on ${primary.name}`,
+      evidence: [
+        `if ${primary.name} is lost now, the newest commits are lost (synchronous_standby_names is empty)`,
+        ...nodeFacts(evidence, primary),
+      ],
+      remedy: standbyRemedy(evidence, lost),
+    },
+  ];
+}
+
+/** Somebody may be working on a node in maintenance, and writes continue without it. */
+function standbyRemedy(evidence: Evidence, lost: readonly GroupNode[]): Remedy {
+  const gone = lost.filter(node => !inMaintenance(node));
+  const [resting] = lost;
+  if (gone.length > 0) return advice`Bring a standby back: ${bringOneBack(evidence, gone)}`;
+  return resting === undefined
+    ? 'Bring a standby back: start one'
+    : advice`When the work is done: ${inCase(act('maintenance-off', resting.name))}`;
+}
+
+/** R28: a standby on another timeline cannot follow. */
+function timelines(evidence: Evidence, {group, change}: Situation): readonly Found[] {
+  const {primary} = group;
+  if (primary === undefined || (change !== undefined && !change.overdue && change.kind !== 'join')) return [];
+  // Of a PostgreSQL that hangs, pg_autoctl reports the timeline of its last checkpoint, which may be an old one.
+  const isKnown = primary.postgres !== undefined || primary.problem === undefined;
+  return group.nodes.flatMap(node => {
+    if (node === primary || (node.stateAge ?? 0) < 15 || (primary.stateAge ?? 0) < 15) return [];
+    const forked =
+      isKnown && registeredElsewhere(node, primary) && node.row?.assignedState !== 'maintenance' && reports(node);
+    const unable =
+      ['join_secondary', 'report_lsn'].includes(node.row?.reportedState ?? '') &&
+      node.row?.assignedState === 'secondary' &&
+      node.row.postgresRunning === false;
+    if (!forked && !unable) return [];
+    const title = forked
+      ? `${node.name} is on timeline ${timelineOf(node) ?? '?'}, ${primary.name} on ${timelineOf(primary) ?? '?'}`
+      : `${node.name} cannot follow ${primary.name}: its PostgreSQL does not start`;
+    return [
+      {
+        code: 'R28',
+        severity: 'warning',
+        node: node.name,
+        title,
+        evidence: nodeFacts(evidence, node),
+        remedy: advice`Save what was written on ${node.name} alone, if you need it. Then copy the data of ${primary.name} again: ${inCase(act('reclone', node.name))}`,
+      } satisfies Found,
+    ];
+  });
+}
+
+/** A fast_forward leaves its recovery_target_lsn behind; to resume at a target promotes (PostgreSQL: recovery_target_action). */
+function pausedReplay(evidence: Evidence, {group}: Situation): readonly Found[] {
+  return group.nodes
+    .filter(({postgres}) => postgres?.inRecovery === true && postgres.replayPaused)
+    .map(node => ({
+      code: 'replay-paused',
+      severity: 'warning',
+      node: node.name,
+      title: `replay is paused on ${node.name}`,
+      evidence: [`${node.name} itself: it receives WAL and does not replay it`, ...nodeFacts(evidence, node)],
+      remedy: advice`If its log says "pausing at the end of recovery": ${inCase(act('reclone', node.name))}. Resuming it would promote it, and two nodes would accept writes. If somebody paused it by hand, ${inCase(onHost(node.host?.name, psqlCommand(node, 'select pg_wal_replay_resume()')))}`,
+    }));
+}
+
+/** A promotion has ended after this long. Seconds. */
+const promotionSeconds = 5;
+
+/** Its keeper reports a running PostgreSQL, so the monitor finds nothing wrong with it. */
+function primaryInRecovery(evidence: Evidence, {group, change}: Situation): readonly Found[] {
+  const {primary} = group;
+  const {row, postgres} = primary ?? {};
+  if (primary === undefined || postgres?.inRecovery !== true || change !== undefined || !group.monitorCurrent)
+    return [];
+  if (row?.reportedState !== row?.assignedState || (primary.stateAge ?? 0) < promotionSeconds) return [];
+  const canSwitch = group.nodes.some(node => node !== primary && isSoundStandby(node) && canBePromoted(node));
+  const promote = onHost(primary.host?.name, psqlCommand(primary, 'select pg_promote()'));
+  return [
+    {
+      code: 'primary-in-recovery',
+      severity: 'critical',
+      node: primary.name,
+      title: `${primary.name} is the primary, but its PostgreSQL runs as a standby and accepts no writes`,
+      evidence: nodeFacts(evidence, primary),
+      remedy: canSwitch
+        ? advice`Let the monitor promote the node with the newest data: ${act('switchover')}`
+        : advice`Promote it, ${promote}`,
+    },
+  ];
+}

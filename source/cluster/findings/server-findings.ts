@@ -1,0 +1,109 @@
+import {duration} from '../../text/duration.ts';
+import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import type {ClientsReading} from '../application/clients-reading.ts';
+import {literal, servedBy, sqlOn} from '../application/served.ts';
+import type {Found} from '../assessment.ts';
+import type {ServerActivity} from '../readings/server-activity.ts';
+import {containerWord} from '../remedies/exec-command.ts';
+import {advice, inCase, look} from '../remedies/remedy.ts';
+import {readAge} from '../verdict/node-facts.ts';
+
+/** A transaction this old was forgotten. Seconds. */
+const forgottenSeconds = 3600;
+/** PostgreSQL tries again every minute: an older failure was before a restart or a change of roles. Seconds. */
+const retriedSeconds = 180;
+/** A single failure right after a success is repaired by the next attempt. Seconds. */
+const passingSeconds = 60;
+
+/** PostgreSQL that works, and will not for long, or not for everybody. */
+export function serverFindings(evidence: Evidence): readonly Found[] {
+  return evidence.nodes.flatMap(node => {
+    const {postgres} = node;
+    if (postgres?.activity === undefined) return [];
+    const {activity, inRecovery} = postgres;
+    if (inRecovery) return longTransaction(node, activity);
+    const {clients} = servedBy(evidence, node);
+    const failing = archiving(node, activity);
+    return [
+      ...(failing.length > 0 ? failing : stalledArchive(node, clients)),
+      ...longTransaction(node, activity),
+      ...forgottenPrepared(node, clients),
+    ];
+  });
+}
+
+function longTransaction(node: NodeEvidence, {oldestTransactionSeconds: age}: ServerActivity): readonly Found[] {
+  if (age === undefined || age < forgottenSeconds) return [];
+  return [
+    {
+      code: 'long-transaction',
+      severity: 'info',
+      node: node.name,
+      title: `a transaction has been open on ${node.name} for ${duration(age)}`,
+      evidence: [`${itself(node)}: pg_stat_activity shows it`, 'PostgreSQL keeps all deleted rows until it ends'],
+      remedy: 'Find out whose it is, and end it if it was forgotten. :explain long-transaction shows how',
+    },
+  ];
+}
+
+function archiving(node: NodeEvidence, {archiveFailure: failure}: ServerActivity): readonly Found[] {
+  if (failure === undefined || failure.agoSeconds > retriedSeconds) return [];
+  const {wal, agoSeconds, sinceSuccessSeconds} = failure;
+  if (sinceSuccessSeconds !== undefined && sinceSuccessSeconds < passingSeconds) return [];
+  return [
+    {
+      code: 'archiving-fails',
+      severity: 'warning',
+      node: node.name,
+      title: `WAL is not archived on ${node.name}: archive_command fails`,
+      evidence: [
+        `${itself(node)}: ${wal} failed ${duration(agoSeconds)} ago`,
+        sinceSuccessSeconds === undefined
+          ? 'no WAL was ever archived'
+          : `the last success was ${duration(sinceSuccessSeconds)} ago`,
+        'PostgreSQL keeps all WAL until it is archived, so the disk fills',
+      ],
+      // `docker logs` has nothing of PostgreSQL's own log.
+      remedy: `Repair the archive. The log of PostgreSQL says why it fails: press l on its row, or type \`pgaf logs ${node.name}\`. Do not delete files in pg_wal`,
+    },
+  ];
+}
+
+function forgottenPrepared(node: NodeEvidence, {prepared}: ClientsReading): readonly Found[] {
+  if (prepared === undefined || prepared.seconds < forgottenSeconds) return [];
+  const {name, database, seconds} = prepared;
+  return [
+    {
+      code: 'long-transaction',
+      severity: 'info',
+      node: node.name,
+      title: `a prepared transaction has been open on ${node.name} for ${duration(seconds)}`,
+      evidence: [
+        `${itself(node)}: pg_prepared_xacts shows ${name}`,
+        'it keeps its locks and all deleted rows, also after a restart',
+      ],
+      remedy: advice`If its owner has given it up, roll it back, ${inCase(sqlOn(node, `rollback prepared ${literal(name)}`, database))}`,
+    },
+  ];
+}
+
+function stalledArchive(node: NodeEvidence, {unarchived}: ClientsReading): readonly Found[] {
+  if (unarchived === undefined || unarchived.oldestSeconds < passingSeconds) return [];
+  return [
+    {
+      code: 'archiving-fails',
+      severity: 'warning',
+      node: node.name,
+      title: `WAL is not archived on ${node.name}: the oldest file has waited for ${duration(unarchived.oldestSeconds)}`,
+      evidence: [
+        `${itself(node)}: ${unarchived.files} in pg_wal/archive_status are ready, and no attempt has failed lately`,
+        'PostgreSQL keeps all WAL until it is archived, so the disk fills',
+      ],
+      remedy: advice`See whether archive_command hangs, ${look(node.host?.name, `docker top ${containerWord(node)}`)}. If none runs, check that it is set. Do not delete files in pg_wal`,
+    },
+  ];
+}
+
+function itself({name, postgresAge}: NodeEvidence): string {
+  return `${name} itself${readAge(postgresAge ?? 0)}`;
+}

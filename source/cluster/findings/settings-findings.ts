@@ -1,0 +1,114 @@
+import {isElectionPriority} from '../analysis/change.ts';
+import type {Evidence} from '../analysis/evidence.ts';
+import type {Situation} from '../analysis/situation.ts';
+import {isSoundStandby} from '../analysis/tolerance.ts';
+import type {Found} from '../assessment.ts';
+import {readLog} from '../remedies/read-log.ts';
+import {act, advice} from '../remedies/remedy.ts';
+
+/** Settings that do not fit the nodes there are, and leftovers of interrupted changes. */
+export function settingsFindings(evidence: Evidence, situation: Situation): readonly Found[] {
+  const {group, change} = situation;
+  if (!group.monitorCurrent || group.primary === undefined || (change !== undefined && !change.overdue)) return [];
+  return [
+    ...tooMany(situation),
+    ...leftAtZero(situation),
+    ...notApplied(evidence, situation),
+    ...stalePriorities(situation),
+    ...noCandidate(situation),
+  ];
+}
+
+/** R49: number_sync_standbys cannot be met by the standbys that are registered. */
+function tooMany({group}: Situation): readonly Found[] {
+  const registered = quorumStandbys(group.nodes.filter(node => node !== group.primary)).length;
+  const wanted = group.numberSyncStandbys;
+  if (wanted === 0 || wanted < registered) return [];
+  return [
+    {
+      code: 'R49',
+      severity: 'warning',
+      node: null,
+      title: `number_sync_standbys is ${wanted}, and only ${registered} quorum standby${registered === 1 ? ' is' : 's are'} registered`,
+      evidence: ['a failover needs one standby more than that'],
+      remedy: advice`Set it to what the standbys allow: ${act('set-sync-standbys', undefined, {value: Math.max(0, registered - 1)})}`,
+    },
+  ];
+}
+
+function leftAtZero({group}: Situation): readonly Found[] {
+  const sound = quorumStandbys(group.nodes.filter(node => node !== group.primary && isSoundStandby(node)));
+  if (group.numberSyncStandbys > 0 || sound.length < 2) return [];
+  return [
+    {
+      code: 'R49',
+      severity: 'info',
+      node: null,
+      title: `number_sync_standbys is 0, although ${sound.length} standbys are healthy`,
+      evidence: [
+        'without a connected standby, commits are acknowledged by the primary alone and can be lost in a failover',
+      ],
+      remedy: advice`Let one standby acknowledge each commit: ${act('set-sync-standbys', undefined, {value: 1})}`,
+    },
+  ];
+}
+
+/** R49: the primary does not have the synchronous_standby_names that the monitor computed. */
+function notApplied(evidence: Evidence, {group}: Situation): readonly Found[] {
+  const own = group.primary?.postgres?.synchronousStandbyNames;
+  const computed = evidence.monitor?.reading.synchronousStandbyNames;
+  // The monitor's value is that of group 0 only.
+  if (group.number !== 0 || own === undefined || computed === undefined) return [];
+  if (normal(own) === normal(computed) || (group.primary?.stateAge ?? 0) <= 10) return [];
+  return [
+    {
+      code: 'R49',
+      severity: 'warning',
+      node: group.primary?.name ?? null,
+      title: `${group.primary?.name ?? 'the primary'} has not applied synchronous_standby_names`,
+      evidence: [`${group.primary?.name ?? 'primary'} itself: '${own}'`, `monitor: '${computed}'`],
+      remedy: group.primary === undefined ? 'Its log says why' : advice`Its log says why: ${readLog(group.primary)}`,
+    },
+  ];
+}
+
+/** R50: what an interrupted switchover leaves behind. */
+function stalePriorities({group}: Situation): readonly Found[] {
+  return group.nodes
+    .filter(node => isElectionPriority(node.row?.candidatePriority) && (group.primary?.stateAge ?? 0) > 10)
+    .map(node => ({
+      code: 'R50',
+      severity: 'warning',
+      node: node.name,
+      title: `${node.name} has candidate priority ${node.row?.candidatePriority ?? '?'}, left over from a switchover`,
+      evidence: ['values outside 0 to 100 are set during a switchover only'],
+      remedy: advice`Set it to what it was before: ${act('set-priority', node.name, {value: 50})}`,
+    }));
+}
+
+function noCandidate({group, silence}: Situation): readonly Found[] {
+  // Of a lost primary, that is what keeps the monitor from replacing it (R27).
+  if (silence !== undefined) return [];
+  const standbys = group.nodes.filter(node => node !== group.primary && node.row?.assignedState !== 'dropped');
+  if (standbys.length === 0 || standbys.some(node => (node.row?.candidatePriority ?? 0) > 0)) return [];
+  return [
+    {
+      code: 'no-candidate',
+      severity: 'warning',
+      node: null,
+      title: 'every standby has candidate priority 0: there will be no failover',
+      evidence: standbys.map(node => `${node.name}: candidate priority ${node.row?.candidatePriority ?? '?'}`),
+      remedy: advice`Allow one to be promoted: ${act('set-priority', standbys[0]?.name ?? 'NODE', {value: 50})}`,
+    },
+  ];
+}
+
+function quorumStandbys<N extends {row: {replicationQuorum: boolean; assignedState: string} | undefined}>(
+  nodes: readonly N[],
+): readonly N[] {
+  return nodes.filter(node => node.row?.replicationQuorum === true && node.row.assignedState !== 'dropped');
+}
+
+function normal(names: string): string {
+  return names.replaceAll(/[\s"']/g, '').toLowerCase();
+}

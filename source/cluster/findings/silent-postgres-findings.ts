@@ -1,0 +1,95 @@
+import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import type {Situation} from '../analysis/situation.ts';
+import {isSoundStandby} from '../analysis/tolerance.ts';
+import {isSilentForOthers} from '../analysis/writable.ts';
+import type {Found} from '../assessment.ts';
+import type {Problem} from '../problem.ts';
+import {readLog} from '../remedies/read-log.ts';
+import {act, advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
+import type {HostSnapshot} from '../snapshot.ts';
+import {lastSeen, problemLines, reportLine} from '../verdict/node-facts.ts';
+
+/** Why psql gets no answer from a node whose container runs. `ofPrimary`: the situation of its group, if it is the primary. */
+export function silentPostgres(
+  evidence: Evidence,
+  host: HostSnapshot,
+  node: NodeEvidence & {problem: Problem},
+  ofPrimary: Situation | undefined,
+): Found {
+  const {problem} = node;
+  if (problem.kind === 'session-limit') return notLookedAt(node, problem);
+  if (node.silent === 'postgres') return hangingFinding(evidence, host, node, ofPrimary);
+  return {
+    code: problem.kind === 'postgres-down' ? 'postgres-down' : 'psql-failed',
+    severity: isOnItsWay(node, problem) ? 'info' : 'warning',
+    node: node.name,
+    title: `${node.name} does not answer psql: ${problem.message}`,
+    evidence: [...problemLines(problem), ...lastSeen(evidence, host.postgres), ...reportLine(node)],
+    remedy: isOnItsWay(node, problem)
+      ? 'Wait: pg_autoctl stops and starts PostgreSQL while the node changes its role'
+      : (problem.remedy ?? advice`Read its log: ${readLog(node)}`),
+  };
+}
+
+/** The host has no SSH session left for psql. That says nothing about PostgreSQL. */
+function notLookedAt(node: NodeEvidence, problem: Problem): Found {
+  const reports = node.rowCurrent && node.reportAge !== null && node.reportAge < 10;
+  return {
+    code: 'psql-failed',
+    severity: reports ? 'info' : 'warning',
+    node: node.name,
+    title: `pgaf cannot look at ${node.name}: ${problem.message}`,
+    evidence: [...problemLines(problem), ...reportLine(node)],
+    remedy: problem.remedy ?? 'Close a log or a shell on that host',
+  };
+}
+
+/** A slow disk or a busy machine can keep PostgreSQL silent for some time. A restart of the primary stops all writes. Seconds. */
+const hangsAfterSeconds = 30;
+
+/** PostgreSQL runs and answers nobody. The monitor does not replace it while its pg_autoctl reports. */
+function hangingFinding(
+  evidence: Evidence,
+  host: HostSnapshot,
+  node: NodeEvidence,
+  /** That of its group, if it is the primary. */
+  ofPrimary: Situation | undefined,
+): Found {
+  const isPrimary = ofPrimary !== undefined;
+  const isProven = isSilentForOthers(node);
+  return {
+    code: 'psql-failed',
+    severity: isPrimary && isProven ? 'critical' : 'warning',
+    node: node.name,
+    title: `PostgreSQL of ${node.name} hangs: it runs, but does not answer`,
+    evidence: [...lastSeen(evidence, host.postgres), ...reportLine(node)],
+    remedy: isProven
+      ? isPrimary
+        ? hangingPrimaryRemedy(host, node, ofPrimary)
+        : [act('container-restart', node.name)]
+      : advice`Wait a few seconds: it may only be busy. Otherwise read its log: ${readLog(node)}`,
+  };
+}
+
+/** By hand: the action refuses to restart a primary that the monitor does not reach. */
+function hangingPrimaryRemedy(host: HostSnapshot, node: NodeEvidence, {group}: Situation): Remedy {
+  if ((node.lastAnswerAge ?? Number.POSITIVE_INFINITY) < hangsAfterSeconds)
+    return `Wait until it has been silent for ${hangsAfterSeconds} s: it may only be busy, and a restart stops all writes`;
+  const restart = onHost(host.name, `docker restart ${node.containerName}`);
+  const others = group.nodes.filter(each => each.name !== node.name);
+  if (!others.some(isSoundStandby))
+    return advice`See first whether it is only slow, by the load of ${host.name} and by its log: ${readLog(node)}. If it does nothing any more, ${inCase(restart)}. No standby can take over, so nobody can write until it is up again`;
+  // The restart is a failover.
+  const isKept = others.some(({row}) => row?.replicationQuorum === true);
+  return advice`${restart}. ${isKept ? 'No acknowledged commit is lost' : 'A standby may take over without the newest commits'}`;
+}
+
+/** PostgreSQL is stopped and started in every change of roles; nothing is wrong with it for a while. */
+function isOnItsWay(node: NodeEvidence, problem: Problem): boolean {
+  const row = node.row;
+  if (problem.kind !== 'postgres-down' || !node.rowCurrent || row === undefined) return false;
+  const age = node.stateAge ?? 0;
+  return ['primary', 'single', 'secondary'].includes(row.assignedState) && row.reportedState === row.assignedState
+    ? age < 5
+    : age < 45;
+}

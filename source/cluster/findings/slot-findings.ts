@@ -1,0 +1,137 @@
+import {duration} from '../../text/duration.ts';
+import {quotedName} from '../../text/quoted-name.ts';
+import {size} from '../../text/size.ts';
+import {inMaintenance} from '../analysis/election.ts';
+import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import type {Found, Severity} from '../assessment.ts';
+import {slotGrowth} from '../readings/slot-trend.ts';
+import {bringBack} from '../remedies/bring-back.ts';
+import {psqlCommand} from '../remedies/exec-command.ts';
+import {act, advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
+import {current, latest} from '../sample.ts';
+import type {Filesystem, ReplicationSlot} from '../snapshot.ts';
+
+/** Less WAL than this, or than this part of the disk, is what every restart of a standby leaves for a while. */
+const noteworthy = {bytes: 1024 ** 3, part: 0.05};
+/** The part of what could be free that a slot has taken, and seconds until the disk is full, from which on it is said. */
+const taken = {warning: 0.2, critical: 0.5};
+const soon = {warning: 86_400, critical: 3600};
+
+/** A slot that nobody reads keeps WAL without a limit: said while there is time, by its size and its growth. */
+export function slotFindings(evidence: Evidence): readonly Found[] {
+  return evidence.nodes.flatMap(node =>
+    unreadSlots(node).flatMap(slot => {
+      if (slot.walStatus === 'lost') return lostWal(evidence, node, slot);
+      const disk = diskOf(node);
+      const severity = severityOf(slot, disk);
+      return severity === undefined ? [] : [finding(evidence, node, slot, severity, disk)];
+    }),
+  );
+}
+
+/** R25: max_slot_wal_keep_size has let the WAL go that the reader of this slot needs. */
+function lostWal(evidence: Evidence, node: NodeEvidence, slot: ReplicationSlot): readonly Found[] {
+  const standby = evidence.nodes.find(each => slot.nodeId !== undefined && numberOf(each) === slot.nodeId);
+  if (standby === undefined) return [];
+  return [
+    {
+      code: 'R25',
+      severity: 'warning',
+      node: standby.name,
+      title: `${standby.name} needs WAL that ${node.name} no longer has`,
+      evidence: [`${node.name} itself: the WAL for replication slot ${slot.name} is lost`],
+      remedy: advice`Copy the data of ${node.name} again: ${act('reclone', standby.name)}`,
+    },
+  ];
+}
+
+/** Slots that nobody reads from. Those for nodes count on the primary only: on a standby pg_autoctl moves them by itself. */
+export function unreadSlots({postgres}: NodeEvidence): readonly ReplicationSlot[] {
+  return (postgres?.slots ?? []).filter(
+    slot => !slot.active && (slot.nodeId === undefined || postgres?.inRecovery === false),
+  );
+}
+
+/** The disk with pg_wal. */
+function diskOf({host}: NodeEvidence): Filesystem | undefined {
+  const disks = current(host?.nodeDisk)?.filesystems ?? [];
+  return disks.find(({holds}) => holds === 'WAL') ?? disks[0];
+}
+
+function severityOf(slot: ReplicationSlot, disk: Filesystem | undefined): Severity | undefined {
+  const kept = slot.retainedBytes ?? 0;
+  if (kept < Math.min(noteworthy.bytes, (disk?.totalBytes ?? Number.POSITIVE_INFINITY) * noteworthy.part))
+    return undefined;
+  const part = disk === undefined ? 0 : kept / (kept + disk.freeBytes);
+  const left = secondsLeft(slot, disk) ?? Number.POSITIVE_INFINITY;
+  if (part > taken.critical || left < soon.critical) return 'critical';
+  return part > taken.warning || left < soon.warning ? 'warning' : undefined;
+}
+
+function secondsLeft(slot: ReplicationSlot, disk: Filesystem | undefined): number | undefined {
+  const growth = slotGrowth(slot);
+  return growth === undefined || disk === undefined ? undefined : disk.freeBytes / growth;
+}
+
+function finding(
+  evidence: Evidence,
+  node: NodeEvidence,
+  slot: ReplicationSlot,
+  severity: Severity,
+  disk: Filesystem | undefined,
+): Found {
+  const left = secondsLeft(slot, disk);
+  const growth = slotGrowth(slot);
+  return {
+    code: 'slot-keeps-wal',
+    severity,
+    node: node.name,
+    title: `replication slot ${slot.name} keeps ${size(slot.retainedBytes ?? 0)} of WAL on ${node.name}${left === undefined ? '' : `: the disk is full in about ${duration(left)}`}`,
+    evidence: [
+      `nothing reads from this slot${growth === undefined ? '' : `, and its WAL grows by ${size(growth)} a second`}`,
+      ...(disk === undefined ? [] : [`${size(disk.freeBytes)} is free on ${disk.mount}`]),
+      'PostgreSQL stops when this disk is full',
+    ],
+    remedy: slotRemedy(evidence, node, slot),
+  };
+}
+
+/** What ends the keeping of WAL, and what is lost with the slot. */
+export function slotRemedy(evidence: Evidence, node: NodeEvidence, slot: ReplicationSlot): Remedy {
+  const standby = slot.nodeId === undefined ? undefined : evidence.nodes.find(each => numberOf(each) === slot.nodeId);
+  if (standby !== undefined) {
+    const back = inMaintenance(standby) ? act('maintenance-off', standby.name) : bringBack(standby);
+    const drop = inCase(act('drop', standby.name, {options: ['lost']}));
+    return advice`The slot is for ${standby.name}. Bring it back: ${back}. If it is gone for good: ${drop}, which removes the slot too`;
+  }
+  // A node that this reading of the monitor does not have may have joined since.
+  if (slot.nodeId !== undefined && evidence.monitor?.current !== true)
+    return `The slot is for node ${slot.nodeId} of pg_auto_failover, and the monitor does not say which one that is. Do not drop the slot: the node needs it to catch up`;
+  // A logical slot can be dropped only from its own database.
+  const statement = `select pg_drop_replication_slot('${slot.name.replaceAll("'", "''")}')`;
+  const drop = onHost(node.host?.name, psqlCommand(node, statement, slot.database));
+  if (slot.nodeId !== undefined)
+    return advice`Node ${slot.nodeId}, which needed the slot, has left the cluster. Drop the slot, ${drop}`;
+  return advice`Start the reader of ${slot.name}, ${readerOf(slot)}. If nothing needs it any more: ${inCase(drop)}. ${lossOf(slot)}`;
+}
+
+/** The number of a node at the monitor, which its container knows too. */
+function numberOf({row, host}: NodeEvidence): number | undefined {
+  return row?.id ?? latest(host?.identity)?.value.nodeId;
+}
+
+/** Who reads from a slot that is no node's, as far as the slot tells. */
+export function readerOf({type, plugin, database}: ReplicationSlot): string {
+  if (type !== 'logical') return 'such as barman, pg_receivewal or a standby that somebody created by hand';
+  return `such as Debezium or a subscription (plugin ${nameOf(plugin)}, database ${nameOf(database)})`;
+}
+
+function nameOf(name: string | undefined): string {
+  return name === undefined ? '?' : quotedName(name);
+}
+
+function lossOf({type}: ReplicationSlot): string {
+  return type === 'logical'
+    ? 'Without the slot its reader misses changes, and needs a new snapshot of the tables'
+    : 'Without the slot its reader misses WAL: backups need a new base backup before they can restore again';
+}

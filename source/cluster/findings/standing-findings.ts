@@ -1,0 +1,166 @@
+import {duration} from '../../text/duration.ts';
+import {size} from '../../text/size.ts';
+import type {Evidence} from '../analysis/evidence.ts';
+import type {Found} from '../assessment.ts';
+import {latest} from '../sample.ts';
+import type {DiskReading, HostSnapshot} from '../snapshot.ts';
+
+/** From here on the events of the monitor are worth deleting. */
+const large = {rows: 1_000_000, bytes: 1024 ** 3};
+/** Days before its end at which a certificate is named, and at which it becomes urgent. */
+const expiry = {soon: 30, urgent: 7};
+const day = 86_400;
+
+/**
+ * What does no harm today and makes the next incident worse. Only a certificate that others check makes the verdict worse. In an incident
+ * (`isCalm` is false) only what a person could do wrong then is said.
+ */
+export function standingFindings(evidence: Evidence, isCalm: boolean): readonly Found[] {
+  const {hosts} = evidence.snapshot;
+  const all = hosts.flatMap(host => containersOf(evidence, host));
+  return [
+    ...all.flatMap(each => certificate(evidence, each)),
+    ...all.flatMap(lostState),
+    ...(isCalm ? [...all.flatMap(keptPidfile), ...sharedMachine(evidence), ...eventTable(evidence)] : []),
+  ];
+}
+
+/** A container of the cluster, with what the last look into it has shown. */
+type Watched = {
+  /** `pg_node1`, or `the monitor`. */
+  name: string;
+  node: string | null;
+  host: HostSnapshot;
+  reading: DiskReading;
+  /** From the look at its setup, which follows every change of the file, wherever the configuration names it. */
+  certificate: DiskReading['certificate'];
+  isDown: boolean;
+  /** Writes stop while its container is created again. */
+  isPrimary: boolean;
+};
+
+function containersOf(evidence: Evidence, host: HostSnapshot): readonly Watched[] {
+  const node = evidence.nodeOn(host);
+  const containers = latest(host.containers)?.value ?? [];
+  const isDown = (name: string | undefined) => containers.some(each => each.name === name && each.state !== 'running');
+  const [ofNode, ofMonitor] = [latest(host.nodeDisk)?.value, latest(host.monitorDisk)?.value];
+  return [
+    ...(node === undefined || ofNode === undefined
+      ? []
+      : [
+          {
+            name: node.name,
+            node: node.name,
+            host,
+            reading: ofNode,
+            certificate: latest(host.nodeSetup)?.value.certificate ?? ofNode.certificate,
+            isDown: isDown(host.node?.container),
+            isPrimary: node.postgres?.inRecovery === false,
+          },
+        ]),
+    ...(ofMonitor === undefined
+      ? []
+      : [
+          {
+            name: 'the monitor',
+            node: null,
+            host,
+            reading: ofMonitor,
+            certificate: latest(host.monitorSetup)?.value.certificate ?? ofMonitor.certificate,
+            isDown: isDown(host.monitor?.container),
+            isPrimary: false,
+          },
+        ]),
+  ];
+}
+
+/** R19: with this machine the cluster loses a node, and whoever could replace the primary. */
+function sharedMachine({snapshot, monitor, nodeOn}: Evidence): readonly Found[] {
+  if (monitor?.current !== true) return [];
+  return snapshot.hosts.flatMap(host => {
+    const node = nodeOn(host);
+    if (host.monitor === undefined || node?.row === undefined) return [];
+    return [
+      {
+        code: 'R19',
+        severity: 'info',
+        node: null,
+        title: `the monitor and ${node.name} share the machine ${host.name}`,
+        evidence: [`if ${host.name} is lost, there is no failover until it is back, and one node fewer`],
+        remedy: `Keep the other nodes running while ${host.name} is off. :explain R19 says how to separate them`,
+      },
+    ];
+  });
+}
+
+/** R16: a new container, as after a change of its image, would not know its cluster. */
+function lostState({name, node, host, reading}: Watched): readonly Found[] {
+  if (reading.keepsState !== false) return [];
+  return [
+    {
+      code: 'R16',
+      severity: 'info',
+      node,
+      title: `pg_autoctl of ${name} keeps its configuration in the container, not on a volume`,
+      evidence: [`a new container on ${host.name} would not find the cluster`],
+      remedy:
+        'Do not create the container again, and do not change its image. First copy its home folder to a volume, and mount it there',
+    },
+  ];
+}
+
+/** R36, before it happens. */
+function keptPidfile({name, node, host, reading, isDown, isPrimary}: Watched): readonly Found[] {
+  if (reading.keepsPidfile !== true || isDown) return [];
+  const order = reading.keepsState === false ? ', but only after its home folder is on a volume' : '';
+  return [
+    {
+      code: 'R36',
+      severity: 'info',
+      node,
+      title: `after a power cut of ${host.name}, pg_autoctl of ${name} may not start`,
+      evidence: ['/tmp of its container is on a disk, and keeps the pidfile'],
+      remedy: `Add \`tmpfs: /tmp\` to its service in the Compose file. This takes effect when the container is created again${order}${isPrimary ? `. Do not do that while ${name} is the primary: writes would stop` : ''}`,
+    },
+  ];
+}
+
+/** R53. */
+function eventTable({monitor}: Evidence): readonly Found[] {
+  const table = monitor?.reading.eventTable;
+  if (monitor?.current !== true || table === undefined) return [];
+  if (table.rows < large.rows && table.bytes < large.bytes) return [];
+  return [
+    {
+      code: 'R53',
+      severity: 'info',
+      node: null,
+      title: `the monitor keeps about ${Math.round(table.rows / 1000)} thousand events, in ${size(table.bytes)}`,
+      evidence: ['pg_auto_failover deletes none of them'],
+      remedy: ':explain R53 shows how to delete old ones',
+    },
+  ];
+}
+
+/** One that pg_autoctl signed itself is checked by nobody. */
+function certificate({now}: Evidence, {name, node, certificate: shown}: Watched): readonly Found[] {
+  if (shown === undefined) return [];
+  const {expiresAt, isSelfSigned} = shown;
+  const left = (expiresAt - now) / 1000;
+  if (left > expiry.soon * day) return [];
+  return [
+    {
+      code: 'certificate-expires',
+      severity: !isSelfSigned && left < expiry.urgent * day ? 'warning' : 'info',
+      node,
+      title: `the TLS certificate of ${name} ${left < 0 ? 'has expired' : `expires in ${duration(left)}`}`,
+      evidence: [
+        `it is valid until ${new Date(expiresAt).toISOString().slice(0, 10)}`,
+        isSelfSigned
+          ? 'no authority has signed it: clients that do not check it are not affected'
+          : 'clients and nodes that check it cannot connect after that',
+      ],
+      remedy: `Replace it on one node after the other. :explain certificate-expires says how`,
+    },
+  ];
+}

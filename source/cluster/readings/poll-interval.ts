@@ -1,0 +1,32 @@
+import {current, latest, type Sample} from '../sample.ts';
+import type {PostgresReading} from '../snapshot.ts';
+
+/** The sample with the time that usually passes between two answers now: a busy server is late only if it is later than it usually is. */
+export function withRhythm(
+  before: Sample<PostgresReading> | undefined,
+  after: Sample<PostgresReading>,
+): Sample<PostgresReading> {
+  const now = current(after);
+  if (now === undefined) return after;
+  const usual = latest(before)?.value.answersEverySeconds;
+  // An outage says nothing about the rhythm.
+  const gap = current(before) === undefined || before === undefined ? undefined : (after.at - before.at) / 1000;
+  if (gap === undefined || gap < 0) return usual === undefined ? after : withUsual(after, now, usual);
+  return withUsual(after, now, Math.max(gap, (usual ?? gap) * 0.8));
+}
+
+function withUsual(sample: Sample<PostgresReading>, value: PostgresReading, seconds: number): Sample<PostgresReading> {
+  return 'value' in sample ? {...sample, value: {...value, answersEverySeconds: seconds}} : sample;
+}
+
+/** Answers come about once a second: this long without one is more than a delay. And what counts until the rhythm is known. Seconds. */
+const soonestSeconds = 2.5;
+const unknownRhythmSeconds = 3.5;
+const latestSeconds = 10;
+
+/** From this age on the last answer says nothing about the present. */
+export function lateAfterSeconds(sample: Sample<PostgresReading> | undefined): number {
+  const usual = latest(sample)?.value.answersEverySeconds;
+  if (usual === undefined) return unknownRhythmSeconds;
+  return Math.min(latestSeconds, Math.max(soonestSeconds, usual * 1.5 + 0.9));
+}

@@ -1,0 +1,55 @@
+import {current, failed, latest, problemOf, type Sample} from '../sample.ts';
+import type {HostSnapshot, Snapshot} from '../snapshot.ts';
+
+/** What does not answer between pgaf and the rows of PostgreSQL: SSH, PostgreSQL itself, or one of them or Docker. */
+export type SilentPart = 'ssh' | 'postgres' | 'unknown';
+
+/** psql is asked again a second after its last answer: what answers later than this has outlived it. Milliseconds. */
+const outlivesMs = 2000;
+/** Where no answer comes and none is given up, as on a busy machine. Milliseconds. */
+const givenUpMs = 5000;
+/** A round trip is made every 5 s. Milliseconds. */
+const roundTripMs = 7500;
+
+/** What does not answer while psql is silent. undefined: psql answers, or another cause is known. */
+export function silentPart(host: HostSnapshot, now: number): SilentPart | undefined {
+  if (!isSilent(host.postgres, now) || isFromBefore(host)) return undefined;
+  // Where Docker has not answered in time either, SSH may be why. A daemon that hangs is another problem.
+  const isLate = problemOf(host.containers)?.kind === 'timeout';
+  if (current(host.link) === undefined || (current(host.containers) === undefined && !isLate)) return undefined;
+  const lastAnswer = latest(host.postgres)?.at ?? Number.NEGATIVE_INFINITY;
+  if (!isLate && (host.containers?.at ?? 0) > lastAnswer + outlivesMs) return 'postgres';
+  return now - (host.link?.at ?? now) > roundTripMs ? 'ssh' : 'unknown';
+}
+
+function isSilent(postgres: Sample<unknown> | undefined, now: number): boolean {
+  if (postgres === undefined) return false;
+  return 'error' in postgres ? postgres.error.kind === 'timeout' : now - postgres.at > givenUpMs;
+}
+
+/** psql was last heard of over an earlier connection, and is being asked again. */
+function isFromBefore({postgres, link}: HostSnapshot): boolean {
+  return (postgres?.at ?? 0) < (current(link)?.connectedAt ?? 0);
+}
+
+/** The snapshot with the hosts as lost whose SSH has answered nothing for some time: its own deadline comes later. */
+export function withSilentHosts(snapshot: Snapshot, now: number): Snapshot {
+  if (!snapshot.hosts.some(host => silentPart(host, now) === 'ssh')) return snapshot;
+  return {...snapshot, hosts: snapshot.hosts.map(host => (silentPart(host, now) === 'ssh' ? asLost(host) : host))};
+}
+
+function asLost(host: HostSnapshot): HostSnapshot {
+  const at = host.link?.at ?? 0;
+  const lost = {kind: 'not-connected', message: `no connection to ${host.name}`} as const;
+  const silent = {
+    kind: 'timeout',
+    message: `SSH on ${host.name} does not answer`,
+    brief: 'SSH does not answer',
+  } as const;
+  return {
+    ...host,
+    link: failed(host.link, silent, at, host.link?.source ?? 'ssh'),
+    containers: failed(host.containers, lost, at, host.containers?.source ?? 'docker'),
+    postgres: failed(host.postgres, lost, at, host.postgres?.source ?? 'psql'),
+  };
+}

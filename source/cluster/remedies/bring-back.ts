@@ -1,0 +1,46 @@
+import {silentAfterSeconds} from '../analysis/countdown.ts';
+import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import type {GroupNode} from '../analysis/group.ts';
+import {cutOffFrom} from '../analysis/network-partition.ts';
+import {problemOf} from '../sample.ts';
+import {act, joined, type Remedy} from './remedy.ts';
+import {startRemedy} from './start-remedy.ts';
+
+/** The command or the repair that brings a node back, by what is known of its machine and its container. */
+export function bringBack(node: NodeEvidence): Remedy {
+  const {host, container, name} = node;
+  if (host === undefined) return `start ${name}`;
+  if (problemOf(host.link) !== undefined || node.gone !== null) return `bring the machine ${host.name} back`;
+  // Docker has not answered yet: that no container is known does not mean that there is none.
+  if (host.containers === undefined) return `start ${name}`;
+  if (problemOf(host.containers) !== undefined) return `repair Docker on ${host.name}`;
+  if (container === undefined) return `create the container of ${name} again`;
+  return isStandbyWithoutKeeper(node) ? [act('container-restart', name)] : startRemedy(container, host, name);
+}
+
+/** PostgreSQL answers, and pg_autoctl does not report (R11). Of a primary, a restart would stop the writes. */
+function isStandbyWithoutKeeper({container, postgres, rowCurrent, reportAge}: NodeEvidence): boolean {
+  const isSilent = rowCurrent && reportAge !== null && reportAge > silentAfterSeconds;
+  return isSilent && container?.state === 'running' && postgres?.inRecovery === true;
+}
+
+/** The same for several nodes, as one list. */
+export function bringAllBack(evidence: Evidence, nodes: readonly GroupNode[]): Remedy {
+  if (nodes.length === 0) return 'see which standby is missing: `pgaf triage`';
+  return joined(waysBack(evidence, nodes), '; ');
+}
+
+/** The same where one of them is enough. */
+export function bringOneBack(evidence: Evidence, nodes: readonly GroupNode[]): Remedy {
+  return joined(waysBack(evidence, nodes), '; or ');
+}
+
+/** Nothing is wrong with a node that only the network keeps away. */
+function waysBack(evidence: Evidence, nodes: readonly GroupNode[]): readonly Remedy[] {
+  return nodes.map(node => {
+    const other = cutOffFrom(node, evidence);
+    return node.host === undefined || other === undefined
+      ? bringBack(node)
+      : `repair the network between ${node.host.name} and ${other.name}`;
+  });
+}

@@ -1,0 +1,66 @@
+import type {NodeEvidence} from '../analysis/evidence.ts';
+import {latest} from '../sample.ts';
+import type {Container, Snapshot} from '../snapshot.ts';
+import {type Move, onHost} from './remedy.ts';
+
+/** `docker exec` into the container of a node, to be typed on its host. psql and pg_autoctl work there only as the owner of PGDATA. */
+export function execCommand(
+  {container, containerName, name}: Pick<NodeEvidence, 'container' | 'containerName' | 'name'>,
+  options: readonly string[] = [],
+): string {
+  const {user, pgdata} = container?.owner ?? {};
+  const owner = [
+    ...(user === undefined ? [] : ['-u', word(user)]),
+    ...(pgdata === undefined ? [] : ['-e', word(`PGDATA=${pgdata}`)]),
+  ];
+  return ['docker exec', ...options, ...owner, containerWord({containerName, name})].join(' ');
+}
+
+/** The container of a node in a command line. Where nobody knows it, it is called like the node, and the monitor takes any text for that. */
+export function containerWord({containerName, name}: Pick<NodeEvidence, 'containerName' | 'name'>): string {
+  return word(containerName ?? name);
+}
+
+/** A statement for PostgreSQL of a node, to be typed on its host. The user need not have a database of its name. */
+export function psqlCommand(node: NodeEvidence, statements: string | readonly string[], database = 'postgres'): string {
+  const options = [
+    ...portOptions(node),
+    '-d',
+    word(database),
+    ...[statements].flat().map(each => `-c ${quoted(each)}`),
+  ];
+  return `${execCommand(node)} psql ${options.join(' ')}`;
+}
+
+/** The same for the monitor, with its host. */
+export function monitorPsqlCommand({hosts}: Snapshot, statement: string, use: Move['use']): Move {
+  const host = hosts.find(({monitor}) => monitor !== undefined);
+  const {container: name = 'pg_monitor', port = 5432} = host?.monitor ?? {};
+  const container = latest(host?.containers)?.value.find(each => each.name === name);
+  const psql = `psql -p ${portInside(port, container)} -d postgres -c ${quoted(statement)}`;
+  return {...onHost(host?.name, `${execCommand({name, containerName: name, container})} ${psql}`), use};
+}
+
+/** Double quotes read better, but a shell expands some characters between them, and names can have any. */
+function quoted(statement: string): string {
+  return /["$`\\!]/.test(statement) ? word(statement) : `"${statement}"`;
+}
+
+/** What psql needs in the container of a node to find its port. */
+export function portOptions({host, container}: NodeEvidence): readonly string[] {
+  const port = portInside(host?.node?.port ?? 5432, container);
+  return port === 5432 ? [] : ['-p', String(port)];
+}
+
+/** The configuration may have the port that the container publishes. */
+function portInside(port: number, container: Container | undefined): number {
+  const ports = container?.ports ?? [];
+  return ports.some(({inside}) => inside === port)
+    ? port
+    : (ports.find(({outside}) => outside === port)?.inside ?? port);
+}
+
+/** One word of a shell's command line. */
+export function word(text: string): string {
+  return /^[\w=./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}

@@ -1,0 +1,125 @@
+import {sentence} from '../../text/sentence.ts';
+
+/** What to do about a finding: sentences, and the actions and commands that they name. `remedyText` writes it out. */
+export type Remedy = string | readonly Part[];
+type Part = string | Move;
+
+/** Something that a remedy tells a person to type: an action of pgaf, or a command line for a host. */
+export type Move = (ActionMove | CommandMove) & {use: Use};
+
+/**
+ * `now`: right as it stands, so `!` starts it. `case`: right in one case only, or after some work: a person has to see first whether it is so.
+ * `look`: it only shows something.
+ */
+type Use = 'now' | 'case' | 'look';
+
+export type ActionMove = {
+  kind: 'action';
+  action: keyof typeof actionForms;
+  /** A node, or the monitor's container where the action allows it. */
+  node?: string;
+  value?: number;
+  options?: readonly string[];
+  /** With its checks overridden. */
+  isForced?: true;
+};
+
+export type CommandMove = {
+  kind: 'command';
+  /** undefined: nobody knows on which host the container is. */
+  host: string | undefined;
+  line: string;
+};
+
+/** The actions that remedies name, by the identifiers of their kinds, and how they are typed. */
+export const actionForms = {
+  'cold-start': 'cold start',
+  'container-restart': 'container restart NAME',
+  'container-start': 'container start NAME',
+  'maintenance-off': 'maintenance off NAME',
+  'maintenance-on': 'maintenance on NAME',
+  'set-priority': 'set NAME priority N',
+  'set-sync-standbys': 'set sync-standbys N',
+  drop: 'drop NAME',
+  reclone: 'reclone NAME',
+  rejoin: 'rejoin NAME',
+  reload: 'reload NAME',
+  restart: 'restart NAME',
+  'rolling-restart': 'rolling-restart',
+  switchover: 'switchover',
+} as const;
+
+/** An action of pgaf. */
+export function act(
+  action: ActionMove['action'],
+  node?: string,
+  more: Pick<ActionMove, 'value' | 'options' | 'isForced'> = {},
+): Move {
+  return {kind: 'action', action, ...(node === undefined ? {} : {node}), ...more, use: 'now'};
+}
+
+/** A command line for a host. */
+export function onHost(host: string | undefined, line: string): Move {
+  return {kind: 'command', host, line, use: 'now'};
+}
+
+/** A command line for a host that only shows something. */
+export function look(host: string | undefined, line: string): Move {
+  return {...onHost(host, line), use: 'look'};
+}
+
+/** What is right in one case only. */
+export function inCase(remedy: Move | Remedy): Remedy {
+  return partsOf(remedy).map(part => (typeof part === 'string' || part.use === 'look' ? part : {...part, use: 'case'}));
+}
+
+/** A remedy as a template: advice`Copy the data again: ${act('reclone', name)}`. */
+export function advice(texts: TemplateStringsArray, ...values: readonly (number | Move | Remedy)[]): Remedy {
+  return texts.flatMap((text, index) => {
+    const value = values[index] ?? '';
+    return [text, ...partsOf(typeof value === 'number' ? `${value}` : value)];
+  });
+}
+
+/** Several of them with something between them, each once. */
+export function joined(remedies: readonly Remedy[], between: string): Remedy {
+  const different = new Map(remedies.map(remedy => [remedyText(remedy), remedy]));
+  return [...different.values()].flatMap((remedy, index) => [...(index === 0 ? [] : [between]), ...partsOf(remedy)]);
+}
+
+/** As a person reads it. */
+export function remedyText(remedy: Remedy): string {
+  return partsOf(remedy).reduce<string>((text, part) => {
+    if (typeof part === 'string') return text + part;
+    const words = moveText(part);
+    return text + (text === '' || text.endsWith('. ') ? sentence(words) : words);
+  }, '');
+}
+
+/** `:container start pg_node2`, or `on vm2: docker unpause pg_node2`. */
+export function moveText(move: Move): string {
+  if (move.kind === 'command') return `on ${move.host ?? 'its host'}: ${move.line}`;
+  const {action, node = '', value = '', options = [], isForced = false} = move;
+  const words = actionForms[action].replaceAll(/\b(?:NAME|N)\b/g, word => (word === 'N' ? `${value}` : node));
+  return `:${isForced ? 'force ' : ''}${[words, ...options.map(option => `--${option}`)].join(' ')}`;
+}
+
+/** What it tells to type, in its order. */
+export function movesOf(remedy: Remedy): readonly Move[] {
+  return partsOf(remedy).filter(part => typeof part !== 'string');
+}
+
+/** The same remedy with other moves. */
+export function withMoves(remedy: Remedy, other: (move: Move) => Move): Remedy {
+  return partsOf(remedy).map(part => (typeof part === 'string' ? part : other(part)));
+}
+
+/** With a capital letter. */
+export function asSentence(remedy: Remedy): Remedy {
+  const [first = '', ...rest] = partsOf(remedy);
+  return [typeof first === 'string' ? sentence(first) : first, ...rest];
+}
+
+function partsOf(remedy: Move | Remedy): readonly Part[] {
+  return typeof remedy === 'string' || 'kind' in remedy ? [remedy] : remedy;
+}

@@ -1,0 +1,15 @@
+import type {Container, HostSnapshot} from '../snapshot.ts';
+import {act, advice, look, onHost, type Remedy} from './remedy.ts';
+import {stalePidfileRemedy} from './stale-pidfile.ts';
+
+/** What starts a container that does not run, by the reason why it does not. `name` is what the actions of pgaf call it. */
+export function startRemedy(container: Container, host: HostSnapshot, name: string): Remedy {
+  if (container.stalePidfile !== undefined) return stalePidfileRemedy(container, host.name);
+  if (container.state === 'restarting') {
+    return advice`Read why it gives up, ${look(host.name, `docker logs --tail 100 ${container.name}`)}`;
+  }
+  if (container.state === 'paused') return [onHost(host.name, `docker unpause ${container.name}`)];
+  if (container.state === 'running')
+    return advice`Read why it does not answer, ${look(host.name, `docker logs --tail 100 ${container.name}`)}`;
+  return [act('container-start', name)];
+}

@@ -1,0 +1,55 @@
+import {containerAt} from '../analysis/evidence.ts';
+import type {NodeAssessment} from '../assessment.ts';
+import type {HostSnapshot} from '../snapshot.ts';
+import {type Remedy, withMoves} from './remedy.ts';
+
+type Named = Pick<NodeAssessment, 'name' | 'container' | 'host'>;
+
+/**
+ * How to name each node in a command such that it means no other. A node's name may also be that of another node's container or host. pgaf refuses
+ * such a word, so the command gets the container and host of the node that is meant. The monitor goes by the name of its container.
+ */
+function uniqueNames(
+  nodes: readonly Named[],
+  hosts: readonly Pick<HostSnapshot, 'name' | 'monitor'>[],
+): ReadonlyMap<string, string> {
+  const monitors = hosts.flatMap(({name: host, monitor}) =>
+    monitor === undefined ? [] : [{name: monitor.container, container: monitor.container, host}],
+  );
+  const all = [...nodes, ...monitors];
+  /** How many nodes a word can mean. */
+  const meanings = new Map<string | null, number>();
+  for (const {name, container, host} of all)
+    for (const word of new Set([name, container, host])) meanings.set(word, (meanings.get(word) ?? 0) + 1);
+  // Of two with one name, the first is meant.
+  return new Map(
+    all
+      .toReversed()
+      .flatMap(({name, container, host}) =>
+        container === null || host === null || meanings.get(name) === 1 ? [] : [[name, containerAt(container, host)]],
+      ),
+  );
+}
+
+/** Makes the commands in a text such that they can be typed as they stand. */
+export function typableNames(...cluster: Parameters<typeof uniqueNames>): (text: string) => string {
+  const replacements = [...uniqueNames(...cluster)].map(([name, unique]) => {
+    const typed = new RegExp(`((?:^|[^\\w:]):[a-z][a-z -]* )${name.replaceAll(/[^\w]/g, '\\$&')}(?![\\w@-])`, 'g');
+    return {typed, unique};
+  });
+  return text =>
+    replacements.reduce(
+      (written, {typed, unique}) => written.replaceAll(typed, (_, command: string) => command + unique),
+      text,
+    );
+}
+
+/** The same for the actions in a remedy. */
+export function typableRemedy(...cluster: Parameters<typeof uniqueNames>): (remedy: Remedy) => Remedy {
+  const names = uniqueNames(...cluster);
+  return remedy =>
+    withMoves(remedy, move => {
+      const unique = move.kind === 'action' ? names.get(move.node ?? '') : undefined;
+      return unique === undefined ? move : {...move, node: unique};
+    });
+}

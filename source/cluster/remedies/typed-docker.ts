@@ -1,0 +1,21 @@
+import type {HostSnapshot} from '../snapshot.ts';
+import {type Remedy, withMoves} from './remedy.ts';
+
+/** Makes the command lines in a remedy such that they work where people type `sudo docker` or `podman` for `docker`. */
+export function withTypedDocker(hosts: readonly Pick<HostSnapshot, 'name' | 'docker'>[]): (remedy: Remedy) => Remedy {
+  const wordsOn = new Map(hosts.flatMap(({name, docker}) => (docker === undefined ? [] : [[name, docker] as const])));
+  return remedy =>
+    withMoves(remedy, move => {
+      const words = move.kind === 'command' ? wordsOn.get(move.host ?? '') : undefined;
+      return move.kind !== 'command' || words === undefined ? move : {...move, line: typedLine(move.line, words)};
+    });
+}
+
+/** Compose is a program of its own in some versions. It needs the same rights. */
+function typedLine(line: string, docker: readonly string[]): string {
+  const program = docker.findIndex(word => /(^|\/)(docker|podman)$/.test(word));
+  const before = docker.slice(0, Math.max(program, 0));
+  return line.replaceAll(/(?<=^|&& |\| |; )docker(-compose)?(?= )/g, (_, compose: string | undefined) =>
+    (compose === undefined ? docker : [...before, 'docker-compose']).join(' '),
+  );
+}

@@ -1,0 +1,58 @@
+import {type SecretRule, secretName, secretRules} from './rules.ts';
+
+/** What stands in the place of a secret. */
+export const mask = '***';
+
+/** Hears of every secret that is masked, and by which rule. */
+type MaskListener = (secret: string, rule: string) => void;
+
+/** Most lines of a log have no word that any rule needs. */
+const anyHint = new RegExp([...new Set(secretRules.map(({hint}) => hint.source))].join('|'), 'i');
+
+/**
+ * A text without the passwords, keys and tokens in it. This is the one redactor of pgaf: for the screen, logs, the audit log, recordings and reports.
+ * In doubt it masks too much. For what is kept or shown, never for what is run.
+ */
+export function maskPasswords(text: string): string {
+  return maskAndTell(text, () => undefined);
+}
+
+/** The same, for one who has to know what was masked. */
+export function maskAndTell(text: string, found: MaskListener): string {
+  if (!anyHint.test(text)) return text;
+  return secretRules.reduce((masked, rule) => (rule.hint.test(masked) ? maskBy(masked, rule, found) : masked), text);
+}
+
+/** The same for a line of a log. */
+export const maskLine = maskPasswords;
+
+function maskBy(text: string, {name, before, end}: SecretRule, found: MaskListener): string {
+  let masked = '';
+  let done = 0;
+  for (const {0: heading, index} of text.matchAll(before)) {
+    const start = index + heading.length;
+    // A name inside of a password is none.
+    if (index < done) continue;
+    const stop = end(text, start);
+    if (stop === start) continue;
+    const secret = text.slice(start, stop);
+    if (secret !== mask) found(secret, name);
+    masked += text.slice(done, start) + mask;
+    done = stop;
+  }
+  return masked + text.slice(done);
+}
+
+const assignment = new RegExp(`^(-{0,2}${secretName}=)[\\s\\S]+$`, 'i');
+const option = new RegExp(`^--${secretName}$`, 'i');
+const setting = new RegExp(`^[a-z]\\w*\\.${secretName}$`, 'i');
+
+/** The same for the words of a command, where a password may have blanks without quotes, or be a word of its own. */
+export function maskArgv(argv: readonly string[]): readonly string[] {
+  return argv.map((word, index) => {
+    const previous = argv[index - 1] ?? '';
+    if (setting.test(previous) || (option.test(previous) && !word.startsWith('-'))) return mask;
+    // After -c comes a text of several words.
+    return assignment.test(word) && previous !== '-c' ? word.replace(assignment, `$1${mask}`) : maskPasswords(word);
+  });
+}

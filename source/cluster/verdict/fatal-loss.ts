@@ -1,0 +1,59 @@
+import {duration} from '../../text/duration.ts';
+import {fewNames} from '../../text/few-names.ts';
+import {inMaintenance} from '../analysis/election.ts';
+import {containerWords} from '../analysis/evidence.ts';
+import type {GroupNode} from '../analysis/group.ts';
+import type {Situation} from '../analysis/situation.ts';
+import {afterPrimaryLoss, afterQuorumLoss, isConnected, isSoundStandby, reports} from '../analysis/tolerance.ts';
+
+/** Which loss would now stop writes, and how; undefined when the cluster survives the loss of any one node. */
+export function lossWords({group, redundancy, tolerates}: Situation): string | undefined {
+  const {primary} = group;
+  if (primary === undefined || tolerates === null || tolerates > 0) return undefined;
+  const primaryHurts = afterPrimaryLoss(redundancy) === undefined;
+  const standbyHurts = redundancy.quorum > 0 && afterQuorumLoss(redundancy) === undefined;
+  if (group.nodes.length === 1) return `losing ${primary.name} stops writes`;
+  if (primaryHurts && standbyHurts) return 'losing another node stops writes';
+  if (primaryHurts) return `losing ${primary.name} stops writes`;
+  const [standby, ...others] = group.nodes.filter(node => node !== primary && node.row?.replicationQuorum === true);
+  return standbyHurts ? `losing ${others.length === 0 ? standby?.name : 'a standby'} stops writes` : undefined;
+}
+
+/** That one more lost standby would stop writes (R03), where that is so; the names are those that still acknowledge. */
+export function nextStandbyLoss({group, redundancy}: Situation): readonly string[] {
+  if (redundancy.quorum === 0 || afterQuorumLoss(redundancy) !== undefined) return [];
+  const left = group.nodes.filter(
+    node =>
+      node !== group.primary &&
+      node.row?.replicationQuorum === true &&
+      isSoundStandby(node) &&
+      isConnected(group, node),
+  );
+  return [`if ${fewNames(left.map(node => node.name))} is lost too, commits wait`];
+}
+
+/** Why redundancy is reduced, in a few words: which standby is away, or which host cannot be seen. */
+export function causeWords(situation: Situation, unreachable: readonly string[]): string | undefined {
+  const {group} = situation;
+  if (situation.starting) return 'the monitor has just started and has not heard from every node yet';
+  const away = group.nodes.filter(
+    node => node !== group.primary && !(isSoundStandby(node) && isConnected(group, node)),
+  );
+  const [first] = away;
+  if (first !== undefined && away.length === 1) return `${first.name} ${absence(first)}`;
+  if (first !== undefined) return `${fewNames(away.map(node => node.name))} are away`;
+  return unreachable.length === 0 ? undefined : `cannot reach ${fewNames(unreachable)}`;
+}
+
+function absence(node: GroupNode): string {
+  if (inMaintenance(node)) return 'in maintenance';
+  const {container} = node;
+  if (node.containerCurrent && container !== undefined && container.state !== 'running')
+    return containerWords(container);
+  if (!reports(node)) {
+    return node.reportAge === null ? 'silent' : `silent for ${duration(node.reportAge)}`;
+  }
+  if (node.row?.health === 'bad') return 'unhealthy';
+  if (isSoundStandby(node)) return 'is not connected to the primary';
+  return node.row?.assignedState === node.row?.reportedState ? `is ${node.row?.reportedState ?? '?'}` : 'joins';
+}

@@ -1,0 +1,88 @@
+import {duration} from '../../text/duration.ts';
+import {fewNames} from '../../text/few-names.ts';
+import type {Assessment, Finding, NodeAssessment} from '../assessment.ts';
+import {current, latest} from '../sample.ts';
+import type {Container, HostSnapshot, Snapshot} from '../snapshot.ts';
+
+const remedy =
+  'Press B, or run `pgaf bootstrap`: it checks the hosts, shows its plan and asks. If the cluster exists, correct the names of its containers in the configuration';
+
+/** Bare hosts are no outage: where Docker answers everywhere and has nothing of a cluster, the assessment says that it can be created. */
+export function orNothingCreated(snapshot: Snapshot, assessment: Assessment, now: number): Assessment {
+  if (!isNothingCreated(snapshot)) return assessment;
+  if (typeof snapshot.newestBackup === 'number')
+    return allLost(snapshot, assessment, (now - snapshot.newestBackup) / 1000);
+  const {verdict, nodes} = assessment;
+  const finding: Finding = {
+    code: 'container-missing',
+    severity: 'info',
+    node: null,
+    title: `Docker on ${fewNames(snapshot.hosts.map(host => host.name))} has no container of pg_auto_failover`,
+    evidence: [],
+    remedy,
+  };
+  return {
+    verdict: {
+      ...verdict,
+      ...{level: 'down', writable: false, toleratesFailures: 0, isCreated: false},
+      summary: 'nothing is created yet: press B, or run `pgaf bootstrap`',
+    },
+    nodes: nodes.map((node): NodeAssessment => ({...node, error: node.error && {...node.error, remedy}})),
+    findings: [finding],
+  };
+}
+
+/** A backup on this machine proves that the cluster has existed. */
+function allLost({hosts, cluster}: Snapshot, {verdict, nodes}: Assessment, ageSeconds: number): Assessment {
+  const restore = 'pgaf bootstrap --restore latest';
+  const advice = `Restore the backup: \`${restore}\`. It refuses if a volume still has data: \`pgaf bootstrap\` then starts the cluster with that data, which is newer`;
+  const finding: Finding = {
+    ...{code: 'container-missing', severity: 'critical', node: null},
+    title: `${cluster.name} has existed, and Docker on ${fewNames(hosts.map(host => host.name))} has no container of it`,
+    evidence: [`this machine has a backup of it that is ${duration(ageSeconds)} old`],
+    remedy: advice,
+  };
+  return {
+    verdict: {
+      ...verdict,
+      ...{level: 'down', writable: false, toleratesFailures: 0},
+      summary: `the cluster is gone. Its backup is ${duration(ageSeconds)} old: \`${restore}\``,
+    },
+    nodes: nodes.map((node): NodeAssessment => ({...node, error: node.error && {...node.error, remedy: advice}})),
+    findings: [finding],
+  };
+}
+
+/** While a bootstrap creates the cluster, what is still missing is no outage. */
+export function asBeingCreated({verdict, nodes}: Assessment): Assessment {
+  const summary = 'the cluster is being created';
+  return {
+    verdict: {...verdict, level: 'changing', isCreated: false, summary},
+    nodes: nodes.map(node => ({...node, error: null})),
+    findings: [],
+  };
+}
+
+/** A host that does not answer may have the cluster, and a monitor that has answered before belongs to one. */
+export function isNothingCreated({hosts, monitor}: Snapshot): boolean {
+  return (
+    hosts.some(host => host.monitor !== undefined) &&
+    hosts.some(host => host.node !== undefined) &&
+    latest(monitor) === undefined &&
+    hosts.every(host => {
+      const containers = current(host.link) === undefined ? undefined : current(host.containers);
+      return containers !== undefined && !containers.some(container => mayBeOfCluster(container, host));
+    })
+  );
+}
+
+/** A container of another name may be a node that the configuration calls by a wrong one. */
+function mayBeOfCluster({name, image, making}: Container, {node, monitor}: HostSnapshot): boolean {
+  const isNamed = name === node?.container || name === monitor?.container;
+  return (
+    isNamed ||
+    making?.command === 'create' ||
+    making?.command === 'run' ||
+    /auto.?failover|^pgaf-postgres:/i.test(image)
+  );
+}

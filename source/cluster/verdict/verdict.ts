@@ -1,0 +1,322 @@
+import {duration} from '../../text/duration.ts';
+import {fewNames} from '../../text/few-names.ts';
+import {type Sight, sightOf} from '../analysis/blind-spots.ts';
+import {changeWords, timeWords} from '../analysis/change.ts';
+import {failoverWords, resumeWords, secondsOfWaiting} from '../analysis/countdown.ts';
+import type {Evidence} from '../analysis/evidence.ts';
+import type {GroupNode} from '../analysis/group.ts';
+import {type Blocked, type Situation, waitingWords} from '../analysis/situation.ts';
+import {freshReportSeconds} from '../analysis/writable.ts';
+import {forApplication} from '../application/application-verdict.ts';
+import type {Finding, Level, Verdict} from '../assessment.ts';
+import {cannotCommit, secondsUntilWrites} from '../writes/outage.ts';
+import {causeWords, lossWords} from './fatal-loss.ts';
+import {verdictOfEmptyMonitor, verdictWithoutMonitor} from './nodes-verdict.ts';
+
+/** The levels of a verdict, the worst first. */
+export const worseFirst: readonly Level[] = ['down', 'blocked', 'unknown', 'changing', 'degraded', 'healthy'];
+
+/** The answer to: can the application write, how much more can fail, what is happening. The worst group speaks for the formation. */
+export function verdictOf(evidence: Evidence, situations: readonly Situation[], findings: readonly Finding[]): Verdict {
+  const split = situations.find(situation => situation.group.open.length > 1);
+  if (split !== undefined) return splitVerdict(split);
+  if (evidence.monitor?.current !== true)
+    return forApplication(verdictWithoutMonitor(evidence, situations[0]), findings);
+  if (evidence.monitor.reading.nodes.length === 0) return verdictOfEmptyMonitor(evidence, situations[0]);
+  const populated = situations.filter(situation => situation.group.nodes.length > 0);
+  const [first, ...others] = populated;
+  if (first === undefined) return verdictWithoutMonitor(evidence, undefined);
+  return others.length === 0
+    ? groupVerdict(first, findings, sightOf(evidence.nodes, evidence.snapshot.hosts))
+    : formationVerdict(populated, findings);
+}
+
+/** The worst group speaks for the formation, and it is said how many others are not well. */
+function formationVerdict(situations: readonly Situation[], findings: readonly Finding[]): Verdict {
+  const findingsOf = Map.groupBy(findings, finding => finding.group);
+  const judged = situations.map(situation => {
+    const {nodes, number} = situation.group;
+    const hosts = nodes.flatMap(node => node.host ?? []);
+    const verdict = groupVerdict(situation, findingsOf.get(number) ?? [], sightOf(nodes, hosts));
+    return {number, verdict};
+  });
+  const worst = judged.reduce((one, other) => (rank(other.verdict) < rank(one.verdict) ? other : one));
+  const verdicts = judged.map(each => each.verdict);
+  const unwell = verdicts.filter(verdict => verdict.level !== 'healthy').length;
+  const common = findingsOf.get(undefined)?.find(finding => finding.severity !== 'info');
+  return {
+    ...worst.verdict,
+    writable: verdicts.some(verdict => verdict.writable === false)
+      ? false
+      : verdicts.every(verdict => verdict.writable === true) || null,
+    toleratesFailures: toleratedByAll(verdicts.map(verdict => verdict.toleratesFailures)),
+    groups: {total: judged.length, unwell, worst: worst.number},
+    ...(unwell === 0
+      ? wellWords(judged.length, common)
+      : {summary: `group ${worst.number}: ${worst.verdict.summary}${othersWords(unwell - 1)}`}),
+  };
+}
+
+/** A group that survives no loss is known to be one, whatever is not known of the others. */
+function toleratedByAll(groups: readonly (number | null)[]): number | null {
+  if (groups.includes(0)) return 0;
+  return groups.reduce((least, group) => (least === null || group === null ? null : Math.min(least, group)));
+}
+
+function rank({level}: Verdict): number {
+  return worseFirst.indexOf(level);
+}
+
+function wellWords(groups: number, common: Finding | undefined): Partial<Verdict> {
+  const all = groups === 2 ? 'both groups' : `all ${groups} groups`;
+  return common === undefined
+    ? {summary: `${all} accept writes; each survives the loss of any one node`}
+    : {level: 'degraded', summary: `${all} accept writes; ${common.title}`};
+}
+
+function othersWords(others: number): string {
+  if (others === 0) return '';
+  return others === 1 ? '; 1 more group is not healthy' : `; ${others} more groups are not healthy`;
+}
+
+function groupVerdict(situation: Situation, findings: readonly Finding[], sight: Sight): Verdict {
+  const {group, change, countdown, noWritesSeconds, blocked, tolerates} = situation;
+  const said = judge(situation, findings, sight);
+  const proof = provenNow(group.primary) ?? (group.nodes.some(node => provenNow(node) === null) ? null : false);
+  // One that was dropped by force goes on as before, seen or not.
+  const elsewhere =
+    group.unfenced.length > 0 ||
+    (blocked?.unless.length ?? 0) > 0 ||
+    group.strangers.some(node => node.proof.writable === null);
+  const proven = blocked === undefined && group.nodes.some(node => provenNow(node) === true);
+  const isOut =
+    (said.level === 'changing' || said.level === 'down') &&
+    group.nodes.every(node => provenNow(node) === false || cannotCommit(node, group));
+  const writable = proven || (elsewhere ? null : blocked === undefined && !isOut ? proof : false);
+  const resumesInSeconds = writable === true || said.level === 'down' ? undefined : secondsUntilWrites(situation);
+  const verdict: Verdict = {
+    level: said.level,
+    writable,
+    summary: said.summary,
+    primary: group.primary?.name ?? null,
+    sinceSeconds: said.sinceSeconds,
+    toleratesFailures: tolerates,
+    source: 'the monitor',
+    ...(change === undefined ? {} : {change}),
+    ...(countdown === undefined ? {} : {countdown}),
+    ...(noWritesSeconds === undefined ? {} : {noWritesSeconds}),
+    ...(resumesInSeconds === undefined ? {} : {resumesInSeconds}),
+  };
+  return forApplication(verdict, findings);
+}
+
+/** The row of the monitor alone proves nothing of this second while the node's own host is still being asked. */
+function provenNow(node: GroupNode | undefined): boolean | null {
+  return node === undefined || (node.pending && node.proof.writable === true) ? null : node.proof.writable;
+}
+
+type Said = {level: Level; summary: string; sinceSeconds: number | null};
+
+function judge(situation: Situation, findings: readonly Finding[], sight: Sight): Said {
+  const {group, change, election, silence, blocked} = situation;
+  if (blocked !== undefined) return blockedWords(situation, blocked);
+  const writes = group.nodes.some(node => node.proof.writable === true);
+  const stuck = election !== undefined && !writes && isStuck(situation);
+  const [unfenced] = group.unfenced;
+  if (unfenced !== undefined && !writes && (stuck || change === undefined || change.overdue)) {
+    return {level: 'unknown', summary: unfencedWords(unfenced), sinceSeconds: unfenced.stateAge};
+  }
+  if (stuck) return downWords(situation, findings);
+  // Within the first seconds of its silence the monitor's row alone would still prove writes.
+  const proven = group.primary?.proof.writable === true && group.primary.proof.source === 'node';
+  if (silence !== undefined && !proven) return silenceVerdict(situation);
+  if (silence?.countdown !== undefined && group.primary?.row?.health === 'bad') return silenceVerdict(situation);
+  if (change !== undefined && !change.overdue) {
+    return {level: 'changing', summary: changingWords(situation), sinceSeconds: change.sinceSeconds};
+  }
+  if (group.primary?.proof.writable === true) return runningWords(situation, findings, sight);
+  return withoutProof(situation, findings);
+}
+
+function blockedWords(situation: Situation, blocked: Blocked): Said {
+  const {group, silence} = situation;
+  const name = group.primary?.name ?? 'the primary';
+  const [unless] = blocked.unless;
+  if (unless !== undefined) {
+    const summary = `commits on ${name} may wait: only ${unless.name} could acknowledge them, and it is not registered with the monitor`;
+    return {level: 'unknown', summary, sinceSeconds: shortestSilence(situation)};
+  }
+  const [unfenced] = group.unfenced;
+  const left = secondsOfWaiting(group);
+  const ahead =
+    silence?.countdown !== undefined
+      ? `; ${failoverWords(silence.countdown.secondsLeft)}`
+      : left !== undefined
+        ? `; ${resumeWords(left)}`
+        : '';
+  const beside = unfenced === undefined ? ahead : `; ${unfencedWords(unfenced)}`;
+  return {
+    level: 'blocked',
+    summary: `${waitingWords(blocked, name)}: no synchronous standby${beside}`,
+    sinceSeconds: shortestSilence(situation),
+  };
+}
+
+/** What an application that is still connected there can do, whatever becomes of the primary. */
+function unfencedWords({name, row, proof}: GroupNode): string {
+  const what = row === undefined ? 'is not registered with the monitor' : 'is no longer the primary';
+  return `${name} ${what}, but ${proof.source === 'node' ? 'accepts writes' : 'may still accept writes'}`;
+}
+
+/** Since the last standby that could acknowledge fell silent; null when they are not silent (a cut link). */
+function shortestSilence({group}: Situation): number | null {
+  const ages = group.nodes
+    .filter(node => node !== group.primary && node.row?.replicationQuorum === true)
+    .map(node => node.reportAge ?? 0);
+  const shortest = Math.min(...ages);
+  return Number.isFinite(shortest) && shortest > 10 ? shortest : null;
+}
+
+/** Switching over is quick: what is not over after this long and cannot end by itself is an outage. */
+const patienceSeconds = 5;
+
+function isStuck({election, change}: Situation): boolean {
+  if (change === undefined || election === undefined) return false;
+  // Nodes that are away, and nodes in maintenance, do not come back by themselves.
+  if (change.overdue || election.stuck === 'R05' || election.stuck === 'R06') return true;
+  return election.stuck !== undefined && (change.sinceSeconds ?? patienceSeconds) >= patienceSeconds;
+}
+
+function downWords(situation: Situation, findings: readonly Finding[]): Said {
+  const {noWritesSeconds, election, change} = situation;
+  const since = noWritesSeconds === undefined ? '' : `no writes for ${duration(noWritesSeconds)}: `;
+  const missing = election?.missing.map(node => node.name).join(', ');
+  const cause = downCause(findings)?.title;
+  const reason =
+    missing !== undefined && missing !== ''
+      ? `the election waits for ${missing}`
+      : ((since === '' ? cause : cause?.replace(/^no primary: /, '')) ?? change?.step ?? 'no writable primary');
+  return {level: 'down', summary: `${since}${reason}`, sinceSeconds: noWritesSeconds ?? null};
+}
+
+/** That an old primary takes commits which then wait is not what keeps writes from being possible. */
+function downCause(findings: readonly Finding[]): Finding | undefined {
+  const critical = findings.filter(finding => finding.severity === 'critical');
+  return critical.find(finding => finding.code !== 'not-fenced') ?? critical[0];
+}
+
+function silenceVerdict(situation: Situation): Said {
+  const {silence, group, noWritesSeconds} = situation;
+  const name = group.primary?.name ?? 'the primary';
+  const seconds = silence?.seconds ?? 0;
+  if (silence?.countdown !== undefined) {
+    const writes = timeWords('no writes for ', noWritesSeconds ?? null);
+    // Alone, the time until the failover would read like the end of the outage.
+    const resume = resumeWords(secondsUntilWrites(situation) ?? 0);
+    return {level: 'changing', summary: `${silence.countdown.text}, ${resume}${writes}`, sinceSeconds: seconds};
+  }
+  const {primary} = group;
+  const proven =
+    primary?.proof.writable === false || primary?.row?.health === 'bad' || (primary?.gone ?? null) !== null;
+  return {
+    level: proven ? 'down' : 'unknown',
+    summary: `${name} silent for ${duration(seconds)}, no failover: ${silence?.hindrance ?? 'the reason is not known'}`,
+    sinceSeconds: noWritesSeconds ?? seconds,
+  };
+}
+
+function changingWords(situation: Situation): string {
+  const {group, change, noWritesSeconds, countdown} = situation;
+  if (change === undefined) return '';
+  const silent = timeWords('no writes for ', noWritesSeconds ?? null);
+  if (countdown?.kind === 'demote-timeout' && change.to !== null) {
+    return `${change.kind} to ${change.to}, ${countdown.text}${silent}`;
+  }
+  // What somebody who was just woken asks first. An election says itself how long there have been no writes.
+  const {primary} = group;
+  const isAside = silent === '' && change.from === null && change.to !== null && change.to !== primary?.name;
+  const writes = isAside && primary?.proof.writable === true ? `${primary.name} accepts writes; ` : '';
+  return `${writes}${changeWords(change)}${silent}`;
+}
+
+function runningWords(
+  situation: Situation,
+  findings: readonly Finding[],
+  {unheard, unreadable, unreachable}: Sight,
+): Said {
+  const {group, tolerates} = situation;
+  const name = group.primary?.name ?? 'the primary';
+  const settledFor = Math.min(...group.nodes.map(node => node.stateAge ?? Number.POSITIVE_INFINITY));
+  const sinceSeconds = Number.isFinite(settledFor) ? settledFor : null;
+  const worst = findings.find(finding => finding.severity !== 'info');
+  const loss = lossWords(situation);
+  const isFlawless = worst === undefined && loss === undefined;
+  if (unheard.length > 0 && (isFlawless || provenNow(group.primary) !== true)) {
+    // Hosts that are merely still being connected to are no trouble of the cluster's.
+    const writes = provenNow(group.primary) === true ? `${name} accepts writes; ` : '';
+    return {level: 'unknown', summary: `${writes}no answer yet from ${fewNames(unheard)}`, sinceSeconds: null};
+  }
+  if (isFlawless && unreadable === undefined && (tolerates ?? 0) > 0) {
+    return {
+      level: 'healthy',
+      summary: `${name} accepts writes; the cluster survives the loss of any one node`,
+      sinceSeconds,
+    };
+  }
+  const reason = worst?.title ?? unreadable;
+  // The standbys look silent then, and nothing is wrong with them.
+  if (worst?.code === 'no-reports' || (worst?.code === 'connections' && worst.node === null))
+    return {level: 'degraded', summary: worst.title, sinceSeconds: null};
+  const summary = [causeWords(situation, unreachable) ?? reason, loss].filter(part => part !== undefined).join(': ');
+  return {level: 'degraded', summary: summary || `${name} accepts writes`, sinceSeconds};
+}
+
+function withoutProof(situation: Situation, findings: readonly Finding[]): Said {
+  const {group, noWritesSeconds} = situation;
+  const {primary} = group;
+  if (primary?.silent === 'postgres') {
+    const level = primary.proof.writable === null ? 'unknown' : 'down';
+    return {level, summary: `PostgreSQL of ${primary.name} does not answer`, sinceSeconds: primary.lastAnswerAge};
+  }
+  if (primary !== undefined && primary.proof.writable === null) {
+    return {level: 'unknown', summary: `${primary.name}: ${primary.proof.reason}`, sinceSeconds: primary.stateAge};
+  }
+  if (primary !== undefined && isRestarting(primary)) {
+    const disk = findings.find(
+      ({code, node, severity}) => code === 'R32' && node === primary.name && severity === 'critical',
+    );
+    const cause = disk?.title ?? `PostgreSQL of ${primary.name} has stopped`;
+    const summary = `${cause}; pg_autoctl starts it again, or the monitor fails over`;
+    return {level: 'changing', summary, sinceSeconds: primary.lastAnswerAge};
+  }
+  if (primary !== undefined) {
+    const since = noWritesSeconds === undefined ? '' : `no writes for ${duration(noWritesSeconds)}: `;
+    return {
+      level: 'down',
+      summary: `${since}${primary.name} is the primary, but: ${primary.proof.reason}`,
+      sinceSeconds: noWritesSeconds ?? null,
+    };
+  }
+  return downWords(situation, findings);
+}
+
+/** pg_autoctl starts a PostgreSQL that has ended again, and reports after three attempts in 20 s that it cannot. */
+const restartSeconds = 25;
+
+function isRestarting({problem, containerCurrent, lastAnswerAge, reportAge}: GroupNode): boolean {
+  const hasKeeper = containerCurrent && reportAge !== null && reportAge <= freshReportSeconds;
+  return problem?.kind === 'postgres-down' && hasKeeper && lastAnswerAge !== null && lastAnswerAge < restartSeconds;
+}
+
+function splitVerdict(situation: Situation): Verdict {
+  const names = situation.group.open.map(node => node.name).join(' and ');
+  return {
+    level: 'down',
+    writable: null,
+    summary: `TWO NODES ACCEPT WRITES: ${names}. Stop the one that is not the primary`,
+    primary: situation.group.primary?.name ?? null,
+    sinceSeconds: null,
+    toleratesFailures: 0,
+    source: 'the nodes themselves',
+  };
+}

@@ -1,0 +1,165 @@
+import type {ActionKind, Request, Situation} from '../../actions/action.ts';
+import {
+  type ActionOutcome,
+  type ActionRun,
+  confirmationOf,
+  openAction,
+  refusalReason,
+  refusedRun,
+} from '../../actions/run/action-run.ts';
+import {withTarget} from '../../actions/target.ts';
+import {readRequest} from '../../actions/usage.ts';
+import type {Outcome} from '../../cluster/problem.ts';
+import {current, problemOf} from '../../cluster/sample.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {collect} from '../../watch/collect.ts';
+import type {Collector} from '../../watch/collector.ts';
+import {answerMs} from '../../watch/settled.ts';
+import {situationsOf} from '../../watch/situation.ts';
+import {unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
+import type {CommandIo} from '../io/command-io.ts';
+import {confirmOnTerminal} from '../io/confirm-on-terminal.ts';
+import {problemLines} from '../io/problem-lines.ts';
+import {asTypedInShell} from '../io/shell-words.ts';
+import {actionDocument} from './action-document.ts';
+import {outcomeLine, planLines} from './action-text.ts';
+import {type ActRecord, followAction} from './follow-action.ts';
+
+type ActOptions = {dryRun: boolean; yes: boolean; force: boolean; json: boolean; readOnly: boolean};
+
+type Asked = {kind: ActionKind; request: Request};
+
+/** Exit statuses of an action; 64, 69 and 78 are sysexits. */
+export const actionStatus: Readonly<Record<ActionOutcome['kind'], number>> = {
+  done: 0,
+  failed: 1,
+  unknown: 3,
+  refused: 4,
+};
+
+/** The action that words and options mean; needs no connection. */
+export function actKindOf(
+  words: readonly string[],
+  options: ReadonlyMap<string, string | true>,
+  kinds: readonly ActionKind[],
+): Outcome<Asked> {
+  return readRequest(words, options, kinds, undefined, 'pgaf ');
+}
+
+/**
+ * An action as a command: reads the cluster, shows checks and plan, asks on the terminal, runs it and follows it on the monitor. Text
+ * goes to standard error; `json` prints one document on standard output. The exit status is 0 when it is done and verified.
+ */
+export async function act(
+  cluster: ClusterConfiguration,
+  asked: Asked,
+  options: ActOptions,
+  io: CommandIo,
+  {operator, record}: ActRecord,
+): Promise<number> {
+  const questions = countQuestions(io.ask);
+  const {readOnly} = options;
+  const collector = collect(cluster, {now: Date.now, random: Math.random, ask: questions.ask, readOnly});
+  const situation = situationsOf(cluster, collector);
+  const say = (lines: readonly string[]) =>
+    io.stderr(lines.map(line => `${asTypedInShell(safeLine(line))}\n`).join(''));
+  const end = (run: ActionRun, isPossible = true) => {
+    say(outcomeLine(run, isPossible));
+    if (options.json) io.stdout(`${JSON.stringify(actionDocument(run), null, 2)}\n`);
+    return actionStatus[run.outcome?.kind ?? 'unknown'];
+  };
+  try {
+    // The time that a person takes to answer questions of SSH does not count.
+    do {
+      questions.forget();
+      await firstLook(collector, io);
+    } while (questions.wereAsked() && !io.signal.aborted);
+    const first = situation();
+    if (!first.snapshot.hosts.some(host => current(host.link) !== undefined)) {
+      say(nothingReachable(first));
+      return unreachableStatus;
+    }
+    const target = withTarget(first, asked.kind, asked.request);
+    if (!target.ok) {
+      say(problemLines(target.problem));
+      return usageStatus;
+    }
+    const action = asked.kind.of(target.value);
+    const identity = action.identity(first);
+    const opened = openAction(action, first, options.force);
+    say(planLines(opened, first, options.dryRun));
+    const available = action.available(first);
+    const refusal = available.available
+      ? refusalReason(opened)
+      : `${action.title} is not possible: ${available.reason}`;
+    if (options.dryRun) {
+      const planned: ActionRun = refusal === undefined ? opened : refusedRun(opened, refusal);
+      if (options.json) io.stdout(`${JSON.stringify(actionDocument(planned), null, 2)}\n`);
+      say([refusal === undefined ? 'it would run; --dry-run changes nothing' : `it would be refused: ${refusal}`]);
+      return refusal === undefined ? 0 : actionStatus.refused;
+    }
+    const refuse = (reason: string) => {
+      const run = refusedRun(opened, `${reason}; nothing was changed`);
+      record(run);
+      return end(run, available.available);
+    };
+    if (refusal !== undefined) return refuse(refusal);
+    if (action.tier !== 'read' && !options.yes) {
+      const answer = await confirmOnTerminal(confirmationOf(opened, first.snapshot.cluster));
+      if (answer === 'nobody') {
+        say([
+          'pgaf: there is no terminal to confirm on; nothing was changed',
+          '  to run it without confirmation, add --yes',
+        ]);
+        return usageStatus;
+      }
+      if (answer === 'no') return refuse('it was not confirmed');
+    }
+    if (io.signal.aborted) return refuse('it was interrupted');
+    return end(await followAction(opened, identity, situation, collector, {operator, record}, io));
+  } finally {
+    await collector.close();
+  }
+}
+
+/** Waits until every source has answered or failed once, or until the person interrupts. */
+async function firstLook(collector: Collector, io: CommandIo): Promise<void> {
+  const {promise: interrupted, resolve} = Promise.withResolvers<void>();
+  const abort = () => resolve();
+  io.signal.addEventListener('abort', abort, {once: true});
+  await Promise.race([collector.identified(answerMs), interrupted]);
+  io.signal.removeEventListener('abort', abort);
+}
+
+/** The same way to ask, and whether anything was asked since `forget`. */
+function countQuestions(ask: CommandIo['ask']): {ask: CommandIo['ask']; forget(): void; wereAsked(): boolean} {
+  let open = 0;
+  let asked = false;
+  const counted = async <T>(answer: Promise<T>): Promise<T> => {
+    open += 1;
+    asked = true;
+    try {
+      return await answer;
+    } finally {
+      open -= 1;
+    }
+  };
+  return {
+    ask: {
+      passphrase: (...words) => counted(ask.passphrase(...words)),
+      password: (...words) => counted(ask.password(...words)),
+      keyboardInteractive: (...words) => counted(ask.keyboardInteractive(...words)),
+      trustHostKey: (...words) => counted(ask.trustHostKey(...words)),
+    },
+    forget() {
+      asked = open > 0;
+    },
+    wereAsked: () => asked,
+  };
+}
+
+function nothingReachable({snapshot}: Situation): readonly string[] {
+  const reasons = snapshot.hosts.map(host => `  ${host.name}: ${problemOf(host.link)?.message ?? 'no answer yet'}`);
+  return ['pgaf: no host can be reached; nothing was changed', ...reasons];
+}

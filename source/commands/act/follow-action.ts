@@ -1,0 +1,87 @@
+import type {Situation} from '../../actions/action.ts';
+import type {ActionRun} from '../../actions/run/action-run.ts';
+import {runAction} from '../../actions/run/run-action.ts';
+import {type Operator, operatorName} from '../../audit/operator.ts';
+import type {Outcome} from '../../cluster/problem.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import type {Collector} from '../../watch/collector.ts';
+import {executeStep} from '../../watch/execute-step.ts';
+import type {CommandIo} from '../io/command-io.ts';
+import {asTypedInShell} from '../io/shell-words.ts';
+import {progressLines} from './action-text.ts';
+
+/** The operator, and the audit log. */
+export type ActRecord = {operator: Operator; record(run: ActionRun): Outcome<void>};
+
+const tickMs = 1000;
+
+/** Somebody else took the lock while the monitor was away from the one who had it. */
+export function alsoActs(by: string): string {
+  return `warning: another console is acting on this formation too: ${by}`;
+}
+
+/** Runs a confirmed action from a command line: prints what happens, and stops watching when it is interrupted or overdue. */
+export async function followAction(
+  opened: ActionRun,
+  identity: string,
+  situation: () => Situation,
+  collector: Collector,
+  {operator, record}: ActRecord,
+  io: Pick<CommandIo, 'stderr' | 'signal'>,
+): Promise<ActionRun> {
+  const say = (lines: readonly string[]) =>
+    io.stderr(lines.map(line => `${asTypedInShell(safeLine(line))}\n`).join(''));
+  const leave = new AbortController();
+  const stop = new AbortController();
+  const giveUp = () => {
+    stop.abort();
+    leave.abort();
+  };
+  const interrupt = () => {
+    say(['interrupted: the step that has started will continue; `pgaf status` shows the result']);
+    giveUp();
+  };
+  io.signal.addEventListener('abort', interrupt, {once: true});
+  const words = progressLines(Date.now);
+  let last = opened;
+  const change = (run: ActionRun) => {
+    say(words(last, run));
+    last = run;
+  };
+  const tick = setInterval(() => {
+    say(words(last, last));
+    // A script must not wait forever: an outcome that is unknown when the time is over stays unknown.
+    const overdue = last.startedAt !== undefined && Date.now() - last.startedAt > last.plan.budgetSeconds * 1000;
+    if (overdue && last.outcome?.kind === 'unknown') giveUp();
+  }, tickMs);
+  try {
+    return await runAction(
+      opened,
+      identity,
+      {
+        execute: (step, onLine, proof) => executeStep(collector.host(step.host), step, onLine, proof),
+        lock: () => collector.lock(operatorName(operator), by => say([alsoActs(by)])),
+        record,
+        situation,
+        readSetup: async () => collector.readSetup?.(),
+        subscribe: listener => watch(collector, listener),
+        now: Date.now,
+        onChange: change,
+      },
+      {leave: leave.signal, stop: stop.signal},
+    );
+  } finally {
+    clearInterval(tick);
+    io.signal.removeEventListener('abort', interrupt);
+  }
+}
+
+/** Calls the listener at every new snapshot, and once a second because ages and countdowns change. */
+function watch(collector: Collector, listener: () => void): () => void {
+  const unsubscribe = collector.subscribe(listener);
+  const clock = setInterval(listener, tickMs);
+  return () => {
+    unsubscribe();
+    clearInterval(clock);
+  };
+}

@@ -1,0 +1,82 @@
+import {open} from 'node:fs/promises';
+import {readAuditEnd} from '../../audit/audit-end.ts';
+import {type AuditEntry, auditEntries, parseAuditLine} from '../../audit/audit-entries.ts';
+import {errorText} from '../../cluster/problem.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import type {CommandIo} from '../io/command-io.ts';
+import {auditText} from './audit-text.ts';
+
+const lookMs = 500;
+
+/**
+ * `pgaf audit`: the last runs of a cluster's audit log, oldest first, each as it ended or as unfinished; with `follow` those that come. `json`
+ * prints the lines themselves. 0, also when there is no log yet: nothing was done then.
+ */
+export async function audit(
+  file: string,
+  options: {count: number; follow: boolean; json: boolean},
+  io: CommandIo,
+): Promise<number> {
+  const print = (entries: readonly AuditEntry[]) => {
+    for (const entry of entries)
+      io.stdout(options.json ? `${JSON.stringify(entry.line)}\n` : `${auditText(entry).map(safeLine).join('\n')}\n`);
+  };
+  const tellOfBroken = (count: number) => {
+    if (count > 0) io.stderr(`pgaf: cannot read ${count === 1 ? 'one line' : `${count} lines`} of ${file}\n`);
+  };
+
+  const runs = new Set<string>();
+  const last = await readAuditEnd(file, ({id}) => runs.add(id).size <= options.count);
+  if (!last.ok) {
+    io.stderr(`pgaf: ${last.problem.message}\n`);
+    return 1;
+  }
+  tellOfBroken(last.value.broken);
+  if (runs.size === 0 && !options.json) io.stderr(`pgaf: ${file} has no entries yet\n`);
+  print(auditEntries(last.value.lines));
+  const reader = growingFile(file, last.value.end);
+  while (options.follow && !io.signal.aborted) {
+    await io.sleep(lookMs);
+    const lines = await reader.read();
+    if (!lines.ok) {
+      io.stderr(`pgaf: cannot read the audit log: ${lines.problem}\n`);
+      return 1;
+    }
+    const more = lines.value.flatMap(text => parseAuditLine(text) ?? []);
+    tellOfBroken(lines.value.length - more.length);
+    // Each line is printed at once, also one that only begins a run.
+    print(more.map(line => ({line, ended: line.event !== 'begin'})));
+  }
+  return 0;
+}
+
+type Lines = {ok: true; value: readonly string[]} | {ok: false; problem: string};
+
+/** Gives the whole lines that have come since it was last read; a file that is not there has none. */
+function growingFile(file: string, from: number): {read(): Promise<Lines>} {
+  let at = from;
+  let rest = Buffer.alloc(0);
+  return {
+    async read() {
+      try {
+        const handle = await open(file, 'r');
+        try {
+          const {size} = await handle.stat();
+          const fresh = Buffer.alloc(Math.max(0, size - at));
+          const {bytesRead} = await handle.read(fresh, 0, fresh.length, at);
+          at += bytesRead;
+          rest = Buffer.concat([rest, fresh.subarray(0, bytesRead)]);
+        } finally {
+          await handle.close();
+        }
+      } catch (error) {
+        if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return {ok: true, value: []};
+        return {ok: false, problem: errorText(error)};
+      }
+      const end = rest.lastIndexOf('\n') + 1;
+      const text = rest.subarray(0, end).toString();
+      rest = rest.subarray(end);
+      return {ok: true, value: text.split('\n').filter(line => line !== '')};
+    },
+  };
+}

@@ -1,0 +1,54 @@
+import {backupsFolder} from '../../backup/backups-folder.ts';
+import {findBackup} from '../../backup/find-backup.ts';
+import type {BootstrapRecord} from '../../bootstrap/apply/bootstrap-record.ts';
+import {readRestoredFrom} from '../../bootstrap/apply/restore-edges.ts';
+import type {BootstrapWork, Found} from '../../bootstrap/apply/run.ts';
+import type {BootstrapWishes} from '../../bootstrap/files/wishes.ts';
+import {withRestore} from '../../bootstrap/plan/restore.ts';
+import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {current} from '../../cluster/sample.ts';
+import {dockerByHost} from '../../config/docker-by-host.ts';
+import type {Collector} from '../../watch/collector.ts';
+import type {ActRecord} from '../act/follow-action.ts';
+import type {CommandIo} from '../io/command-io.ts';
+import {problemLines} from '../io/problem-lines.ts';
+
+export type BootstrapOptions = {
+  plan: boolean;
+  /** Every check, file and command is printed, not the short plan. */
+  details?: boolean;
+  yes: boolean;
+  /** Continue even if the audit log cannot be written, or while another console acts. */
+  force: boolean;
+  readOnly: boolean;
+  json: boolean;
+  /** The name of the cluster to delete. */
+  teardown: string | undefined;
+} & BootstrapWishes;
+
+export type Work = BootstrapWork & {collector: Collector; record: BootstrapRecords};
+
+export type BootstrapRecords = ActRecord & {recordBootstrap(record: BootstrapRecord): Outcome<void>};
+
+/** The same with the data of a backup. */
+export async function restoring(
+  {configuration, collector}: Work,
+  found: Found,
+  word: string,
+  keepPassword?: boolean,
+): Promise<Outcome<Found>> {
+  const {cluster} = found;
+  const backup = await findBackup(word, backupsFolder(cluster.name, process.env));
+  if (!backup.ok) return backup;
+  const docker = dockerByHost(configuration);
+  const restoredFrom = await readRestoredFrom(cluster, collector.host, docker);
+  const monitor = current(collector.snapshot().monitor);
+  return good(
+    withRestore(found, cluster, backup.value, {surveys: found.surveys, monitor, docker, restoredFrom, keepPassword}),
+  );
+}
+
+export function complain(problem: Problem, status: number, io: CommandIo): number {
+  io.stderr(`${problemLines(problem).join('\n')}\n`);
+  return status;
+}

@@ -1,0 +1,106 @@
+import type {Level} from '../../cluster/assessment.ts';
+import type {Problem} from '../../cluster/problem.ts';
+
+/** Exit statuses of `status`, those of a Nagios plugin; the others are sysexits: 64 usage, 69 nothing reachable, 78 configuration. */
+export function exitStatus(level: Level): number {
+  const statuses: Record<Level, number> = {healthy: 0, degraded: 1, changing: 1, blocked: 2, down: 2, unknown: 3};
+  return statuses[level];
+}
+
+/** For a problem that kept a command from doing what it is for: a failure of the program's own parts is not the configuration's. */
+export function problemStatus({kind}: Problem): number {
+  return kind === 'configuration' ? configurationStatus : failedStatus;
+}
+
+/** Refused by a check; nothing was changed. */
+export const refusedStatus = 4;
+export const usageStatus = 64;
+export const unreachableStatus = 69;
+export const configurationStatus = 78;
+/** Something of the program itself has failed (EX_SOFTWARE of sysexits). */
+export const failedStatus = 70;
+
+/** An exit status of a command, and what it means. `N` stands for the status of the program that ran. */
+export type ExitMeaning = readonly [status: number | 'N', meaning: string];
+
+const wrongUsage: ExitMeaning = [usageStatus, 'wrong usage'];
+const unreachable: ExitMeaning = [unreachableStatus, 'no host can be reached'];
+const badConfiguration: ExitMeaning = [configurationStatus, 'the configuration is missing or has a mistake'];
+const noTerminal: ExitMeaning = [usageStatus, 'wrong usage, or there is no terminal'];
+const interrupted: ExitMeaning = [130, 'interrupted by Ctrl-C'];
+
+/** What commands have in common. */
+export const commonExits: readonly ExitMeaning[] = [wrongUsage, unreachable, badConfiguration];
+
+/** The exit statuses of each kind of command. Help, the manual page and docs/commands.md list them. */
+export const exitMeanings = {
+  printed: [[0, 'printed'], wrongUsage],
+  printedForCluster: [[0, 'printed'], wrongUsage, badConfiguration],
+  console: [[0, 'you left the console'], noTerminal, badConfiguration],
+  replay: [
+    [0, 'you left the console'],
+    noTerminal,
+    [configurationStatus, 'there is no recording, or it cannot be read'],
+  ],
+  demo: [
+    [0, 'you left the console'],
+    noTerminal,
+    [failedStatus, 'the simulated cluster failed'],
+    [configurationStatus, 'there is no such scenario, or its file has a mistake'],
+  ],
+  status: [[0, 'healthy'], [1, 'degraded or changing'], [2, 'blocked or down'], [3, 'unknown'], ...commonExits],
+  events: [[0, 'printed'], wrongUsage, [unreachableStatus, 'the monitor cannot be reached'], badConfiguration],
+  connect: [[0, 'printed'], ...commonExits],
+  logs: [
+    [0, 'every log was read'],
+    [1, 'some logs were not read'],
+    wrongUsage,
+    [unreachableStatus, 'no log was read'],
+    badConfiguration,
+    interrupted,
+  ],
+  report: [[0, 'written'], [1, 'the file cannot be written'], ...commonExits],
+  audit: [[0, 'printed'], [1, 'the audit log cannot be read'], wrongUsage, badConfiguration],
+  backup: [
+    [0, 'stored and checked'],
+    [1, 'failed, nothing is stored'],
+    [3, 'stored, but not checked: no host has room for it, or the check was interrupted'],
+    ...commonExits,
+  ],
+  bootstrap: [
+    [0, 'done, or nothing to do'],
+    [1, 'failed: the same command continues'],
+    [3, 'unknown: it may still be running'],
+    [refusedStatus, 'refused or not confirmed, also without a terminal and --yes: nothing was changed'],
+    ...commonExits,
+  ],
+  session: [
+    ['N', 'the status of the program, or 128 plus the number of the signal that ended it'],
+    [refusedStatus, 'refused, because the cluster is read-only'],
+    ...commonExits,
+  ],
+  action: [
+    [0, 'done and verified on the monitor'],
+    [1, 'failed'],
+    [3, 'unknown: it may still be running'],
+    [refusedStatus, 'refused or not confirmed: nothing was changed'],
+    [usageStatus, 'wrong usage, or no terminal to confirm on and no --yes'],
+    unreachable,
+    badConfiguration,
+  ],
+  configInit: [
+    [0, 'written, and no connection failed'],
+    [1, 'the file cannot be written, or a connection or container fails'],
+    noTerminal,
+    unreachable,
+    interrupted,
+  ],
+  configCheck: [[0, 'every connection works'], [1, 'a connection or container fails'], ...commonExits],
+  installOn: [
+    [0, 'installed'],
+    [1, 'failed'],
+    [usageStatus, 'wrong usage, or the archive cannot be used'],
+    [unreachableStatus, 'the host cannot be reached'],
+    badConfiguration,
+  ],
+} satisfies Readonly<Record<string, readonly ExitMeaning[]>>;

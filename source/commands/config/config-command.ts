@@ -1,0 +1,83 @@
+import {homedir} from 'node:os';
+import {good} from '../../cluster/problem.ts';
+import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
+import {findConfiguration} from '../../config/find-configuration.ts';
+import type {PromptCommand} from '../../console/prompt/prompt.ts';
+import type {DemoAccess} from '../demo/demo-access.ts';
+
+/** `:config` of a console on a real cluster: where its configuration comes from and what it means. `given` is --config. */
+export function configCommand(cluster: ClusterConfiguration, given: string | undefined): PromptCommand {
+  return {
+    name: 'config',
+    parameters: '',
+    help: 'show the configuration file, and how each host is reached',
+    async run() {
+      const found = await findConfiguration({
+        file: given,
+        workingDirectory: process.cwd(),
+        homeDirectory: homedir(),
+        environment: process.env,
+      });
+      if (!found.ok) return found;
+      return good({page: {title: 'Configuration', lines: configurationLines(found.value, cluster)}});
+    },
+  };
+}
+
+/** `:config` of a console on a simulated cluster: the same, and how a second terminal reaches it. */
+export function demoConfigCommand(cluster: ClusterConfiguration, {file, command}: DemoAccess): PromptCommand {
+  const [node] = cluster.hosts.flatMap(host => (host.node === undefined ? [] : [host.node.container]));
+  const begin = cluster.bootstrap.database === undefined ? [] : ['bootstrap --plan', 'bootstrap'];
+  const examples = [
+    ...begin,
+    'status',
+    'events',
+    'switchover --dry-run',
+    'switchover',
+    `psql ${node}`,
+    'audit',
+    '--help',
+  ];
+  const lines = [
+    'These commands work there for as long as this console is open:',
+    '',
+    ...examples.map(words => `    ${command} ${words}`),
+    '',
+    `${command} is short for pgaf --config ${file}`,
+    '',
+    ...configurationLines(file, cluster),
+  ];
+  return {
+    name: 'config',
+    parameters: '',
+    help: 'show commands for a second terminal',
+    run: () => good({page: {title: 'This cluster from a second terminal', lines}}),
+  };
+}
+
+/** What a configuration came to. No secrets: how a password is found out is left out too. */
+export function configurationLines(file: string, cluster: ClusterConfiguration): readonly string[] {
+  const {name, environment = 'not given', formation, readOnly, hosts} = cluster;
+  const width = Math.max(...hosts.map(host => host.name.length), 'environment'.length);
+  const row = (left: string, right: string) => `${left.padEnd(width)}  ${right}`;
+  return [
+    row('file', file),
+    row('cluster', name),
+    row('environment', environment),
+    row('formation', formation),
+    ...(readOnly ? [row('read-only', 'yes')] : []),
+    '',
+    ...hosts.map(host => row(host.name, hostText(host))),
+  ];
+}
+
+function hostText({ssh, docker, node, monitor}: HostConfiguration): string {
+  const address = ssh.address.includes(':') ? `[${ssh.address}]` : ssh.address;
+  const containers = [node, monitor].flatMap(each => (each === undefined ? [] : [`${each.container}:${each.port}`]));
+  return [
+    `${ssh.user}@${address}:${ssh.port}`,
+    ...(ssh.jump.length === 0 ? [] : [`through ${ssh.jump.map(jump => jump.name).join(', ')}`]),
+    ...(containers.length === 0 ? [] : [`with ${containers.join(' and ')}`]),
+    ...(docker.join(' ') === 'docker' ? [] : [`docker is \`${docker.join(' ')}\``]),
+  ].join(', ');
+}

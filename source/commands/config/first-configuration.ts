@@ -1,0 +1,24 @@
+import {type ConfigurationPlaces, lacksConfiguration} from '../../config/find-configuration.ts';
+import {isYes} from '../io/ask-on-terminal.ts';
+import type {Dialog} from '../io/dialog.ts';
+
+/** `written`: there is a configuration now; `none`: it stays as it was; a number: the exit status of the command that did not write one. */
+export type FirstConfiguration = 'written' | 'none' | number;
+
+/** Asks a person who has no configuration yet whether to start `pgaf config init`. */
+export async function offerConfiguration(
+  places: ConfigurationPlaces,
+  open: () => Dialog | undefined,
+  init: () => Promise<number>,
+): Promise<FirstConfiguration> {
+  if (!(await lacksConfiguration(places))) return 'none';
+  const dialog = open();
+  if (dialog === undefined) return 'none';
+  dialog.say('There is no configuration yet. `pgaf config init` asks for your hosts, writes\n');
+  dialog.say('one and opens the console. On hosts without a cluster, B then creates it.\n');
+  const answer = await dialog.question('Start `pgaf config init` now? [Y/n] ');
+  dialog.close();
+  if (answer === undefined || (answer.trim() !== '' && !isYes(answer))) return 'none';
+  const status = await init();
+  return status === 0 ? 'written' : status;
+}

@@ -1,0 +1,70 @@
+import type {ActionKind} from '../../actions/action.ts';
+import {kindsOf} from '../../actions/custom-action.ts';
+import {good, type Outcome} from '../../cluster/problem.ts';
+import type {ClusterConfiguration, ConsoleSettings} from '../../config/configuration.ts';
+import {bindings, bindingsOf, youngerCommands} from '../../console/keys/bindings.ts';
+import {type ChosenKeys, commandName, withChosenKeys} from '../../console/keys/key-map.ts';
+import {withOtherClusters} from '../../console/overview-bindings.ts';
+import {commandList, fixedWords, youngerWords} from '../command-line/command-list.ts';
+
+/** Every kind of action that a cluster has; a configured one that takes a key or a word of pgaf's own is a problem of the configuration. */
+export function kindsOfCluster({actions}: Pick<ClusterConfiguration, 'actions'>): Outcome<readonly ActionKind[]> {
+  // Keys on the screen of the logs are younger than configured actions too.
+  const others = bindings.filter(({id}) => !/^(?:action|log):/.test(id) && !youngerCommands.includes(id));
+  return kindsOf(actions, {
+    keys: others.flatMap(binding => binding.keys),
+    words: [...others.map(binding => binding.id), ...wordsOfThePrompt, ...wordsOfTheCommandLine].filter(
+      word => !youngerWords.includes(word),
+    ),
+  });
+}
+
+/** The same, with those of the chosen keys that mean something in this cluster. A key that fits no cluster, or two commands, is a problem. */
+export function kindsWithKeys(
+  cluster: Pick<ClusterConfiguration, 'actions'>,
+  {keys: all, actions = []}: Pick<ConsoleSettings, 'keys' | 'actions'>,
+): Outcome<{kinds: readonly ActionKind[]; keys: ChosenKeys}> {
+  const found = kindsOfCluster(cluster);
+  if (!found.ok) return found;
+  const kinds = found.value;
+  const usual = withOtherClusters(bindingsOf(kinds));
+  const names = usual.map(binding => commandName(binding, kinds));
+  const isOfOthers = (name: string) =>
+    !names.includes(name) && actions.includes(name) && cluster.actions.every(each => each.name !== name);
+  const keys = Object.fromEntries(Object.entries(all).filter(([name]) => !isOfOthers(name)));
+  const bindings = withChosenKeys(usual, kinds, keys);
+  return bindings.ok ? good({kinds, keys}) : bindings;
+}
+
+/** What the prompt takes beside keys and actions; a test compares it with a running console. */
+export const wordsOfThePrompt: readonly string[] = [
+  'force',
+  'help',
+  'quit',
+  'readonly',
+  'write',
+  'uri',
+  'report',
+  'explain',
+  'exec',
+  'scenario',
+  'fault',
+  'speed',
+  'pause',
+  'step',
+  'truth',
+  'diagnose',
+  'done',
+];
+
+/** The commands of `pgaf` beside the actions, and words that are kept for those to come. */
+const wordsOfTheCommandLine: readonly string[] = [
+  ...commandList.filter(({action}) => action === undefined).flatMap(({usage}) => fixedWords(usage)[0] ?? []),
+  'exec',
+  'shell',
+  'psql',
+  'autoctl',
+  'bootstrap',
+  'complete',
+  'uri',
+];

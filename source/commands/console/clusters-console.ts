@@ -1,0 +1,268 @@
+import type {ActionRun} from '../../actions/run/action-run.ts';
+import {type Outcome, problemLine} from '../../cluster/problem.ts';
+import type {ClusterConfiguration, ConsoleSettings} from '../../config/configuration.ts';
+import type {OpenedCluster} from '../../config/load-configuration.ts';
+import {forgottenRuns, whatRuns} from '../../console/keys/quitting.ts';
+import {clusterCommand, createOverview, type Overview} from '../../console/overview.ts';
+import type {PromptCommand} from '../../console/prompt/prompt.ts';
+import {askThroughStore, type Question} from '../../console/sessions/question.ts';
+import {clusterAt, drawOverview, helpLimit, overviewLines} from '../../screens/draw-overview.ts';
+import {lacksWrites, summaryOf} from '../../watch/cluster-summary.ts';
+import {isSettled} from '../../watch/settled.ts';
+import {type ClusterWatch, watchClusters} from '../../watch/watch-clusters.ts';
+import {usageStatus} from '../command-line/exit-status.ts';
+import {changeHook} from '../status/on-change.ts';
+import {withPresentContainers} from '../target/load-cluster.ts';
+import {type ConsoleOptions, copyCommand, type OpenedConsole, openConsole} from './console.ts';
+import {type ConsoleSeat, type SeatOptions, takeSeat} from './shared-terminal.ts';
+
+/** What a console of one cluster is opened with. */
+type OptionsOfCluster = (
+  cluster: ClusterConfiguration,
+) => Outcome<ConsoleOptions & {commands: readonly PromptCommand[]}>;
+
+/** Where a person goes next. */
+type Destination = {to: 'overview'} | {to: 'cluster'; name: string} | {to: 'end'};
+
+/** `pgaf` with several clusters: a list of all, and a console for the one that is looked at. Resolves with the exit status. */
+export async function clustersCommand(
+  clusters: readonly OpenedCluster[],
+  optionsOf: OptionsOfCluster,
+  options: SeatOptions & {settings: ConsoleSettings},
+): Promise<number> {
+  const seat = takeSeat(options);
+  if (seat === undefined) return usageStatus;
+  const session = new ClustersSession(clusters, optionsOf, seat, options.settings);
+  await session.run();
+  seat.terminal.close();
+  await session.close();
+  seat.log.close();
+  return 0;
+}
+
+const tickMs = 1000;
+
+class ClustersSession {
+  readonly #clusters: readonly OpenedCluster[];
+  readonly #optionsOf: OptionsOfCluster;
+  readonly #seat: ConsoleSeat;
+  readonly #watch: ClusterWatch;
+  readonly #overview: Overview;
+  /** The console on the screen, and those that were left while something ran in them. */
+  readonly #open = new Map<string, OpenedConsole>();
+  /** The clusters of which a person in another one has heard that they are down. */
+  readonly #down = new Set<string>();
+  /** The clusters that were looked at, the last one at the end. */
+  #visited: readonly string[] = [];
+  /** The cluster whose console is on the screen. */
+  #shown: string | undefined;
+  #isListed: boolean = false;
+  /** Something was asked while the list did not show. */
+  #hasQuestions: boolean = false;
+  #go: (destination: Destination) => void = () => undefined;
+
+  constructor(
+    clusters: readonly OpenedCluster[],
+    optionsOf: OptionsOfCluster,
+    seat: ConsoleSeat,
+    {keys}: ConsoleSettings,
+  ) {
+    this.#optionsOf = optionsOf;
+    this.#seat = seat;
+    const ask = askThroughStore(question => this.#askPerson(question));
+    this.#clusters = clusters.map(cluster => withPresentContainers(cluster, ask));
+    this.#watch = watchClusters(this.#clusters, {now: Date.now, random: Math.random, ask}, ({name, onChange}) =>
+      onChange === undefined
+        ? undefined
+        : changeHook(onChange, ({message}) => {
+            seat.log.write('warning', 'onChange', `${name}: ${message}`);
+            this.#notify(`${name}: ${message}`, 'warning');
+          }),
+    );
+    const {screen} = seat.terminal;
+    this.#overview = createOverview(this.#watch.clusters(), {
+      now: Date.now,
+      keys,
+      enter: name => this.#go({to: 'cluster', name}),
+      previous: () => this.#toPrevious(undefined),
+      quit: () => this.#go({to: 'end'}),
+      running: () => this.#running(),
+      retryNow: () => this.#watch.retryNow(),
+      redraw: () => screen.repaint(),
+      suspend: () => this.#suspend(),
+      pageRows: () => Math.max(1, Math.floor(screen.rows / 2)),
+      helpLimit: () => helpLimit(this.#overview.store.getState(), this.#seat.terminal.screen),
+      clicked: row => this.#clicked(row),
+      commands: [
+        copyCommand(
+          () => this.#lines(),
+          text => screen.copy(text),
+        ),
+      ],
+    });
+  }
+
+  async run(): Promise<void> {
+    let next: Destination = {to: 'overview'};
+    while (next.to !== 'end') next = next.to === 'overview' ? await this.#list() : await this.#visit(next.name);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.#watch.close(), ...[...this.#open.values()].map(opened => opened.close())]);
+  }
+
+  /** Shows the list until a person leaves it. */
+  async #list(): Promise<Destination> {
+    const {terminal, hear} = this.#seat;
+    const see = () => this.#overview.see(this.#watch.clusters());
+    see();
+    this.#isListed = true;
+    if (this.#hasQuestions) this.#watch.retryNow();
+    this.#hasQuestions = false;
+    const unsubscribe = this.#watch.subscribe(see);
+    const clock = setInterval(see, tickMs);
+    const drawing = drawOverview(this.#overview, terminal);
+    hear(event => this.#overview.press(event));
+    const next = await this.#destination([]);
+    clearInterval(clock);
+    unsubscribe();
+    this.#isListed = false;
+    this.#overview.store.getState().question?.answer(undefined);
+    drawing.stop();
+    this.#overview.leave();
+    return next;
+  }
+
+  /** Shows the console of a cluster until a person leaves it. */
+  async #visit(name: string): Promise<Destination> {
+    const opened = this.#open.get(name) ?? (await this.#start(name));
+    if (opened === undefined) return {to: 'overview'};
+    this.#visited = [...this.#visited.filter(each => each !== name), name];
+    this.#overview.select(name);
+    this.#shown = name;
+    const hide = opened.show();
+    const warn = this.#watch.subscribe(other => this.#warn(other, name, opened));
+    const {running} = opened;
+    const next = await this.#destination([running.left]);
+    warn();
+    hide();
+    this.#shown = undefined;
+    const runs = next.to === 'end' ? this.#running(name) : undefined;
+    const {snapshot} = running.store.getState();
+    if (whatRuns(running.store.getState()) === undefined) {
+      this.#open.delete(name);
+      this.#watch.takeBack(name, snapshot);
+      void opened.close();
+    }
+    if (runs === undefined) return next;
+    this.#overview.notify(runs, 'warning');
+    return {to: 'overview'};
+  }
+
+  /** A person's next wish; `left`: what ends the console, and with it this program. */
+  async #destination(left: readonly Promise<void>[]): Promise<Destination> {
+    const {promise, resolve} = Promise.withResolvers<Destination>();
+    this.#go = resolve;
+    const end = (): Destination => ({to: 'end'});
+    return Promise.race([promise, this.#seat.gone.then(end), ...left.map(each => each.then(end))]);
+  }
+
+  async #start(name: string): Promise<OpenedConsole | undefined> {
+    const cluster = await this.#clusters.find(({configuration}) => configuration.name === name)?.withHosts('all');
+    if (cluster === undefined) return undefined;
+    const options = cluster.ok ? this.#optionsOf(cluster.value) : cluster;
+    if (!cluster.ok || !options.ok) {
+      this.#overview.notify(options.ok ? name : problemLine(options.problem), 'warning');
+      return undefined;
+    }
+    this.#watch.leaveTo(name);
+    const names = () => this.#clusters.map(({configuration}) => configuration.name);
+    const opened = await openConsole(
+      cluster.value,
+      {
+        ...options.value,
+        commands: [clusterCommand(names, other => this.#go({to: 'cluster', name: other})), ...options.value.commands],
+        clusters: {overview: () => this.#go({to: 'overview'}), previous: () => this.#toPrevious(name)},
+      },
+      this.#seat,
+    );
+    this.#open.set(name, opened);
+    const {store} = opened.running;
+    store.subscribe(({snapshot, assessment, now, action}, before) => {
+      if (action?.outcome !== undefined && action.outcome !== before.action?.outcome) this.#ended(name, action);
+      // Before every host has answered, nothing that is missing is news.
+      if (assessment !== before.assessment && isSettled(snapshot) && this.#open.get(name) === opened)
+        this.#watch.tell(name, {assessment, at: now});
+    });
+    return opened;
+  }
+
+  /** To the cluster that was looked at before this one; else to the worst of the others. */
+  #toPrevious(here: string | undefined): void {
+    const others = this.#watch.clusters().map(({configuration}) => configuration.name);
+    const name = this.#visited.findLast(each => each !== here) ?? others.find(each => each !== here);
+    if (name !== undefined) this.#go({to: 'cluster', name});
+  }
+
+  /** What would end with this program, in a console that is not on the screen. `here`: the one in which a person quits. */
+  #running(here?: string): string | undefined {
+    const states = new Map([...this.#open].map(([name, {running}]) => [name, running.store.getState()]));
+    const names = forgottenRuns(states, here);
+    return names.length === 0
+      ? undefined
+      : `an action still runs in ${names.join(', ')}. q again quits; its remaining steps will not run`;
+  }
+
+  /** Questions of SSH wait for each other: one that nobody sees would hold up those of the console on the screen. */
+  #askPerson(question: Question | undefined): void {
+    if (question === undefined || this.#isListed) {
+      this.#overview.store.setState({question});
+      return;
+    }
+    this.#hasQuestions = true;
+    question.answer(undefined);
+  }
+
+  #suspend(): void {
+    const running = this.#running();
+    if (running === undefined) this.#seat.terminal.stop();
+    else this.#overview.notify('not suspended: an action is running, and it would stand still', 'warning');
+  }
+
+  #lines(): readonly string[] {
+    return overviewLines(this.#overview.store.getState(), this.#seat.terminal);
+  }
+
+  #clicked(row: number): void {
+    const name = clusterAt(this.#overview.store.getState(), this.#seat.terminal.screen, row);
+    if (name !== undefined) this.#overview.select(name);
+  }
+
+  /** Of an action whose console was left, the end is said where the person is now. */
+  #ended(name: string, {action, outcome}: ActionRun): void {
+    if (this.#shown === name || outcome === undefined) return;
+    const text = `${action.title} in ${name}: ${outcome.kind}, ${outcome.message}`;
+    const tone = outcome.kind === 'done' ? 'info' : 'warning';
+    this.#notify(text, tone);
+  }
+
+  /** Says something where the person is now. */
+  #notify(text: string, tone: 'info' | 'warning'): void {
+    const here = this.#shown === undefined ? undefined : this.#open.get(this.#shown);
+    (here?.running ?? this.#overview).notify(text, tone);
+  }
+
+  /** A person in one cluster hears when another one stops accepting writes. */
+  #warn(other: string, here: string, {running}: OpenedConsole): void {
+    const sight = this.#watch.clusters().find(({configuration}) => configuration.name === other)?.sight;
+    if (other === here || sight === undefined) return;
+    const wasDown = this.#down.has(other);
+    if (!lacksWrites(sight)) {
+      this.#down.delete(other);
+      return;
+    }
+    this.#down.add(other);
+    const {trouble} = summaryOf(sight, Date.now());
+    if (!wasDown) running.notify(`${other} does not accept writes: ${trouble}. Type :cluster ${other}`, 'danger');
+  }
+}

@@ -1,0 +1,74 @@
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import type {ClusterConfiguration, ConsoleSettings} from '../../config/configuration.ts';
+import {loadCluster, openOwnConfiguration} from '../../config/load-cluster.ts';
+import type {OpenedCluster, OpenedConfiguration} from '../../config/load-configuration.ts';
+import {selectCluster, withSelection} from '../../config/select-cluster.ts';
+import {stateFolder} from '../../config/state-folder.ts';
+import type {PromptCommand} from '../../console/prompt/prompt.ts';
+import {recordingFolder} from '../../triage/recording/recording-files.ts';
+import {auditEdge} from '../audit/audit-writer.ts';
+import type {Flags} from '../command-line/arguments.ts';
+import {configCommand} from '../config/config-command.ts';
+import {withNamesOfNow} from '../target/load-cluster.ts';
+import {kindsWithKeys} from './cluster-kinds.ts';
+import {type ConsoleOptions, consoleCommand} from './console.ts';
+
+/**
+ * `pgaf` without a command: the console of the cluster that the command line means, or the list of all when the file has several and none is named.
+ * A problem is one of the configuration.
+ */
+export async function consoleOfFile(flags: Flags): Promise<Outcome<number>> {
+  const opened = await openClusters(flags);
+  if (!opened.ok) return opened;
+  const {file, clusters, console: settings} = opened.value;
+  if (flags.cluster === undefined && clusters.length > 1) {
+    const wrong = clusters.map(({configuration}) => optionsOf(configuration, flags, settings)).find(({ok}) => !ok);
+    if (wrong?.ok === false) return wrong;
+    const {clustersCommand} = await import('./clusters-console.ts');
+    return good(await clustersCommand(clusters, cluster => optionsOf(cluster, flags, settings), {...flags, settings}));
+  }
+  const chosen = selectCluster({file, clusters: clusters.map(({configuration}) => configuration)}, flags);
+  if (!chosen.ok) return chosen;
+  const {name} = chosen.value;
+  const cluster = await clusters.find(({configuration}) => configuration.name === name)?.withHosts('all');
+  if (cluster?.ok !== true) return cluster ?? bad('internal', `the configuration has lost the cluster ${name}`);
+  const named = await withNamesOfNow(cluster.value, 'watch');
+  if (!named.ok) return named;
+  const options = optionsOf(named.value, flags, settings);
+  return options.ok ? good(await consoleCommand(named.value, options.value)) : options;
+}
+
+/** Every cluster of the configuration, with what the command line says of all. */
+export async function openClusters(flags: Flags): Promise<Outcome<OpenedConfiguration>> {
+  const opened = await openOwnConfiguration(flags.config);
+  if (!opened.ok) return opened;
+  return good({...opened.value, clusters: opened.value.clusters.map(cluster => withFlags(cluster, flags))});
+}
+
+function withFlags({configuration, withHosts}: OpenedCluster, flags: Flags): OpenedCluster {
+  return {
+    configuration: withSelection(configuration, flags),
+    async withHosts(wanted) {
+      const cluster = await withHosts(wanted);
+      return cluster.ok ? good(withSelection(cluster.value, flags)) : cluster;
+    },
+  };
+}
+
+/** What the console of a cluster is opened with; a problem when its actions or the chosen keys clash. */
+function optionsOf(
+  cluster: ClusterConfiguration,
+  {readOnly, color, logFile, config, formation}: Flags,
+  settings: ConsoleSettings,
+): Outcome<ConsoleOptions & {commands: readonly PromptCommand[]}> {
+  const found = kindsWithKeys(cluster, settings);
+  if (!found.ok) return found;
+  const {kinds, keys} = found.value;
+  return good({
+    recordings: recordingFolder(stateFolder(process.env), cluster.name),
+    commands: [configCommand(cluster, config)],
+    readAgain: () => loadCluster({config, formation, cluster: cluster.name}),
+    ...{readOnly, color, logFile, settings: {...settings, keys}, kinds},
+    ...auditEdge(cluster, process.env),
+  });
+}

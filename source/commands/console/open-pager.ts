@@ -1,0 +1,49 @@
+import {spawn} from 'node:child_process';
+import {appendFile, mkdtemp, open, rm} from 'node:fs/promises';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
+import type {LogPiece} from '../../console/log/log-texts.ts';
+import type {Terminal} from '../../terminal/terminal.ts';
+
+/** Shows a text in the person's own pager, which has the terminal until it ends. The file that it reads is only its owner's, and goes with it. */
+export async function openPager(
+  pieces: Iterable<LogPiece>,
+  terminal: Pick<Terminal, 'suspend' | 'resume'>,
+  environment: Readonly<Record<string, string | undefined>>,
+): Promise<Outcome<void>> {
+  const pager = environment.PAGER?.trim() || 'less';
+  let folder: string | undefined;
+  try {
+    folder = await mkdtemp(join(tmpdir(), 'pgaf-'));
+    const file = join(folder, 'log');
+    for (const {text} of pieces) await appendFile(file, text, {mode: 0o600});
+    terminal.suspend();
+    try {
+      const status = await run(pager, file);
+      return status === 127 ? bad('configuration', `there is no ${pager} on this machine: set PAGER`) : good(undefined);
+    } finally {
+      terminal.resume();
+    }
+  } catch (error) {
+    return bad('configuration', `the pager could not be opened: ${errorText(error)}`);
+  } finally {
+    if (folder !== undefined) await rm(folder, {recursive: true, force: true});
+  }
+}
+
+/** With a group of its own (-m), so that ctrl-c in the pager is for the pager alone. */
+async function run(pager: string, file: string): Promise<number | null> {
+  // Standard input may be the log itself.
+  const keyboard = process.stdin.isTTY ? undefined : await open('/dev/tty', 'r');
+  try {
+    return await new Promise((resolve, reject) => {
+      const argv = ['-m', '-c', `${pager} "$1"; exit $?`, 'sh', file];
+      const child = spawn('sh', argv, {stdio: [keyboard?.fd ?? 'inherit', 'inherit', 'inherit']});
+      child.once('error', reject);
+      child.once('close', resolve);
+    });
+  } finally {
+    await keyboard?.close();
+  }
+}

@@ -1,0 +1,56 @@
+import {withShortSetups} from '../../cluster/setup/recorded-setups.ts';
+import type {StateChanges} from '../../console/store.ts';
+import {encodeSight, isWorthRecording, type Recorded, type Sight} from '../../triage/recording/recording.ts';
+import {appendRecording, packLines, packLinesSoon, pruneRecordings} from '../../triage/recording/recording-files.ts';
+
+/** Lines wait this long before they are compressed and written. Milliseconds. */
+const writeMs = 60_000;
+/** After a change of the verdict, somebody may want a report at once. Milliseconds. */
+const soonMs = 5000;
+
+/** Keeps what a console sees in a folder, for `pgaf replay`; returns what ends it. A full disk ends it too, and never the console. */
+export function recordConsole(store: StateChanges, folder: string, now: () => number, owner: number): () => void {
+  let lines: string[] = [];
+  /** What is being compressed, and not written yet. */
+  const waiting = new Set<readonly string[]>();
+  let before: Sight | undefined;
+  let last: Recorded | undefined;
+  let writtenAt = now();
+  let isBroken = false;
+
+  const write = async () => {
+    const batch = lines;
+    lines = [];
+    before = undefined;
+    writtenAt = now();
+    waiting.add(batch);
+    try {
+      const packed = await packLinesSoon(batch);
+      if (!waiting.delete(batch)) return;
+      appendRecording(folder, packed, now(), owner);
+      pruneRecordings(folder, now());
+    } catch (error) {
+      if (!(error instanceof Error)) throw error;
+      isBroken = true;
+    }
+  };
+  const unsubscribe = store.subscribe(({snapshot, assessment, now: at}) => {
+    const {level} = assessment.verdict;
+    if (isBroken || !isWorthRecording(last, {at, level})) return;
+    const sight = {at, snapshot: withShortSetups(snapshot, at)};
+    lines.push(encodeSight(sight, before, level));
+    before = sight;
+    last = {at, level, since: last?.level === level ? last.since : at};
+    if (now() - writtenAt >= (last.since > writtenAt ? soonMs : writeMs)) void write();
+  });
+  return () => {
+    unsubscribe();
+    const rest = [...waiting, lines].flat();
+    waiting.clear();
+    try {
+      if (!isBroken && rest.length > 0) appendRecording(folder, packLines(rest), now(), owner);
+    } catch (error) {
+      if (!(error instanceof Error)) throw error;
+    }
+  };
+}

@@ -1,0 +1,49 @@
+import {basename} from 'node:path';
+import {thisOperator} from '../../audit/operator.ts';
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {replayKinds} from '../../console/keys/bindings.ts';
+import {
+  playerCommands,
+  playerKeys,
+  recordedConfiguration,
+  replayCollector,
+} from '../../console/replay/replay-collector.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {Player} from '../../triage/recording/player.ts';
+import {readRecording} from '../../triage/recording/recording-files.ts';
+import {consoleCommand} from './console.ts';
+
+/** `pgaf replay`: opens the console on a recording, a file or a folder of them. */
+export async function replayCommand(
+  place: string,
+  {color, logFile}: {color: boolean; logFile: string | undefined},
+): Promise<Outcome<number>> {
+  const damaged: string[] = [];
+  const lines = readRecording(place, (path, {message}) => damaged.push(`${basename(path)}: ${message}`));
+  if (!lines.ok) return lines;
+  const [first, ...more] = damaged;
+  const damage = more.length === 0 ? first : `${first} (and ${more.length} more)`;
+  const player = Player.of(lines.value, Date.now());
+  if (player === undefined) {
+    const remedy = 'the console records while it is open: pgaf';
+    return bad('configuration', `there is no recording in ${place}${damage === undefined ? '' : `; ${damage}`}`, {
+      remedy,
+    });
+  }
+  const nothing = () => good(undefined);
+  const status = await consoleCommand(recordedConfiguration(player.sight.snapshot), {
+    ...{color, logFile, readOnly: true, kinds: replayKinds},
+    operator: thisOperator(process.env),
+    ...{record: nothing, recordSession: nothing, recordBootstrap: nothing},
+    commands: playerCommands(player, Date.now),
+    handlers: playerKeys(player, Date.now),
+    replay: {now: () => player.sight.at, open: () => replayCollector(player, Date.now)},
+    opened: running =>
+      running.notify(
+        damage ?? 'a recording: left and right move in time, n goes to the next change, :go 03:12 to a time',
+        damage === undefined ? 'info' : 'warning',
+      ),
+  });
+  for (const line of damaged) process.stderr.write(`pgaf: ${safeLine(line)}\n`);
+  return good(status);
+}

@@ -1,0 +1,53 @@
+import type {ReadStream} from 'node:tty';
+import {type ConsoleSettings, defaultConsole} from '../../config/configuration.ts';
+import type {KeyEvent} from '../../terminal/key-decoder.ts';
+import {openTerminal, type Terminal} from '../../terminal/terminal.ts';
+import {type LogFile, openLogFile} from './log-file.ts';
+
+/** The terminal that consoles take turns on, and the log of this program. */
+export type ConsoleSeat = {
+  terminal: Terminal;
+  log: LogFile;
+  /** From now on the keys are this one's. */
+  hear(press: (event: KeyEvent) => void): void;
+  /** Resolves when the terminal is gone. */
+  gone: Promise<void>;
+};
+
+export type SeatOptions = {
+  color: boolean;
+  logFile: string | undefined;
+  settings?: ConsoleSettings;
+  /** Opens what keys come from when standard input is something else. */
+  openInput?: (() => ReadStream) | undefined;
+};
+
+/** Takes the terminal of this process. Undefined, and said so: there is none. */
+export function takeSeat({color, logFile, openInput, settings = defaultConsole}: SeatOptions): ConsoleSeat | undefined {
+  const log = openLogFile(logFile, process.env);
+  const gone = Promise.withResolvers<void>();
+  let press: (event: KeyEvent) => void = () => undefined;
+  const terminal = openTerminal({
+    environment: process.env,
+    colour: color,
+    theme: settings.theme,
+    mouse: settings.mouse,
+    openInput,
+    onKey: event => press(event),
+    onGone: () => gone.resolve(),
+    onCrash: error =>
+      log.write('error', 'crash', error instanceof Error ? (error.stack ?? error.message) : String(error)),
+  });
+  if (terminal === undefined) {
+    process.stderr.write(
+      'pgaf: the console needs a terminal, and this is not one\n  from a script use `pgaf status`; over ssh use `ssh -t`\n',
+    );
+    return undefined;
+  }
+  return {
+    ...{terminal, log, gone: gone.promise},
+    hear(next) {
+      press = next;
+    },
+  };
+}

@@ -1,0 +1,87 @@
+import {writeFileSync} from 'node:fs';
+import {basename, dirname, join, resolve} from 'node:path';
+import {fileURLToPath} from 'node:url';
+import {bad, type Problem} from '../../cluster/problem.ts';
+import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
+import {hasEnded, isKeyFolder} from '../../simulator/embedded/key-folder.ts';
+import {pastedCommand} from '../../ssh/quote.ts';
+
+/** How a second terminal reaches a simulated cluster. */
+export type DemoAccess = {
+  /** The configuration file, for `pgaf --config FILE`. */
+  file: string;
+  /** The same as one word, ready to be pasted; it also works where `pgaf` is not installed. */
+  command: string;
+};
+
+type Environment = Record<string, string | undefined>;
+
+const fileName = 'pgaf.yaml';
+
+/** Writes both into the private folder of a simulated cluster, which is removed with it. `program` is the file that runs as `pgaf`. */
+export function writeAccess(folder: string, cluster: ClusterConfiguration, program: URL): DemoAccess {
+  const file = join(folder, fileName);
+  const command = join(folder, 'pgaf');
+  writeFileSync(file, configurationText(cluster), {mode: 0o600});
+  const argv = pastedCommand([process.execPath, fileURLToPath(program), '--config', file]);
+  writeFileSync(command, `#!/bin/sh\nexec ${argv} "$@"\n`, {mode: 0o700});
+  return {file, command: pastedCommand([command])};
+}
+
+/**
+ * Has to be called before a configuration file is used. Where `pgaf demo` wrote it, what pgaf keeps of a cluster (the audit log) is kept
+ * beside it, and is removed with it. The problem: that demo has ended.
+ */
+export function enterDemo(file: string, environment: Environment): Problem | undefined {
+  const path = resolve(file);
+  const folder = dirname(path);
+  if (basename(path) !== fileName || !isKeyFolder(basename(folder))) return undefined;
+  if (hasEnded(folder)) {
+    return bad('configuration', `the simulated cluster of ${file} has ended`, {
+      remedy: 'start another one with `pgaf demo`, and type :config there',
+    }).problem;
+  }
+  Object.assign(environment, keptBeside(folder));
+  return undefined;
+}
+
+/** The variables that say where pgaf keeps things, for a simulated cluster: nothing of it stays. */
+export function keptBeside(folder: string): Environment {
+  const kept = join(folder, 'kept');
+  return {XDG_STATE_HOME: kept, XDG_CACHE_HOME: kept};
+}
+
+function configurationText({name, environment = '', bootstrap, hosts}: ClusterConfiguration): string {
+  const {database} = bootstrap;
+  return [
+    '# The simulated cluster of `pgaf demo` or `pgaf drill`. This file is removed when that ends.',
+    'clusters:',
+    `  - name: ${name}`,
+    `    environment: ${environment}`,
+    '    bootstrap:',
+    `      ssl: ${bootstrap.ssl}`,
+    ...(database === undefined
+      ? []
+      : [`      database: {name: ${database.name}, user: ${database.user}, from: [${database.from.join(', ')}]}`]),
+    '    hosts:',
+    ...hosts.flatMap(hostLines),
+    '',
+  ].join('\n');
+}
+
+function hostLines({name, ssh, node, monitor}: HostConfiguration): readonly string[] {
+  const place = (what: string, at: {container: string; port: number} | undefined) =>
+    at === undefined ? [] : [`        ${what}: {container: ${at.container}, port: ${at.port}}`];
+  return [
+    `      - name: ${name}`,
+    `        address: ${ssh.address}`,
+    `        port: ${ssh.port}`,
+    `        user: ${ssh.user}`,
+    ...ssh.identityFiles.map(file => `        identityFile: ${basename(file)}`),
+    '        identitiesOnly: true',
+    ...ssh.knownHostsFiles.map(file => `        knownHostsFile: ${basename(file)}`),
+    '        jump: none',
+    ...place('node', node),
+    ...place('monitor', monitor),
+  ];
+}

@@ -1,0 +1,112 @@
+import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
+import {type EmbeddedThread, startEmbeddedThread} from '../../simulator/embedded/start-thread.ts';
+import type {Scenario} from '../../simulator/scenarios/scenario.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {auditEdge} from '../audit/audit-writer.ts';
+import type {Arguments} from '../command-line/arguments.ts';
+import {failedStatus} from '../command-line/exit-status.ts';
+import {type ConsoleOptions, consoleCommand} from '../console/console.ts';
+import {type DemoAccess, keptBeside, writeAccess} from './demo-access.ts';
+import {demoCommands} from './demo-commands.ts';
+import {findScenario} from './find-scenario.ts';
+
+/** What the command line says of an embedded cluster. */
+export type DemoOptions = Pick<
+  Arguments['flags'],
+  'scenario' | 'speed' | 'seed' | 'nodes' | 'groups' | 'step' | 'readOnly' | 'color' | 'logFile'
+>;
+
+/** A simulated cluster, and how a second terminal reaches it. */
+export type OpenedCluster = EmbeddedThread & {access: DemoAccess};
+
+/** `pgaf demo`: opens the console on the embedded cluster; resolves with the exit status when the person has left it. `program` is the file that its thread runs. */
+export async function demo(options: DemoOptions, program: URL): Promise<Outcome<number>> {
+  const scenario = await findScenario(options.scenario ?? 'healthy');
+  if (!scenario.ok) return scenario;
+  const opened = await openCluster(options, scenario.value, false, program);
+  if (!opened.ok) return opened;
+  const cluster = opened.value;
+  try {
+    const status = await consoleCommand(cluster.configuration, {
+      ...options,
+      ...recorded(cluster),
+      commands: demoCommands(cluster),
+      time: cluster.time,
+      ended: cluster.died,
+      opened(running) {
+        running.notify(firstWords(options, scenario.value, cluster.access), 'info', {stays: true});
+        cluster.listen(message => {
+          if (message.say === 'notice') running.notify(message.text, message.tone);
+        });
+      },
+    });
+    return good(await statusAfter(cluster, status));
+  } finally {
+    await cluster.close();
+  }
+}
+
+/** The line at the bottom of the first screen. */
+function firstWords({step}: DemoOptions, {story, begin}: Scenario, {command}: DemoAccess): string {
+  if (story !== undefined) return `${story}   (:config: a second terminal)`;
+  if (step) return 'time stands still: type :step for one second, :pause to let it run';
+  const first = begin === 'empty' ? 'bootstrap' : 'status';
+  return `in a second terminal: ${command} ${first}   (more: :config)`;
+}
+
+/** The audit log of a simulated cluster is in its own folder, and is removed with it. */
+export function recorded({
+  configuration,
+  folder,
+}: EmbeddedThread): Pick<ConsoleOptions, 'operator' | 'record' | 'recordSession' | 'recordBootstrap' | 'audit'> {
+  return auditEdge(configuration, {...process.env, ...keptBeside(folder)});
+}
+
+/** Starts the thread of a cluster for a scenario. This thread loads what the console needs at the same time. */
+export async function openCluster(
+  options: DemoOptions,
+  scenario: Scenario,
+  drill: boolean,
+  program: URL,
+): Promise<Outcome<OpenedCluster>> {
+  const {seed, speed, groups, nodes, step} = options;
+  const starting = startEmbeddedThread(program, {
+    kind: 'pgaf embedded cluster',
+    ...{seed, speed, groups, scenario, drill},
+    paused: step,
+    startAt: Date.now(),
+    nodesPerGroup: nodes / groups,
+  });
+  const loading = Promise.all([
+    import('../../console/console.ts'),
+    import('../../screens/start-screens.ts'),
+    import('../../ssh/transport/connect.ts'),
+    import('pg'),
+  ]);
+  // If one fails, the other one is waited for: no thread is left running, and no error is lost.
+  const [started, loaded] = await Promise.allSettled([starting, loading]);
+  if (started.status === 'rejected') return notStarted(started.reason);
+  const cluster = started.value;
+  try {
+    if (loaded.status === 'rejected') throw loaded.reason;
+    return good({...cluster, access: writeAccess(cluster.folder, cluster.configuration, program)});
+  } catch (error) {
+    await cluster.close();
+    return notStarted(error);
+  }
+}
+
+function notStarted(error: unknown) {
+  return bad('internal', `the simulated cluster cannot be started: ${errorText(error)}`);
+}
+
+/** A console that ended because its cluster died says so. */
+export async function statusAfter(cluster: EmbeddedThread, status: number): Promise<number> {
+  const alive = Symbol('alive');
+  const death = await Promise.race([cluster.died, Promise.resolve(alive)]);
+  if (death === alive) return status;
+  const text = death instanceof Error ? (death.stack ?? death.message) : String(death);
+  const lines = `pgaf: the simulated cluster failed: ${text}`.split('\n').map(safeLine);
+  process.stderr.write(`${lines.join('\n')}\n`);
+  return failedStatus;
+}

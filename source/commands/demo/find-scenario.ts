@@ -1,0 +1,34 @@
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {closestWord} from '../../config/parsing/closest-word.ts';
+import {readTextFile} from '../../config/read-text-file.ts';
+import type {Scenario} from '../../simulator/scenarios/scenario.ts';
+import {scenarioNamed, scenarios} from '../../simulator/scenarios/scenarios.ts';
+
+/** A scenario by its name, or from a YAML file that a team has written: a file has a dot or a slash in its name. */
+export async function findScenario(name: string): Promise<Outcome<Scenario>> {
+  if (/[./]/.test(name)) return readScenario(name);
+  const known = scenarioNamed(name);
+  if (known !== undefined) return good(known);
+  const close = closestWord(
+    name,
+    scenarios.map(each => each.name),
+  );
+  const meant = close === undefined ? '' : `; did you mean ${close}?`;
+  return bad('configuration', `there is no scenario "${name}"${meant}`, {
+    remedy: 'pgaf scenarios lists them; for a file of your own, write a path such as ./friday.yaml',
+  });
+}
+
+/** The names and titles of those that come with the program, a line each. */
+export function scenarioList(): readonly string[] {
+  const width = Math.max(...scenarios.map(({name}) => name.length));
+  return scenarios.map(({name, title}) => `${name.padEnd(width)}  ${title}`);
+}
+
+async function readScenario(file: string): Promise<Outcome<Scenario>> {
+  const text = await readTextFile(file, file);
+  if (!text.ok) return text;
+  // Only who writes scenarios pays for reading them.
+  const {parseScenario} = await import('../../simulator/scenarios/scenario.ts');
+  return parseScenario(text.value, file);
+}

@@ -1,0 +1,62 @@
+import type {Example} from '../command-line/command-list.ts';
+
+/** What help says of an action beside its record in the registry. */
+type ActionHelp = {
+  examples: readonly Example[];
+  /** What the options of its usage mean. */
+  optionsOfActions?: Readonly<Record<string, string>>;
+};
+
+/** By the id of the action. A test fails when one is missing. */
+export const actionHelp: Readonly<Record<string, ActionHelp>> = {
+  switchover: {
+    examples: [
+      ['pgaf switchover --dry-run', 'see whether it is possible, and change nothing'],
+      ['pgaf switchover --to pg_node2', 'choose the next primary'],
+    ],
+    optionsOfActions: {
+      to: 'the standby to promote, instead of the best one',
+      group: 'the group of a formation that has several, as of Citus',
+    },
+  },
+  promote: {examples: [['pgaf promote pg_node2']]},
+  failover: {
+    examples: [['pgaf failover --dry-run', 'see whether it is possible, and change nothing'], ['pgaf failover']],
+    optionsOfActions: {group: 'the group of a formation that has several, as of Citus'},
+  },
+  'maintenance-on': {
+    examples: [
+      ['pgaf maintenance on pg_node3'],
+      ['pgaf maintenance on pg_node1 --allow-failover', 'the primary: a standby takes over first'],
+    ],
+    optionsOfActions: {'allow-failover': 'needed for the primary: a standby takes over first'},
+  },
+  'maintenance-off': {examples: [['pgaf maintenance off pg_node3']]},
+  'set-priority': {examples: [['pgaf set pg_node3 priority 0', 'never promote it automatically']]},
+  'set-quorum': {examples: [['pgaf set pg_node3 quorum off', 'commits do not wait for it']]},
+  'set-sync-standbys': {examples: [['pgaf set sync-standbys 1', 'one standby acknowledges each commit']]},
+  restart: {examples: [['pgaf restart pg_node2']]},
+  reload: {examples: [['pgaf reload pg_node2']]},
+  'container-restart': {examples: [['pgaf container restart pg_node2']]},
+  'container-start': {examples: [['pgaf container start pg_node2']]},
+  'container-stop': {examples: [['pgaf container stop pg_node2']]},
+  drop: {
+    examples: [['pgaf drop pg_node3'], ['pgaf drop pg_node3 --lost', 'after its machine was lost']],
+    optionsOfActions: {lost: 'the node will never come back: the monitor forgets it completely'},
+  },
+  rejoin: {examples: [['pgaf rejoin pg_node3']]},
+  reclone: {
+    examples: [['pgaf reclone pg_node3']],
+    optionsOfActions: {
+      'delete-first': 'delete the old data before the copy begins, when the disk has no room for both',
+    },
+  },
+  'outage-begin': {examples: [['pgaf outage begin pg_node3']]},
+  'outage-end': {examples: [['pgaf outage end pg_node3']]},
+  'rolling-restart': {
+    examples: [['pgaf rolling-restart'], ['pgaf rolling-restart --since 30m', 'resume one that began 30 minutes ago']],
+    optionsOfActions: {since: 'leave out containers that were started after this time, such as 30m or 03:30'},
+  },
+  'cold-stop': {examples: [['pgaf cold stop']]},
+  'cold-start': {examples: [['pgaf cold start']]},
+};

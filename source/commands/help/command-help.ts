@@ -1,0 +1,84 @@
+import {wrapText} from '../../terminal/width.ts';
+import {type CommandEntry, commandList, commandsCalled} from '../command-line/command-list.ts';
+import {
+  actionOptions,
+  type CommandOption,
+  commonOptions,
+  type OptionName,
+  options,
+  typedAs,
+} from '../command-line/options.ts';
+import {mostLiteral, partsOf} from '../completion/complete.ts';
+import {commandName, type HelpSection, noteOnActions, type Row, sectionText, typedOption} from './help.ts';
+
+/** Help has to fit the smallest usual terminal. */
+const columns = 80;
+
+/** The commands that words mean: one, or all that begin with them, such as `maintenance`. None when there is no such command. */
+export function commandsMeant(words: readonly string[]): readonly CommandEntry[] {
+  const possible = mostLiteral(commandList, words);
+  const whole = possible.filter(({usage}) => partsOf(usage).length === words.length);
+  if (whole.length > 0) return whole;
+  if (possible.length > 0) return possible;
+  const called = commandsCalled(words);
+  return called.some(({action}) => action !== undefined) ? called : called.slice(0, 1);
+}
+
+/** The text of `pgaf help COMMAND`, for commands that begin with the same words. */
+export function commandHelp(entries: readonly CommandEntry[]): string {
+  const examples = entries.flatMap(entry => entry.examples.map(([line, effect = '']): Row => [line, effect]));
+  const sections: readonly HelpSection[] = [
+    {title: 'Options', rows: [...new Map(entries.flatMap(optionRows))], note: noteOnOptions},
+    {title: 'Examples', rows: examples},
+    ...exitSections(entries),
+  ];
+  return [usageText(entries), ...sections.map(section => sectionText(section, columns))].join('\n\n');
+}
+
+function usageText(entries: readonly CommandEntry[]): string {
+  const indented = (text: string, indent: string) =>
+    wrapText(text, columns - indent.length).map(line => `${indent}${line}`);
+  const note = entries.some(({action}) => action !== undefined) ? indented(noteOnActions, '  ') : [];
+  const usages = entries.flatMap(entry => [...usageLines(entry), ...indented(sentence(entry.help), '    ')]);
+  return ['Usage', ...usages, ...note].join('\n');
+}
+
+/** A usage that is too long continues below its first option. An option stays on one line with its value. */
+function usageLines(entry: CommandEntry): readonly string[] {
+  const name = commandName(entry);
+  const rest = `pgaf ${entry.usage}`.slice(name.length).trim();
+  const glued = rest.replaceAll(/\[[^\]]*\]/g, option => option.replaceAll(' ', '\u00a0'));
+  return wrapText(glued, columns - name.length - 3).map((line, index) =>
+    `  ${index === 0 ? name : ' '.repeat(name.length)} ${line.replaceAll('\u00a0', ' ')}`.trimEnd(),
+  );
+}
+
+/** The phrase of the list of commands as a sentence. What it says about an option stands beside that option. */
+function sentence(help: string): string {
+  const [phrase = ''] = help.split('. --');
+  return `${phrase.charAt(0).toUpperCase()}${phrase.slice(1)}${phrase.endsWith('.') ? '' : '.'}`;
+}
+
+function optionRows(entry: CommandEntry): readonly Row[] {
+  const named = [...actionOptions().values()];
+  const ofActions = Object.entries(entry.optionsOfActions ?? {}).map(([name, help]): Row => {
+    const takes = named.find(option => option.name === name)?.takes;
+    return [`--${name}${takes === undefined ? '' : ` ${takes}`}`, help];
+  });
+  return [...ofActions, ...entry.options.map((name): Row => [typedOption(name), optionHelp(name)])];
+}
+
+function optionHelp(name: OptionName): string {
+  const option: CommandOption = options[name];
+  return typeof option.default === 'number' ? `${option.help}; default: ${option.default}` : option.help;
+}
+
+const noteOnOptions = `Every command takes ${commonOptions.map(typedAs).join(', ')}: see pgaf --help.`;
+
+function exitSections(entries: readonly CommandEntry[]): readonly HelpSection[] {
+  const groups = [...Map.groupBy(entries, ({exits}) => exits)];
+  return groups.map(([exits, members]) => ({
+    title: `Exit status${groups.length === 1 ? '' : ` of ${members.map(commandName).join(', ')}`}`,
+    rows: exits.map(([status, meaning]): Row => [String(status), meaning]),
+  }));
+}

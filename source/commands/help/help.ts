@@ -1,0 +1,111 @@
+import {wrapText} from '../../terminal/width.ts';
+import {commandList, fixedWords} from '../command-line/command-list.ts';
+import {commonExits, type ExitMeaning, exitMeanings} from '../command-line/exit-status.ts';
+import {
+  actionOptions,
+  type CommandOption,
+  demoOptions,
+  type OptionName,
+  options,
+  optionsOfActions,
+  typedAs,
+} from '../command-line/options.ts';
+
+/** One part of the help: left what is typed, right what it means. */
+export type HelpSection = {title: string; rows: readonly Row[]; note?: string};
+
+/** The text of --help, from the lists of commands and options, in lines of at most `columns`. */
+export function helpText(columns?: number): string {
+  return helpSections(exitSummary)
+    .map(section => sectionText(section, columns))
+    .join('\n\n');
+}
+
+/** A section in lines of at most `columns`. */
+export function sectionText({title, rows, note}: HelpSection, columns = Number.POSITIVE_INFINITY): string {
+  const notes = note === undefined ? [] : wrapText(note, columns - 2).map(line => `  ${line}`);
+  return [title, ...table(rows, columns), ...notes].join('\n');
+}
+
+/** The content of --help, for other forms such as the manual page. */
+export function helpSections(exits: readonly Row[]): readonly HelpSection[] {
+  const ofGroups: readonly OptionName[] = [...optionsOfActions, ...demoOptions];
+  const rest = optionNames.filter(name => !ofGroups.includes(name));
+  const rows = (names: readonly OptionName[]) => names.map((name): Row => [typedOption(name), options[name].help]);
+  return [
+    {
+      title: 'Usage',
+      rows: commandList.map(({usage, help}): Row => [`pgaf ${usage}`.trimEnd(), help]),
+      note: noteOnActions,
+    },
+    {title: 'Options', rows: rows(rest)},
+    {title: 'Options of actions', rows: [...rows(optionsOfActions), ...optionsOfSingleActions()]},
+    {title: 'Options of demo and drill', rows: rows(demoOptions)},
+    {title: 'Exit status', rows: exits},
+  ];
+}
+
+function optionsOfSingleActions(): readonly Row[] {
+  return [...actionOptions().values()].map(({name, takes}): Row => {
+    const takers = commandList.filter(({usage}) => usage.includes(`[--${name}`)).map(({usage}) => usage.split(' [')[0]);
+    return [`--${name}${takes === undefined ? '' : ` ${takes}`}`, `of ${takers.join(', ')}`];
+  });
+}
+
+export const noteOnActions = 'Every action shows its checks and its commands, and asks before it runs them.';
+
+export type Row = readonly [left: string, right: string];
+
+const optionNames = Object.keys(options).filter((name): name is OptionName => Object.hasOwn(options, name));
+
+const {status, action} = exitMeanings;
+const exitSummary: readonly Row[] = [
+  ['status, triage', listed(status.slice(0, 4), ', ')],
+  ['actions', `${listed(action.slice(0, 3), ', ')},`],
+  ['', listed(action.slice(3, 4), ', ')],
+  ['shell, psql, autoctl, exec', 'that of the program; above 128 when a signal ended it; 4 refused'],
+  ['all', '64 wrong usage, 69 nothing reachable, 78 configuration, 70 the simulated cluster failed (demo, drill)'],
+];
+
+/** The exit statuses of every command, in one row for commands that have the same. The last row has those that most commands share. */
+export function exitRows(): readonly {commands: readonly string[]; exits: string}[] {
+  const rows = [...Map.groupBy(commandList, ({exits}) => exits)].map(([exits, entries]) => ({
+    commands: [...new Set(entries.map(entry => (entry.action === undefined ? commandName(entry) : 'actions')))],
+    exits: listed(
+      exits.filter(each => !commonExits.includes(each)),
+      '; ',
+    ),
+  }));
+  return [...rows, {commands: ['all'], exits: listed(commonExits, '; ')}];
+}
+
+/** As it is typed, without what stands for something: `pgaf config check`. */
+export function commandName({usage}: {usage: string}): string {
+  return ['pgaf', ...fixedWords(usage)].join(' ');
+}
+
+function listed(exits: readonly ExitMeaning[], separator: string): string {
+  return exits.map(([status, meaning]) => `${status} ${meaning}`).join(separator);
+}
+
+/** Where the left part is too long for its column, the right part stands on the next line. */
+const widest = 34;
+
+function table(rows: readonly Row[], columns: number): readonly string[] {
+  const width = Math.min(widest, Math.max(...rows.map(([left]) => left.length)));
+  return rows.flatMap(([left, right]) => {
+    if (right === '') return [`  ${left}`];
+    const isLong = left.length > width;
+    const lines = wrapText(right, columns - width - 4).map(
+      (line, index) => `  ${(index === 0 && !isLong ? left : '').padEnd(width)}  ${line}`,
+    );
+    return isLong ? [`  ${left}`, ...lines] : lines;
+  });
+}
+
+/** With its short form and what its value stands for: `--count, -n N`. */
+export function typedOption(name: OptionName): string {
+  const option: CommandOption = options[name];
+  const short = option.shortFlag === undefined ? '' : `, -${option.shortFlag}`;
+  return `${typedAs(name)}${short}${option.takes === undefined ? '' : ` ${option.takes}`}`;
+}

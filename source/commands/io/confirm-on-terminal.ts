@@ -1,0 +1,31 @@
+import {safeLine} from '../../text/safe-line.ts';
+import {isYes} from './ask-on-terminal.ts';
+import {type Dialog, openControllingTerminal} from './dialog.ts';
+
+/** `nobody`: there is no terminal on which a person could answer. */
+type Confirmation = 'yes' | 'no' | 'nobody';
+
+/** Keys that were typed sooner than this were not meant as an answer. */
+const armMs = 300;
+
+/**
+ * Asks on the controlling terminal for what has to be typed; the default is no. Keys that were pressed before the question was there, and
+ * what is pasted, confirm nothing.
+ */
+export async function confirmOnTerminal(
+  expected: string,
+  open: () => Dialog | undefined = openControllingTerminal,
+): Promise<Confirmation> {
+  const dialog = open();
+  if (dialog === undefined) return 'nobody';
+  try {
+    await dialog.forgetTyped(armMs);
+    const prompt =
+      expected === 'y' ? 'Start it? [y/N] ' : `Type ${safeLine(expected)} to start it; anything else cancels: `;
+    const answer = await dialog.question(prompt, {typed: true});
+    if (answer === undefined) return 'no';
+    return (expected === 'y' ? isYes(answer) : answer.trim() === expected) ? 'yes' : 'no';
+  } finally {
+    dialog.close();
+  }
+}

@@ -1,0 +1,15 @@
+import {commandList, fixedWords} from '../command-line/command-list.ts';
+
+/** Not those of `pgaf config`: `:config` is another command. */
+const names = new Set(
+  commandList
+    .filter(({usage, action}) => action !== undefined || fixedWords(usage).length === 1)
+    .map(({usage}) => fixedWords(usage)[0]),
+);
+
+/** Remedies name commands as the console's prompt takes them, such as `:restart pg_node2`. In a shell they begin with `pgaf`. */
+export function asTypedInShell(text: string): string {
+  return text.replaceAll(/(?<![^\s(`]):(force )?([a-z][a-z-]*)/g, (typed, force: string | undefined, name: string) =>
+    names.has(name) ? `pgaf ${force === undefined ? '' : '--force '}${name}` : typed,
+  );
+}

@@ -1,0 +1,49 @@
+import {size} from '../../text/size.ts';
+import type {CommandIo} from './command-io.ts';
+
+const onTerminalMs = 500;
+const inLogMs = 10_000;
+/** The rate is that of the last seconds: the first byte may be long in coming, and later ones too. */
+const rateOverMs = 10_000;
+
+/** Says how many bytes have gone: on a terminal in one line that changes, elsewhere a line now and then. */
+export function transferProgress(
+  what: string,
+  {stderr}: Pick<CommandIo, 'stderr'>,
+  isTerminal = process.stderr.isTTY,
+  now: () => number = () => performance.now(),
+): {at(bytes: number, totalBytes: number): void; end(): void} {
+  const everyMs = isTerminal ? onTerminalMs : inLogMs;
+  let latest = {at: now(), bytes: 0, totalBytes: 0};
+  let saidAt = latest.at;
+  /** What was said within the time of the rate, and the last before it. */
+  let said: {at: number; bytes: number}[] = [latest];
+  const print = (at: number) => {
+    const {bytes, totalBytes} = latest;
+    said = said.filter((_, index) => at - (said[index + 1]?.at ?? at) < rateOverMs);
+    const from = said[0] ?? latest;
+    const seconds = Math.min(rateOverMs, Math.max(1, at - from.at)) / 1000;
+    const line = `  ${what}: ${size(bytes)} of ${size(Math.max(bytes, totalBytes))}, ${size((bytes - from.bytes) / seconds)}/s`;
+    said.push({at, bytes});
+    saidAt = at;
+    stderr(isTerminal ? `\r${line}\u001b[K` : `${line}\n`);
+  };
+  const printWhenDue = () => {
+    if (now() - saidAt >= everyMs) print(now());
+  };
+  const timer = setInterval(() => {
+    if (latest.bytes > 0 && latest.bytes < latest.totalBytes) printWhenDue();
+  }, everyMs).unref();
+  return {
+    at(bytes, totalBytes) {
+      latest = {at: now(), bytes, totalBytes};
+      printWhenDue();
+    },
+    end() {
+      clearInterval(timer);
+      if (latest.bytes === 0) return;
+      print(latest.at);
+      if (isTerminal) stderr('\n');
+    },
+  };
+}

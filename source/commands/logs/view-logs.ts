@@ -1,0 +1,77 @@
+import {accessSync, closeSync, constants, openSync} from 'node:fs';
+import {ReadStream} from 'node:tty';
+import {thisOperator} from '../../audit/operator.ts';
+import {good} from '../../cluster/problem.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {defaultBootstrap} from '../../config/configuration.ts';
+import {entryFilter} from '../../logs/entry-filter.ts';
+import {fileEndInput, fileInput, isPipe, streamInput} from '../../logs/saved/saved-log.ts';
+import type {Flags} from '../command-line/arguments.ts';
+import {usageStatus} from '../command-line/exit-status.ts';
+import {consoleCommand} from '../console/console.ts';
+import {isFile, type LogsResult, wantedEntries} from './logs.ts';
+
+type ViewFlags = {since: string | undefined} & Pick<
+  Flags,
+  'follow' | 'tail' | 'grep' | 'level' | 'secrets' | 'color' | 'logFile' | 'encoding'
+>;
+
+/** Whether these are saved logs, all of which can be read; what is wrong with the others is for `logs` to say. */
+export function canView(names: readonly string[]): boolean {
+  return names.length > 0 && names.every(name => name === '-' || (isFile(name) && canRead(name)));
+}
+
+/** `pgaf logs FILE...` on a terminal: saved logs on the log screen of the console, without any cluster. Undefined: there is no keyboard. */
+export async function viewLogs(names: readonly string[], flags: ViewFlags): Promise<LogsResult | undefined> {
+  if (!process.stdin.isTTY && !hasKeyboard()) return undefined;
+  const wanted = wantedEntries(flags);
+  if (!wanted.ok) return {problem: wanted.problem, status: usageStatus};
+  const {level, since, encoding} = wanted.value;
+  const {follow, tail, grep, secrets, color, logFile} = flags;
+  const [first = ''] = names;
+  const isWhole = names.length === 1 && first !== '-' && !follow && tail === undefined && since === undefined;
+  const inputs = names.map(name => ({
+    ...(name === '-' ? streamInput(process.stdin, Date.now, encoding) : fileInput(name, Date.now, follow, encoding)),
+    newest: tail,
+  }));
+  const status = await consoleCommand(noCluster, {
+    ...{readOnly: true, color, logFile, operator: thisOperator(process.env)},
+    ...{record: () => good(undefined), recordSession: () => good(undefined), recordBootstrap: () => good(undefined)},
+    ...(process.stdin.isTTY ? {} : {openInput: () => new ReadStream(openSync(keyboard, 'r'))}),
+    savedLogs: {
+      ...{inputs, secrets, level, end: isWhole ? fileEndInput(first, Date.now, encoding) : undefined},
+      ...{
+        follow: follow || names.some(name => name === '-' || isPipe(name)),
+        filter: grep === undefined ? undefined : `/${grep}/`,
+      },
+      passes: entryFilter({since}),
+    },
+  });
+  return {status};
+}
+
+/** Of the terminal that this process belongs to, when its standard input is a log. */
+const keyboard = '/dev/tty';
+
+function hasKeyboard(): boolean {
+  try {
+    closeSync(openSync(keyboard, 'r'));
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function canRead(name: string): boolean {
+  try {
+    accessSync(name, constants.R_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+const noCluster: ClusterConfiguration = {
+  ...{name: 'logs', formation: 'default', image: '', readOnly: true},
+  ...{hosts: [], actions: [], bootstrap: defaultBootstrap},
+};

@@ -1,0 +1,107 @@
+import {spawn} from 'node:child_process';
+import type {Assessment} from '../../cluster/assessment.ts';
+import {bad, type Problem} from '../../cluster/problem.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
+import {statusDocument} from '../../cluster/status-document.ts';
+import type {ChangeReceiver} from '../../config/configuration.ts';
+import {postJson} from './post-json.ts';
+
+/** One look of whoever watches. */
+type Look = {snapshot: Snapshot; assessment: Assessment; now: number};
+
+/** Who hears of a change, by a name without secrets. `deliver` resolves with why it failed, in words that follow the name. */
+type Receiver = {
+  name: string;
+  /** A cluster that flaps must not fill this machine with processes. */
+  atOnce: number;
+  deliver(look: Look): Promise<string | undefined>;
+};
+
+const commandMs = 30_000;
+const postMs = 10_000;
+/** Changes that wait for a slow receiver. Of more, the oldest are left out. */
+const mostWaiting = 20;
+
+/**
+ * Returns a function that takes every look at the cluster. When the verdict has changed, it passes the document of `pgaf status --json` to the
+ * receiver. It calls `tell` when that fails, and again only when it fails for another reason or after a success.
+ */
+export function changeHook(
+  receiver: ChangeReceiver,
+  tell: (problem: Problem) => void,
+  environment: Readonly<Record<string, string | undefined>> = process.env,
+): (look: Look) => void {
+  const {name, atOnce, deliver} = receiverOf(receiver, environment);
+  const waiting: Look[] = [];
+  let before: string | undefined;
+  let running = 0;
+  let told: string | undefined;
+
+  const next = async () => {
+    if (running >= atOnce) return;
+    const look = waiting.shift();
+    if (look === undefined) return;
+    running += 1;
+    const why = await deliver(look);
+    running -= 1;
+    if (why !== undefined && why !== told) tell(bad('command-failed', `onChange: ${name} ${why}`).problem);
+    told = why;
+    void next();
+  };
+  return look => {
+    const {level, writable, primary} = look.assessment.verdict;
+    const verdict = `${level} ${writable} ${primary}`;
+    // The first thing that is known is no change.
+    const isChange = before !== undefined && before !== verdict;
+    if (before !== undefined || level !== 'unknown') before = verdict;
+    if (!isChange) return;
+    waiting.push(look);
+    if (waiting.length > mostWaiting) waiting.shift();
+    void next();
+  };
+}
+
+function receiverOf(receiver: ChangeReceiver, environment: Readonly<Record<string, string | undefined>>): Receiver {
+  if (typeof receiver === 'string') return receiverAt(receiver);
+  if (!('environment' in receiver)) {
+    const [program = ''] = receiver;
+    return {name: program, atOnce: 3, deliver: look => runWith(receiver, documentOf(look))};
+  }
+  const address = environment[receiver.environment] ?? '';
+  if (/^https?:$/.test(URL.parse(address)?.protocol ?? '')) return receiverAt(address);
+  const why = address === '' ? 'is not set' : 'has no http or https address in it';
+  return {name: `the variable ${receiver.environment}`, atOnce: 1, deliver: async () => why};
+}
+
+/** One document at a time, so that they arrive in their order. */
+function receiverAt(address: string): Receiver {
+  const url = new URL(address);
+  // The path of such an address is often a secret.
+  return {name: url.origin, atOnce: 1, deliver: look => postJson(url, postOf(look), postMs)};
+}
+
+function documentOf({snapshot, assessment, now}: Look): string {
+  return `${JSON.stringify(statusDocument(snapshot, assessment, now))}\n`;
+}
+
+/** With a line that chat programs show. */
+function postOf({snapshot, assessment, now}: Look): string {
+  const {level, summary} = assessment.verdict;
+  const text = `${snapshot.cluster.name}: ${level.toUpperCase()}. ${summary}`;
+  return JSON.stringify({text, ...statusDocument(snapshot, assessment, now)});
+}
+
+/** Runs a command that reads the document from its standard input. */
+function runWith([program = '', ...words]: readonly string[], document: string): Promise<string | undefined> {
+  const {promise, resolve} = Promise.withResolvers<string | undefined>();
+  const child = spawn(program, words, {stdio: ['pipe', 'ignore', 'ignore'], timeout: commandMs});
+  child.on('error', error => resolve(`cannot be run: ${error.message}`));
+  child.on('close', code => {
+    if (code === 0) resolve(undefined);
+    else resolve(code === null ? 'was ended' : `ended with exit status ${code}`);
+  });
+  // A command that does not read is no mistake.
+  child.stdin.on('error', () => undefined);
+  child.stdin.end(document);
+  return promise;
+}

@@ -1,0 +1,74 @@
+import {assess} from '../../cluster/assess.ts';
+import {isProduction} from '../../cluster/environment.ts';
+import {current} from '../../cluster/sample.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
+import {statusDocument} from '../../cluster/status-document.ts';
+import type {OpenedCluster} from '../../config/load-configuration.ts';
+import {localDay, localTimeOfDay} from '../../console/local-time.ts';
+import {clusterTable} from '../../screens/overview-screen.ts';
+import {rowText} from '../../screens/row.ts';
+import {createStyle} from '../../terminal/style.ts';
+import {type ListedCluster, snapshotOfMonitor, worstFirst} from '../../watch/cluster-summary.ts';
+import {connectionTurns} from '../../watch/connection-turns.ts';
+import {inTurns} from '../../watch/in-turns.ts';
+import {lookOnce} from '../../watch/poll-cluster.ts';
+import {exitStatus, unreachableStatus} from '../command-line/exit-status.ts';
+import type {CommandIo} from '../io/command-io.ts';
+import {withPresentContainers} from '../target/load-cluster.ts';
+
+type Looked = ListedCluster & {snapshot: Snapshot; at: number};
+
+const resolvedAtOnce = 8;
+
+/** `pgaf status --all`: one look at every cluster, all at the same time. The exit status is that of the worst one. */
+export async function statusOfAll(
+  clusters: readonly OpenedCluster[],
+  {json, timeout}: {json: boolean; timeout: number},
+  io: CommandIo,
+): Promise<number> {
+  const environment = {now: Date.now, random: Math.random, ask: io.ask, turns: connectionTurns()};
+  const resolving = inTurns(resolvedAtOnce);
+  const looked = await Promise.all(
+    clusters.map(async (configured): Promise<Looked> => {
+      const {configuration, withHosts} = withPresentContainers(configured, io.ask);
+      const cluster = await resolving(() => withHosts('all'));
+      const now = Date.now();
+      const {snapshot, at} = cluster.ok
+        ? await lookOnce(cluster.value, environment, timeout * 1000, io.signal)
+        : {
+            snapshot: snapshotOfMonitor(configuration, {error: cluster.problem, at: now, source: 'configuration'}),
+            at: now,
+          };
+      const problem = cluster.ok ? {} : {problem: cluster.problem};
+      return {configuration, snapshot, at, sight: {assessment: assess(snapshot, at), at, ...problem}};
+    }),
+  );
+  if (io.signal.aborted) return exitStatus('unknown');
+  const now = Date.now();
+  const order = worstFirst(looked, now, isProduction);
+  const sorted = looked.toSorted((one, other) => order.indexOf(one) - order.indexOf(other));
+  io.stdout(json ? `${JSON.stringify(documentOf(sorted, now), null, 2)}\n` : `${textOf(sorted, now)}\n`);
+  const isReachable = looked.some(({snapshot}) => snapshot.hosts.some(({link}) => current(link) !== undefined));
+  const [worst] = sorted;
+  return worst?.sight === undefined || !isReachable
+    ? unreachableStatus
+    : exitStatus(worst.sight.assessment.verdict.level);
+}
+
+/** Each cluster as `status --json` shows it, with its environment. */
+function documentOf(clusters: readonly Looked[], now: number) {
+  return {
+    takenAt: new Date(now).toISOString(),
+    clusters: clusters.map(({configuration, snapshot, at}) => ({
+      environment: configuration.environment ?? null,
+      ...statusDocument(snapshot, assess(snapshot, at), at),
+    })),
+  };
+}
+
+function textOf(clusters: readonly Looked[], now: number): string {
+  const plain = {style: createStyle(0, false), unicode: true, timeOfDay: localTimeOfDay, day: localDay};
+  return clusterTable({clusters, now})
+    .map(row => rowText(row, Number.POSITIVE_INFINITY, plain).trimEnd())
+    .join('\n');
+}

@@ -1,0 +1,72 @@
+import {assess} from '../../cluster/assess.ts';
+import type {Assessment} from '../../cluster/assessment.ts';
+import {statusDocument} from '../../cluster/status-document.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {collect} from '../../watch/collect.ts';
+import {withFormerBackup} from '../backup/newest-backup.ts';
+import {exitStatus} from '../command-line/exit-status.ts';
+import type {CommandIo} from '../io/command-io.ts';
+import {asTypedInShell} from '../io/shell-words.ts';
+import {changeHook} from './on-change.ts';
+import {statusText} from './status-text.ts';
+
+const watchMs = 1000;
+/** A container that does not run is asked by its files, after everything else. */
+const identityMs = 5000;
+
+/** `pgaf status`: one look, or one a second with `watch`, or one at every change with `changes`. The exit status is that of the last look (0 healthy … 69 nothing reachable). */
+export async function status(
+  cluster: ClusterConfiguration,
+  options: {json: boolean; watch: boolean; changes: boolean; readOnly: boolean; timeout: number},
+  io: CommandIo,
+): Promise<number> {
+  const watches = options.watch || options.changes;
+  const edges = {now: Date.now, random: Math.random, ask: io.ask};
+  const collector = collect(cluster, {...edges, readOnly: options.readOnly, once: !watches});
+  let told = '';
+  const hook =
+    cluster.onChange === undefined || !watches
+      ? () => undefined
+      : changeHook(cluster.onChange, ({message}) => io.stderr(`pgaf: ${safeLine(message)}\n`));
+  const print = async () => {
+    const snapshot = await withFormerBackup(cluster, collector.snapshot());
+    const now = Date.now();
+    const assessment = assess(snapshot, now);
+    hook({snapshot, assessment, now});
+    const condition = conditionOf(assessment);
+    const isNews = condition !== told;
+    told = condition;
+    if (options.changes && !isNews) return exitStatus(assessment.verdict.level);
+    if (options.changes && !options.json) io.stdout(`${changeText(assessment, now)}\n`);
+    else if (options.json)
+      io.stdout(`${JSON.stringify(statusDocument(snapshot, assessment, now), null, watches ? 0 : 2)}\n`);
+    else io.stdout(`${asTypedInShell(statusText(snapshot, assessment, io.columns))}\n`);
+    const reachable = snapshot.hosts.some(host => host.link !== undefined && 'value' in host.link);
+    return reachable ? exitStatus(assessment.verdict.level) : 69;
+  };
+  try {
+    const giveUpAt = performance.now() + options.timeout * 1000;
+    await collector.settled(options.timeout * 1000);
+    await collector.identified(Math.min(identityMs, Math.max(0, giveUpAt - performance.now())));
+    let last = await print();
+    while (watches && !io.signal.aborted) {
+      await io.sleep(watchMs);
+      if (!io.signal.aborted) last = await print();
+    }
+    return last;
+  } finally {
+    await collector.close();
+  }
+}
+
+/** What has to differ for a change: whether writes work, who the primary is, and what is wrong. Ages and countdowns do not count. */
+export function conditionOf({verdict, findings}: Assessment): string {
+  const wrong = findings.filter(({severity}) => severity !== 'info').map(({code, node}) => `${code} ${node}`);
+  return [verdict.level, verdict.writable, verdict.primary, ...wrong.sort()].join('\n');
+}
+
+/** A change in one line. */
+function changeText({verdict}: Assessment, now: number): string {
+  return safeLine(`${new Date(now).toISOString()}  ${verdict.level}  ${verdict.summary}`);
+}

@@ -1,0 +1,48 @@
+import {assess} from '../../cluster/assess.ts';
+import {bad, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {current, problemOf} from '../../cluster/sample.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import type {SessionContainer} from '../../session/container-session.ts';
+import {findContainer} from '../../session/find-container.ts';
+import {collect} from '../../watch/collect.ts';
+import {askOnTerminal} from '../io/ask-on-terminal.ts';
+
+/** By the configuration; only a name that is not in it is looked up on the monitor. */
+export async function findByName(
+  word: string,
+  cluster: ClusterConfiguration,
+  timeoutMs: number,
+): Promise<Outcome<SessionContainer>> {
+  const found = findContainer(word, cluster.hosts);
+  return found.ok || fitsContainers(word, cluster) ? found : findOnMonitor(word, cluster, timeoutMs);
+}
+
+/** A word that names several containers does so whatever the monitor says. */
+function fitsContainers(word: string, {hosts}: ClusterConfiguration): boolean {
+  return hosts.some(({node, monitor}) => node?.container === word || monitor?.container === word);
+}
+
+export async function findOnMonitor(
+  word: string,
+  cluster: ClusterConfiguration,
+  timeoutMs: number,
+): Promise<Outcome<SessionContainer>> {
+  const collector = collect(cluster, {now: Date.now, random: Math.random, ask: askOnTerminal(), readOnly: true});
+  try {
+    await collector.settled(timeoutMs);
+    const snapshot = collector.snapshot();
+    const found = findContainer(word, cluster.hosts, assess(snapshot, Date.now()).nodes);
+    const isCertain = fitsContainers(word, cluster) || current(snapshot.monitor) !== undefined;
+    return found.ok || isCertain ? found : notAsked(word, snapshot, found.problem);
+  } finally {
+    await collector.close();
+  }
+}
+
+/** The name may well be that of a node: only the monitor knows. */
+function notAsked(word: string, {monitor, hosts}: Snapshot, {remedy}: Problem): Outcome<never> {
+  const reason = problemOf(monitor) ?? problemOf(hosts.find(host => host.monitor !== undefined)?.link);
+  const message = `the configuration has no "${word}", and the monitor cannot be asked: ${reason?.message ?? 'it has not answered yet'}`;
+  return bad('not-connected', message, remedy === undefined ? {} : {remedy});
+}

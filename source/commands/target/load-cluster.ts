@@ -1,0 +1,47 @@
+import {good, type Outcome} from '../../cluster/problem.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {loadCluster as load} from '../../config/load-cluster.ts';
+import type {OpenedCluster} from '../../config/load-configuration.ts';
+import type {Ask} from '../../ssh/ask.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import type {HostSettings} from '../../ssh/host-settings.ts';
+import {hasChangingNames, type NamesFor, withPresentNames} from './present-containers.ts';
+
+/** Opens a connection, whose questions go to `ask`. */
+type OpenHost = (settings: HostSettings, edges: {ask: Ask; now(): number; random(): number}) => HostConnection;
+
+/** The cluster that the command line means, with the names that its containers have now. */
+export async function loadCluster(
+  flags: Parameters<typeof load>[0],
+  use: NamesFor = 'act',
+): Promise<Outcome<ClusterConfiguration>> {
+  const cluster = await load(flags);
+  return cluster.ok ? withNamesOfNow(cluster.value, use) : cluster;
+}
+
+/** The same for a cluster that is watched and whose hosts are not resolved yet. While a console has the terminal, only the console can ask what SSH wants to know. */
+export function withPresentContainers(cluster: OpenedCluster, ask: Ask, open?: OpenHost): OpenedCluster {
+  return {
+    ...cluster,
+    async withHosts(wanted) {
+      const resolved = await cluster.withHosts(wanted);
+      return resolved.ok ? withNamesOfNow(resolved.value, 'watch', ask, open) : resolved;
+    },
+  };
+}
+
+/** The cluster with the names that its containers have now, where the configuration finds them by a pattern or a label. */
+export async function withNamesOfNow(
+  cluster: ClusterConfiguration,
+  use: NamesFor,
+  ask?: Ask,
+  open?: OpenHost,
+): Promise<Outcome<ClusterConfiguration>> {
+  if (!hasChangingNames(cluster)) return good(cluster);
+  const openHost = open ?? (await import('../../ssh/keep-connected.ts')).openHost;
+  const edges = {
+    ask: ask ?? (await import('../io/ask-on-terminal.ts')).askOnTerminal(),
+    ...{now: Date.now, random: Math.random},
+  };
+  return withPresentNames(cluster, settings => openHost(settings, edges), use);
+}

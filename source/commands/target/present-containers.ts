@@ -1,0 +1,54 @@
+import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
+import {isChanging, presentName} from '../../docker/changing-name.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import type {HostSettings} from '../../ssh/host-settings.ts';
+
+/** Whether some container has to be looked up before its name is known. */
+export function hasChangingNames({hosts}: ClusterConfiguration): boolean {
+  return hosts.some(host => placesOf(host).some(({container}) => isChanging(container)));
+}
+
+/** `watch`: a node whose container is unclear is shown with the reason, beside the others. */
+export type NamesFor = 'act' | 'watch';
+
+/**
+ * The cluster with the names that its containers have now. What is not found stays as it is: the commands say so in their own words. The problem is
+ * that a pattern also fits the containers of another cluster. That of the monitor is always one: without it, it is not known which cluster this is.
+ */
+export async function withPresentNames(
+  cluster: ClusterConfiguration,
+  open: (settings: HostSettings) => HostConnection,
+  use: NamesFor = 'act',
+): Promise<Outcome<ClusterConfiguration>> {
+  const problems: Problem[] = [];
+  const hosts = await Promise.all(
+    cluster.hosts.map(async host => {
+      if (!placesOf(host).some(({container}) => isChanging(container))) return host;
+      const connection = open(host.ssh);
+      const named = async <T extends {container: string}>(place: T, mayBeUnclear: boolean): Promise<T> => {
+        if (!isChanging(place.container)) return place;
+        const name = await presentName(connection, host.docker, place.container);
+        if (!name.ok && name.problem.kind === 'configuration') {
+          if (mayBeUnclear) return {...place, pattern: place.container, unclear: name.problem};
+          problems.push(name.problem);
+        }
+        return {...place, pattern: place.container, ...(name.ok ? {container: name.value} : {})};
+      };
+      const {node, monitor} = host;
+      const found = {
+        ...host,
+        ...(node === undefined ? {} : {node: await named(node, use === 'watch')}),
+        ...(monitor === undefined ? {} : {monitor: await named(monitor, false)}),
+      };
+      await connection.close();
+      return found;
+    }),
+  );
+  const [problem] = problems;
+  return problem === undefined ? good({...cluster, hosts}) : {ok: false, problem};
+}
+
+function placesOf({node, monitor}: HostConfiguration): readonly {container: string}[] {
+  return [node ?? [], monitor ?? []].flat();
+}

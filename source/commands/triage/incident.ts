@@ -1,0 +1,78 @@
+import {assess} from '../../cluster/assess.ts';
+import type {Assessment} from '../../cluster/assessment.ts';
+import {good, type Outcome} from '../../cluster/problem.ts';
+import {current} from '../../cluster/sample.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {dockerByHost} from '../../config/docker-by-host.ts';
+import {stateFolder} from '../../config/state-folder.ts';
+import {secondsSince} from '../../logs/since.ts';
+import {recordedSince, recordingFolder} from '../../triage/recording/recording-files.ts';
+import {readAuditLog} from '../../triage/sources/read-audit-log.ts';
+import {type Past, readPast} from '../../triage/sources/read-past.ts';
+import {collect} from '../../watch/collect.ts';
+import type {Collector} from '../../watch/collector.ts';
+import {auditFileOf} from '../audit/audit-writer.ts';
+import {withFormerBackup} from '../backup/newest-backup.ts';
+import type {CommandIo} from '../io/command-io.ts';
+
+/** One look at a cluster, and then at what has happened to it. */
+type Incident = {
+  snapshot: Snapshot;
+  assessment: Assessment;
+  /** This machine's clock at the look. */
+  now: number;
+  docker: ReadonlyMap<string, readonly string[]>;
+  isReached: boolean;
+  collector: Collector;
+  /** Reads logs, Docker's events and the audit log. */
+  past(seconds: number, deadlineMs: number): Promise<Past>;
+};
+
+/** A container that does not run is asked which node it is by its files, after everything else. */
+const identityMs = 5000;
+
+/** Connects to a cluster and passes what it sees to `use`. Waits at most `timeout` seconds for slow hosts. Closes all connections at the end. */
+export async function withIncident<T>(
+  cluster: ClusterConfiguration,
+  {timeout, readOnly}: {timeout: number; readOnly: boolean},
+  io: CommandIo,
+  use: (incident: Incident) => Promise<T>,
+): Promise<T> {
+  const clock = {now: Date.now, random: Math.random};
+  const collector = collect(cluster, {...clock, ask: io.ask, readOnly});
+  const docker = dockerByHost(cluster);
+  try {
+    const giveUpAt = performance.now() + timeout * 1000;
+    await collector.settled(timeout * 1000);
+    await collector.identified(Math.min(identityMs, Math.max(0, giveUpAt - performance.now())));
+    const snapshot = await withFormerBackup(cluster, collector.snapshot());
+    const now = Date.now();
+    const assessment = assess(snapshot, now);
+    return await use({
+      ...{snapshot, assessment, now, docker, collector},
+      isReached: snapshot.hosts.some(({link}) => current(link) !== undefined),
+      past: (seconds, deadlineMs) =>
+        readPast({
+          ...{snapshot, assessment, docker, seconds, deadlineMs, clock},
+          host: collector.host,
+          recorded: (since, damaged) =>
+            recordedSince(recordingFolder(stateFolder(process.env), cluster.name), since, damaged),
+          audit: since => readAuditLog(auditFileOf(cluster, process.env), since),
+        }),
+    });
+  } finally {
+    await collector.close();
+  }
+}
+
+/** How far back the person wants to look, in seconds. */
+export function secondsBack(
+  since: string | true | undefined,
+  now: number,
+  usual: string,
+  option = '--since',
+): Outcome<number> {
+  const seconds = secondsSince(typeof since === 'string' ? since : usual, now, option);
+  return seconds.ok ? good(Math.max(1, seconds.value)) : seconds;
+}

@@ -1,0 +1,71 @@
+import type {Problem} from '../../cluster/problem.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {stateFolder} from '../../config/state-folder.ts';
+import {recordedSince, recordingFolder} from '../../triage/recording/recording-files.ts';
+import {secretsWarning} from '../../triage/report/incident-report.ts';
+import {reportArchive, reportText} from '../../triage/report/report-files.ts';
+import {saveReport} from '../../triage/report/save-report.ts';
+import {readFiles} from '../../triage/sources/read-files.ts';
+import {witnessesOf} from '../../triage/witnesses.ts';
+import {unreachableStatus} from '../command-line/exit-status.ts';
+import type {CommandIo} from '../io/command-io.ts';
+import {withIncident} from './incident.ts';
+
+/** For all that is read after the first look. A host that has fallen silent costs this once, whatever is asked of it. */
+const readMs = 20_000;
+
+export type ReportOptions = {
+  readOnly: boolean;
+  timeout: number;
+  /** How far back. */
+  seconds: number;
+  /** A moment of the incident that is wanted, by this machine's clock; undefined: the newest one. */
+  at?: number | undefined;
+  /** A new file; undefined: standard output, or for an archive a name with the cluster and the time. */
+  output: string | undefined;
+  full: boolean;
+  /** false: passwords and keys stay in it. */
+  redact: boolean;
+};
+
+/** `pgaf report`: a post-mortem in Markdown, or an archive with everything that belongs to it. 1 when it cannot be written. */
+export function report(
+  cluster: ClusterConfiguration,
+  options: ReportOptions,
+  io: CommandIo,
+): Promise<{status: number; problem?: Problem}> {
+  return withIncident(cluster, options, io, async incident => {
+    const {snapshot, assessment, now, docker, isReached, collector, past: read} = incident;
+    const reading = {snapshot, docker, host: collector.host, deadlineMs: readMs};
+    const [past, files] = await Promise.all([
+      read(options.seconds, readMs),
+      options.full ? readFiles(reading) : undefined,
+    ]);
+    const facts = {
+      snapshot,
+      assessment,
+      past,
+      at: options.at,
+      witnesses: witnessesOf(snapshot, assessment, past.keepers),
+    };
+    const status = isReached ? 0 : unreachableStatus;
+    const secrets = !options.redact;
+    if (secrets) io.stderr(`pgaf: WARNING: ${secretsWarning}\n`);
+    if (!options.full && options.output === undefined) {
+      io.stdout(reportText(facts, secrets));
+      return {status};
+    }
+    const time = new Date(now).toISOString().slice(0, 16).replaceAll(/[-:]/g, '');
+    const name = `incident-${encodeURIComponent(cluster.name)}-${time}${secrets ? '-with-secrets' : ''}`;
+    const file = options.output ?? `${name}.tar.gz`;
+    const recorded = recordedSince(recordingFolder(stateFolder(process.env), cluster.name), past.since);
+    const content =
+      files === undefined
+        ? reportText(facts, secrets)
+        : reportArchive(name, {...facts, now, docker, files, recorded}, secrets);
+    const saved = await saveReport(file, content);
+    if (!saved.ok) return {status: 1, problem: saved.problem};
+    io.stderr(`pgaf: the report is in ${file}\n`);
+    return {status};
+  });
+}

@@ -1,0 +1,95 @@
+import {isCollection, isMap, isNode, isScalar, type ParsedNode} from 'yaml';
+import {good, type Outcome} from '../../cluster/problem.ts';
+import {type ConfigurationFile, configurationSchema} from '../schema/configuration-schema.ts';
+import {duplicateMistakes} from './duplicate-mistakes.ts';
+import {mostMistakes} from './mistake.ts';
+import {withoutNeedlessQuotes} from './needless-quotes.ts';
+import {invalid, parseYaml} from './parse-yaml.ts';
+import {schemaMistakes} from './schema-mistakes.ts';
+
+/** A valid configuration file, and where each of its values stands (for errors that are found later). */
+export type ParsedConfiguration = {
+  content: ConfigurationFile;
+  position(path: readonly PropertyKey[]): {line: number; column: number};
+};
+
+const remedies = {
+  mistake: 'correct the file, then run `pgaf config check`',
+  empty: 'run `pgaf config init`, or start from config/cluster.example.yaml',
+};
+
+/**
+ * Reads the text of a configuration file. All mistakes are reported at once, in the order of the file: the first one is the problem's
+ * message, all of them are its detail, each as `file:line:column: sentence`.
+ */
+export function parseConfiguration(text: string, file: string): Outcome<ParsedConfiguration> {
+  const yaml = parseYaml(text, file, remedies);
+  if (!yaml.ok) return yaml;
+  const {value, document, at} = yaml.value;
+  const position = (path: readonly PropertyKey[], key?: string) => at(offsetOf(document.contents, path, key));
+  const strict = checked(value);
+  if (strict === undefined) {
+    const sentence = 'this does not look like a configuration of pgaf; is it the right file?';
+    return invalid(file, [{line: 1, column: 1, sentence}], remedies.mistake);
+  }
+  const parsed = strict.success
+    ? strict
+    : configurationSchema.safeParse(withoutNeedlessQuotes(value, strict.error.issues), {jitless: true});
+  if (!parsed.success) {
+    const found = schemaMistakes(parsed.error.issues.slice(0, mostMistakes), value).slice(0, mostMistakes);
+    return invalid(
+      file,
+      found.map(({path, key, sentence}) => ({...position(path, key), sentence})),
+      remedies.mistake,
+    );
+  }
+  const duplicates = duplicateMistakes(parsed.data);
+  if (duplicates.length > 0) {
+    return invalid(
+      file,
+      duplicates.map(({path, sentence}) => ({...position(path), sentence: sentence(other => position(other).line)})),
+      remedies.mistake,
+    );
+  }
+  return good({content: parsed.data, position});
+}
+
+/** undefined: there are more mistakes than the schema's library can count. */
+function checked(value: unknown) {
+  try {
+    return configurationSchema.safeParse(value, {jitless: true});
+  } catch (error) {
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
+}
+
+/** Where a value (or, with `key`, that key of it) stands; for what is not there, its nearest container. */
+function offsetOf(root: ParsedNode | null, path: readonly PropertyKey[], key?: string): number {
+  let node: unknown = root;
+  let offset = offsetOfNode(root) ?? 0;
+  for (const part of path) {
+    if (isMap(node)) {
+      const pair = node.items.find(item => isKey(item.key, part));
+      if (pair === undefined) return offset;
+      // A scalar is shown at itself, a mapping or list at its key: that is the line a person looks for.
+      offset = (isScalar(pair.value) ? offsetOfNode(pair.value) : undefined) ?? offsetOfNode(pair.key) ?? offset;
+      node = pair.value;
+    } else if (isCollection(node)) {
+      node = node.get(part, true);
+      offset = offsetOfNode(node) ?? offset;
+    } else {
+      return offset;
+    }
+  }
+  if (key === undefined || !isMap(node)) return offset;
+  return offsetOfNode(node.items.find(item => isKey(item.key, key))?.key) ?? offset;
+}
+
+function isKey(node: unknown, name: PropertyKey): boolean {
+  return isScalar(node) && String(node.value) === String(name);
+}
+
+function offsetOfNode(node: unknown): number | undefined {
+  return isNode(node) ? node.range?.[0] : undefined;
+}

@@ -1,0 +1,91 @@
+import {type Document, isScalar, LineCounter, type ParsedNode, parseDocument} from 'yaml';
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {byPosition, type Mistake, mistakeLine, mostMistakes} from './mistake.ts';
+import {codeFence, pastedInValues, pastedNear} from './pasted-characters.ts';
+import {repeatedKeys} from './repeated-keys.ts';
+
+/** A text that is valid YAML and means what it looks like: its value, and where its nodes stand. */
+type ParsedYaml = {
+  value: unknown;
+  document: Document.Parsed<ParsedNode>;
+  /** Line and column of an offset in the text. */
+  at(offset: number): {line: number; column: number};
+};
+
+/** What to do about mistakes, and about a file without content. */
+type YamlRemedies = {mistake: string; empty: string};
+
+/** Reads YAML that a person has written. Every mistake is reported with its line. */
+export function parseYaml(text: string, file: string, {mistake: remedy, empty}: YamlRemedies): Outcome<ParsedYaml> {
+  const lines = new LineCounter();
+  const document = parseDocument(text, {lineCounter: lines, prettyErrors: false, uniqueKeys: false});
+  const at = (offset: number) => {
+    const {line, col} = lines.linePos(offset);
+    return {line: Math.max(1, line), column: Math.max(1, col)};
+  };
+  const fence = codeFence(text);
+  if (fence !== undefined) return invalid(file, [{...at(fence.offset), sentence: fence.sentence}], remedy);
+  // After a word that fits nowhere, the parser complains about every word that follows.
+  const lost = document.errors.findIndex(({code}) => code === 'UNEXPECTED_TOKEN');
+  const mistakes = document.errors
+    .slice(0, lost === -1 ? undefined : lost + 1)
+    .map(({pos: [offset], code, message}): Mistake => {
+      const pasted = pastedNear(text, offset);
+      if (pasted !== undefined) return {...at(pasted.offset), sentence: pasted.sentence};
+      return {...at(offset), sentence: `not valid YAML: ${yamlSentence(code, message)}`};
+    });
+  if (mistakes.length > 0) return invalid(file, mistakes, remedy);
+  const repeated = repeatedKeys(document)
+    .slice(0, mostMistakes)
+    .map(offset => ({...at(offset), sentence: `not valid YAML: ${sameKeyTwice}`}));
+  if (repeated.length > 0) return invalid(file, repeated, remedy);
+  if (document.contents === null || (isScalar(document.contents) && document.contents.value === null))
+    return bad('configuration', `${file} is empty`, {remedy: empty});
+  const pasted = pastedInValues(document, text);
+  if (pasted.length > 0) {
+    const found = pasted.map(({offset, sentence}) => ({...at(offset), sentence}));
+    return invalid(file, found, remedy);
+  }
+  try {
+    return good({value: document.toJS(), document, at});
+  } catch {
+    // Where aliases multiply without bound.
+    const sentence = 'not valid YAML: its aliases (`*name`) refer to too much or to nothing';
+    return invalid(file, [{line: 1, column: 1, sentence}], remedy);
+  }
+}
+
+/** The first mistake is the problem's message, all of them are its detail, in the order of the file. */
+export function invalid(file: string, found: readonly Mistake[], remedy: string): Outcome<never> {
+  const mistakes = [...new Set(found.toSorted(byPosition).map(mistake => mistakeLine(file, mistake)))];
+  const [first = `${file} is not valid`, ...others] = mistakes;
+  const more =
+    others.length === 0 ? '' : ` (and ${others.length} more ${others.length === 1 ? 'mistake' : 'mistakes'})`;
+  const detail = others.length === 0 ? {} : {detail: mistakes.join('\n')};
+  return bad('configuration', `${first}${more}`, {remedy, ...detail});
+}
+
+const sameKeyTwice = 'the same key is there twice; delete one';
+
+const wrongPlace =
+  'this line does not fit the ones around it; check its indentation, and quote values that contain `: `';
+
+/** The library's own words are for people who write parsers. Quotes from the file are left out: it could be a secret. */
+function yamlSentence(code: string, message: string): string {
+  switch (code) {
+    case 'TAB_AS_INDENT':
+      return 'a tab; indent with spaces';
+    case 'UNEXPECTED_TOKEN':
+    case 'BAD_INDENT':
+    case 'BLOCK_AS_IMPLICIT_KEY':
+    case 'MULTILINE_IMPLICIT_KEY':
+      return wrongPlace;
+    case 'MISSING_CHAR':
+      if (/^sequence item/i.test(message)) return wrongPlace;
+      return `${(message.split('\n')[0] ?? '').toLowerCase()}: something is not closed, or a \`:\` or \`,\` is missing before this point`;
+    case 'MULTIPLE_DOCS':
+      return 'a second document begins here (`---`); delete this line';
+    default:
+      return message.split('\n')[0] ?? message;
+  }
+}

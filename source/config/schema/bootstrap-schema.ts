@@ -1,0 +1,143 @@
+import * as z from 'zod';
+import {defaultBootstrap} from '../configuration.ts';
+import {isHbaLine} from './hba-line.ts';
+import {isPlainName} from './plain-name.ts';
+import {parameterMistake, parameterText} from './server-parameters.ts';
+
+/** The `bootstrap` section of a cluster as a person writes it. */
+export function bootstrapSchema() {
+  return z
+    .strictObject({
+      folder: hostPath('/opt/pgaf')
+        .optional()
+        .describe(
+          'Folder on each host for the Compose file and the other files of a bootstrap. Default: where the cluster has them; for a new one /opt/pgaf if the SSH user may write there, else pgaf/CLUSTER in its home.',
+        ),
+      numberSyncStandbys: z
+        .int()
+        .min(0)
+        .max(16)
+        .default(defaultBootstrap.numberSyncStandbys)
+        .describe('number_sync_standbys of the formation.'),
+      authentication: z
+        .enum(['trust', 'md5', 'scram-sha-256'])
+        .default(defaultBootstrap.authentication)
+        .describe('How connections from the local network authenticate (--auth of pg_autoctl).'),
+      ssl: z
+        .enum(['self-signed', 'none', 'verify-ca', 'verify-full'])
+        .default(defaultBootstrap.ssl)
+        .describe(
+          'TLS between nodes, monitor and clients. verify-ca and verify-full use your own certificates. With verify-full, each certificate must name the address of its host.',
+        ),
+      certificates: certificatesSchema()
+        .optional()
+        .describe(
+          'For verify-ca and verify-full: files that are already on every host. `certificates` of a host overrides these paths.',
+        ),
+      network: z
+        .enum(['host', 'bridge'])
+        .default(defaultBootstrap.network)
+        .describe(
+          'host: containers have the addresses of their VMs, as pg_auto_failover expects. bridge: Docker publishes the ports. Use it only where host networking is not allowed.',
+        ),
+      parameters: z
+        .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
+        .default({})
+        .superRefine((parameters, context) => {
+          for (const [name, value] of Object.entries(parameters)) {
+            const mistake = parameterMistake(name, parameterText(value));
+            if (mistake !== undefined) context.addIssue({code: 'custom', path: [name], message: mistake});
+          }
+        })
+        .describe('Parameters of PostgreSQL on the data nodes, such as shared_buffers: 1GB; set by ALTER SYSTEM.'),
+      hba: z
+        .array(
+          z.string().refine(isHbaLine, {
+            error:
+              'expected a line of pg_hba.conf: host, hostssl or hostnossl, then database, user, address and method on one line',
+          }),
+        )
+        .default([])
+        .describe("Lines for pg_hba.conf of the data nodes; they come before pg_auto_failover's own."),
+      database: database()
+        .optional()
+        .describe(
+          'A database for the application, and the user that owns it; its password is generated and kept on the hosts.',
+        ),
+      databases: z
+        .array(database())
+        .optional()
+        .describe('The same for further applications. Each gets a file application-NAME.env on the hosts.'),
+      locale: z
+        .string()
+        .regex(/^(C|[a-z]{2,3}_[A-Z]{2})\.UTF-8$/, {error: 'expected a locale with UTF-8, such as en_US.UTF-8'})
+        .optional()
+        .describe('How new databases sort and compare text. Default: C.UTF-8. The encoding is always UTF8.'),
+      mounts: z
+        .array(hostPath('/mnt/archive'))
+        .optional()
+        .describe('Folders of the hosts that the data nodes see at the same path, such as one for archived WAL.'),
+      memory: dockerSize().optional().describe('Memory limit of each container.'),
+      shmSize: dockerSize()
+        .optional()
+        .describe(
+          'Size of /dev/shm in each container, which parallel queries and VACUUM use. Default: half of its memory.',
+        ),
+      patienceSeconds: z
+        .int()
+        .min(5)
+        .max(3600)
+        .default(defaultBootstrap.patienceSeconds)
+        .describe('How long a container waits for the monitor, and for the primary, before it starts anyway.'),
+    })
+    .superRefine(({database: first, databases = []}, context) => {
+      for (const [index, {name}] of databases.entries()) {
+        if (![first, ...databases.slice(0, index)].some(each => each?.name === name)) continue;
+        context.addIssue({
+          code: 'custom',
+          path: ['databases', index, 'name'],
+          message: 'expected a name that no other database has',
+        });
+      }
+    });
+}
+
+function dockerSize() {
+  return z.string().regex(/^\d+[bkmg]$/, {error: 'expected a size such as 2g or 512m'});
+}
+
+/** That section after it was checked. */
+export type BootstrapEntry = z.output<ReturnType<typeof bootstrapSchema>>;
+
+/** An absolute path on a host, of characters that mean nothing to a shell or to Compose. */
+export function hostPath(example: string) {
+  return z.string().regex(/^\/[A-Za-z0-9_./-]+$/, {
+    error: `expected an absolute path of plain characters, such as ${example}`,
+  });
+}
+
+/** Where certificates are on a host. */
+export function certificatesSchema() {
+  return z.strictObject({
+    authority: hostPath('/etc/pgaf/ca.crt').describe('Certificate of the authority that signed the others.'),
+    certificate: hostPath('/etc/pgaf/server.crt').describe("The host's own certificate."),
+    key: hostPath('/etc/pgaf/server.key').describe("Its private key; only the image's user and root may read it."),
+  });
+}
+
+function database() {
+  const name = () => z.string().refine(isPlainName, {error: 'expected a plain name in lower case, such as orders'});
+  return z.strictObject({
+    name: name().describe('Name of the database.'),
+    user: name().describe('Its owner; the application connects as this user.'),
+    from: z
+      .array(
+        z.string().regex(/^[A-Za-z0-9_.:/-]+$/, {error: 'expected an address as in pg_hba.conf, such as 10.0.0.0/8'}),
+      )
+      .min(1)
+      .optional()
+      .describe(
+        'Addresses from which it connects, as in pg_hba.conf: 10.0.0.0/8. Default: the network of the VMs. Required with bridge.',
+      ),
+  });
+}

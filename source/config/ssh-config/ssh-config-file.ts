@@ -1,0 +1,242 @@
+import {statSync} from 'node:fs';
+import path from 'node:path';
+import {bad, errorText, good} from '../../cluster/problem.ts';
+import {matchWords} from '../../ssh/config-words.ts';
+import {wayOptions} from '../../ssh/transport/transport-options.ts';
+import {directives, includedFiles, patternExpression} from './ssh-config-directives.ts';
+import {defaultHostKeyAlgorithms, type GivenOptions, type SshOptions, type SshOptionsReader} from './ssh-options.ts';
+
+/** Where ssh_config is, for a machine without OpenSSH's client. `configFiles` are read in turn; missing ones are skipped. */
+export type SshConfigFiles = {homeDirectory: string; localUser: string; configFiles?: readonly string[]};
+
+/**
+ * Reads ssh_config without ssh: Host and Match (host, originalhost, user, localuser, all), Include, first value wins. Runs nothing:
+ * `Match exec` never matches, names are not canonicalised. Used where `ssh -G` is not there.
+ */
+export function sshConfigFileReader(files: SshConfigFiles): SshOptionsReader {
+  const sources = files.configFiles ?? [path.join(files.homeDirectory, '.ssh/config'), '/etc/ssh/ssh_config'];
+  return (destination, given) => {
+    const found = new Found(destination, given, files);
+    try {
+      for (const source of sources) found.read(source, path.dirname(source), true, 0);
+      if (found.beginFinalPass()) for (const source of sources) found.read(source, path.dirname(source), true, 0);
+    } catch (error) {
+      return Promise.resolve(
+        bad('configuration', `ssh_config cannot be read for ${destination}: ${errorText(error)}`, {
+          remedy: 'make the file readable, or give address, user and identityFile in the configuration',
+        }),
+      );
+    }
+    return Promise.resolve(good(found.options()));
+  };
+}
+
+/** Every concrete name that `Host` lines of ssh_config offer (no patterns), in the order of the file: what a person may mean by a host. */
+export function sshAliases(files: SshConfigFiles): string[] {
+  const source = files.configFiles?.[0] ?? path.join(files.homeDirectory, '.ssh/config');
+  const aliases: string[] = [];
+  const seen = new Set<string>();
+  const collect = (file: string, depth: number) => {
+    if (seen.has(file)) return;
+    seen.add(file);
+    for (const {keyword, words} of directives(file)) {
+      if (keyword === 'host') aliases.push(...words.filter(word => !/[*?!]/.test(word)));
+      if (keyword === 'include' && depth < 16) {
+        for (const included of includedFiles(words, path.dirname(source), files.homeDirectory))
+          collect(included, depth + 1);
+      }
+    }
+  };
+  try {
+    collect(source, 0);
+  } catch {
+    // Nothing to offer: the names are only suggestions, and whoever resolves one gets the reason.
+    return [...new Set(aliases)];
+  }
+  return [...new Set(aliases)];
+}
+
+/**
+ * The files that ssh reads, as a text that differs after every change of one of them. undefined: what they mean also depends on programs, on the
+ * network or on variables.
+ */
+export function sshConfigState(files: SshConfigFiles): string | undefined {
+  const sources = files.configFiles ?? [path.join(files.homeDirectory, '.ssh/config'), '/etc/ssh/ssh_config'];
+  const read: string[] = [];
+  let isFixed = true;
+  const collect = (file: string, baseDirectory: string, depth: number) => {
+    const found = directives(file);
+    const about = statSync(file, {throwIfNoEntry: false});
+    // Also moves when the owner or the mode does, which ssh looks at.
+    read.push(`${file} ${about?.size} ${about?.ctimeMs}`);
+    for (const {keyword, words} of found) {
+      isFixed &&= !keyword.startsWith('canonical') && !words.some(word => word.includes('${'));
+      if (keyword === 'match') isFixed &&= !words.some(word => /^!?(exec|localnetwork)\b/i.test(word));
+      if (keyword !== 'include') continue;
+      isFixed &&= depth < 16 && !words.some(word => namesMore.test(word));
+      if (!isFixed) return;
+      for (const included of includedFiles(words, baseDirectory, files.homeDirectory))
+        collect(included, baseDirectory, depth + 1);
+    }
+  };
+  try {
+    for (const source of sources) collect(source, path.dirname(source), 0);
+  } catch {
+    return undefined;
+  }
+  return isFixed ? read.join('\n') : undefined;
+}
+
+/** Names of files that ssh understands and `includedFiles` does not: tokens, sets of characters, the home of another person. */
+const namesMore = /[%[\\]|^~[^/]/;
+
+/** The directives collected for one destination. */
+class Found {
+  readonly #values = new Map<string, string[]>();
+  readonly #identityFiles: string[] = [];
+  readonly #destination: string;
+  readonly #given: GivenOptions;
+  readonly #files: SshConfigFiles;
+  /** `Match final` applies in a second pass, which is made where there is one. */
+  #final: 'unused' | 'wanted' | 'now' = 'unused';
+
+  constructor(destination: string, given: GivenOptions, files: SshConfigFiles) {
+    this.#destination = destination;
+    this.#given = given;
+    this.#files = files;
+  }
+
+  /** `active`: whether the block that includes this file matches. */
+  read(file: string, baseDirectory: string, active: boolean, depth: number): void {
+    let matches = active;
+    for (const {keyword, words} of directives(file)) {
+      if (keyword === 'host') matches = active && patternListMatches(words, this.#destination, 'exactly');
+      else if (keyword === 'match') matches = active && this.#matches(matchWords(words));
+      else if (!matches) continue;
+      else if (keyword === 'include') {
+        if (depth >= 16) throw new Error(`Include nests too deep in ${file}`);
+        for (const included of includedFiles(words, baseDirectory, this.#files.homeDirectory))
+          this.read(included, baseDirectory, true, depth + 1);
+      } else this.#take(keyword, words);
+    }
+  }
+
+  /** Whether everything has to be read once more. */
+  beginFinalPass(): boolean {
+    if (this.#final === 'unused') return false;
+    this.#final = 'now';
+    return true;
+  }
+
+  options(): SshOptions {
+    const first = (keyword: string) => this.#values.get(keyword)?.[0];
+    return {
+      hostName: this.#hostName(),
+      port: this.#given.port ?? Number(first('port') ?? 22),
+      user: this.#user(),
+      identityFiles: this.#identityFiles,
+      identitiesOnly: /^(yes|true)$/i.test(first('identitiesonly') ?? ''),
+      identityAgent: first('identityagent'),
+      userKnownHostsFiles: this.#values.get('userknownhostsfile') ?? ['~/.ssh/known_hosts', '~/.ssh/known_hosts2'],
+      globalKnownHostsFiles: this.#values.get('globalknownhostsfile') ?? [
+        '/etc/ssh/ssh_known_hosts',
+        '/etc/ssh/ssh_known_hosts2',
+      ],
+      hostKeyAlgorithms: algorithms(first('hostkeyalgorithms')),
+      hostKeyAlias: first('hostkeyalias'),
+      proxyJump: first('proxyjump'),
+      way: wayOptions(first),
+    };
+  }
+
+  #take(keyword: string, words: string[]): void {
+    if (keyword === 'identityfile') {
+      const [file] = words;
+      if (file !== undefined && !this.#identityFiles.includes(file)) this.#identityFiles.push(file);
+      return;
+    }
+    // The address is settled before the second pass.
+    if (keyword === 'hostname' && this.#final === 'now') return;
+    // ProxyJump and ProxyCommand exclude each other: whichever comes first decides.
+    if (keyword === 'proxycommand' && this.#values.has('proxyjump')) return;
+    if (keyword === 'proxyjump' && this.#values.has('proxycommand')) return;
+    if (!this.#values.has(keyword)) this.#values.set(keyword, words);
+  }
+
+  #hostName(): string {
+    const configured = this.#values.get('hostname')?.[0] ?? this.#destination;
+    return this.#given.address ?? configured.replaceAll(/%[%h]/g, token => (token === '%%' ? '%' : this.#destination));
+  }
+
+  #user(): string {
+    return this.#given.user ?? this.#values.get('user')?.[0] ?? this.#files.localUser;
+  }
+
+  #matches(criteria: readonly string[]): boolean {
+    if (this.#final === 'unused' && criteria.some(word => /^!?final$/i.test(word))) this.#final = 'wanted';
+    for (let index = 0; index < criteria.length; ) {
+      const criterion = criteria[index]?.toLowerCase() ?? '';
+      const negated = criterion.startsWith('!');
+      const name = negated ? criterion.slice(1) : criterion;
+      if (name === 'all') {
+        index += 1;
+        if (negated) return false;
+        continue;
+      }
+      if (name === 'final' || name === 'canonical') {
+        index += 1;
+        if ((this.#final === 'now') === negated) return false;
+        continue;
+      }
+      const patterns = (criteria[index + 1] ?? '').split(',');
+      index += 2;
+      const subject = this.#subject(name);
+      const letters = name.endsWith('user') ? 'exactly' : 'in any case';
+      if (subject === undefined || patternListMatches(patterns, subject, letters) === negated) return false;
+    }
+    return true;
+  }
+
+  /** undefined: a criterion that is not evaluated here (exec), which therefore never matches. */
+  #subject(criterion: string): string | undefined {
+    switch (criterion) {
+      case 'host':
+        return this.#hostName();
+      case 'originalhost':
+        return this.#destination;
+      case 'user':
+        return this.#user();
+      case 'localuser':
+        return this.#files.localUser;
+      default:
+        return undefined;
+    }
+  }
+}
+
+/** `Match host` takes capital letters for small ones; `Host` does not, nor do names of users. */
+function patternListMatches(
+  patterns: readonly string[],
+  text: string,
+  letters: 'exactly' | 'in any case' = 'in any case',
+): boolean {
+  const flags = letters === 'exactly' ? 'su' : 'isu';
+  const matching = patterns.filter(pattern => patternExpression(pattern.replace(/^!/, ''), flags).test(text));
+  return matching.length > 0 && !matching.some(pattern => pattern.startsWith('!'));
+}
+
+/** `+` appends to the default, `-` takes away from it, `^` puts first. */
+function algorithms(value: string | undefined): string[] | undefined {
+  if (value === undefined) return undefined;
+  const names = value.replace(/^[+^-]/, '').split(',');
+  switch (value[0]) {
+    case '+':
+      return [...defaultHostKeyAlgorithms, ...names.filter(name => !defaultHostKeyAlgorithms.includes(name))];
+    case '-':
+      return defaultHostKeyAlgorithms.filter(name => !patternListMatches(names, name));
+    case '^':
+      return [...names, ...defaultHostKeyAlgorithms.filter(name => !names.includes(name))];
+    default:
+      return names;
+  }
+}

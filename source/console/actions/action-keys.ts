@@ -1,0 +1,163 @@
+import type {Action} from '../../actions/action.ts';
+import {actionKind} from '../../actions/registry.ts';
+import {type ActionRun, confirmationOf, mayRun, openAction} from '../../actions/run/action-run.ts';
+import {type ActionEdges, runAction} from '../../actions/run/run-action.ts';
+import {restsOnSetup} from '../../actions/setup/setup-guards.ts';
+import {operatorName} from '../../audit/operator.ts';
+import {pastedCommand} from '../../ssh/quote.ts';
+import type {KeyEvent} from '../../terminal/key-decoder.ts';
+import {executeStep} from '../../watch/execute-step.ts';
+import type {ConsoleContext} from '../console-context.ts';
+import {keyOf} from '../keys/key-of.ts';
+import {typeInto} from '../keys/typing.ts';
+
+/** How a person starts an action, confirms it and leaves its screen. */
+export type ActionKeys = {
+  /** Opens the action's screen to be confirmed; one that runs is shown instead. `forced`: failed checks may be gone past. */
+  start(action: Action, forced?: boolean): void;
+  /** A key on the action's screen. */
+  press(event: KeyEvent): void;
+  armWhen(isShownWhole: (run: ActionRun) => boolean): void;
+};
+
+/** A key that arrives sooner than this after a dialog opened was meant for what was there before. */
+const armMs = 250;
+/** What cannot be taken back is not confirmed in haste. */
+const destructiveArmMs = 3000;
+
+/** Nothing runs but what was shown whole, read, typed and confirmed, by keys and not by a paste. */
+export function actionKeys(context: ConsoleContext): ActionKeys {
+  const {store, set, situation, now, collector, environment, notify} = context;
+  const showRun = () => context.show({name: 'action'});
+  let isShownWhole: (run: ActionRun) => boolean = () => false;
+  let identity = '';
+  /** Keys were pressed before they counted, so an `n` after them may belong to the name. */
+  let isHasty = false;
+  let stop = new AbortController();
+  let leave = new AbortController();
+
+  function start(action: Action, forced = false): void {
+    const running = store.getState().action;
+    if (running?.phase === 'running') {
+      showRun();
+      return;
+    }
+    const available = action.available(situation());
+    if (!available.available) {
+      notify(`${action.title} is not possible: ${available.reason}`, 'warning');
+      return;
+    }
+    context.observe(false);
+    identity = action.identity(situation());
+    isHasty = false;
+    const run = openAction(action, situation(), forced);
+    set({action: run}, true);
+    showRun();
+    if (collector.readSetup !== undefined && restsOnSetup(run.checks)) void readSetup();
+    // The screen says when, so that nobody types in vain.
+    setTimeout(() => arm(run), leastMs(run)).unref();
+  }
+
+  async function readSetup(): Promise<void> {
+    await collector.readSetup?.();
+    context.observe(false);
+  }
+
+  function arm(opened: ActionRun): void {
+    const run = store.getState().action;
+    if (run?.phase === 'confirm' && run.action === opened.action && run.openedAt === opened.openedAt)
+      set({action: {...run, armed: true}}, true);
+  }
+
+  function confirm(run: ActionRun): void {
+    if (!mayRun(run) || run.typed !== confirmationOf(run, store.getState().snapshot.cluster)) return;
+    stop = new AbortController();
+    leave = new AbortController();
+    const edges: ActionEdges = {
+      execute: (step, onLine, proof) => executeStep(collector.host(step.host), step, onLine, proof),
+      lock: () => collector.lock(operatorName(environment.operator)),
+      record: recorded => environment.record(recorded),
+      situation,
+      ...(collector.readSetup && {readSetup}),
+      subscribe: listener =>
+        store.subscribe((state, before) =>
+          state.snapshot === before.snapshot && state.now === before.now ? undefined : listener(),
+        ),
+      now,
+      onChange: changed => set({action: changed}, true),
+    };
+    void runAction(run, identity, edges, {stop: stop.signal, leave: leave.signal});
+  }
+
+  function press(event: KeyEvent): void {
+    const key = keyOf(event);
+    const run = store.getState().action;
+    const asking = run?.phase === 'confirm' && mayRun(run);
+    if (run === undefined || key === 'escape' || (key === 'q' && !asking) || (key === 'n' && asking && isNo(run))) {
+      context.back();
+      return;
+    }
+    if (asking) typeConfirmation(run, event);
+    else if (key === 'c' && canStop(run)) stop.abort();
+    // Who sees that it does not end by itself needs another action to help it, and one is watched at a time.
+    else if (key === 'w' && run.phase === 'running') leave.abort();
+    else if (key === 'u') takeBack(run);
+    else if (key === 'y') copyCommands(run);
+  }
+
+  /** Whether `n` says no, and is not a letter of the name that has to be typed. */
+  function isNo(run: ActionRun): boolean {
+    const expected = confirmationOf(run, store.getState().snapshot.cluster);
+    return run.typed === '' && !expected.startsWith('n') && !(isHasty && expected.includes('n'));
+  }
+
+  function typeConfirmation(run: ActionRun, event: KeyEvent): void {
+    const isRead = run.armed || now() - run.openedAt >= leastMs(run);
+    if (!isShownWhole(run) || event.kind === 'paste' || !isRead) {
+      isHasty = true;
+      return;
+    }
+    if (keyOf(event) === 'enter') confirm(run);
+    else set({action: {...run, typed: typeInto(run.typed, event)}}, true);
+  }
+
+  function copyCommands(run: ActionRun): void {
+    context.copy(run.steps.map(commandOf).join('\n'));
+    notify('the commands were sent to the clipboard of your terminal', 'info');
+  }
+
+  function takeBack(run: ActionRun): void {
+    const undo = run.phase === 'ended' ? undoOf(run) : undefined;
+    if (undo === undefined) return;
+    context.back();
+    start(undo);
+  }
+
+  return {
+    start,
+    press,
+    armWhen(predicate) {
+      isShownWhole = predicate;
+    },
+  };
+}
+
+function leastMs(run: ActionRun): number {
+  return run.action.tier === 'destructive' ? destructiveArmMs : armMs;
+}
+
+/** A step as a person would paste it on this machine. */
+function commandOf({host, argv}: {host: string; argv: readonly string[]}): string {
+  return pastedCommand(['ssh', host, pastedCommand(argv)]);
+}
+
+/** True when a run has further steps that can be left undone. */
+export function canStop(run: ActionRun): boolean {
+  return run.phase === 'running' && !run.stopping && run.steps.some(step => step.state === 'waiting');
+}
+
+/** What takes a run that is done back, when there is such an action. */
+export function undoOf({outcome, undo}: ActionRun): Action | undefined {
+  if (outcome?.kind !== 'done') return undefined;
+  return undo === undefined ? undefined : actionKind(undo.kind)?.of(undo.request);
+}

@@ -1,0 +1,46 @@
+import type {Action, ActionKind, Situation} from '../../actions/action.ts';
+import {situationOf} from '../../actions/context.ts';
+import {readUsage, standsForNode} from '../../actions/usage.ts';
+import {memoize} from '../../scheduling/memoize.ts';
+import type {Binding} from '../keys/binding.ts';
+import type {ConsoleState} from '../store.ts';
+
+/** The action that a binding starts for the selected node. Where several share the key: the one that can be started now. */
+export function actionOf(
+  binding: Binding,
+  kinds: readonly ActionKind[],
+  selectedNode: string | undefined,
+  situation: Situation,
+): Action | undefined {
+  const possible = kindsBehind(binding, kinds).map(kind => {
+    const request = onSelected(kind, selectedNode);
+    return kind.of(kind.byKey?.(situation, request) ?? request);
+  });
+  if (possible.length === 1) return possible[0];
+  return possible.find(action => action.available(situation).available) ?? possible[0];
+}
+
+/** Why a binding does nothing now. Undefined: it works. */
+export function unavailable(
+  binding: Binding,
+  state: Pick<ConsoleState, 'snapshot' | 'assessment' | 'now' | 'selectedNode' | 'kinds'>,
+): string | undefined {
+  if (binding.id === 'shell' && state.snapshot.cluster.readOnly) return 'pgaf is in read-only mode';
+  if (!binding.id.startsWith('action:')) return undefined;
+  const situation = situationOf(state);
+  const available = actionOf(binding, state.kinds, state.selectedNode, situation)?.available(situation);
+  return available === undefined || available.available ? undefined : available.reason;
+}
+
+/** The request of a kind, with the selected node where the kind needs one. */
+export function onSelected(kind: ActionKind, selectedNode: string | undefined): {node?: string} {
+  return needsNode(kind) && selectedNode !== undefined ? {node: selectedNode} : {};
+}
+
+const needsNode = memoize(({usage}: ActionKind) =>
+  readUsage(usage).parts.some(part => part.part === 'placeholder' && standsForNode(part.placeholder)),
+);
+
+function kindsBehind(binding: Binding, kinds: readonly ActionKind[]): readonly ActionKind[] {
+  return kinds.filter(kind => kind.key !== undefined && binding.id === `action:${kind.key}`);
+}

@@ -1,0 +1,43 @@
+import type {Found} from '../../bootstrap/apply/run.ts';
+import type {HostCheck} from '../../bootstrap/checks/host-check.ts';
+import {isOwn} from '../../bootstrap/files/compose-project.ts';
+import {type DesiredCluster, hostsOf} from '../../bootstrap/files/desired-cluster.ts';
+import {inOrder, laterSentences, planSentences} from '../../bootstrap/plan/plan-sentences.ts';
+import {
+  checkLines,
+  checkMatrix,
+  nothingToDo,
+  planLines,
+  refusedLine,
+  shortMatrix,
+  wrongLines,
+} from '../../bootstrap/plan/plan-text.ts';
+import type {HostSurvey} from '../../bootstrap/survey/host/facts.ts';
+import {fewNames} from '../../text/few-names.ts';
+import type {BootstrapPage} from './bootstrap-state.ts';
+
+/** What `pgaf bootstrap` has found and would do, for a person who has to decide. */
+export function bootstrapPage({cluster, surveys, checks, plan}: Found): BootstrapPage {
+  const hosts = inOrder(hostsOf(cluster));
+  const refusal = refusalIn(cluster, surveys, checks) ?? (plan.steps.length === 0 ? nothingToDo(plan) : undefined);
+  return {
+    matrix: {full: checkMatrix(checks, hosts), short: shortMatrix(checks, hosts)},
+    wrong: wrongLines(checks),
+    sentences: planSentences(plan, hosts),
+    later: laterSentences(plan),
+    details: [...checkLines(checks, hosts), '', ...planLines(plan), ...(refusal === undefined ? [] : ['', refusal])],
+    refusal,
+  };
+}
+
+function refusalIn(
+  cluster: DesiredCluster,
+  surveys: readonly HostSurvey[],
+  checks: readonly HostCheck[],
+): string | undefined {
+  const foreign = surveys.flatMap(({host, containers}) =>
+    [...containers].flatMap(([name, found]) => (isOwn(cluster, found) ? [] : [`${name} on ${host}`])),
+  );
+  if (foreign.length > 0) return `pgaf did not create ${fewNames(foreign)}: B changes nothing here.`;
+  return checks.some(({result}) => result === 'fail') ? refusedLine(checks) : undefined;
+}

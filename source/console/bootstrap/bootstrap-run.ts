@@ -1,0 +1,189 @@
+import {checkSentence} from '../../actions/checks/check.ts';
+import {recordSteps} from '../../bootstrap/apply/bootstrap-record.ts';
+import {resumes} from '../../bootstrap/apply/how-to-resume.ts';
+import {
+  type BootstrapWork,
+  carryOut,
+  type Found,
+  look,
+  type WorkEdges,
+  whileLocked,
+} from '../../bootstrap/apply/run.ts';
+import {desiredCluster} from '../../bootstrap/files/desired-cluster.ts';
+import {makeSecrets} from '../../bootstrap/files/secrets.ts';
+import {noWishes} from '../../bootstrap/files/wishes.ts';
+import type {BootstrapPlan} from '../../bootstrap/plan/plan.ts';
+import {laterSentences, planSentences} from '../../bootstrap/plan/plan-sentences.ts';
+import type {BootstrapStep} from '../../bootstrap/plan/step.ts';
+import {titleOf} from '../../bootstrap/plan/step.ts';
+import {argvOf} from '../../bootstrap/plan/step-argv.ts';
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
+import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
+import {dockerByHost} from '../../config/docker-by-host.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {bootstrapPage} from './bootstrap-page.ts';
+import type {BootstrapFollower, BootstrapSurroundings, OpenedBootstrap} from './bootstrap-state.ts';
+import {followLook} from './survey-progress.ts';
+
+/** What a bootstrap needs of the program, beside the console. */
+export type BootstrapProgram = Pick<WorkEdges, 'ownDocker' | 'random' | 'elapsed' | 'record' | 'lastBackup'> & {
+  /** The cluster as its file describes it now. */
+  readAgain?: (() => Promise<Outcome<ClusterConfiguration>>) | undefined;
+};
+
+/** Looks at the hosts as `pgaf bootstrap` does. What it finds can be shown, and carried out once it is confirmed. */
+export async function openBootstrap(
+  opened: ClusterConfiguration,
+  surroundings: BootstrapSurroundings,
+  signal: AbortSignal,
+  program: BootstrapProgram,
+): Promise<Outcome<OpenedBootstrap>> {
+  const read = (await program.readAgain?.()) ?? good(opened);
+  if (!read.ok) return read;
+  const configuration = read.value;
+  if (watchedBy(configuration) !== watchedBy(opened))
+    return bad('configuration', 'the hosts in the configuration have changed since this console was opened', {
+      remedy: 'quit with q and start pgaf again, or run `pgaf bootstrap`',
+    });
+  if (configuration.readOnly && !opened.readOnly) return bad('configuration', 'the configuration says readOnly now');
+  const desired = desiredCluster(configuration);
+  if (!desired.ok) return desired;
+  const {host, snapshot, subscribe, now} = surroundings;
+  const edges: WorkEdges = {...program, host, snapshot, subscribe, now};
+  const fresh = makeSecrets(program.random);
+  const work: BootstrapWork = {cluster: desired.value, configuration, fresh, wishes: noWishes, edges};
+  const looked = await lookAt(work, {say: () => undefined, signal});
+  if (!looked.ok) return looked;
+  const found = looked.value;
+  if (found.misfit !== undefined) return {ok: false, problem: found.misfit};
+  return good({page: bootstrapPage(found), run: follower => runConfirmed(work, found, surroundings, follower)});
+}
+
+/** What the connections and watchers of a console were started with. */
+function watchedBy({formation, hosts}: ClusterConfiguration): string {
+  const place = (of: HostConfiguration['node' | 'monitor']) => [of?.pattern ?? of?.container, of?.port];
+  return JSON.stringify([
+    formation,
+    hosts.map(({name, ssh, docker, node, monitor}) => [
+      name,
+      ssh.address,
+      ssh.port,
+      ssh.user,
+      docker,
+      place(node),
+      place(monitor),
+    ]),
+  ]);
+}
+
+function lookAt(work: BootstrapWork, follower: BootstrapFollower): Promise<Outcome<Found>> {
+  const {edges} = work;
+  return followLook(host => look({...work, edges: {...edges, host}}), edges.host, follower);
+}
+
+const what = {options: [], forced: false};
+
+/** Holds the lock of the formation, and starts only what was confirmed: another bootstrap may have run since the plan was made. */
+async function runConfirmed(
+  work: BootstrapWork,
+  confirmed: Found,
+  {lock, refresh}: Pick<BootstrapSurroundings, 'lock' | 'refresh'>,
+  {say, signal}: BootstrapFollower,
+): Promise<Outcome<string>> {
+  const {edges} = work;
+  const refuse = (reason: string): Outcome<string> => {
+    const {checks, plan} = confirmed;
+    recordSteps({...what, checks, steps: plan.steps}, edges.record, edges.now).refuse(reason);
+    return bad('cancelled', `${reason}; nothing was changed`, {remedy: 'press B to look again'});
+  };
+  const warn = (text: string) => say(`! ${text}`);
+  const held = await lock(by => warn(`another console is acting on this formation too: ${by}`));
+  return whileLocked(held, false, refuse, async () => {
+    say('checking the hosts again');
+    const looked = await lookAt(work, {say, signal});
+    if (!looked.ok) return refuse(looked.problem.message);
+    const found = looked.value;
+    const failed = found.checks.find(({result}) => result === 'fail');
+    if (failed !== undefined) return refuse(`${failed.host}: ${checkSentence(failed)}`);
+    if (bootstrapPage(found).refusal !== undefined || stepsOf(found.plan) !== stepsOf(confirmed.plan))
+      return refuse('the hosts have changed since the plan was shown');
+    let step: BootstrapStep | undefined;
+    const docker = dockerByHost(work.configuration);
+    const isOfStep = (argv: readonly string[]) =>
+      step !== undefined &&
+      JSON.stringify(argv) === JSON.stringify(argvOf(step, host => docker.get(host) ?? ['docker']));
+    const host = (name: string) => {
+      const connection = edges.host(name);
+      return connection && withOutput(connection, isOfStep, line => say(`  │ ${line}`));
+    };
+    const end = await carryOut({...work, edges: {...edges, host}}, found, what, {
+      ...{signal, warn},
+      say(line, progress) {
+        say(line, progress?.what);
+        // Watchers that wait after a failure do not know yet that there is a container.
+        refresh();
+      },
+      note(each, state) {
+        // What the check of an image prints is for pgaf.
+        step = state === 'running' && each.kind !== 'check-image' ? each : undefined;
+      },
+      async agrees(rest) {
+        const unseen = unseenSteps(confirmed.plan, rest);
+        if (unseen.length === 0) return true;
+        say('the nodes are up; the plan did not show these changes:');
+        for (const sentence of planSentences({steps: unseen})) say(`  ${sentence}`);
+        return false;
+      },
+    });
+    if (end.kind === 'done') {
+      const left = laterSentences(end.left).map(sentence => `Still to do: ${sentence}`);
+      return good(
+        ['All nodes and their monitor are up. Press c to see how an application connects.', ...left].join('\n'),
+      );
+    }
+    const {remedy, ...problem} = end.problem;
+    const again = 'press B again, or run `pgaf bootstrap`, to continue';
+    return {ok: false, problem: {...problem, remedy: remedy?.replace(resumes, again) ?? again}};
+  });
+}
+
+function stepsOf({steps}: BootstrapPlan): string {
+  return steps.map(titleOf).join('\n');
+}
+
+/** What a plan did not show and changes something else than the containers that it started. */
+export function unseenSteps(shown: BootstrapPlan, rest: BootstrapPlan): readonly BootstrapStep[] {
+  const started = shown.steps.flatMap(step => (step.kind === 'container' ? [step.container] : []));
+  const sentences = new Set(shown.steps.flatMap(step => planSentences({steps: [step]})));
+  return rest.steps.filter(step => {
+    // Its present value could not be read before the monitor ran.
+    if (
+      step.kind === 'setting' &&
+      shown.steps.some(each => each.kind === 'setting' && each.what === step.what && each.to === step.to)
+    )
+      return false;
+    const isOfStarted = 'argv' in step && step.argv.some(word => started.includes(word));
+    return !isOfStarted && !planSentences({steps: [step]}).every(sentence => sentences.has(sentence));
+  });
+}
+
+/** The same host; what the commands of the plan print is passed on, without passwords. */
+export function withOutput(
+  host: HostConnection,
+  isOfStep: (argv: readonly string[]) => boolean,
+  say: (line: string) => void,
+): HostConnection {
+  return {
+    ...host,
+    async run(argv, options) {
+      const ran = await host.run(argv, options);
+      // What a failed command printed is in the reason of the failure.
+      if (!ran.ok || ran.value.exitCode !== 0 || !isOfStep(argv)) return ran;
+      const lines = `${ran.value.stdout}\n${ran.value.stderr}`.split('\n');
+      for (const line of lines) if (line.trim() !== '') say(maskPasswords(safeLine(line)).trim());
+      return ran;
+    },
+  };
+}

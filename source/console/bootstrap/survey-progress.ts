@@ -1,0 +1,62 @@
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {duration} from '../../text/duration.ts';
+import {fewNames} from '../../text/few-names.ts';
+import type {BootstrapFollower} from './bootstrap-state.ts';
+
+type HostByName = (name: string) => HostConnection | undefined;
+
+const sayEveryMs = 5000;
+/** Longer than the deadlines of all commands together that a look runs one after the other on a host. */
+const deadlineMs = 240_000;
+
+/**
+ * Looks at the hosts, and says every few seconds which of them have not answered. A look changes nothing: when the signal comes, or after four
+ * minutes, it is given up and its commands on the hosts end.
+ */
+export async function followLook<T>(
+  look: (host: HostByName) => Promise<T>,
+  host: HostByName,
+  {say, signal}: BootstrapFollower,
+): Promise<Outcome<T>> {
+  const ending = new AbortController();
+  /** The commands that run now. */
+  const running = new Set<{on: string}>();
+  const followed: HostByName = name => {
+    const connection = host(name);
+    if (connection === undefined) return undefined;
+    return {
+      ...connection,
+      async run(argv, options) {
+        const command = {on: name};
+        running.add(command);
+        try {
+          return await connection.run(argv, {...options, signal: ending.signal});
+        } finally {
+          running.delete(command);
+        }
+      },
+    };
+  };
+  const silent = () => {
+    const names = new Set([...running].map(({on}) => on));
+    return names.size === 0 ? 'Docker on this machine' : fewNames([...names]);
+  };
+  const {promise: givenUp, resolve: giveUp} = Promise.withResolvers<Outcome<never>>();
+  const interrupt = () => giveUp(bad('cancelled', 'it was interrupted'));
+  const saying = setInterval(() => say(`  no answer yet from ${silent()}`, 'look'), sayEveryMs);
+  const timer = setTimeout(
+    () => giveUp(bad('timeout', `no answer from ${silent()} within ${duration(deadlineMs / 1000)}`)),
+    deadlineMs,
+  );
+  signal.addEventListener('abort', interrupt);
+  if (signal.aborted) interrupt();
+  try {
+    return await Promise.race([givenUp, look(followed).then(found => good(found))]);
+  } finally {
+    clearInterval(saying);
+    clearTimeout(timer);
+    signal.removeEventListener('abort', interrupt);
+    ending.abort();
+  }
+}

@@ -1,0 +1,41 @@
+import type {KeyEvent} from '../../terminal/key-decoder.ts';
+import type {ConsoleContext} from '../console-context.ts';
+import {keyOf} from '../keys/key-of.ts';
+import {typeInto} from '../keys/typing.ts';
+import type {Screen} from '../store.ts';
+import type {TypedFilter} from './line-filter.ts';
+
+/** How a person types which lines of the events or the help show. */
+export type LineFilterKeys = {
+  /** Begins to type, or continues with what was typed before. */
+  edit(): void;
+  /** Takes a key while there is a filter; false when the key means the same without one. */
+  press(event: KeyEvent): boolean;
+};
+
+export function lineFilterKeys({screen, replace}: ConsoleContext, move: (by: number) => void): LineFilterKeys {
+  function show(filter: TypedFilter | undefined): void {
+    const top = screen();
+    if (top.name === 'events' || top.name === 'help') replace({...top, scroll: 0, filter});
+  }
+
+  function filterOf(top: Screen): TypedFilter | undefined {
+    return 'filter' in top ? top.filter : undefined;
+  }
+
+  return {
+    edit: () => show({text: filterOf(screen())?.text ?? '', editing: true}),
+    press(event) {
+      const filter = filterOf(screen());
+      if (filter === undefined) return false;
+      const key = keyOf(event);
+      if (key === 'escape') show(undefined);
+      else if (!filter.editing) return false;
+      else if (key === 'enter') show(filter.text === '' ? undefined : {...filter, editing: false});
+      else if (key === 'down' || key === 'ctrl-n') move(1);
+      else if (key === 'up' || key === 'ctrl-p') move(-1);
+      else show({text: typeInto(filter.text, event), editing: true});
+      return true;
+    },
+  };
+}

@@ -1,0 +1,33 @@
+import {bad, errorText} from '../../cluster/problem.ts';
+import type {ConsoleContext} from '../console-context.ts';
+import type {PromptAnswer} from '../prompt/prompt.ts';
+import type {Notice} from '../store.ts';
+
+type HostPage = Pick<ConsoleContext, 'store' | 'set' | 'now' | 'screen' | 'answered'> & {
+  /** Asks the hosts, which may take seconds. */
+  ask(): Promise<PromptAnswer>;
+  /** What to do for a person who has opened another screen in the meantime. */
+  later: string;
+};
+
+/** A key that shows what the hosts answer: one question at a time. */
+export function hostPage({ask, later, screen, store, set, now, answered}: HostPage): () => Promise<void> {
+  let isUnderWay = false;
+  const noticeOf = (text: string): Notice => ({text, tone: 'info', at: now()});
+  return async () => {
+    if (isUnderWay) return;
+    isUnderWay = true;
+    const from = screen().name;
+    const asking = noticeOf('asking the hosts');
+    set({notice: asking}, true);
+    try {
+      const answer = await ask().catch((error: unknown): PromptAnswer => bad('internal', errorText(error)));
+      if (store.getState().notice === asking) set({notice: undefined}, true);
+      // A person who has opened another screen stays there, above all in a confirmation.
+      if (screen().name === from) answered(answer);
+      else set({notice: noticeOf(`the hosts have answered: ${later}`)}, true);
+    } finally {
+      isUnderWay = false;
+    }
+  };
+}

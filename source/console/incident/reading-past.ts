@@ -1,0 +1,211 @@
+import type {AuditEntry} from '../../audit/audit-entries.ts';
+import {bad} from '../../cluster/problem.ts';
+import {current, latest} from '../../cluster/sample.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
+import type {Reach} from '../../triage/reach.ts';
+import type {ReadAudit} from '../../triage/sources/read-past.ts';
+import {askReach, provenReach, readReach} from '../../triage/sources/read-reach.ts';
+import {
+  correctedAudit,
+  knownSources,
+  type PastPiece,
+  readPieces,
+  withRemembered,
+} from '../../triage/sources/read-sources.ts';
+import {clocksOf} from '../../triage/story/clocks.ts';
+import {CommitStory} from '../../triage/story/commit-story.ts';
+import {ConnectionStory} from '../../triage/story/connection-story.ts';
+import {logStory} from '../../triage/story/log-story.ts';
+import {storyOf} from '../../triage/story/story.ts';
+import type {Told} from '../../triage/story/story-line.ts';
+import {WriteGaps} from '../../triage/story/write-gaps.ts';
+import type {ConsoleContext} from '../console-context.ts';
+import type {PastState} from './past-state.ts';
+
+type PastContext = Pick<ConsoleContext, 'store' | 'set' | 'situation' | 'host' | 'clock'> & {
+  /** Without it, the story has nothing of what operators did. */
+  audit: ReadAudit | undefined;
+};
+
+export type ReadingPast = {
+  /** Tells what is known now. */
+  tell(): void;
+  /** The same, and asks the hosts for the rest. */
+  open(): void;
+  /** Logs in from each node to each other. */
+  logIn(): Promise<readonly Reach[]>;
+  stop(): void;
+};
+
+/** What came of one question; logs are kept as what they tell. */
+type Heard = Omit<PastPiece, 'logs'> & {
+  told?: readonly Told[];
+  audit?: readonly AuditEntry[];
+  reach?: readonly Reach[];
+};
+
+const tellsSeconds = 24 * 3600;
+const deadlineMs = 6000;
+/** A login may take 3 s, and a busy machine starts it late. */
+const loginMs = 15_000;
+/** Within this time, the earlier reading is shown again. */
+const freshMs = 2000;
+/** While somebody looks and the monitor says something new, the hosts are asked again, at most this often. */
+const againMs = 15_000;
+
+/**
+ * Keeps the story of the cluster. What the console has seen itself is there at once; the logs and what else only the hosts know is added as
+ * it arrives. Nobody is asked before somebody wants to read it.
+ */
+export function readingPast({store, set, situation, host, audit, clock}: PastContext): ReadingPast {
+  const connections = new ConnectionStory();
+  const commits = new CommitStory();
+  const writes = new WriteGaps();
+  const seen = () => [...connections.told, ...commits.told];
+  /** By what was asked. */
+  const heard = new Map<string, Heard>();
+  let asked: PastState['asked'];
+  let askedAt = Number.NEGATIVE_INFINITY;
+  /** What the hosts looked like when they were asked. */
+  let askedOf = '';
+  let facts = '';
+  let isStopped = false;
+  /** The result of the last login test. It is dropped when the hosts are asked again. */
+  let logins: readonly Reach[] | undefined;
+
+  function update(): void {
+    const {snapshot, assessment} = situation();
+    const known = knownSources({snapshot, assessment, clock});
+    const answers = [...heard.values()];
+    const story = storyOf(
+      {
+        events: known.events,
+        containers: withRemembered(
+          answers.flatMap(({containers = []}) => containers),
+          known.containers,
+        ),
+        audit: answers.flatMap((answer): readonly AuditEntry[] => answer.audit ?? []),
+        gaps: writes.gaps,
+        // A recording can be played backwards.
+        told: [...seen().filter(({at}) => at <= known.now), ...answers.flatMap(({told = []}) => told)],
+      },
+      known.now - tellsSeconds * 1000,
+    );
+    const reached = [...provenReach({snapshot, assessment}), ...answers.flatMap(({reach = []}) => reach)];
+    const past: PastState = {
+      story,
+      keepers: new Map(answers.flatMap(({keepers = []}) => keepers)),
+      // A container that did not answer in time takes back nothing.
+      reach: [...(logins ?? []), ...reached.filter(({from, to}) => !logins?.some(isBetween(from, to)))],
+      missing: answers.flatMap(({missing = []}) => missing),
+      asked,
+    };
+    set({past}, true);
+  }
+
+  function ask(): void {
+    if (asked !== undefined && asked.answered < asked.of) return;
+    const {snapshot, assessment, docker} = situation();
+    askedAt = clock.now();
+    logins = undefined;
+    askedOf = newsOf(snapshot);
+    const options = {snapshot, assessment, docker, host, clock, seconds: tellsSeconds, deadlineMs};
+    const questions: ReadonlyArray<readonly [what: string, answer: Promise<Heard>]> = [
+      ...(audit === undefined
+        ? []
+        : [['audit', audit(askedAt - tellsSeconds * 1000).then(answer => auditPiece(answer, snapshot))] as const]),
+      ...readPieces(options).map(
+        ({what, piece}) => [what, piece.then(({logs = [], ...rest}) => ({...rest, told: logStory(logs)}))] as const,
+      ),
+      ...askReach(options).map((answer, index) => [`reach ${index}`, answer.then(reach => ({reach}))] as const),
+    ];
+    const progress = {answered: 0, of: questions.length};
+    asked = progress;
+    // Of a host that cannot be asked any more, what it has told stays; how it is now is not known.
+    for (const [what, {told = [], containers = []}] of heard)
+      if (!questions.some(([again]) => again === what)) heard.set(what, {told, containers});
+    for (const [what, question] of questions) {
+      void question
+        .then(answer => heard.set(what, withOlder(answer, heard.get(what))))
+        // An unexpected error costs only this answer, and is listed with what could not be read.
+        .catch((error: unknown) => {
+          const {problem} = bad('internal', error instanceof Error ? error.message : String(error));
+          heard.set(what, withOlder({missing: [{what, problem}]}, heard.get(what)));
+        })
+        .then(() => {
+          progress.answered += 1;
+          asked = {...progress};
+          if (!isStopped) update();
+        });
+    }
+  }
+
+  const unsubscribe = store.subscribe(({snapshot, assessment, screens, now}, before) => {
+    if (snapshot === before.snapshot) return;
+    const time = () => clocksOf(snapshot).ofThisMachine(now);
+    connections.see(time, snapshot.hosts);
+    commits.see(time, assessment.verdict.level, () => assessment.verdict.writable === true);
+    writes.see(now, snapshot, assessment, at => clocksOf(snapshot).ofThisMachine(at));
+    const screen = screens.at(-1)?.name;
+    if (screen !== 'events' && screen !== 'triage') return;
+    const isStale = clock.now() - askedAt > againMs && newsOf(snapshot) !== askedOf;
+    if (isStale) ask();
+    const next = factsOf(snapshot, seen());
+    if (next === facts && !isStale) return;
+    facts = next;
+    update();
+  });
+
+  return {
+    tell: update,
+    open() {
+      if (clock.now() - askedAt > freshMs) ask();
+      update();
+    },
+    async logIn() {
+      ask();
+      const {snapshot, assessment, docker} = situation();
+      logins = await readReach({snapshot, assessment, docker, host, deadlineMs: loginMs, login: true});
+      update();
+      return logins;
+    },
+    stop() {
+      isStopped = true;
+      unsubscribe();
+    },
+  };
+}
+
+function isBetween(from: string, to: string): (reach: Reach) => boolean {
+  return reach => reach.from === from && reach.to === to;
+}
+
+/** An answer that failed does not take back what was told before. */
+function withOlder(answer: Heard, before: Heard = {}): Heard {
+  if ((answer.missing ?? []).length === 0) return answer;
+  const {told = [], containers = []} = answer;
+  return {
+    ...answer,
+    told: told.length === 0 ? (before.told ?? []) : told,
+    containers: containers.length === 0 ? (before.containers ?? []) : containers,
+  };
+}
+
+function auditPiece(answer: Awaited<ReturnType<ReadAudit>>, snapshot: Snapshot): Heard {
+  return answer.ok
+    ? {audit: correctedAudit(answer.value, snapshot)}
+    : {missing: [{what: 'what operators did', problem: answer.problem}]};
+}
+
+/** When this changes, the hosts have something new to say, or there are others that can be asked. */
+function newsOf({events, hosts}: Snapshot): string {
+  const running = hosts.filter(({postgres}) => current(postgres) !== undefined).map(({name}) => name);
+  return [events.at(-1)?.id, ...running].join(' ');
+}
+
+/** What the console knows of the story without asking a host. The story is built again only when this changes. */
+function factsOf({events, hosts}: Snapshot, told: readonly Told[]): string {
+  const containers = hosts.flatMap(({containers: sample}) => latest(sample)?.value ?? []);
+  const ends = containers.map(({name, state, startedAt, finishedAt}) => [name, state, startedAt, finishedAt].join());
+  return [events.length, events.at(-1)?.id, told.length, told.at(-1)?.at, ...ends].join(' ');
+}

@@ -1,0 +1,71 @@
+import type {Situation} from '../../actions/action.ts';
+import {bad, good} from '../../cluster/problem.ts';
+import {reachLines} from '../../triage/reach.ts';
+import {reportArchive, reportText} from '../../triage/report/report-files.ts';
+import {saveReport} from '../../triage/report/save-report.ts';
+import {readFiles} from '../../triage/sources/read-files.ts';
+import {type ReadAudit, type ReadRecorded, readPast} from '../../triage/sources/read-past.ts';
+import {witnessesOf} from '../../triage/witnesses.ts';
+import type {ConsoleContext} from '../console-context.ts';
+import type {PromptCommand} from '../prompt/prompt.ts';
+import type {ReadingPast} from './reading-past.ts';
+
+type TriageContext = Pick<ConsoleContext, 'situation' | 'host' | 'clock'> & {
+  /** Without it, the story has nothing of what operators did. */
+  audit?: ReadAudit | undefined;
+  recorded?: ReadRecorded | undefined;
+};
+
+const reportsSeconds = 24 * 3600;
+const deadlineMs = 20_000;
+
+/** `:report FILE`: what `pgaf report` writes. */
+export function reportCommand(context: TriageContext): PromptCommand {
+  return {
+    name: 'report',
+    parameters: 'FILE [--full]',
+    help: 'write a post-mortem of the newest incident to a new file; --full: an archive with all logs and settings',
+    complete: before => (before.length === 1 ? ['--full'] : []),
+    async run(_words, text) {
+      const file = text.replace(/(?:^|\s)--full(?=\s|$)/, '').trim();
+      if (file === '') return bad('configuration', 'name a new file', {remedy: ':report incident.md'});
+      const isFull = /(?:^|\s)--full(?=\s|$)/.test(text);
+      const {host, recorded} = context;
+      const situation = context.situation();
+      const [past, files] = await Promise.all([
+        lookBack(context, situation),
+        isFull ? readFiles({...situation, host, deadlineMs}) : undefined,
+      ]);
+      const witnesses = witnessesOf(situation.snapshot, situation.assessment, past.keepers);
+      const facts = {...situation, past, witnesses, recorded: recorded?.(past.since) ?? []};
+      const content =
+        files === undefined ? reportText(facts, false) : reportArchive('incident', {...facts, files}, false);
+      const saved = await saveReport(file, content);
+      return saved.ok ? good({text: `saved to ${file}`}) : saved;
+    },
+  };
+}
+
+function lookBack({host, audit, recorded, clock}: TriageContext, {snapshot, assessment, docker}: Situation) {
+  return readPast({
+    ...{snapshot, assessment, docker, host, clock, deadlineMs, seconds: reportsSeconds},
+    audit: audit ?? (() => Promise.resolve(good([]))),
+    recorded,
+  });
+}
+
+/** `:reach`: logs in from everywhere to everywhere; the triage screen shows which layer fails. `show` opens that screen. */
+export function reachCommand(past: Pick<ReadingPast, 'logIn'>, show: () => void): PromptCommand {
+  return {
+    name: 'reach',
+    parameters: '',
+    help: 'find out what keeps two nodes apart: try to log in from each node to every other node. Failed logins appear in the logs of PostgreSQL',
+    async run() {
+      show();
+      const reach = await past.logIn();
+      const [first, ...more] = reachLines(reach);
+      if (first === undefined) return good({text: 'no container answered'});
+      return good({text: more.length === 0 ? first.trim() : `${more.length + 1} connections fail: see the table`});
+    },
+  };
+}

@@ -1,0 +1,241 @@
+import type {ActionKind} from '../../actions/action.ts';
+import {actionKinds} from '../../actions/registry.ts';
+import {incidentBindings} from '../incident/incident-bindings.ts';
+import {logBindings} from '../log/log-bindings.ts';
+import {replayBindings} from '../replay/replay-bindings.ts';
+import type {Screen} from '../store.ts';
+import {type Binding, type Command, everywhere, lists, withNode} from './binding.ts';
+
+/** Commands that are younger than configured actions: an action that had such a key before keeps it. */
+export const youngerCommands: readonly Command[] = [
+  ...(['connect', 'findings', 'previous-cluster', 'remedy'] as const),
+  ...(['single-events', 'suspend', 'triage'] as const),
+];
+
+/** The built-in bindings. `bindingsOf` adds those of a cluster's own actions. */
+export const bindings: readonly Binding[] = bindingsWith(actionKinds);
+
+function bindingsWith(kinds: readonly ActionKind[]): readonly Binding[] {
+  const isTaken = (key: string) => kinds.some(kind => kind.key === key);
+  return allBindings(kinds).map(binding =>
+    youngerCommands.includes(binding.id) && binding.screens.some(screen => withNode.includes(screen))
+      ? {...binding, keys: binding.keys.filter(key => !isTaken(key))}
+      : binding,
+  );
+}
+
+function allBindings(kinds: readonly ActionKind[]): readonly Binding[] {
+  return [
+    {
+      id: 'open',
+      keys: ['enter'],
+      title: 'show details of the selected node or finding',
+      short: 'node',
+      screens: ['cluster'],
+      group: 'look',
+    },
+    ...incidentBindings,
+    {
+      id: 'node',
+      keys: ['d'],
+      title: 'show all values of the selected node, also those that do not fit in a narrow window',
+      short: '',
+      screens: ['cluster'],
+      group: 'look',
+    },
+    {
+      id: 'connect',
+      keys: ['c'],
+      title: 'show how an application connects, and where the data is',
+      short: '',
+      screens: withNode,
+      group: 'look',
+    },
+    {
+      id: 'bootstrap',
+      keys: ['B'],
+      title: 'create the cluster, as `pgaf bootstrap` does; shows the checks and the plan first',
+      short: '',
+      screens: ['cluster'],
+      group: 'change',
+    },
+    {
+      id: 'filter',
+      keys: ['/'],
+      title: 'search (text, /regex/, !text) and mark the matches; n and N go to them',
+      short: 'search',
+      screens: ['log'],
+      group: 'look',
+    },
+    {
+      id: 'filter-nodes',
+      keys: ['/', '&'],
+      title: 'show only nodes whose name, host, state or problem matches (text, /regex/, !text)',
+      short: '',
+      screens: ['cluster'],
+      group: 'look',
+    },
+    {id: 'all-nodes', keys: ['escape'], title: 'show all nodes again', short: '', screens: ['cluster'], group: 'look'},
+    {
+      id: 'filter-lines',
+      keys: ['/'],
+      title: 'show only matching lines (text, /regex/, !text)',
+      short: 'filter',
+      screens: ['events', 'help'],
+      group: 'look',
+    },
+    {id: 'follow', keys: ['f', 'F'], title: 'follow the newest line', short: 'follow', screens: ['log'], group: 'look'},
+    {
+      id: 'pause',
+      keys: ['space', '='],
+      title: 'pause the display (new lines are still collected)',
+      short: 'pause',
+      screens: ['log'],
+      group: 'look',
+    },
+    {id: 'wrap', keys: ['w'], title: 'wrap long lines', short: 'wrap', screens: ['log'], group: 'look'},
+    ...logBindings(kinds),
+    ...actionBindings(kinds),
+    {
+      id: 'shell',
+      keys: ['s'],
+      title: "open a shell in the node's container",
+      short: 'shell',
+      screens: withNode,
+      group: 'look',
+    },
+    {
+      id: 'psql',
+      keys: ['p'],
+      title: "open psql in the node's container, read-only (to write: :psql --write)",
+      short: 'psql',
+      screens: withNode,
+      group: 'look',
+    },
+    {
+      id: 'autoctl',
+      keys: ['x'],
+      title: "open a prompt for pg_autoctl in the node's container",
+      short: '',
+      screens: withNode,
+      group: 'look',
+    },
+    {id: 'down', keys: ['j', 'down', 'ctrl-n'], title: 'move down', short: '', screens: lists, group: 'move'},
+    {id: 'up', keys: ['k', 'up', 'ctrl-p'], title: 'move up', short: '', screens: lists, group: 'move'},
+    {
+      id: 'page-down',
+      keys: ['ctrl-d', 'ctrl-f', 'pagedown'],
+      title: 'move a page down',
+      short: '',
+      screens: lists,
+      group: 'move',
+    },
+    {
+      id: 'page-up',
+      keys: ['ctrl-u', 'ctrl-b', 'pageup'],
+      title: 'move a page up',
+      short: '',
+      screens: lists,
+      group: 'move',
+    },
+    {id: 'top', keys: ['g', 'home'], title: 'go to the first line', short: '', screens: lists, group: 'move'},
+    {
+      id: 'bottom',
+      keys: ['G', 'end'],
+      title: 'go to the last line; in a log: follow it',
+      short: '',
+      screens: lists,
+      group: 'move',
+    },
+    {id: 'left', keys: ['left', 'h'], title: 'scroll long lines back', short: '', screens: ['log'], group: 'move'},
+    {id: 'right', keys: ['right'], title: 'scroll long lines', short: '', screens: ['log'], group: 'move'},
+    {id: 'help', keys: ['?', 'f1'], title: 'show every key', short: 'help', screens: lists, group: 'general'},
+    {
+      id: 'prompt',
+      keys: [':'],
+      title: 'type a command; tab completes it, :help lists all',
+      short: '',
+      screens: lists,
+      group: 'general',
+    },
+    {
+      id: 'retry',
+      keys: ['r', 'ctrl-r'],
+      title: 'connect and read again now',
+      short: 'retry',
+      screens: lists,
+      group: 'general',
+    },
+    {
+      id: 'suspend',
+      keys: ['ctrl-z'],
+      title: 'suspend pgaf; fg continues',
+      short: '',
+      screens: everywhere,
+      group: 'general',
+    },
+    {id: 'redraw', keys: ['ctrl-l'], title: 'draw the screen again', short: '', screens: everywhere, group: 'general'},
+    {
+      id: 'back',
+      keys: ['escape'],
+      title: 'go back',
+      short: 'back',
+      screens: ['node', 'finding', 'log', 'action', 'bootstrap', 'events', 'triage', 'help', 'page'],
+      group: 'general',
+    },
+    {
+      id: 'quit',
+      keys: ['q'],
+      title: 'go back; on the first screen: quit (ctrl-c twice quits anywhere)',
+      short: 'quit',
+      screens: lists,
+      group: 'general',
+    },
+  ];
+}
+
+/** The actions of a console on a recording: none. It has keys of its own instead. */
+export const replayKinds: readonly ActionKind[] = [];
+
+const known = new WeakMap<readonly ActionKind[], readonly Binding[]>([
+  [actionKinds, bindings],
+  [replayKinds, [...replayBindings, ...bindingsWith(replayKinds)]],
+]);
+
+/** Every binding of a console with these kinds of actions. */
+export function bindingsOf(kinds: readonly ActionKind[]): readonly Binding[] {
+  const before = known.get(kinds);
+  if (before !== undefined) return before;
+  const made = bindingsWith(kinds);
+  known.set(kinds, made);
+  return made;
+}
+
+/** The binding of a key on a screen. */
+export function bindingFor(
+  key: string,
+  screen: Screen['name'],
+  kinds: readonly ActionKind[] = actionKinds,
+): Binding | undefined {
+  return bindingAmong(bindingsOf(kinds), key, screen);
+}
+
+export function bindingAmong(among: readonly Binding[], key: string, screen: Screen['name']): Binding | undefined {
+  return among.find(binding => binding.screens.includes(screen) && binding.keys.includes(key));
+}
+
+/** One binding for each key. Its title lists all kinds that share it. */
+function actionBindings(all: readonly ActionKind[]): readonly Binding[] {
+  const keys = [...new Set(all.map(kind => kind.key))].filter(key => key !== undefined);
+  return keys.map((key): Binding => {
+    const kinds = all.filter(kind => kind.key === key);
+    return {
+      id: `action:${key}`,
+      keys: [key],
+      title: kinds.map(kind => `${kind.title}: ${kind.help}`).join('; '),
+      short: (kinds[0]?.title ?? '').toLowerCase(),
+      screens: ['cluster', 'node'],
+      group: 'change',
+    };
+  });
+}

@@ -1,0 +1,87 @@
+import type {ActionKind} from '../../actions/action.ts';
+import {readUsage} from '../../actions/usage.ts';
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {closestWord} from '../../config/parsing/closest-word.ts';
+import type {KeyEvent} from '../../terminal/key-decoder.ts';
+import type {Screen} from '../store.ts';
+import type {Binding} from './binding.ts';
+
+/** The keys that a person has chosen, by the names of the commands. */
+export type ChosenKeys = Readonly<Record<string, readonly string[]>>;
+
+/** What `keys:` of the configuration calls a command: `logs`, `log:next`, `switchover`. */
+export function commandName({id}: Pick<Binding, 'id'>, kinds: readonly ActionKind[]): string {
+  const key = /^action:(.+)$/.exec(id)?.[1];
+  const kind = key === undefined ? undefined : kinds.find(each => each.key === key);
+  if (kind === undefined) return id;
+  const [first] = readUsage(kind.usage).parts;
+  return first?.part === 'word' ? first.word : id;
+}
+
+/** Nobody confirms an action with the key that has opened its dialog, and ctrl-c always quits. */
+const confirming: readonly string[] = ['y', 'n', 'enter', 'escape'];
+const fixed: readonly string[] = ['ctrl-c'];
+
+/** The bindings with the chosen keys; a problem when a name is not known, or a key would mean two things on one screen. */
+export function withChosenKeys(
+  usual: readonly Binding[],
+  kinds: readonly ActionKind[],
+  chosen: ChosenKeys,
+): Outcome<readonly Binding[]> {
+  const names = usual.map(binding => commandName(binding, kinds));
+  for (const [name, keys] of Object.entries(chosen)) {
+    const at = names.indexOf(name);
+    if (at === -1) {
+      const close = closestWord(name, names);
+      const remedy = close === undefined ? 'docs/console.md lists the names' : `did you mean ${close}?`;
+      return bad('configuration', `keys: pgaf has no command ${name}`, {remedy});
+    }
+    const isAction = usual[at]?.id.startsWith('action:') === true;
+    const refused = keys.find(key => fixed.includes(key) || (isAction && confirming.includes(key)));
+    if (refused !== undefined) {
+      const why = fixed.includes(refused) ? 'always quits' : 'answers the question of an action';
+      return bad('configuration', `keys: ${name} cannot have the key ${refused}, which ${why}`, {
+        remedy: 'choose another key',
+      });
+    }
+  }
+  const bindings = usual.map((binding, index): Binding => {
+    const keys = Object.hasOwn(chosen, names[index] ?? '') ? chosen[names[index] ?? ''] : undefined;
+    return keys === undefined ? binding : {...binding, keys, usual: binding.keys};
+  });
+  return clashOf(bindings, names) ?? good(bindings);
+}
+
+/** Two commands that have the same key on the same screen; what pgaf's own keys share stays as it is. */
+function clashOf(bindings: readonly Binding[], names: readonly string[]): ReturnType<typeof bad> | undefined {
+  for (const [at, binding] of bindings.entries()) {
+    if (binding.usual === undefined) continue;
+    for (const [other, each] of bindings.entries()) {
+      if (other === at) continue;
+      const key = binding.keys.find(one => each.keys.includes(one));
+      const screen = binding.screens.find(one => each.screens.includes(one));
+      if (key === undefined || screen === undefined) continue;
+      return bad(
+        'configuration',
+        `keys: ${key} would mean both ${names[at]} and ${names[other]} on the screen ${screen}`,
+        {
+          remedy: `choose another key for ${names[at]}, or one for ${names[other]} too`,
+        },
+      );
+    }
+  }
+  return undefined;
+}
+
+/** The same key press as pgaf's own code knows it: a chosen key as the usual one, and a key that was given up as none. */
+export function asUsual(event: KeyEvent, bindings: readonly Binding[], screen: Screen['name']): KeyEvent {
+  if (event.kind !== 'key') return event;
+  const here = bindings.filter(binding => binding.screens.includes(screen));
+  const binding = here.find(({keys}) => keys.includes(event.key));
+  if (binding?.usual !== undefined) {
+    const key = binding.usual[binding.keys.indexOf(event.key)] ?? binding.usual[0] ?? '';
+    return {...event, key};
+  }
+  const isGivenUp = binding === undefined && here.some(({usual}) => usual?.includes(event.key) === true);
+  return isGivenUp ? {...event, key: ''} : event;
+}

@@ -1,0 +1,79 @@
+import type {ConsoleContext} from '../console-context.ts';
+import {shownNodes} from '../filters/node-filter.ts';
+import {listedEvents} from '../incident/marked-event.ts';
+import type {LogPane} from '../log/log-pane.ts';
+import type {Screen} from '../store.ts';
+
+export type Movement = {
+  move(by: number): void;
+  /** Lines of a page: half a window, as ctrl-d does in less and vi. */
+  page(): number;
+  /** The window's height, told by whoever draws. */
+  resize(rows: number): void;
+};
+
+type Moved = {
+  /** Chooses another finding; false: the keys are about the nodes. */
+  moveFinding(by: number): boolean;
+  pane(): LogPane | undefined;
+};
+
+/** Rows of the window that are not the list's or the log's. */
+const furnitureRows = 4;
+
+/** What down, up, the page keys and the ends do on each screen. */
+export function movement(
+  {store, set, screen, replace, selected}: ConsoleContext,
+  {moveFinding, pane}: Moved,
+): Movement {
+  let windowRows = 24;
+
+  function move(by: number): void {
+    const top = screen();
+    switch (top.name) {
+      case 'cluster':
+        if (!moveFinding(by)) select(by);
+        return;
+      case 'log':
+        moveLog(by);
+        return;
+      case 'action':
+      case 'bootstrap':
+        return;
+      default: {
+        // Events are newest last and scroll back from the end; the others scroll down from their top.
+        const direction = top.name === 'events' ? -1 : 1;
+        const scroll = Math.max(0, Math.min(top.scroll + by * direction, scrollLimit(top)));
+        replace({...top, scroll});
+      }
+    }
+  }
+
+  function moveLog(by: number): void {
+    const log = pane();
+    if (by === Number.POSITIVE_INFINITY) log?.follow();
+    else if (by === Number.NEGATIVE_INFINITY) log?.toTop();
+    else log?.scroll(by);
+  }
+
+  /** Where a page ends is known only when it is drawn, which then corrects this. */
+  function scrollLimit(top: Screen): number {
+    return top.name === 'events'
+      ? Math.max(0, listedEvents(store.getState(), top).length - 1)
+      : Number.MAX_SAFE_INTEGER;
+  }
+
+  function select(by: number): void {
+    const names = shownNodes(store.getState()).map(node => node.name);
+    const at = Math.max(0, names.indexOf(selected() ?? ''));
+    set({selectedNode: names[Math.max(0, Math.min(names.length - 1, at + by))]}, true);
+  }
+
+  return {
+    move,
+    page: () => Math.max(1, Math.floor((windowRows - furnitureRows) / 2)),
+    resize(rows) {
+      windowRows = rows;
+    },
+  };
+}

@@ -1,0 +1,65 @@
+import type {ConsoleContext} from '../console-context.ts';
+import type {ConsoleState} from '../store.ts';
+
+/** How a person leaves the console. */
+export type Leaving = {
+  /** Asks first while an action runs. */
+  leave(): void;
+  /** ctrl-c: the second within a moment leaves, whatever runs. */
+  interrupt(): void;
+};
+
+/** A second ctrl-c within this time leaves. */
+export const quitAgainMs = 2000;
+
+export function leaving({store, set, now}: ConsoleContext, left: () => void): Leaving {
+  return {
+    leave() {
+      const lines = whatRuns(store.getState());
+      if (lines === undefined) {
+        left();
+        return;
+      }
+      const answer = (typed: string | undefined) => {
+        set({question: undefined}, true);
+        if (typed?.trim().toLowerCase() === 'yes') left();
+      };
+      set({question: {title: 'Quit?', lines, kind: 'choice', typed: '', answer}}, true);
+    },
+    interrupt() {
+      const {quitAskedAt} = store.getState();
+      const moment = now();
+      if (quitAskedAt !== undefined && moment - quitAskedAt <= quitAgainMs) left();
+      else set({quitAskedAt: moment}, true);
+    },
+  };
+}
+
+/** What a person has to know who leaves now; undefined: nothing runs. */
+export function whatRuns({
+  action,
+  bootstrap,
+}: Pick<ConsoleState, 'action' | 'bootstrap'>): readonly string[] | undefined {
+  if (bootstrap?.phase === 'running')
+    return [
+      'A bootstrap is running. It stops when you quit, perhaps in the middle of a step.',
+      'To continue later, run `pgaf bootstrap`, or press B here again.',
+    ];
+  if (action?.phase !== 'running') return undefined;
+  return [
+    `${action.action.title} is running. The step that has started will continue.`,
+    'The remaining steps will not run, and you will not see the result.',
+  ];
+}
+
+/**
+ * The clusters in which something runs that would end with this program, among the consoles that are open. A person who quits in the console `here`
+ * was asked about what runs there, and ctrl-c twice quits whatever runs.
+ */
+export function forgottenRuns(
+  consoles: ReadonlyMap<string, Pick<ConsoleState, 'action' | 'bootstrap' | 'quitAskedAt'>>,
+  here?: string,
+): readonly string[] {
+  if (here !== undefined && consoles.get(here)?.quitAskedAt !== undefined) return [];
+  return [...consoles].flatMap(([name, state]) => (name === here || whatRuns(state) === undefined ? [] : [name]));
+}

@@ -1,0 +1,39 @@
+import {bad, good} from '../../cluster/problem.ts';
+import type {ConsoleContext} from '../console-context.ts';
+import type {PromptCommand} from './prompt.ts';
+
+/** `:readonly` and `:write`: whether this console may change the cluster. */
+export function accessCommands({store, environment, collector, observe}: ConsoleContext): readonly PromptCommand[] {
+  const {readOnly: isReadOnly} = store.getState().snapshot.cluster;
+  const change = (readOnly: boolean) => {
+    collector.setReadOnly(readOnly);
+    observe(true);
+  };
+  return [
+    {
+      name: 'readonly',
+      parameters: '',
+      help: 'refuse all changes from now on',
+      ...(isReadOnly ? {unavailable: 'pgaf is in read-only mode already'} : {}),
+      run() {
+        change(true);
+        return good({text: 'pgaf now refuses all changes; :write allows them again'});
+      },
+    },
+    {
+      name: 'write',
+      parameters: '',
+      help: 'allow changes again',
+      ...(isReadOnly ? {} : {unavailable: 'changes are allowed already'}),
+      run() {
+        // Whoever started it with --read-only wants it to stay so.
+        if (environment.readOnly)
+          return bad('configuration', 'this console was started with --read-only', {
+            remedy: 'to change the cluster, start pgaf without it',
+          });
+        change(false);
+        return good({text: 'changes are allowed again'});
+      },
+    },
+  ];
+}

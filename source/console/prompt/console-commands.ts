@@ -1,0 +1,39 @@
+import {actionCommands} from '../actions/action-commands.ts';
+import type {ConsoleContext} from '../console-context.ts';
+import type {ConsoleParts} from '../console-parts.ts';
+import type {Binding} from '../keys/binding.ts';
+import {accessCommands} from './access-commands.ts';
+import type {PromptCommand} from './prompt.ts';
+import {ownCommands} from './prompt-commands.ts';
+import {uriCommand} from './uri-command.ts';
+
+/** What can be typed after `:` now. `run` does what a key does; `typed` is the line until here, which may name the target of an action. */
+export function consoleCommands(
+  context: ConsoleContext,
+  parts: ConsoleParts,
+  run: (binding: Binding) => void,
+  typed = '',
+): readonly PromptCommand[] {
+  const {actions, leaving, sessions, incident, logs} = parts;
+  const {commands = [], savedLogs} = context.environment;
+  const own = ownCommands({
+    ...{run, leave: leaving.leave, showPage: context.showPage},
+    screen: context.screen().name,
+    bindings: context.store.getState().bindings,
+    all: () => consoleCommands(context, parts, run),
+  });
+  if (savedLogs !== undefined) return [...own, ...logs.commands(), ...commands];
+  const ofActions = actionCommands({...context, typed, start: actions.start});
+  // A word that an action has is the action's.
+  const isFree = ({name}: PromptCommand) => ofActions.every(action => action.name !== name);
+  return [
+    ...own.filter(isFree),
+    ...ofActions,
+    ...sessions.commands,
+    ...accessCommands(context),
+    uriCommand(context),
+    ...incident.commands,
+    ...logs.commands().filter(isFree),
+    ...commands,
+  ];
+}

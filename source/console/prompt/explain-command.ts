@@ -1,0 +1,35 @@
+import {codeNamed, explainedCodes} from '../../cluster/codes/codes.ts';
+import {codeListLines, explanationLines} from '../../cluster/codes/explanation.ts';
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {closestWord} from '../../config/parsing/closest-word.ts';
+import type {PromptCommand} from './prompt.ts';
+
+/** `:explain CODE`: what a code on the screen means and what to do. Without a code: the list of them. */
+export const explainCommand: PromptCommand = {
+  name: 'explain',
+  parameters: '[CODE]',
+  help: 'explain a code such as R05: what it means, and what to do',
+  complete: before => (before.length === 0 ? explainedCodes.map(({code}) => code) : []),
+  run([code]) {
+    if (code === undefined) return good({page: {title: 'Codes', lines: codeListLines()}});
+    const page = explanationPage(code, ':explain');
+    return page.ok ? good({page: page.value}) : page;
+  },
+};
+
+/** The explanation of one code; `command` is what lists them all. */
+export function explanationPage(typed: string, command: string): Outcome<{title: string; lines: readonly string[]}> {
+  const code = codeNamed(typed);
+  if (code !== undefined) return good({title: `${code.code}: ${code.name}`, lines: explanationLines(code)});
+  const near = nearCodes(typed);
+  const remedy = near.length === 0 ? `${command} lists the codes` : `did you mean ${near.join(', ')}?`;
+  return bad('configuration', `there is no code ${typed}`, {remedy});
+}
+
+/** Codes with the typed word in them, else the one that is spelled most alike. */
+function nearCodes(typed: string): readonly string[] {
+  const codes = explainedCodes.map(({code}) => code);
+  const having = codes.filter(code => code.toLowerCase().includes(typed.toLowerCase()));
+  const closest = closestWord(typed, codes);
+  return having.length > 0 ? having.slice(0, 10) : closest === undefined ? [] : [closest];
+}

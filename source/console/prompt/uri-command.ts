@@ -1,0 +1,50 @@
+import {type ConnectionFacts, findConnection} from '../../application/find-connection.ts';
+import {handoverOf, urlsOf} from '../../application/handover.ts';
+import {handoverLines} from '../../application/handover-text.ts';
+import {bad, good} from '../../cluster/problem.ts';
+import type {ConsoleContext} from '../console-context.ts';
+import type {ConsoleEnvironment} from '../running-console.ts';
+import type {PromptAnswer, PromptCommand} from './prompt.ts';
+
+type UriContext = Pick<ConsoleContext, 'cluster' | 'situation' | 'host' | 'now' | 'copy'> & {
+  environment: Pick<ConsoleEnvironment, 'lastBackup'>;
+};
+
+/** `:uri` shows the connection strings; `:uri copy` copies the one for writes to the terminal's clipboard. */
+export function uriCommand(context: UriContext): PromptCommand {
+  const {cluster, copy} = context;
+  return {
+    name: 'uri',
+    parameters: '[copy]',
+    help: 'show the connection strings; copy: copy the one for writes to the clipboard of your terminal',
+    complete: before => (before.length === 0 ? ['copy'] : []),
+    async run([what]): Promise<PromptAnswer> {
+      if (what !== undefined && what !== 'copy') return bad('configuration', 'type :uri or :uri copy');
+      const facts = await factsOf(context);
+      const {writes, reads} = urlsOf(handoverOf(cluster, facts));
+      if (what === undefined) {
+        const lines = [`Writes   ${writes}`, `Reads    ${reads}`, ...monitorLines(facts)];
+        return good({page: {title: 'Connection strings', lines}});
+      }
+      copy(writes);
+      return good({text: `copied to your terminal's clipboard: ${writes}`});
+    },
+  };
+}
+
+/** What `pgaf connect` prints, as a page. */
+export async function connectPage(context: UriContext): Promise<PromptAnswer> {
+  const {cluster, now, environment} = context;
+  const [facts, newest] = await Promise.all([factsOf(context), environment.lastBackup?.()]);
+  const lines = handoverLines(cluster, handoverOf(cluster, facts), now(), newest);
+  return good({page: {title: 'How to connect', lines}});
+}
+
+function factsOf({cluster, situation, host}: UriContext): Promise<ConnectionFacts> {
+  return findConnection(cluster, situation().snapshot, host);
+}
+
+/** The one of the monitor's own database, which nodes connect to. */
+function monitorLines({monitorUri}: ConnectionFacts): readonly string[] {
+  return monitorUri === undefined ? [] : [`Monitor  ${monitorUri}`];
+}

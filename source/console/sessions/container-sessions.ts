@@ -1,0 +1,248 @@
+import {bad, good, type Outcome, problemLine} from '../../cluster/problem.ts';
+import {closestWord} from '../../config/parsing/closest-word.ts';
+import {containerRuns} from '../../docker/docker.ts';
+import {commandWords} from '../../session/command-words.ts';
+import type {SessionContainer, SessionProgram} from '../../session/container-session.ts';
+import {containerNames, findContainer} from '../../session/find-container.ts';
+import {allowedReadOnly} from '../../session/reads-only.ts';
+import type {SessionEnd} from '../../session/session-end.ts';
+import {noticingProblems} from '../../session/session-record.ts';
+import {sessionOnTerminal} from '../../session/terminal-session.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import type {LentTerminal} from '../../terminal/lent-terminal.ts';
+import type {ConsoleContext} from '../console-context.ts';
+import type {PromptCommand} from '../prompt/prompt.ts';
+import type {ConsoleState, ConsoleStore} from '../store.ts';
+import type {Loan} from './terminal-handover.ts';
+
+/** Sessions in containers from the console: the terminal is theirs until they end, then a notice says how, and what happened meanwhile. */
+export type ContainerSessions = {
+  /** In the container of the selected node. */
+  open(program: SessionProgram): void;
+  commands: readonly PromptCommand[];
+};
+
+export function containerSessions(context: ConsoleContext): ContainerSessions {
+  const {cluster, store, notify, selected, host, now} = context;
+  const {loan, recordSession} = context.environment;
+  const history: string[] = [];
+  let inLine = false;
+  const nodes = () => store.getState().assessment.nodes;
+
+  function find(name: string | undefined): Outcome<SessionContainer> {
+    const word = name ?? selected();
+    if (word === undefined) return bad('configuration', 'no node is selected');
+    const found = findContainer(word, cluster.hosts, nodes());
+    if (found.ok || name !== undefined) return found;
+    return bad('configuration', `no container of ${word} is in the configuration`, {
+      remedy: ':config lists the containers',
+    });
+  }
+
+  function start(program: SessionProgram, name: string | undefined): Outcome<Record<string, never>> {
+    const {readOnly} = store.getState().snapshot.cluster;
+    const allowed = readOnly ? allowedReadOnly(program) : good(program);
+    if (!allowed.ok) return allowed;
+    const place = find(name);
+    if (!place.ok) return place;
+    const connection = host(place.value.host);
+    if (connection === undefined || loan === undefined) return bad('internal', 'there is no terminal to open it on');
+    void run(loan, connection, place.value, program);
+    return good({});
+  }
+
+  async function run(
+    {lend, type, newMark}: Loan,
+    connection: HostConnection,
+    place: SessionContainer,
+    program: SessionProgram,
+  ): Promise<void> {
+    const verdict = watchVerdict(store);
+    const {readOnly} = store.getState().snapshot.cluster;
+    const {record, problem} = noticingProblems(recordSession);
+    const end = await lend(async lent => {
+      const watched = watchTyping(lent);
+      const ended = await sessionOnTerminal(watched.terminal, {
+        ...{connection, place, program, type, newMark, history, inLine, record, now},
+        cluster: {...cluster, readOnly},
+        state: stateOf(place),
+        nodes: nodes().map(node => node.name),
+      });
+      // Nobody could read what a program printed that needs no keys: the console would cover it at once.
+      if (program.kind !== 'exec' || ended.kind !== 'exited' || watched.isTyped()) return ended;
+      await waitForKey(lent, ended.inLine);
+      return {...ended, inLine: false};
+    });
+    const endedAt = now();
+    inLine = end.inLine;
+    const unwritten = problem();
+    const words = [
+      endText(program, place, end),
+      ...(unwritten === undefined ? [] : [`the audit log could not be written: ${unwritten.message}`]),
+    ];
+    let isCalm = unwritten === undefined && end.kind !== 'lost';
+    const tell = () => {
+      const happened = verdict.meanwhile();
+      const text = [...words, ...(happened === undefined ? [] : [happened])].join('; ');
+      notify(text, isCalm && happened === undefined ? 'info' : 'warning');
+    };
+    tell();
+    if (end.kind === 'exited' && end.status >= 126) {
+      const runs = await containerRuns(connection, place.docker, place.container);
+      if (runs.ok && !runs.value) {
+        words.push(`${place.container} does not run any more`);
+        isCalm = false;
+        tell();
+      }
+    }
+    // Its last moments, in which the program itself may have done it, are in the next reading only.
+    if (verdict.meanwhile() === undefined && (await isReadAgain(store, endedAt)) && verdict.meanwhile() !== undefined)
+      tell();
+    verdict.unwatch();
+  }
+
+  function stateOf(place: SessionContainer): string | undefined {
+    if (place.role === 'monitor') return 'monitor';
+    return (
+      nodes().find(node => node.host === place.host && node.container === place.container)?.reportedState ?? undefined
+    );
+  }
+
+  /** A container, or what is nearly one: then the answer says which there are. */
+  const isName = (word: string) => {
+    const isConfigured = cluster.hosts.some(({name, node, monitor}) =>
+      [name, node?.container, monitor?.container].includes(word),
+    );
+    return (
+      isConfigured ||
+      findContainer(word, cluster.hosts, nodes()).ok ||
+      closestWord(word, containerNames(cluster.hosts, nodes())) !== undefined
+    );
+  };
+  const complete = (before: readonly string[]) => (before.length === 0 ? containerNames(cluster.hosts, nodes()) : []);
+  return {
+    open(program) {
+      const started = start(program, undefined);
+      if (started.ok) return;
+      notify(problemLine(started.problem), 'warning');
+    },
+    commands: [
+      {
+        name: 'shell',
+        parameters: '[NODE]',
+        help: 'open a shell in a container: of the selected node, or of any node, container or host',
+        complete,
+        run: ([name]) => start({kind: 'shell'}, name),
+      },
+      {
+        name: 'psql',
+        parameters: '[NODE] [--write]',
+        help: 'open psql in a container, read-only unless --write',
+        complete: before => ['--write', ...complete(before)].filter(word => !before.includes(word)),
+        run(words) {
+          const write = words.includes('--write');
+          return start(
+            {kind: 'psql', write, words: []},
+            words.find(word => word !== '--write'),
+          );
+        },
+      },
+      {
+        name: 'autoctl',
+        parameters: '[NODE]',
+        help: 'open a prompt for pg_autoctl in a container; tab completes its commands',
+        complete,
+        run: ([name]) => start({kind: 'autoctl', words: []}, name),
+      },
+      {
+        name: 'exec',
+        parameters: 'ARGV...',
+        usages: [
+          {usage: 'exec NAME -- ARGV...', help: 'run a program in a container'},
+          {usage: 'exec ARGV...', help: "run a program in the selected node's container"},
+        ],
+        help: 'run a program in a container; without NAME -- in that of the selected node',
+        complete,
+        run(_words, text) {
+          const argv = commandWords(text);
+          if (!argv.ok) return argv;
+          const [name = '', dashes, ...words] = argv.value;
+          // A program may have `--` as its first argument.
+          if (dashes !== '--' || !isName(name)) return start({kind: 'exec', words: argv.value}, undefined);
+          if (words.length === 0) return bad('configuration', `no program to run in ${name}`);
+          return start({kind: 'exec', words}, name);
+        },
+      },
+    ],
+  };
+}
+
+function watchTyping(lent: LentTerminal): {terminal: LentTerminal; isTyped(): boolean} {
+  let isTyped = false;
+  const listen: LentTerminal['listen'] = listener =>
+    lent.listen(bytes => {
+      isTyped = true;
+      listener(bytes);
+    });
+  return {terminal: {...lent, listen}, isTyped: () => isTyped};
+}
+
+async function waitForKey(lent: LentTerminal, inLine: boolean): Promise<void> {
+  await lent.write(`${inLine ? '\r\n' : ''}Press any key to go back to pgaf`);
+  await new Promise<void>(resolve => {
+    const unlisten = lent.listen(() => {
+      unlisten();
+      resolve();
+    });
+  });
+  await lent.write('\r\n');
+}
+
+function endText(program: SessionProgram, {container}: SessionContainer, end: SessionEnd): string {
+  const what = {
+    shell: 'the shell',
+    psql: 'psql',
+    autoctl: 'pg_autoctl',
+    exec: program.kind === 'exec' ? program.words[0] : '',
+  };
+  const name = `${what[program.kind]} in ${container}`;
+  switch (end.kind) {
+    case 'exited':
+      return end.status === 0 ? `${name} has ended` : `${name} ended with exit status ${end.status}`;
+    case 'left':
+      return `${name} was left, and got a hangup`;
+    case 'lost':
+      return `${name} is lost: ${end.problem.message}`;
+  }
+}
+
+/** Follows the verdict. `meanwhile` says what became of the cluster since; undefined while its verdict has not moved. */
+function watchVerdict(store: ConsoleStore): {meanwhile(): string | undefined; unwatch(): void} {
+  const levels: string[] = [store.getState().assessment.verdict.level];
+  const unwatch = store.subscribe(({assessment}) => {
+    const {level} = assessment.verdict;
+    if (level !== levels.at(-1)) levels.push(level);
+  });
+  return {
+    meanwhile() {
+      const {level, summary} = store.getState().assessment.verdict;
+      return levels.length < 2 ? undefined : `since then ${levels.slice(-4).join(' > ')}, now ${level}: ${summary}`;
+    },
+    unwatch,
+  };
+}
+
+/** Resolves with true when the monitor has been read after that time, with false when the notice that is there now has gone before. */
+function isReadAgain(store: ConsoleStore, after: number): Promise<boolean> {
+  const {notice} = store.getState();
+  return new Promise(resolve => {
+    const look = (state: ConsoleState) => {
+      const isRead = (state.snapshot.monitor?.at ?? 0) > after;
+      if (!isRead && state.notice === notice) return;
+      unsubscribe();
+      resolve(isRead && state.notice === notice);
+    };
+    const unsubscribe = store.subscribe(look);
+    look(store.getState());
+  });
+}

@@ -1,0 +1,9 @@
+import type {LentTerminal} from '../../terminal/lent-terminal.ts';
+
+/** The terminal that the console is on, for programs in containers. */
+export type Loan = {
+  lend<T>(use: (lent: LentTerminal) => Promise<T>): Promise<T>;
+  /** TERM in a container. */
+  type: string;
+  newMark(): string;
+};

@@ -1,0 +1,29 @@
+import type {NodeAssessment} from '../../cluster/assessment.ts';
+import type {LagPoint} from '../store.ts';
+
+/** A mark of a chart stands for 10 s or more, so one point can hold the samples of this time. */
+const pointMs = 5000;
+/** Ten minutes. */
+const maximumPoints = 120;
+
+/** Adds the present lag of every node that has one, or is a standby whose lag is not known; forgets nodes that are gone. */
+export function addLag(
+  history: ReadonlyMap<string, readonly LagPoint[]>,
+  nodes: readonly NodeAssessment[],
+  at: number,
+): ReadonlyMap<string, readonly LagPoint[]> {
+  const next = new Map<string, readonly LagPoint[]>();
+  for (const node of nodes) {
+    const before = history.get(node.name) ?? [];
+    next.set(node.name, withSample(before, {at, bytes: node.writable === true ? null : node.lagBytes}));
+  }
+  return next;
+}
+
+/** Returns the same list if the sample adds nothing to it. */
+function withSample(points: readonly LagPoint[], sample: LagPoint): readonly LagPoint[] {
+  const last = points.at(-1);
+  if (last === undefined || Math.floor(last.at / pointMs) !== Math.floor(sample.at / pointMs))
+    return [...points.slice(1 - maximumPoints), sample];
+  return (sample.bytes ?? -1) > (last.bytes ?? -1) ? points.with(-1, sample) : points;
+}

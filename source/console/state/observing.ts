@@ -1,0 +1,115 @@
+import {checksOf} from '../../actions/run/action-run.ts';
+import {type NotifiedEvent, notYetRead} from '../../cluster/readings/notified-event.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
+import {asBeingCreated} from '../../cluster/verdict/nothing-created.ts';
+import {createSchedule} from '../../terminal/schedule.ts';
+import {isSettled} from '../../watch/settled.ts';
+import type {ConsoleContext} from '../console-context.ts';
+import {quitAgainMs} from '../keys/quitting.ts';
+import {type Assessed, assessing, isLarge} from './assessing.ts';
+import {noteChanges} from './changes.ts';
+import {addLag} from './lag-history.ts';
+import {withProbe} from './probe-state.ts';
+
+/** A timer can end up to a millisecond early, and the clock would then show the same second again. */
+const pastSecondMs = 2;
+/** The clock of a replay can stand still right before a full second. */
+const shortestTickMs = 100;
+const noticeMs = 6000;
+
+/** Brings what the watchers see into the store: what is urgent at once, and the rest once a second. */
+export function observing({
+  collector,
+  store,
+  set,
+  situation,
+  now,
+}: Pick<ConsoleContext, 'collector' | 'store' | 'set' | 'situation' | 'now'>): Pick<
+  ConsoleContext,
+  'observe' | 'stop'
+> {
+  const looks = assessing(
+    () => ({now: now(), snapshot: withProbe(collector.snapshot(), store.getState().probe)}),
+    show,
+  );
+  /** What was notified after one answer of the monitor. Any other answer replaces it. */
+  let unread: {after: Snapshot['monitor']; events: readonly NotifiedEvent[]} = {after: undefined, events: []};
+
+  function show({snapshot, assessment: found, now: at}: Assessed, urgent: boolean): void {
+    const before = store.getState();
+    const isCreating = before.bootstrap?.phase === 'running' && before.bootstrap.isFirst === true;
+    const assessment = isCreating ? asBeingCreated(found) : found;
+    const changes = noteChanges(before.changes, before.assessment, assessment, at);
+    const moved = before.assessment.verdict.level !== assessment.verdict.level;
+    // The first table is wanted whole as soon as it can be.
+    const starting = !isSettled(before.snapshot);
+    const selectedNode = stillThere(before.selectedNode, assessment.nodes);
+    // Whoever was among the findings is back at the nodes when there are none.
+    const chosenFinding = assessment.findings.length === 0 ? undefined : before.chosenFinding;
+    const timeline = collector.timeline?.();
+    const notified = snapshot.monitor === unread.after ? unread.events : [];
+    set(
+      {snapshot, assessment, notified, now: at, changes, selectedNode, chosenFinding, timeline},
+      urgent || moved || starting,
+    );
+    const run = store.getState().action;
+    // What a person reads before confirming is as fresh as the table behind it.
+    if (run?.phase === 'confirm') set({action: {...run, checks: checksOf(run.action, run.plan, situation())}}, false);
+  }
+
+  // Ages, countdowns and the clock move once a second, on the second.
+  const nextTick = () => setTimeout(tick, Math.max(shortestTickMs, 1000 - (now() % 1000) + pastSecondMs));
+  let clock = nextTick();
+  function tick(): void {
+    void looks.betweenKeys(true);
+    const state = store.getState();
+    const isOver = state.notice?.stays !== true && state.now - (state.notice?.at ?? 0) > noticeMs;
+    const notice = isOver ? undefined : state.notice;
+    const lagHistory = addLag(state.lagHistory, state.assessment.nodes, state.now);
+    const quitAskedAt =
+      state.quitAskedAt !== undefined && state.now - state.quitAskedAt > quitAgainMs ? undefined : state.quitAskedAt;
+    set({lagHistory, notice, quitAskedAt}, true);
+    clock = nextTick();
+  }
+  // A look at many nodes takes its time, and keys are not to wait behind a queue of such looks.
+  const promptly = createSchedule(
+    () => {
+      const urgent = isUrgent;
+      isUrgent = false;
+      return looks.betweenKeys(urgent);
+    },
+    {intervalMs: 0, rest: 3},
+  );
+  let isUrgent = false;
+  const unsubscribe = collector.subscribe(urgent => {
+    const {snapshot, action} = store.getState();
+    const inAction = action !== undefined && action.phase !== 'ended';
+    isUrgent ||= urgent;
+    // The samples of the nodes wait for the next second, unless an action needs each of them.
+    if (urgent || inAction || !isSettled(snapshot)) promptly.request();
+  });
+  const unnotify = collector.onNotified?.(events => {
+    const snapshot = collector.snapshot();
+    // A large cluster is assessed in steps, so an older read could still replace them.
+    if (isLarge(snapshot)) return;
+    const fresh = notYetRead(events, snapshot.events);
+    unread = {after: snapshot.monitor, events: [...(snapshot.monitor === unread.after ? unread.events : []), ...fresh]};
+    // The store can still have the answer before, with what was notified after that one.
+    if (fresh.length > 0) set({notified: [...store.getState().notified, ...fresh]}, true);
+  });
+
+  return {
+    observe: looks.atOnce,
+    stop() {
+      clearTimeout(clock);
+      unsubscribe();
+      unnotify?.();
+      looks.stop();
+      promptly.stop();
+    },
+  };
+}
+
+function stillThere(selected: string | undefined, nodes: readonly {name: string}[]): string | undefined {
+  return nodes.some(node => node.name === selected) ? selected : nodes[0]?.name;
+}

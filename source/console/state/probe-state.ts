@@ -1,0 +1,33 @@
+import type {ProbeFailure} from '../../cluster/application/attempts.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
+
+/** Whether commits get through, as the console has tried it. Times are of this machine's clock. */
+export type ProbeState = {
+  startedAt: number;
+  /** The newest commit that got through. */
+  last: {at: number; latencyMs: number; node: string} | undefined;
+  /** Why the newest one did not. */
+  failure: string | undefined;
+  /** The same for the verdict: since when they fail on the node that is asked now. */
+  failing?: ProbeFailure | undefined;
+  /** The longest time between two commits that got through. */
+  longestGapMs: number;
+};
+
+export function newProbe(startedAt: number): ProbeState {
+  return {startedAt, last: undefined, failure: undefined, longestGapMs: 0};
+}
+
+/** The snapshot with what the probe knows. */
+export function withProbe(snapshot: Snapshot, probe: ProbeState | undefined): Snapshot {
+  return probe?.failing === undefined ? snapshot : {...snapshot, probe: probe.failing};
+}
+
+/** For how long no commit has got through; undefined: they do. */
+export function stalledMs({last, startedAt}: ProbeState, now: number): number | undefined {
+  const since = now - (last?.at ?? startedAt);
+  return since > usualMs ? since : undefined;
+}
+
+/** From one commit to the next there are half a second, the commit itself, and the way to the host and back. */
+const usualMs = 1500;

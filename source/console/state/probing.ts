@@ -1,0 +1,127 @@
+import {bad, good, type ProblemKind} from '../../cluster/problem.ts';
+import {current} from '../../cluster/sample.ts';
+import type {ProbeAnswer, ProbeOptions} from '../../postgres/write-probe.ts';
+import {exactDuration} from '../../text/duration.ts';
+import type {ConsoleContext} from '../console-context.ts';
+import type {PromptCommand} from '../prompt/prompt.ts';
+import type {ConsoleState} from '../store.ts';
+import {newProbe} from './probe-state.ts';
+
+/** Begins to commit in a container; see write-probe.ts. */
+export type OpenProbe = (options: ProbeOptions, listener: (answer: ProbeAnswer) => void) => {close(): void};
+
+type ProbeContext = Pick<ConsoleContext, 'store' | 'set' | 'host' | 'docker' | 'clock' | 'notify'> & {
+  /** Without it, nothing is ever committed. */
+  open: OpenProbe | undefined;
+};
+
+/** Other problems are those of SSH or Docker, and say nothing about commits. */
+const ofServer: readonly ProblemKind[] = ['timeout', 'query', 'no-free-connection'];
+
+/** Commits on the primary while the person wants it, and while an action runs. It follows the role of primary from node to node. */
+export function probing(context: ProbeContext): {command: PromptCommand | undefined; stop(): void} {
+  const {store, set, host, docker, clock, open, notify} = context;
+  if (open === undefined) return {command: undefined, stop: () => undefined};
+  const begin = open;
+  let isWanted = false;
+  let wasActing = false;
+  let running: {node: string; container: string; close(): void} | undefined;
+
+  function heard(node: string, answer: ProbeAnswer): void {
+    const {probe} = store.getState();
+    if (probe === undefined || running?.node !== node) return;
+    if ('problem' in answer) {
+      const {kind, message: text} = answer.problem;
+      const since = probe.failing?.node === node ? probe.failing.since : clock.now();
+      const isOfServer = ofServer.includes(kind);
+      set({probe: {...probe, failure: text, failing: isOfServer ? {node, since, text} : undefined}}, true);
+      return;
+    }
+    const at = clock.now();
+    const gap = at - (probe.last?.at ?? probe.startedAt);
+    const last = {at, latencyMs: answer.latencyMs, node};
+    set(
+      {
+        probe: {
+          ...probe,
+          last,
+          failure: undefined,
+          failing: undefined,
+          longestGapMs: Math.max(probe.longestGapMs, gap),
+        },
+      },
+      false,
+    );
+  }
+
+  function end(): void {
+    running?.close();
+    running = undefined;
+  }
+
+  function follow(state: ConsoleState): void {
+    const isActing = state.action?.phase === 'running';
+    const hasEnded = wasActing && !isActing;
+    const hasBegun = isActing && !wasActing;
+    wasActing = isActing;
+    const {probe} = state;
+    if (hasEnded && probe?.last !== undefined && probe.longestGapMs >= 50)
+      notify(`the longest time without a commit was ${exactDuration(probe.longestGapMs / 1000)}`, 'info');
+    if ((isWanted || isActing) && !state.snapshot.cluster.readOnly) {
+      moveTo(targetOf(state));
+      if (probe === undefined || hasBegun) set({probe: newProbe(clock.now())}, true);
+    } else if (probe !== undefined) {
+      end();
+      set({probe: undefined}, true);
+    }
+  }
+
+  /** While nobody is the primary, the old one is asked on: a switchover may be called off. */
+  function moveTo(target: Target | undefined): void {
+    const connection = target && host(target.host);
+    if (target === undefined || connection === undefined) return;
+    const {name, container, owner, port} = target;
+    // The container of a node may be replaced by one of another name.
+    if (name === running?.node && container === running.container) return;
+    end();
+    const prefix = docker.get(target.host) ?? ['docker'];
+    const options = {host: connection, docker: prefix, container, owner, port, clock};
+    running = {node: name, container, ...begin(options, answer => heard(name, answer))};
+  }
+
+  const unsubscribe = store.subscribe((state, before) => {
+    if (state.assessment !== before.assessment || state.action !== before.action) follow(state);
+  });
+  return {
+    command: {
+      name: 'probe',
+      parameters: '',
+      help: 'commit an empty message on the primary twice a second, to see whether writes get through; again: stop',
+      run() {
+        const state = store.getState();
+        if (!isWanted && state.snapshot.cluster.readOnly)
+          return bad('configuration', 'the probe writes to the WAL, and pgaf is in read-only mode');
+        isWanted = !isWanted;
+        follow(state);
+        return good({
+          text: isWanted ? 'committing on the primary; :probe again stops it' : 'the write probe is off',
+        });
+      },
+    },
+    stop() {
+      unsubscribe();
+      end();
+    },
+  };
+}
+
+type Target = {name: string; host: string; container: string; port: number} & Pick<ProbeOptions, 'owner'>;
+
+/** The primary, where its container is known. */
+function targetOf({assessment: {verdict, nodes}, snapshot}: ConsoleState): Target | undefined {
+  const node = nodes.find(({name}) => name === verdict.primary);
+  const host = snapshot.hosts.find(({name}) => name === node?.host);
+  if (node === undefined || host?.node === undefined || host.node.container !== node.container) return undefined;
+  const owner = current(host.containers)?.find(({name}) => name === node.container)?.owner;
+  return {name: node.name, host: host.name, container: host.node.container, port: host.node.port, owner};
+}

@@ -1,0 +1,35 @@
+import type {Urgency} from '../running-console.ts';
+import {type ConsoleState, type ConsoleStore, isSameScreen} from '../store.ts';
+
+/** Changes of the state, on their way to whoever draws them. */
+export type Drawing = {
+  set(more: Partial<ConsoleState>, urgent: boolean): void;
+  /** Runs what a key does: all that it changes is drawn at once. */
+  byKey(work: () => void): void;
+  onDraw(listener: (urgency: Urgency) => void): () => void;
+};
+
+export function drawingOf(store: ConsoleStore): Drawing {
+  const listeners = new Set<(urgency: Urgency) => void>();
+  let isKey = false;
+  return {
+    set(more, urgent) {
+      const isLeft = more.screens !== undefined && !isSameScreen(more.screens.at(-1), store.getState().screens.at(-1));
+      store.setState(isLeft ? {notice: undefined, ...more} : more);
+      const urgency = isKey ? 'key' : urgent ? 'soon' : 'calm';
+      for (const listener of listeners) listener(urgency);
+    },
+    byKey(work) {
+      isKey = true;
+      try {
+        work();
+      } finally {
+        isKey = false;
+      }
+    },
+    onDraw(listener) {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+  };
+}

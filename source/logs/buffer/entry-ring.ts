@@ -1,0 +1,235 @@
+import type {EntryHint, EntryTest, KeptEntry, LogEntry} from '../log-entry.ts';
+import {shortMessage} from '../short-message.ts';
+import {BlockMemory} from './block-memory.ts';
+import {CopyList} from './copy-list.ts';
+import {
+  type BlockShape,
+  BlockWriter,
+  type EntryBlock,
+  entryOf,
+  fixedBytes,
+  indexAt,
+  type Marks,
+  readBlock,
+  wholeLength,
+} from './entry-block.ts';
+import type {OverflowFile} from './overflow-file.ts';
+
+/** Entries in a row. `isPlain`: what they say in short is what they say, and none is from pgaf or an event of the monitor. */
+type Part = BlockShape & {first: number; isPlain: boolean; place: number};
+
+/**
+ * The newest entries of merged logs, bounded by the memory that they take. Each has a sequence number that never changes, so a reader's place holds
+ * while older ones drop out. With a file for the overflow nothing drops out. Entries are kept as bytes, in blocks of many: a hundred thousand objects
+ * would be copied and traced by every garbage collection, and a key would wait for it.
+ */
+export class EntryRing {
+  /** Entries ever pushed. */
+  seen = 0;
+  /** Entries that had to make room. */
+  dropped = 0;
+  late = 0;
+  readonly copies: CopyList = new CopyList();
+
+  readonly #memory: BlockMemory;
+  readonly #writer = new BlockWriter();
+  /** Full blocks, oldest first; the newest entries are in `#open`. */
+  #parts: Part[] = [];
+  /** Blocks that were read last, by their first entry. */
+  readonly #loaded = new Map<number, EntryBlock>();
+  /** The block that a search has looked at last. All of them use the same memory, or a search would leave as much of it as the log has. */
+  #searched: {first: number; block: EntryBlock} | undefined;
+  #searchMemory = new ArrayBuffer(0);
+  #open: LogEntry[] = [];
+  #openMarks: Marks[] = [];
+  #openFirst = 0;
+  #openBytes = 0;
+  #isOpenPlain: boolean = true;
+
+  constructor(maxBytes: number, overflow?: OverflowFile) {
+    this.#memory = new BlockMemory(Math.max(maxBytes >> 2, maxBytes - blockBytes), overflow);
+  }
+
+  /** Memory of what is held, roughly. */
+  get bytes(): number {
+    return this.#memory.bytes + this.#openBytes;
+  }
+
+  /** The sequence number of the oldest entry held; equal to `end` when there is none. */
+  get first(): number {
+    return this.#parts[0]?.first ?? this.#openFirst;
+  }
+
+  /** The sequence number that the next entry will get. */
+  get end(): number {
+    return this.#openFirst + this.#open.length;
+  }
+
+  push(entry: LogEntry, source: number, isLate: boolean): void {
+    this.#open.push(entry);
+    this.#openMarks.push(marksOf(source, isLate));
+    this.seen += 1;
+    if (isLate) this.late += 1;
+    const isOther = entry.component === 'pgaf' || entry.component === 'monitor';
+    if (this.#isOpenPlain && (isOther || shortMessage(entry) !== entry.message)) this.#isOpenPlain = false;
+    this.#openBytes += wholeLength(entry) + fixedBytes;
+    if (this.#open.length === blockEntries || this.#openBytes >= blockBytes) this.#seal();
+  }
+
+  /** The entry with this sequence number; undefined when it has dropped out or has not come yet. */
+  at(sequence: number): KeptEntry | undefined {
+    if (sequence >= this.#openFirst) {
+      const [entry, marks] = [this.#open[sequence - this.#openFirst], this.#openMarks[sequence - this.#openFirst]];
+      return entry && marks && {...entry, ...marks};
+    }
+    const part = this.#parts[this.#partOf(sequence)];
+    return part === undefined || sequence < part.first
+      ? undefined
+      : entryOf(this.#blockOf(part), sequence - part.first);
+  }
+
+  /** The sequence numbers of the entries that pass, from `begin` to before `end`. The hint spares making most of the others. */
+  passing(begin: number, end: number, test: EntryTest, hint?: EntryHint): readonly number[] {
+    const found: number[] = [];
+    /** Where most entries pass, looking at each of them is faster. */
+    let isDense = false;
+    for (let at = this.#partOf(begin); at < this.#parts.length; at++) {
+      const part = this.#parts[at];
+      if (part === undefined || part.first >= end) break;
+      const [from, to] = [Math.max(begin, part.first), Math.min(end, part.first + part.count)];
+      const look = {part, from, to, test, found, originalOf: this.#originals(from, to)};
+      const before = found.length;
+      if (hint === undefined || !part.isPlain || isDense) lookAtEach(this.#blockToSearch(part), look);
+      else lookInto(this.#blockToSearch(part), look, hint);
+      isDense = found.length - before > part.count / 4;
+    }
+    const originalOf = this.#originals(this.#openFirst, this.end);
+    for (let sequence = Math.max(begin, this.#openFirst); sequence < Math.min(end, this.end); sequence++) {
+      const entry = this.at(sequence);
+      if (entry !== undefined && test(entry, originalOf?.(sequence))) found.push(sequence);
+    }
+    return found;
+  }
+
+  /** Gives the original of each copy between two entries; undefined when none of them is a copy. */
+  #originals(from: number, to: number): OriginalOf | undefined {
+    if (!this.copies.hasBetween(from, to)) return undefined;
+    return sequence => {
+      const original = this.copies.originalOf(sequence);
+      return original === undefined ? undefined : this.at(original);
+    };
+  }
+
+  /** The first entry whose time is not before a moment; `end` when there is none. Entries that came late are not looked for. */
+  since(moment: number): number {
+    let [low, high] = [this.first, this.end];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.at(middle)?.order ?? moment) < moment) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  #seal(): void {
+    const {bytes, ...shape} = this.#writer.write(this.#open, this.#openMarks);
+    const place = this.#memory.append(bytes);
+    this.#parts.push({...shape, first: this.#openFirst, isPlain: this.#isOpenPlain, place});
+    this.#openFirst = this.end;
+    this.#open = [];
+    this.#openMarks = [];
+    this.#openBytes = 0;
+    this.#isOpenPlain = true;
+    const {oldest} = this.#memory;
+    const held = this.#parts.findIndex(each => each.place >= oldest);
+    if (held === 0) return;
+    for (const {count} of this.#parts.splice(0, held === -1 ? this.#parts.length : held)) this.dropped += count;
+    this.copies.forgetBefore(this.first);
+  }
+
+  /** The index of the part with this entry, or of the one before it. */
+  #partOf(sequence: number): number {
+    let low = 0;
+    let high = this.#parts.length - 1;
+    while (low < high) {
+      const middle = (low + high + 1) >> 1;
+      if ((this.#parts[middle]?.first ?? 0) <= sequence) low = middle;
+      else high = middle - 1;
+    }
+    return low;
+  }
+
+  /** It is there until the next call. */
+  #blockToSearch(part: Part): EntryBlock {
+    const known = this.#searched?.first === part.first ? this.#searched.block : this.#loaded.get(part.first);
+    if (known !== undefined) return known;
+    if (this.#searchMemory.byteLength < part.length) this.#searchMemory = new ArrayBuffer(2 * part.length);
+    this.#memory.read(new Uint8Array(this.#searchMemory, 0, part.length), part.place);
+    const block = readBlock(this.#searchMemory, part);
+    this.#searched = {first: part.first, block};
+    return block;
+  }
+
+  #blockOf(part: Part): EntryBlock {
+    const known = this.#loaded.get(part.first);
+    if (known !== undefined) return known;
+    const memory = new ArrayBuffer(part.length);
+    this.#memory.read(new Uint8Array(memory), part.place);
+    const block = readBlock(memory, part);
+    this.#loaded.set(part.first, block);
+    const [oldest] = this.#loaded.keys();
+    if (this.#loaded.size > mostLoaded && oldest !== undefined) this.#loaded.delete(oldest);
+    return block;
+  }
+}
+
+type OriginalOf = (sequence: number) => KeptEntry | undefined;
+type Look = {
+  part: Part;
+  from: number;
+  to: number;
+  test: EntryTest;
+  found: number[];
+  originalOf: OriginalOf | undefined;
+};
+
+function lookAtEach(block: EntryBlock, {part, from, to, test, found, originalOf}: Look): void {
+  for (let sequence = from; sequence < to; sequence++) {
+    const entry = entryOf(block, sequence - part.first);
+    if (entry !== undefined && test(entry, originalOf?.(sequence))) found.push(sequence);
+  }
+}
+
+/** Looks for a pattern in the text of all entries together. A match may begin in one and end in the next: then only the test knows. */
+function lookInto(
+  block: EntryBlock,
+  {part, from, to, test, found, originalOf}: Look,
+  {pattern, decides}: EntryHint,
+): void {
+  let index = from - part.first;
+  while (index < to - part.first) {
+    pattern.lastIndex = block.starts[index] ?? block.text.length;
+    const match = pattern.exec(block.text);
+    if (match === null) return;
+    index = indexAt(block, match.index);
+    if (index >= to - part.first) return;
+    const isWithin = match.index + match[0].length <= (block.starts[index + 1] ?? block.text.length);
+    const original = originalOf?.(part.first + index);
+    const entry = decides && isWithin && original === undefined ? undefined : entryOf(block, index);
+    if (entry === undefined || test(entry, original)) found.push(part.first + index);
+    index += 1;
+  }
+}
+
+const knownMarks: Marks[] = [];
+
+/** One object for all entries that have the same marks. */
+function marksOf(source: number, isLate: boolean): Marks {
+  const index = source * 2 + (isLate ? 1 : 0);
+  knownMarks[index] ??= {source, isLate};
+  return knownMarks[index];
+}
+
+const blockEntries = 512;
+const blockBytes = 128 * 1024;
+const mostLoaded = 16;

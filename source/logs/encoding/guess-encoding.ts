@@ -1,0 +1,128 @@
+import {severityWord} from '../severity.ts';
+import {type CodePage, codePages, type DoubleByte, doubleBytes} from './code-pages.ts';
+
+/** What some text is written in. */
+export type EncodingGuess = {
+  /** As TextDecoder names it. */
+  encoding: string;
+  /** PostgreSQL's own words are in the text, and no other encoding fits as well. */
+  isCertain: boolean;
+  /** What it is most likely if not that, of those for the same script where there are others. */
+  next: string;
+};
+
+/**
+ * Guesses in which encoding some lines are that are not UTF-8. Each encoding has its price for the text: how unlikely these bytes are in one of its
+ * languages. The words that PostgreSQL puts before its messages decide where there are any.
+ */
+export function guessEncoding(text: Uint8Array): EncodingGuess {
+  const telling = tellingBytes(text);
+  const prices = [
+    ...codePages.map((page, index) => ({...page, price: priceInPage(telling, page) + unusual(index)})),
+    ...doubleBytes.map(page => ({...page, script: 'East Asian', price: priceInPairs(telling, page) + unusual(1)})),
+  ].sort((one, other) => one.price - other.price);
+  const decoded = (encoding: string) => new TextDecoder(encoding).decode(text);
+  const [first, ...others] = prices
+    .slice(0, likely)
+    .map(each => ({...each, words: knownWords(decoded(each.encoding))}))
+    .sort((one, other) => other.words - one.words || one.price - other.price);
+  if (first === undefined) throw new Error('there are no encodings');
+  // Some encodings differ only in characters that the text does not have.
+  const chosen = decoded(first.encoding);
+  const isOther = ({encoding}: {encoding: string}) => decoded(encoding) !== chosen;
+  const rival = others.find(isOther);
+  const isClear = rival === undefined || first.words > rival.words || rival.price - first.price > clear;
+  const next = prices.find(each => each.script === first.script && isOther(each)) ?? rival ?? first;
+  return {encoding: first.encoding, isCertain: first.words > 0 && isClear, next: next.encoding};
+}
+
+/** Encodings in which PostgreSQL's words are looked for. */
+const likely = 6;
+
+/** One is twenty thousand times as likely as the other. */
+const clear = 10;
+
+/** The bytes beyond ASCII with their neighbours, as many as are enough. */
+function tellingBytes(text: Uint8Array): Uint8Array {
+  const isHigh = (index: number) => (text[index] ?? 0) > 127;
+  return text.filter((_, index) => isHigh(index) || isHigh(index - 1) || isHigh(index + 1)).subarray(0, 1500);
+}
+
+/** Most of these logs come from Western Europe. */
+function unusual(index: number): number {
+  return index === 0 ? 0 : 3;
+}
+
+/** How many words of PostgreSQL's headings there are that need more than ASCII: `СООБЩЕНИЕ`, `错误`. */
+function knownWords(text: string): number {
+  return text.split(/[\s:,"]+/).filter(word => /[^\0-\x7f]./.test(word) && severityWord(word) !== undefined).length;
+}
+
+const kinds = {none: 0, ascii: 1, small: 2, capital: 3} as const;
+
+type Character = {character: string; small: string; kind: number; strange: number};
+
+function priceInPage(text: Uint8Array, {encoding, script, alphabets}: CodePage): number {
+  const highBytes = Uint8Array.from({length: 128}, (_, index) => 128 + index);
+  const characters = [...new TextDecoder(encoding).decode(highBytes)].map(characterOf);
+  return Math.min(
+    ...alphabets.map(alphabet => priceInAlphabet(text, characters, {alphabet, isLatin: script === 'Latin'})),
+  );
+}
+
+/** `characters` has those of the bytes from 128 on. */
+function priceInAlphabet(
+  text: Uint8Array,
+  characters: readonly Character[],
+  {alphabet, isLatin}: {alphabet: string; isLatin: boolean},
+): number {
+  const costs = new Float64Array(256);
+  const kindOf = new Uint8Array(256).fill(kinds.ascii, 65, 91).fill(kinds.ascii, 97, 123);
+  // The frequencies of letters fall about like this in every language. In Latin text most letters are ASCII.
+  const scale = Math.max(1, alphabet.length * 0.27);
+  const usual = Math.log(scale) + (isLatin ? 2.5 : 0);
+  for (const [index, {character, small, kind, strange}] of characters.entries()) {
+    const rank = alphabet.indexOf(alphabet.includes(character) ? character : small);
+    costs[128 + index] = rank === -1 ? strange : usual + rank / scale + (kind === kinds.capital ? 0.5 : 0);
+    kindOf[128 + index] = rank === -1 ? kind : Math.max(kind, kinds.small);
+  }
+  let price = 0;
+  let before: number = kinds.none;
+  for (const byte of text) {
+    const kind = kindOf[byte] ?? kinds.none;
+    price += costs[byte] ?? 0;
+    if (before !== kinds.none && kind !== kinds.none) {
+      // Latin letters stand beside each other in a word, and beside no others.
+      const isMixed = !isLatin && (before === kinds.ascii) !== (kind === kinds.ascii);
+      if (isMixed || (before === kinds.small && kind === kinds.capital)) price += disorder;
+    }
+    before = kind;
+  }
+  return price;
+}
+
+const disorder = 4;
+
+/** `strange` is its price in a language that does not have it. */
+function characterOf(character: string): Character {
+  const [small, capital] = [character.toLowerCase(), character.toUpperCase()];
+  if (small !== capital) {
+    return {character, small, kind: small === character ? kinds.small : kinds.capital, strange: 9};
+  }
+  const strange = '«»„“”‘’–—…№°§©€•·\u00a0'.includes(character) ? 5 : /[\ufffd\x80-\x9f]/.test(character) ? 14 : 11;
+  return {character, small, kind: kinds.none, strange};
+}
+
+function priceInPairs(text: Uint8Array, {ranges}: DoubleByte): number {
+  let price = 0;
+  for (let index = 0; index < text.length; index++) {
+    const [one = 0, other = 0] = [text[index], text[index + 1]];
+    if (one < 128) continue;
+    const range = ranges.find(
+      ({first, second}) => one >= first[0] && one <= first[1] && other >= second[0] && other <= second[1],
+    );
+    price += range?.cost ?? 14;
+    if (range !== undefined) index += 1;
+  }
+  return price;
+}

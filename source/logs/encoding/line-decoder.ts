@@ -1,0 +1,177 @@
+import {beginsCsvRecord} from '../parsing/postgres-record.ts';
+import {type LineListener, LineText, type LineTextOptions} from './line-text.ts';
+
+/**
+ * Cuts the bytes of a log into lines and decodes them, however they arrive. UTF-16, which PowerShell saves, is recognized, and so are the line ends of
+ * an old Mac. Lines longer than `longest` bytes are cut there and counted.
+ */
+export class LineDecoder {
+  readonly #text: LineText;
+  readonly #longest: number;
+  readonly #chosen: string | undefined;
+  /** The first bytes, as long as they are too few to have a mark. */
+  #start: Buffer | undefined = Buffer.alloc(0);
+  /** Makes UTF-8 of an encoding in which a line feed is no byte of its own. */
+  #stream: InstanceType<typeof TextDecoder> | undefined;
+  /** Lines end with a carriage return alone; undefined until the first line has ended. */
+  #isMac: boolean | undefined;
+  /** Bytes of the line that has not ended. */
+  #rest: Uint8Array[] = [];
+  #restLength = 0;
+
+  constructor(onLines: LineListener, options: LineTextOptions = {}) {
+    this.#text = new LineText(onLines, options);
+    this.#longest = options.longest ?? 1024 * 1024;
+    this.#chosen = options.encoding;
+  }
+
+  /** Lines that were cut so far. */
+  get truncated(): number {
+    return this.#text.truncated;
+  }
+
+  push(chunk: Uint8Array): void {
+    if (chunk.length === 0) return;
+    if (this.#start === undefined) {
+      this.#decode(chunk);
+      return;
+    }
+    this.#start = Buffer.concat([this.#start, chunk]);
+    if (this.#start.length >= 4) this.#begin(this.#start);
+  }
+
+  /** Nothing has come for a while: lines that wait for more are given out. */
+  settle(): void {
+    this.#text.settle();
+  }
+
+  /** The log has no more at present. If no line has ended by now, none ends with a line feed. */
+  caughtUp(): void {
+    if (this.#start !== undefined) this.#begin(this.#start);
+    if (this.#isMac === undefined && this.#restLength > 0) this.#chooseLineEnd(Buffer.alloc(0));
+    this.settle();
+  }
+
+  /** The log has ended: what is left is a line of its own. */
+  end(): void {
+    if (this.#start !== undefined) this.#begin(this.#start);
+    if (this.#stream !== undefined) this.#take(Buffer.from(this.#stream.decode()));
+    this.caughtUp();
+    if (this.#restLength > 0) this.#take(lineFeed);
+    this.settle();
+  }
+
+  /** The log broke off: what is left is half a line, and forgotten. */
+  reset(): void {
+    this.#rest = [];
+    this.#restLength = 0;
+  }
+
+  #begin(begin: Buffer): void {
+    this.#start = undefined;
+    const marked = encodingOf(begin);
+    const encoding = marked === 'bytes' ? this.#chosen : marked;
+    if (encoding !== undefined && isStream(encoding)) this.#stream = new TextDecoder(encoding);
+    this.#decode(begin.toString('latin1', 0, 3) === '\xef\xbb\xbf' ? begin.subarray(3) : begin);
+  }
+
+  #decode(bytes: Uint8Array): void {
+    for (let from = 0; from < bytes.length; from += mostAtOnce) {
+      const chunk = bytes.subarray(from, from + mostAtOnce);
+      this.#take(this.#stream === undefined ? chunk : Buffer.from(this.#stream.decode(chunk, {stream: true})));
+    }
+  }
+
+  #take(given: Uint8Array): void {
+    if (this.#isMac === undefined) {
+      const first = given.indexOf(newline);
+      const length = this.#restLength + (first === -1 ? given.length : first);
+      if (length > this.#longest) {
+        this.#chooseLineEnd(given);
+        return;
+      }
+      if (first === -1) {
+        this.#keep(given);
+        return;
+      }
+      this.#isMac = hasCsvRecords(Buffer.concat([...this.#rest, given.subarray(0, first)]));
+      if (this.#isMac) {
+        this.#restart(given);
+        return;
+      }
+    }
+    const chunk = this.#isMac ? withLineFeeds(given) : given;
+    const end = chunk.lastIndexOf(newline);
+    if (end === -1) {
+      this.#keep(chunk);
+      return;
+    }
+    const bytes = chunk.subarray(0, end);
+    const whole = this.#restLength === 0 ? bytes : Buffer.concat([...this.#rest, bytes]);
+    this.reset();
+    if (end + 1 < chunk.length) this.#keep(chunk.subarray(end + 1));
+    this.#text.give(Buffer.from(whole.buffer, whole.byteOffset, whole.byteLength));
+  }
+
+  /** No line has ended with a line feed where the first one should have. */
+  #chooseLineEnd(more: Uint8Array): void {
+    const bytes = Buffer.concat([...this.#rest, more]);
+    // The last byte may be half of a line end of Windows.
+    this.#isMac = bytes.subarray(0, Math.min(this.#longest, bytes.length - 1)).includes(carriageReturn);
+    this.#restart(more);
+  }
+
+  /** Cuts what was kept again, now that it is known how lines end. */
+  #restart(more: Uint8Array): void {
+    const bytes = Buffer.concat([...this.#rest, more]);
+    this.reset();
+    this.#take(bytes);
+  }
+
+  /** One byte more than a line may have is kept of it, which shows that it was longer. */
+  #keep(chunk: Uint8Array): void {
+    const room = this.#longest + 1 - this.#restLength;
+    if (room <= 0) return;
+    // The chunk's memory may be written again.
+    const part = Uint8Array.from(chunk.subarray(0, room));
+    this.#rest.push(part);
+    this.#restLength += part.length;
+  }
+}
+
+/**
+ * Bytes that become one string, of which the lines are parts. V8 puts longer ones where only a full garbage collection finds them, and the program
+ * would grow while it reads.
+ */
+const mostAtOnce = 64 * 1024;
+
+const newline = 10;
+const carriageReturn = 13;
+const lineFeed = Buffer.from('\n');
+
+/** Spreadsheets on a Mac end a record with a carriage return, and a line within a field with a line feed. */
+function hasCsvRecords(line: Buffer): boolean {
+  if (!line.includes(carriageReturn)) return false;
+  const [first = '', second = ''] = line.toString('latin1').split('\r');
+  return beginsCsvRecord(first) && beginsCsvRecord(second);
+}
+
+function withLineFeeds(bytes: Uint8Array): Uint8Array {
+  return bytes.map(byte => (byte === carriageReturn ? newline : byte));
+}
+
+/** In these encodings the bytes of a line mean nothing without those before it. */
+export function isStream(encoding: string): boolean {
+  return /^(?:utf-16|iso-2022)/.test(encoding);
+}
+
+/** What the first four bytes of a log say. In UTF-16 without a mark every other byte of Latin text is zero. */
+export function encodingOf([first = 0, second = 0, third = 0, fourth = 0]: Uint8Array):
+  | 'bytes'
+  | 'utf-16le'
+  | 'utf-16be' {
+  if (first === 0xff && second === 0xfe) return 'utf-16le';
+  if (first === 0xfe && second === 0xff) return 'utf-16be';
+  if (first !== 0 && second === 0 && third !== 0 && fourth === 0) return 'utf-16le';
+  return first === 0 && second !== 0 && third === 0 && fourth !== 0 ? 'utf-16be' : 'bytes';
+}

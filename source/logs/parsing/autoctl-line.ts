@@ -1,0 +1,41 @@
+import {autoctlLevel, type LogLevel} from '../severity.ts';
+import {isDigit, twoDigits} from './dated-time.ts';
+
+/** What the beginning of a line of pg_autoctl says: `08:45:36 22 INFO  `. The message begins at `start`. */
+type AutoctlHeading = {
+  /** Milliseconds since midnight, where the container is. */
+  timeOfDay: number;
+  pid: number;
+  severity: string;
+  level: LogLevel;
+  start: number;
+};
+
+/** With level DEBUG, pg_autoctl says where in its source a message comes from. */
+const place = /(?:[\w./-]+\.[ch]:\d+:? )?/y;
+
+/** Undefined: it is no such line. A date before `from` is the caller's. */
+export function readAutoctlHeading(text: string, from: number): AutoctlHeading | undefined {
+  if (text.charCodeAt(from + 2) !== colon || text.charCodeAt(from + 5) !== colon) return undefined;
+  const hours = twoDigits(text, from);
+  const timeOfDay = (hours * 3600 + twoDigits(text, from + 3) * 60 + twoDigits(text, from + 6)) * 1000;
+  if (Number.isNaN(timeOfDay) || hours > 24) return undefined;
+  let index = from + 8;
+  if (text.charCodeAt(index) !== space) return undefined;
+  let pid = 0;
+  const firstDigit = index + 1;
+  for (let code = text.charCodeAt(++index); isDigit(code); code = text.charCodeAt(++index)) pid = pid * 10 + code - 48;
+  if (index === firstDigit || text.charCodeAt(index) !== space) return undefined;
+  const wordAt = index + 1;
+  const wordEnd = text.indexOf(' ', wordAt);
+  const severity = wordEnd === -1 ? text.slice(wordAt) : text.slice(wordAt, wordEnd);
+  const level = autoctlLevel(severity);
+  if (level === undefined) return undefined;
+  // The severity fills five places.
+  const start = Math.min(text.length, wordAt + 6);
+  place.lastIndex = start;
+  return {timeOfDay, pid, severity, level, start: start + (place.exec(text)?.[0].length ?? 0)};
+}
+
+const space = 32;
+const colon = 58;

@@ -1,0 +1,24 @@
+import type {LogEntry} from '../log-entry.ts';
+
+/** The clock of the other node may be ahead by as much. Milliseconds. */
+const aheadMs = 60_000;
+
+/** The first entry of a server, "starting PostgreSQL 15.8 … compiled by …". Its version is the same in every language. */
+const start = /PostgreSQL \d.*, compiled by /;
+
+/**
+ * Tells the entries of a node from those that came with its data: pg_basebackup and pg_rewind copy the log files too, and the node may append to
+ * them. Its own entries begin with its first start after the copy.
+ */
+export class OwnEntries {
+  /** When the copy ended, by the node's clock, in milliseconds since 1970; 0: there was none. */
+  copiedAt = 0;
+  #isCopied: boolean = false;
+
+  /** Takes the entries in the order of the files. False: another node wrote it. */
+  accept({at, message}: LogEntry): boolean {
+    if (at === null) return !this.#isCopied;
+    this.#isCopied = at < this.copiedAt || (this.#isCopied && at < this.copiedAt + aheadMs && !start.test(message));
+    return !this.#isCopied;
+  }
+}

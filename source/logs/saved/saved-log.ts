@@ -1,0 +1,219 @@
+import {closeSync, constants, createReadStream, openSync, readSync, statSync} from 'node:fs';
+import {stat} from 'node:fs/promises';
+import {Socket} from 'node:net';
+import type {Readable} from 'node:stream';
+import {bad, errorText, type Problem} from '../../cluster/problem.ts';
+import {encodingNotes} from '../encoding/encoding-note.ts';
+import {encodingOf, isStream, LineDecoder} from '../encoding/line-decoder.ts';
+import {type LogInput, type RunningInput, remark} from '../log-input.ts';
+import {EntryReader} from '../parsing/entry-reader.ts';
+import {cleanLine} from '../parsing/line-wrapping.ts';
+import {UndatedTime} from '../parsing/undated-time.ts';
+import {growingFile} from './growing-file.ts';
+import {markBytes, NotUnpacked, packingOf, unpacked} from './unpack.ts';
+
+const dayMs = 86_400_000;
+
+/**
+ * Reads a saved log, which may be compressed, or a pipe with a name. With `follow`, it continues with what is written to the file later. `encoding` is for lines that are not
+ * UTF-8. Without it, pgaf guesses.
+ */
+export function fileInput(path: string, now: () => number, follow: boolean, encoding?: string): LogInput {
+  return {
+    name: path,
+    host: null,
+    start(listener) {
+      const running = startStream(now, listener, {encoding});
+      const growing = () =>
+        growingFile(path, {
+          caughtUp() {
+            running.caughtUp();
+            listener.caughtUp();
+          },
+          replaced: () => listener.entry(remark(now(), `${path} was replaced; the new one is read`)),
+        });
+      const begin = async () => {
+        if (isPipe(path)) return running.read(unpacked(openPipe(path)), undefined);
+        const grows = follow && packingOf(beginOf(path)) === undefined;
+        const firstDay = await firstDayOf(path, now, encoding);
+        running.read(grows ? growing() : openLog(path), firstDay);
+      };
+      begin().catch((error: unknown) => listener.ended(unreadable(path, error)));
+      return running;
+    },
+  };
+}
+
+/** How much of a long log is shown before all of it is read. */
+const endBytes = 256 * 1024;
+
+/** The last lines of a long log that somebody has saved; undefined for a short one, and where only reading all of it tells what it says. */
+export function fileEndInput(path: string, now: () => number, encoding?: string): LogInput | undefined {
+  const {size, mtimeMs} = statSync(path);
+  if (size < 8 * endBytes || isPipe(path)) return undefined;
+  const begin = beginOf(path);
+  if (encodingOf(begin) !== 'bytes' || packingOf(begin) !== undefined) return undefined;
+  if (encoding !== undefined && isStream(encoding)) return undefined;
+  return {
+    name: path,
+    host: null,
+    start(listener) {
+      // Times without a date are those of the day on which the file was written last.
+      const running = startStream(() => Math.min(mtimeMs, now()), listener, {isCut: true, encoding});
+      running.read(createReadStream(path, {start: size - endBytes}), undefined);
+      return running;
+    },
+  };
+}
+
+/** A log that comes in through a pipe, for as long as it does. */
+export function streamInput(stream: Readable, now: () => number, encoding?: string): LogInput {
+  return {
+    name: '-',
+    host: null,
+    start(listener) {
+      const running = startStream(now, listener, {encoding});
+      running.read(unpacked(stream), undefined);
+      return running;
+    },
+  };
+}
+
+function startStream(
+  now: () => number,
+  listener: Parameters<LogInput['start']>[0],
+  {isCut = false, encoding}: {isCut?: boolean; encoding: string | undefined},
+): RunningInput & {read(stream: Readable, firstDay: number | undefined): void; caughtUp(): void} {
+  let reader: EntryReader | undefined;
+  let decoder: LineDecoder | undefined;
+  let input: Readable | undefined;
+  let isPaused = false;
+  let isClosed = false;
+  return {
+    read(stream, firstDay) {
+      if (isClosed) {
+        stream.destroy();
+        return;
+      }
+      input = stream;
+      const begun = new EntryReader({now, firstDay, isCut}, entry => listener.entry(entry));
+      reader = begun;
+      const take = (lines: readonly string[], isPlain: boolean) => {
+        for (const line of lines) begun.line(line, isPlain);
+      };
+      const decoding = new LineDecoder(take, {isCut, encoding, onGuess: encodingNotes(listener.note)});
+      decoder = decoding;
+      const end = (problem: Problem | undefined) => {
+        decoding.end();
+        begun.flush();
+        listener.ended(problem);
+      };
+      stream.on('data', (chunk: Buffer) => decoding.push(chunk));
+      stream.once('end', () => end(undefined));
+      stream.once('error', error => end(unreadable('the log', error)));
+      if (isPaused) stream.pause();
+    },
+    settle() {
+      decoder?.settle();
+      reader?.settle();
+    },
+    caughtUp() {
+      decoder?.caughtUp();
+      reader?.settle();
+    },
+    pause() {
+      isPaused = true;
+      input?.pause();
+    },
+    resume() {
+      isPaused = false;
+      input?.resume();
+    },
+    close() {
+      isClosed = true;
+      input?.destroy();
+    },
+  };
+}
+
+/** What can be read only once, such as `<(ssh vm1 docker logs pg_node1)` or /dev/stdin. */
+export function isPipe(path: string): boolean {
+  const found = statSync(path);
+  return !found.isFile() && !found.isDirectory();
+}
+
+/** Node could not end while a stream of a file waits for a pipe. */
+function openPipe(path: string): Readable {
+  if (!statSync(path).isFIFO()) return createReadStream(path);
+  return new Socket({fd: openSync(path, constants.O_RDONLY | constants.O_NONBLOCK), writable: false});
+}
+
+function beginOf(path: string): Buffer {
+  const begin = Buffer.alloc(markBytes);
+  const file = openSync(path, 'r');
+  try {
+    return begin.subarray(0, readSync(file, begin));
+  } finally {
+    closeSync(file);
+  }
+}
+
+function openLog(path: string): Readable {
+  return unpacked(createReadStream(path, {highWaterMark: 256 * 1024}));
+}
+
+function unreadable(path: string, error: unknown): Problem {
+  if (error instanceof NotUnpacked) return bad('configuration', error.message, {remedy: error.remedy}).problem;
+  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  if (code === 'ENOENT') return bad('configuration', `there is no file ${path}`).problem;
+  if (code === 'EISDIR') return bad('configuration', `${path} is a folder`, {remedy: 'name its files'}).problem;
+  if (code === 'EACCES') return bad('configuration', `you may not read ${path}`).problem;
+  return bad('configuration', `${path} cannot be read: ${errorText(error)}`).problem;
+}
+
+/**
+ * The day of the first line of a log without dates, so that its last line was written when the file was. Undefined where its lines have dates.
+ */
+async function firstDayOf(path: string, now: () => number, encoding?: string): Promise<number | undefined> {
+  const days = new DayCount();
+  const decoder = new LineDecoder(
+    lines => {
+      for (const line of lines) days.line(line);
+    },
+    {encoding},
+  );
+  try {
+    for await (const chunk of openLog(path)) {
+      decoder.push(chunk);
+      if (days.hasDates) return undefined;
+    }
+  } catch (error) {
+    // The lines before the damage are still to be read.
+    if (!(error instanceof NotUnpacked)) throw error;
+  }
+  decoder.end();
+  if (days.last === undefined || days.quoted !== undefined) return days.quoted;
+  const {mtimeMs} = await stat(path);
+  return Math.floor((Math.min(mtimeMs, now()) + 60_000 - days.last) / dayMs) * dayMs;
+}
+
+/** Counts the midnights in a log of which the lines have only a time. */
+class DayCount {
+  hasDates: boolean = false;
+  /** Milliseconds from the midnight before the first line to the last one. */
+  last: number | undefined;
+  /** The first day, by the date of a line of PostgreSQL that pg_autoctl quotes. */
+  quoted: number | undefined;
+  /** Counts as the reader will, from day 0 on, and knows no last day. */
+  readonly #time = new UndatedTime({firstDay: 0, now: () => Number.POSITIVE_INFINITY});
+
+  line(raw: string): void {
+    if (this.hasDates) return;
+    if (/^\D*\d{4}-\d\d-\d\d[T ]\d\d:/.test(raw.slice(0, 60))) this.hasDates = true;
+    const [, hours, minutes, seconds, date] =
+      /^(\d\d):(\d\d):(\d\d) (?:\d+ [A-Z]+ +(\d{4}-\d\d-\d\d) )?/.exec(cleanLine(raw.slice(0, 60))) ?? [];
+    if (hours === undefined) return;
+    this.last = this.#time.at((Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds)) * 1000);
+    if (date !== undefined) this.quoted ??= Date.parse(date) - Math.floor(this.last / dayMs) * dayMs;
+  }
+}

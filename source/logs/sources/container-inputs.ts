@@ -1,0 +1,146 @@
+import {problemOf} from '../../cluster/sample.ts';
+import type {EdgeClock} from '../../scheduling/back-off.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {encodingNotes} from '../encoding/encoding-note.ts';
+import {LineDecoder} from '../encoding/line-decoder.ts';
+import {type LogInput, remark} from '../log-input.ts';
+import {EntryReader} from '../parsing/entry-reader.ts';
+import {cleanLine, withoutEnd} from '../parsing/line-wrapping.ts';
+import {OwnEntries} from '../parsing/own-entries.ts';
+import {followContainerLog} from './container-log.ts';
+import {readPostgresFiles} from './postgres-files.ts';
+
+type ContainerInputOptions = {
+  host: HostConnection;
+  docker: readonly string[];
+  container: string;
+  follow: boolean;
+  /** The number of newest lines; undefined: all since `since`. */
+  tail: number | undefined;
+  /** A moment of this machine's clock. */
+  since?: number | undefined;
+  /** What PostgreSQL has left in a stopped container is read quickly: only the end of its newest file. */
+  onlyLastWords?: boolean;
+  /** Of PostgreSQL's lines that are not UTF-8. Without it, pgaf guesses. Docker keeps nothing but UTF-8. */
+  encoding?: string | undefined;
+  clock: EdgeClock;
+};
+
+const longestLine = 1024 * 1024;
+/** More than a clock is ever set back. Milliseconds. */
+const staleMs = 12 * 3_600_000;
+
+/** What pg_autoctl and everything before it writes: `docker logs`. */
+export function dockerLogInput(options: ContainerInputOptions): LogInput {
+  const {host, container, follow, tail, clock} = options;
+  return {
+    name: container,
+    host: host.name,
+    hasPast: true,
+    start(listener) {
+      const reader = () => new EntryReader({now: clock.now, isCut: true}, entry => listener.entry(entry));
+      const readers = {stdout: reader(), stderr: reader()};
+      const settle = () => {
+        readers.stdout.settle();
+        readers.stderr.settle();
+      };
+      const log = followContainerLog(
+        {
+          ...{...options, follow, longestLine, tail: tail ?? 'all'},
+          clean: (text, isPlain) => (isPlain ? withoutEnd(text) : cleanLine(text)),
+        },
+        {
+          lines(lines) {
+            for (const {stream, text, at} of lines) {
+              if (stream === 'gap') {
+                settle();
+                listener.entry(remark(at, text));
+              } else readers[stream].stamped(text, at);
+            }
+          },
+          state(state) {
+            const problem = problemOf(state);
+            if (problem === undefined) listener.following?.();
+            else listener.problem(problem);
+          },
+          ended(problem) {
+            readers.stdout.flush();
+            readers.stderr.flush();
+            listener.ended(problem);
+          },
+        },
+      );
+      return {settle, pause: log.pause, resume: log.resume, retryNow: log.retryNow, close: log.close};
+    },
+  };
+}
+
+/** What PostgreSQL writes: pg_auto_failover turns the logging collector on, so it is in files in the container and not in `docker logs`. */
+export function postgresLogInput(options: ContainerInputOptions): LogInput {
+  const {host, container, tail, since = 0, clock} = options;
+  return {
+    name: container,
+    host: host.name,
+    hasPast: true,
+    start(listener) {
+      let newest = 0;
+      /** Up to here entries come a second time. */
+      let repeatedUntil = 0;
+      /** A file whose name has come again may still begin with the lines of that time: PostgreSQL empties it only if it runs at the rotation. */
+      let staleUntil = 0;
+      const own = new OwnEntries();
+      const reader = new EntryReader({now: clock.now, isCut: true, component: 'postgres'}, entry => {
+        if (!own.accept(entry) || entry.order <= Math.max(repeatedUntil, staleUntil)) return;
+        staleUntil = 0;
+        newest = entry.order;
+        listener.entry(entry);
+      });
+      // PostgreSQL writes the lines of a database in the encoding of that database.
+      const decoder = new LineDecoder(
+        (lines, isPlain) => {
+          for (const line of lines) reader.line(line, isPlain);
+        },
+        {encoding: options.encoding, onGuess: encodingNotes(listener.note)},
+      );
+      const settle = () => {
+        decoder.settle();
+        reader.settle();
+      };
+      const say = (text: string) => {
+        decoder.settle();
+        reader.flush();
+        listener.entry(remark(newest === 0 ? clock.now() : newest, text));
+      };
+      const files = readPostgresFiles(
+        {...options, begin: tail === undefined ? {since} : {lines: tail}},
+        {
+          bytes(chunk, copiedAt) {
+            if (copiedAt !== own.copiedAt) settle();
+            own.copiedAt = copiedAt;
+            decoder.push(chunk);
+          },
+          caughtUp() {
+            settle();
+            listener.caughtUp();
+          },
+          continues(file) {
+            if (options.follow) say(`PostgreSQL's log continues in ${file}`);
+            if (options.follow) staleUntil = newest - staleMs;
+          },
+          resumed(isExact) {
+            say("PostgreSQL's log is read again from where it was interrupted");
+            if (!isExact) repeatedUntil = newest;
+          },
+          stopped: () => listener.delayed?.(),
+          problem: problem => listener.problem(problem),
+          ended(problem) {
+            decoder.end();
+            reader.flush();
+            listener.ended(problem);
+          },
+        },
+      );
+      return {...files, settle};
+    },
+  };
+}

@@ -1,0 +1,123 @@
+import {good} from '../../cluster/problem.ts';
+import {type ContainerEvent, parseContainerEvent} from '../../docker/container-events.ts';
+import {dockerProblem} from '../../docker/docker-problem.ts';
+import {keepRunning} from '../../docker/keep-running.ts';
+import type {EdgeClock} from '../../scheduling/back-off.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {LineDecoder} from '../encoding/line-decoder.ts';
+import {type LogEntry, noLines} from '../log-entry.ts';
+import type {LogInput} from '../log-input.ts';
+import type {LogLevel} from '../severity.ts';
+
+type DockerEventsOptions = {
+  host: HostConnection;
+  docker: readonly string[];
+  containers: readonly string[];
+  /** Nothing from before this moment, by this machine's clock. Docker keeps the last few hundred events. */
+  since: number;
+  /** False: those until now are read, and `ended` says so. */
+  follow: boolean;
+  clock: EdgeClock;
+};
+
+/** `died` and `remove` are podman's words. What `docker exec` does is an event too, and no news. */
+const actions = [
+  ...['create', 'start', 'restart', 'kill', 'die', 'died', 'stop', 'oom', 'pause', 'unpause'],
+  ...['rename', 'destroy', 'remove', 'health_status'],
+];
+
+/** What Docker does with containers: who ended, and with which status. The `origin` of an entry is its container. */
+export function dockerEventsInput({host, docker, containers, since, follow, clock}: DockerEventsOptions): LogInput {
+  const filters = [
+    'type=container',
+    ...actions.map(action => `event=${action}`),
+    ...containers.map(name => `container=${name}`),
+  ];
+  return {
+    name: 'Docker',
+    host: host.name,
+    start(listener) {
+      let newest: number | undefined;
+      /** Of the newest moments, which are read twice after a lost connection. */
+      let told: readonly string[] = [];
+      const decoder = new LineDecoder(lines => {
+        for (const line of lines) {
+          const entry = told.includes(line) ? undefined : readDockerEvent(line);
+          if (entry === undefined) continue;
+          newest = entry.order;
+          told = [...told.slice(-100), line];
+          listener.entry(entry);
+        }
+      });
+      const kept = keepRunning({
+        host,
+        clock,
+        argv: async () => {
+          const begin =
+            newest === undefined ? `${Math.ceil((clock.now() - since) / 1000)}s` : `${Math.floor(newest / 1000)}`;
+          const options = filters.flatMap(filter => ['--filter', filter]);
+          const times = ['--since', begin, ...(follow ? [] : ['--until', '0s'])];
+          return good([...docker, 'events', ...times, ...options, '--format', '{{json .}}']);
+        },
+        deadlineMs: 10_000,
+        settledAfterMs: 5000,
+        started: process => process.stdout.on('data', (chunk: Buffer) => decoder.push(chunk)),
+        ended({exitCode, stderr, problem}) {
+          // The log of a container says why its host cannot be read.
+          if (follow) return decoder.reset();
+          decoder.end();
+          kept.close();
+          const failure = {exitCode, stderr, host: host.name, docker};
+          return listener.ended(problem ?? (exitCode === 0 ? undefined : dockerProblem(failure)));
+        },
+      });
+      const nothing = () => undefined;
+      return {settle: nothing, pause: nothing, resume: nothing, retryNow: kept.retryNow, close: kept.close};
+    },
+  };
+}
+
+/** An event as `docker events --format '{{json .}}'` prints it, or podman; undefined for anything else. */
+export function readDockerEvent(line: string): LogEntry | undefined {
+  const event = parseContainerEvent(line);
+  if (event === undefined) return undefined;
+  const {at, container} = event;
+  const [level, said] = meaningOf(event);
+  const message = safeLine(said);
+  return {
+    ...{at, order: at, severity: null, level, pid: null, component: 'docker'},
+    ...{message, text: message, lines: noLines, origin: safeLine(container)},
+  };
+}
+
+function meaningOf({action, exitCode, signal}: ContainerEvent): readonly [level: LogLevel, message: string] {
+  switch (action) {
+    case 'create':
+      return ['info', 'container created'];
+    case 'start':
+      return ['info', 'container started'];
+    case 'kill':
+      return ['warning', signal === undefined ? 'container gets a signal' : `container gets signal ${signal}`];
+    case 'die':
+      // 143: it was asked to stop.
+      return [
+        exitCode === 0 ? 'info' : exitCode === 143 ? 'warning' : 'error',
+        `container ended with exit status ${exitCode ?? '?'}`,
+      ];
+    case 'oom':
+      return ['error', 'container has no memory left'];
+    case 'stop':
+      return ['info', 'container stopped'];
+    case 'restart':
+      return ['info', 'container restarted'];
+    case 'unpause':
+      return ['info', 'container is no longer paused'];
+    case 'pause':
+      return ['warning', 'container paused'];
+    case 'destroy':
+      return ['warning', 'container removed'];
+    default:
+      return [action.includes('unhealthy') ? 'warning' : 'info', `container: ${action.replace('_', ' ')}`];
+  }
+}

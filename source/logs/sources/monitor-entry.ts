@@ -1,0 +1,33 @@
+import type {ClusterEvent} from '../../cluster/snapshot.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {type LogEntry, noLines} from '../log-entry.ts';
+import {levelOfAutoctlInfo} from '../severity.ts';
+
+/** An event says which state a node has and which one it gets, before the words of the monitor. */
+export function entryOfEvent({at, description, nodeName, reportedState, assignedState}: ClusterEvent): LogEntry {
+  const states = changeText(nodeName, reportedState, assignedState);
+  if (description === '') return monitorEntry(at, states);
+  const entry = monitorEntry(at, description);
+  return {...entry, text: `${safeLine(states)}${separator}${entry.message}`};
+}
+
+/** What the monitor says, in one line. */
+export function monitorEntry(at: number, said: string): LogEntry {
+  const message = safeLine(said.replaceAll('\n', ' '));
+  return {
+    ...{at, order: at, severity: null, level: levelOfAutoctlInfo(message), pid: null, component: 'monitor'},
+    ...{message, text: message, lines: noLines},
+  };
+}
+
+export function changeText(node: string, before: string, after: string): string {
+  return before === after ? `${node} is ${after}` : `${node} ${before} → ${after}`;
+}
+
+const separator = ': ';
+
+/** `pg_node2 report_lsn → prepare_promotion` or `pg_node2 is primary`; empty for what is no event. */
+export function statesOfEvent({text, message}: Pick<LogEntry, 'text' | 'message'>): string {
+  const said = `${separator}${message}`;
+  return text.endsWith(said) ? text.slice(0, -said.length) : '';
+}

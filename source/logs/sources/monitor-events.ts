@@ -1,0 +1,62 @@
+import type {ClusterEvent, MonitorMessage} from '../../cluster/snapshot.ts';
+import type {MonitorOptions} from '../../monitor/connection/connect.ts';
+import {watchMonitor} from '../../monitor/monitor.ts';
+import type {LogInput} from '../log-input.ts';
+import {entryOfEvent, monitorEntry} from './monitor-entry.ts';
+
+type MonitorEventsOptions = MonitorOptions & {
+  follow: boolean;
+  /** Only the newest of its events. */
+  newest: number | undefined;
+  /** A moment of this machine's clock by that of the monitor's host. */
+  hostTime(at: number): number;
+};
+
+/** Without an answer, the other logs are not held back for longer. */
+const answerMs = 5000;
+
+/** The monitor's events, read from the monitor itself: the last 500, and with `follow` all that come, with what it says on its channel `log`. */
+export function monitorEventsInput(options: MonitorEventsOptions): LogInput {
+  const {host, follow, newest, hostTime} = options;
+  return {
+    ...{name: 'monitor', host: host.name, newest},
+    start(listener) {
+      let events: readonly ClusterEvent[] = [];
+      const end = () => {
+        clearTimeout(timer);
+        void watch.close();
+      };
+      const finish = (problem: Parameters<typeof listener.ended>[0]) => {
+        end();
+        listener.ended(problem);
+      };
+      const watch = watchMonitor(options, ({reading, newEvents, newMessages}) => {
+        events = [...events, ...newEvents].slice(-newestEvents);
+        for (const event of newEvents) listener.entry(entryOfEvent(event));
+        if (follow) {
+          for (const {at, text} of withoutEvents(newMessages, events)) listener.entry(monitorEntry(hostTime(at), text));
+          if ('error' in reading) listener.problem(reading.error);
+          else listener.caughtUp();
+        } else finish('error' in reading ? reading.error : undefined);
+      });
+      const timer = setTimeout(() => {
+        const problem = {kind: 'timeout', message: `the monitor did not answer within ${answerMs / 1000} s`} as const;
+        if (!follow) finish(problem);
+      }, answerMs);
+      const nothing = () => undefined;
+      return {settle: nothing, pause: nothing, resume: nothing, retryNow: watch.refresh, close: end};
+    },
+  };
+}
+
+/** A message of the monitor may be an event too: among so many of the newest. */
+const newestEvents = 50;
+
+/** What the monitor says and what is no event. */
+export function withoutEvents(
+  messages: readonly MonitorMessage[],
+  events: readonly ClusterEvent[],
+): readonly MonitorMessage[] {
+  const told = new Set(events.slice(-newestEvents).map(({description}) => description));
+  return messages.filter(({text}) => !told.has(text));
+}

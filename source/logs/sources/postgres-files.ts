@@ -1,0 +1,243 @@
+import {bad, good, type Problem} from '../../cluster/problem.ts';
+import {dockerExec} from '../../docker/docker.ts';
+import {dockerProblem} from '../../docker/docker-problem.ts';
+import {keepRunning} from '../../docker/keep-running.ts';
+import type {EdgeClock} from '../../scheduling/back-off.ts';
+import type {HostConnection, RemoteProcess} from '../../ssh/host-connection.ts';
+import {noFolderStatus, postgresFilesScript, replacedStatus, tooEarlyStatus} from '../scripts/postgres-files.ts';
+import {notRunning} from './container-log.ts';
+import {partOfFiles, readStoppedFiles} from './stopped-files.ts';
+
+type PostgresFilesOptions = {
+  host: HostConnection;
+  docker: readonly string[];
+  container: string;
+  follow: boolean;
+  /** Where to begin: with the last N lines, or with the files that were changed after a time (of this machine's clock). */
+  begin: {lines: number} | {since: number};
+  /** Of a stopped container, only the end of the newest file. */
+  onlyLastWords?: boolean | undefined;
+  clock: EdgeClock;
+};
+
+type PostgresFilesListener = {
+  /** Whole lines, each with its end. `copiedAt`: when the files came from another node, by the host's clock; 0: they did not. */
+  bytes(chunk: Buffer, copiedAt: number): void;
+  /** What there was has been read; what comes from here on is new. */
+  caughtUp?(): void;
+  /** PostgreSQL writes into another file now. */
+  continues(file: string): void;
+  /** The log is read again after the connection or the container was away; `isExact`: from where it was, so that no line comes twice. */
+  resumed(isExact: boolean): void;
+  /** The container does not run: what it has left is copied out of it. */
+  stopped(): void;
+  problem(problem: Problem): void;
+  /** A log that is not followed was read to its end, or the problem kept it from that. */
+  ended(problem: Problem | undefined): void;
+};
+
+/**
+ * Reads what PostgreSQL writes into files in its container; where it was interrupted it resumes, without a line twice. When the container does not run,
+ * the newest of the files are copied out of it.
+ */
+export function readPostgresFiles(options: PostgresFilesOptions, listener: PostgresFilesListener) {
+  const {host, docker, container, follow, onlyLastWords, clock} = options;
+  let {begin} = options;
+  let process: RemoteProcess | undefined;
+  /** The file that is read, and where in it the next line begins. */
+  let place: Place | undefined;
+  /** When lines came last, by this machine's clock. */
+  let heardAt: number | undefined;
+  let isInterrupted = false;
+  let pieces: FilePieces | undefined;
+  const closing = new AbortController();
+  /** What a stopped container has is read once, and before the container is asked again. */
+  let stopped: Promise<void> | undefined;
+  let isReadingStopped = false;
+
+  const take = (next: Place, data: Buffer) => {
+    if (isInterrupted) listener.resumed(place !== undefined);
+    else if (place !== undefined && place.file !== next.file) listener.continues(next.file);
+    isInterrupted = false;
+    stopped = undefined;
+    place = next;
+    heardAt = clock.now();
+    listener.bytes(data, next.copiedAt);
+  };
+
+  /** The place is in no file any more. The files that have changed since the last line have what follows it. */
+  const forgetPlace = () => {
+    place = undefined;
+    if (heardAt !== undefined) begin = {since: heardAt - lateMs};
+  };
+
+  const readStopped = async (): Promise<Problem | undefined> => {
+    listener.stopped();
+    const files = await readStoppedFiles({host, docker, container, onlyLastWords, signal: closing.signal});
+    if (closing.signal.aborted) return undefined;
+    if (!files.ok) return files.problem;
+    const {copiedAt} = files.value;
+    const isKnown = files.value.files.some(({name, size}) => name === place?.file && size >= place.offset);
+    if (place !== undefined && (!isKnown || place.copiedAt !== copiedAt)) {
+      forgetPlace();
+      listener.resumed(false);
+    }
+    for (const {name, size, data} of partOfFiles(files.value.files, place ?? begin)) {
+      place = Number.isNaN(size) ? undefined : {file: name, offset: size, copiedAt, sum: '0'};
+      isInterrupted = true;
+      heardAt = clock.now();
+      listener.bytes(data, copiedAt);
+    }
+    return undefined;
+  };
+
+  /** The problem comes after what was read: who has heard of it waits no longer. */
+  const followStopped = async (why: Problem) => {
+    isReadingStopped = true;
+    const problem = await readStopped();
+    isReadingStopped = false;
+    if (!closing.signal.aborted) listener.problem(problem ?? why);
+  };
+
+  const problemOfStatus = (exitCode: number | null, stderr: string): Problem | undefined => {
+    if (exitCode === 0 || exitCode === tooEarlyStatus) return undefined;
+    if (exitCode === replacedStatus) {
+      const message = `PostgreSQL's log in ${container} on ${host.name} was replaced while it was being read`;
+      return follow ? undefined : bad('command-failed', message, {remedy: 'read it again'}).problem;
+    }
+    // A container that stops or is killed takes what runs in it along.
+    if (exitCode !== null && exitCode > 128 && stderr === '') return notRunning(container, host.name);
+    if (exitCode !== noFolderStatus) return dockerProblem({exitCode, stderr, host: host.name, docker, container});
+    const message = `the folder with PostgreSQL's log cannot be opened in ${container} on ${host.name}`;
+    return bad('command-failed', message, {detail: stderr}).problem;
+  };
+
+  const kept = keepRunning({
+    host,
+    clock,
+    argv: async () => {
+      await stopped;
+      const first =
+        'lines' in begin
+          ? ['lines', String(begin.lines)]
+          : ['seconds', String(Math.ceil((clock.now() - begin.since) / 1000))];
+      const from =
+        place === undefined ? first : [place.file, String(place.offset), String(place.copiedAt / 1000), place.sum];
+      const argv = ['sh', '-c', postgresFilesScript, 'pgaf', follow ? '1' : '0', ...from];
+      return good(dockerExec(docker, container, argv, {interactive: true, environment: {LC_ALL: 'C'}}));
+    },
+    deadlineMs: 10_000,
+    stdin: true,
+    maxBackOffMs: 5000,
+    settledAfterMs: 5000,
+    started: started => {
+      process = started;
+      const begun = new FilePieces(take, () => listener.caughtUp?.());
+      pieces = begun;
+      process.stdout.on('data', (chunk: Buffer) => begun.push(chunk));
+    },
+    ended: ({exitCode, problem, stderr}) => {
+      const why = problem ?? problemOfStatus(exitCode, stderr);
+      const isStopped = why?.kind === 'container-not-running';
+      if (!follow) {
+        pieces?.end();
+        kept.close();
+        if (isStopped) void readStopped().then(listener.ended);
+        else listener.ended(why);
+        return;
+      }
+      isInterrupted ||= place !== undefined;
+      if (exitCode === replacedStatus) forgetPlace();
+      if (isStopped && stopped === undefined) stopped = followStopped(why);
+      else if (why !== undefined) listener.problem(why);
+    },
+  });
+
+  return {
+    close() {
+      closing.abort();
+      kept.close();
+    },
+    retryNow() {
+      // Between two attempts, a container that restarts again and again may have written more.
+      if (!isReadingStopped) stopped = undefined;
+      kept.retryNow();
+    },
+    pause: () => void process?.stdout.pause(),
+    resume: () => void process?.stdout.resume(),
+  };
+}
+
+/** A line may have been on its way for this long. Milliseconds. */
+const lateMs = 60_000;
+
+/** A place in a file, and what the script recognizes the file by. */
+type Place = {file: string; offset: number; copiedAt: number; sum: string};
+
+type PieceListener = (behind: Place, data: Buffer) => void;
+
+/** Takes apart what the script sends, and gives out whole lines with the place behind them in their file. */
+class FilePieces {
+  readonly #onLines: PieceListener;
+  readonly #onPresentEnd: () => void;
+  /** The first line of a piece, as far as it has come, or the half line of its file. */
+  #rest: Buffer = Buffer.alloc(0);
+  #piece: {place: Place; left: number} | undefined;
+  /** A line whose end has not come, and where it begins. */
+  #half: {place: Place; data: Buffer} | undefined;
+
+  constructor(onLines: PieceListener, onPresentEnd: () => void) {
+    this.#onLines = onLines;
+    this.#onPresentEnd = onPresentEnd;
+  }
+
+  push(chunk: Buffer): void {
+    this.#rest = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
+    while (this.#rest.length > 0) {
+      if (this.#piece === undefined) {
+        const end = this.#rest.indexOf('\n');
+        if (end === -1) return;
+        const [, offset, length, copied, sum = '0', file] =
+          /^(\d+) (\d+) (\d+) (\d+) (.*)$/.exec(this.#rest.toString('utf8', 0, end)) ?? [];
+        this.#rest = this.#rest.subarray(end + 1);
+        // Not of the script: a greeting, for example.
+        if (file === undefined) continue;
+        if (Number(length) === 0) {
+          this.#onPresentEnd();
+          continue;
+        }
+        this.#piece = {
+          place: {file, offset: Number(offset), copiedAt: Number(copied) * 1000, sum},
+          left: Number(length),
+        };
+      }
+      const {place, left} = this.#piece;
+      const data = this.#rest.subarray(0, left);
+      this.#rest = this.#rest.subarray(data.length);
+      this.#piece = data.length === left ? undefined : {place: moved(place, data.length), left: left - data.length};
+      this.#give(place, data);
+    }
+  }
+
+  /** The last line of a file may lack its end. */
+  end(): void {
+    const half = this.#half;
+    this.#half = undefined;
+    if (half === undefined || half.data.length === 0) return;
+    this.#onLines(moved(half.place, half.data.length), Buffer.concat([half.data, Buffer.from('\n')]));
+  }
+
+  #give(place: Place, data: Buffer): void {
+    if (this.#half?.place.file !== place.file) this.end();
+    const begun = this.#half?.data ?? Buffer.alloc(0);
+    const whole = begun.length === 0 ? data : Buffer.concat([begun, data]);
+    const end = whole.lastIndexOf('\n') + 1;
+    const behind = moved(place, end - begun.length);
+    this.#half = {place: behind, data: Buffer.from(whole.subarray(end))};
+    if (end > 0) this.#onLines(behind, whole.subarray(0, end));
+  }
+}
+
+function moved(place: Place, bytes: number): Place {
+  return {...place, offset: place.offset + bytes};
+}

@@ -1,0 +1,183 @@
+import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {inspectionFormat, parseInspection} from '../../docker/container-inspection.ts';
+import {dockerProblem} from '../../docker/docker-problem.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {copyMarks} from '../scripts/postgres-files.ts';
+import {type ArchivedFile, filesInArchive} from './tar-archive.ts';
+
+type StoppedFilesOptions = {
+  host: HostConnection;
+  docker: readonly string[];
+  container: string;
+  signal: AbortSignal;
+  /** Only the end of the newest file: quick, however much PostgreSQL has logged. */
+  onlyLastWords?: boolean | undefined;
+};
+
+/** Of PostgreSQL's logs in a stopped container, the newest of this many bytes are read. PostgreSQL begins a new file after 10 MB. */
+const mostBytes = 16 * 1024 * 1024;
+const lastWordsBytes = 2 * 1024 * 1024;
+/** Enough of an archive for the name and the time of its first file. */
+const headerBytes = 4096;
+/** Passes on the `head` or the `tail` ($1), of $2 bytes, of what the command behind them prints, as an archive of all logs may be large. */
+export const partOfOutputScript = 'part=$1 most=$2; shift 2; "$@" | "$part" -c "$most"';
+
+/** Oldest first. `copiedAt`: when they came from another node with PGDATA; 0: they did not. */
+type StoppedFiles = {files: readonly ArchivedFile[]; copiedAt: number};
+
+/** Docker copies the whole folder to find its end. */
+const deadlineMs = 60_000;
+
+/** Where PGDATA may be when neither the environment nor the command of the container says it. */
+const usualData = ['/var/lib/postgres/pgaf', '/var/lib/postgresql/pgaf', '/var/lib/postgresql/data'];
+
+/**
+ * The log files that PostgreSQL has left in a container that does not run. `docker cp` reads them out of it and changes nothing. None:
+ * there are no such files.
+ */
+export async function readStoppedFiles(options: StoppedFilesOptions): Promise<Outcome<StoppedFiles>> {
+  const {host, docker, container, signal} = options;
+  const inspected = await host.run([...docker, 'inspect', '--format', inspectionFormat, container], {
+    deadlineMs,
+    signal,
+  });
+  if (!inspected.ok) return inspected;
+  const [known] = parseInspection(inspected.value.stdout);
+  const data = known?.making?.dataDirectory;
+  for (const folder of data === undefined ? usualData : [data]) {
+    const current = await copied(options, `${folder}/current_logfiles`);
+    if (!current.ok) return current;
+    const place = currentPlace(current.value[0]?.data.toString() ?? '');
+    const inside = (path: string) => (path.startsWith('/') ? path : `${folder}/${path}`);
+    const newest = await copied(options, inside(place.file));
+    if (!newest.ok) return newest;
+    const isEnough = options.onlyLastWords === true && newest.value.length > 0;
+    const all = isEnough ? newest : await copied(options, inside(place.folder));
+    if (!all.ok) return all;
+    const own = (files: readonly ArchivedFile[]) =>
+      files.filter(({name}) => name === '' || name.endsWith(place.end)).map(withoutFolder);
+    const files = withoutGaps(own(all.value), own(newest.value)).toSorted(byAge);
+    if (files.length === 0) continue;
+    const copiedAt = inside(place.file).startsWith(`${folder}/`) ? await timeOfCopy(options, folder) : 0;
+    return good({files, copiedAt});
+  }
+  return good({files: [], copiedAt: 0});
+}
+
+/**
+ * Docker sends a folder in the order of its names, and of a large one only the end is read. With names such as postgresql-Mon.log that end is not the
+ * newest part: then the current file alone is.
+ */
+function withoutGaps(ofFolder: readonly ArchivedFile[], current: readonly ArchivedFile[]): readonly ArchivedFile[] {
+  const [newest] = current;
+  if (newest === undefined) return ofFolder;
+  return ofFolder.some(({name, size}) => name === newest.name && size === newest.size) ? ofFolder : current;
+}
+
+async function timeOfCopy(options: StoppedFilesOptions, data: string): Promise<number> {
+  const marks = await Promise.all(copyMarks.map(name => copied(options, `${data}/${name}`, 'head')));
+  return Math.max(0, ...marks.map(mark => (mark.ok ? mark.value[0]?.modifiedAt || 0 : 0)));
+}
+
+/** Where the wanted part of the files begins: behind a place in one of them, at the last lines, or at the files that were written after a moment. */
+type BeginOfFiles = {file: string; offset: number} | {lines: number} | {since: number};
+
+/** The clocks of the machines may differ by as much: a file too many does no harm. */
+const clockMs = 300_000;
+
+/** That part of the files, in whole lines. */
+export function partOfFiles(files: readonly ArchivedFile[], begin: BeginOfFiles): readonly ArchivedFile[] {
+  const parts =
+    'lines' in begin
+      ? lastLines(files, begin.lines)
+      : 'since' in begin
+        ? since(files, begin.since)
+        : behind(files, begin);
+  return parts.filter(({data}) => data.length > 0).map(withLastEnd);
+}
+
+function lastLines(files: readonly ArchivedFile[], count: number): readonly ArchivedFile[] {
+  let left = count;
+  const parts: ArchivedFile[] = [];
+  for (const file of files.toReversed()) {
+    if (left <= 0) break;
+    const {data} = file;
+    // The end of the last line is not one between two lines.
+    let from = data.length - 1;
+    for (; from > 0 && left > 0; left--) from = data.lastIndexOf('\n', from - 1);
+    parts.unshift({...file, data: from > 0 ? data.subarray(from + 1) : data});
+  }
+  return parts;
+}
+
+function since(files: readonly ArchivedFile[], moment: number): readonly ArchivedFile[] {
+  return files.filter(({modifiedAt}) => !(modifiedAt < moment - clockMs));
+}
+
+function behind(
+  files: readonly ArchivedFile[],
+  {file, offset}: {file: string; offset: number},
+): readonly ArchivedFile[] {
+  const index = files.findIndex(({name}) => name === file);
+  return files
+    .slice(Math.max(0, index))
+    .map(each => (each.name === file ? {...each, data: each.data.subarray(offset)} : each));
+}
+
+/** The last line may lack its end, as after a power cut. */
+function withLastEnd(file: ArchivedFile): ArchivedFile {
+  const {data} = file;
+  return data.at(-1) === 10 ? file : {...file, data: Buffer.concat([data, Buffer.from('\n')])};
+}
+
+/** What PostgreSQL notes of the log that it writes: `stderr log/postgresql-2026-12-20_000000.log`. */
+function currentPlace(text: string): {file: string; folder: string; end: string} {
+  const [, path = 'log/postgresql.log'] = /^stderr (.+)$/m.exec(text) ?? /^(?:csv|json)log (.+)$/m.exec(text) ?? [];
+  const [, folder = '.', end = ''] = /^(.*)\/[^/]*?(\.[^./]*)?$/.exec(path) ?? [];
+  return {file: path, folder, end};
+}
+
+function withoutFolder(file: ArchivedFile): ArchivedFile {
+  return {...file, name: file.name.replace(/^.*\//s, '')};
+}
+
+function byAge(one: ArchivedFile, other: ArchivedFile): number {
+  return one.modifiedAt - other.modifiedAt || (one.name < other.name ? -1 : 1);
+}
+
+/** The files of a path in the container; none where there is no such path. */
+async function copied(
+  {host, docker, container, signal, onlyLastWords = false}: StoppedFilesOptions,
+  path: string,
+  part: 'head' | 'tail' = 'tail',
+): Promise<Outcome<readonly ArchivedFile[]>> {
+  const copy = [...docker, 'cp', `${container}:${path}`, '-'];
+  const deadline = AbortSignal.timeout(deadlineMs);
+  const most = part === 'head' ? headerBytes : onlyLastWords ? lastWordsBytes : mostBytes;
+  const argv = ['sh', '-c', partOfOutputScript, 'pgaf', part, String(most), ...copy];
+  const started = await host.stream(argv, {deadlineMs, signal: AbortSignal.any([signal, deadline])});
+  if (!started.ok) return started;
+  const chunks: Buffer[] = [];
+  let stderr = '';
+  started.value.stdout.on('data', (chunk: Buffer) => chunks.push(chunk));
+  started.value.stderr.on('data', (chunk: Buffer) => {
+    stderr = (stderr + chunk.toString()).slice(-4096);
+  });
+  const {problem} = await started.value.ended;
+  if (deadline.aborted) return {ok: false, problem: tooSlow(host.name, container)};
+  if (problem !== undefined) return {ok: false, problem};
+  const files = filesInArchive(Buffer.concat(chunks));
+  if (files.length > 0 || stderr.trim() === '' || isMissing.test(stderr)) return good(files);
+  // The status is that of head or tail.
+  return {ok: false, problem: dockerProblem({exitCode: 1, stderr, host: host.name, docker, container})};
+}
+
+const isMissing = /could not find the file|no such container:path|could not be found on container|no such file/i;
+
+function tooSlow(host: string, container: string): Problem {
+  return {
+    kind: 'timeout',
+    message: `PostgreSQL's log in ${container} on ${host} was not read within ${deadlineMs / 1000} s`,
+    remedy: `on ${host}: docker cp ${container}:PGDATA/log .`,
+  };
+}

@@ -1,0 +1,162 @@
+import {isIP} from 'node:net';
+import type {Duplex} from 'node:stream';
+import type {Client, ClientConfig} from 'pg';
+import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {monitorProblem, passwordMissing} from '../monitor-problem.ts';
+import {demandsVerification, UnverifiedMonitor, verifyingTls} from './certificate-authority.ts';
+import type {SslMode} from './connection-string.ts';
+import {TunnelSocket} from './tunnel-socket.ts';
+
+/** What a connection is for: how long a statement may take, whether it may change anything, and what others see in pg_stat_activity. */
+export type Purpose = {readOnly: boolean; statementTimeoutMs: number; applicationName?: string};
+
+export type MonitorConnection = {
+  client: Client;
+  /** `vm3:6000`, and how it is reached where that is not its port at its own host. */
+  where: string;
+  user: string;
+  database: string;
+  /** Resolves with the cause when the connection is gone. */
+  lost: Promise<unknown>;
+  /**
+   * Whether Docker says that this is the monitor of the container; it is closed where Docker names another port. Not there: nothing else can be
+   * reached this way.
+   */
+  proof?: Promise<boolean>;
+  close(): Promise<void>;
+};
+
+/** How bytes get to the monitor's server. */
+export type Route = {
+  /** A port of the monitor's host, `docker exec` there, or a port through another host. */
+  kind: 'port' | 'container' | 'other-host';
+  /** The host that they go through. */
+  through: HostConnection;
+  open(address: string, port: number): Promise<Outcome<Duplex>>;
+  /** What a person reads for an address and port. */
+  shown(address: string, port: number): string;
+};
+
+/** One way to the monitor's database. Holds the password. */
+export type Way = {
+  route: Route;
+  address: string;
+  port: number;
+  user: string;
+  database: string;
+  password: string | undefined;
+  /** `name`: what the certificate has to be for, where that is not the address. `isUsual`: nobody has said yet how to encrypt. */
+  tls: {mode: SslMode; rootCertificatePath: string | undefined; name?: string | undefined; isUsual?: boolean};
+};
+
+/** The monitor's container, where its files are. */
+export type MonitorContainer = {host: HostConnection; docker: readonly string[]; container: string};
+
+const attemptMs = 4000;
+
+/** One way, with libpq's rules for TLS: `prefer` falls back to plain text, `allow` to TLS. */
+export async function tryWay(
+  monitor: MonitorContainer,
+  purpose: Purpose,
+  way: Way,
+): Promise<Outcome<MonitorConnection>> {
+  const {mode} = way.tls;
+  if (mode === 'disable') return attempt(monitor, purpose, way, undefined);
+  const ssl = await tlsOptions(monitor, way);
+  if (!ssl.ok) return ssl;
+  if (mode !== 'prefer' && mode !== 'allow') return attempt(monitor, purpose, way, ssl.value);
+  const first = await attempt(monitor, purpose, way, mode === 'prefer' ? ssl.value : undefined);
+  // A refused password is refused either way.
+  if (first.ok || first.passwordAsked || !/^monitor-(tls|authentication)$/.test(first.problem.kind)) return first;
+  const second = await attempt(monitor, purpose, way, mode === 'prefer' ? undefined : ssl.value);
+  return second.ok || first.problem.kind === 'monitor-tls' ? second : first;
+}
+
+type TlsSettings = Exclude<ClientConfig['ssl'], boolean | undefined>;
+
+/** `require` encrypts and verifies nothing, as libpq does; the verifying modes need the CA's file, which is read in the container. */
+async function tlsOptions(monitor: MonitorContainer, {tls, address}: Way): Promise<Outcome<TlsSettings>> {
+  if (tls.mode !== 'verify-ca' && tls.mode !== 'verify-full') return good({rejectUnauthorized: false});
+  return verifyingTls(monitor, tls, address);
+}
+
+type Attempt = {ok: true; value: MonitorConnection} | {ok: false; problem: Problem; passwordAsked: boolean};
+
+async function attempt(
+  monitor: MonitorContainer,
+  purpose: Purpose,
+  way: Way,
+  ssl: TlsSettings | undefined,
+): Promise<Attempt> {
+  const {Client} = await import('pg');
+  const target = {
+    host: monitor.host.name,
+    container: monitor.container,
+    where: way.route.shown(isIP(way.address) === 6 ? `[${way.address}]` : way.address, way.port),
+    user: way.user,
+    database: way.database,
+  };
+  // Before `pg` begins to count: connecting to the host may take most of its time.
+  const tunnel = await way.route.open(way.address, way.port);
+  const socket = new TunnelSocket(() => Promise.resolve(tunnel));
+  let passwordAsked = false;
+  const client = new Client({
+    stream: () => socket,
+    host: way.address,
+    port: way.port,
+    user: way.user,
+    database: way.database,
+    // A function, or pg looks for a ~/.pgpass and a PGPASSWORD of this machine.
+    password: async () => {
+      passwordAsked = true;
+      if (way.password === undefined) return '';
+      if (way.tls.isUsual === true && (await demandsVerification(monitor, client.connection.stream)))
+        throw new UnverifiedMonitor();
+      return way.password;
+    },
+    ssl: ssl ?? false,
+    application_name: purpose.applicationName ?? 'pgaf',
+    connectionTimeoutMillis: attemptMs,
+    statement_timeout: purpose.statementTimeoutMs,
+    lock_timeout: purpose.statementTimeoutMs,
+    idle_in_transaction_session_timeout: 10_000,
+    // Leaves the connection out of step: who sees it closes the connection.
+    query_timeout: purpose.statementTimeoutMs + 1000,
+    options: purpose.readOnly ? '-c default_transaction_read_only=on' : '-c default_transaction_read_only=off',
+  });
+  const lost = Promise.withResolvers<unknown>();
+  client.on('error', lost.resolve);
+  client.on('end', () => lost.resolve(new Error('the connection was closed')));
+  try {
+    await client.connect();
+  } catch (error) {
+    socket.destroy();
+    if (error instanceof UnverifiedMonitor) return {ok: false, problem: error.problem, passwordAsked};
+    const unknownPassword = passwordAsked && way.password === undefined;
+    return {
+      ok: false,
+      problem: unknownPassword ? passwordMissing(target) : monitorProblem(error, target),
+      passwordAsked,
+    };
+  }
+  const value = {
+    client,
+    where: target.where,
+    user: way.user,
+    database: way.database,
+    lost: lost.promise,
+    close: () => closeClient(client, socket),
+  };
+  return {ok: true, value};
+}
+
+/** A broken transport would let the goodbye wait for ever. */
+async function closeClient(client: Client, socket: TunnelSocket): Promise<void> {
+  const {promise, resolve} = Promise.withResolvers<void>();
+  const timer = setTimeout(resolve, 500);
+  client.end().then(resolve, resolve);
+  await promise;
+  clearTimeout(timer);
+  socket.destroy();
+}

@@ -1,0 +1,88 @@
+import type {Duplex} from 'node:stream';
+import {type ConnectionOptions, checkServerIdentity, TLSSocket} from 'node:tls';
+import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {dockerExec} from '../../docker/docker.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {credentialsOfContainer} from './credentials.ts';
+
+type MonitorContainer = {host: HostConnection; docker: readonly string[]; container: string};
+
+/**
+ * What TLS verifies for verify-ca and verify-full. Where the way to the monitor does not come from its connection string, that string is read:
+ * it has the path of the CA certificate, and the name in the monitor's own certificate. `address` is where pgaf connects, and `tls.name` what the certificate has to be for where that is known.
+ */
+export async function verifyingTls(
+  {host, docker, container}: MonitorContainer,
+  tls: {mode: string; rootCertificatePath: string | undefined; name?: string | undefined},
+  address: string,
+): Promise<Outcome<ConnectionOptions & {rejectUnauthorized: true}>> {
+  const {mode, rootCertificatePath} = tls;
+  const own = rootCertificatePath === undefined ? await credentialsOfContainer(host, docker, container) : undefined;
+  const known = own?.ok === true ? own.value : undefined;
+  const authority = await certificateAuthority(host, docker, container, rootCertificatePath ?? known?.sslRootCert);
+  if (!authority.ok) return authority;
+  const name = tls.name ?? known?.host ?? address;
+  return good({
+    ca: authority.value,
+    rejectUnauthorized: true,
+    // Node would look for `localhost` in the certificate of an IP address.
+    checkServerIdentity: (_host, certificate) =>
+      mode === 'verify-full' ? checkServerIdentity(name, certificate) : undefined,
+  });
+}
+
+/**
+ * Whether the monitor's own connection string asks to verify the certificate that was not verified on this stream. One that the server has
+ * signed itself, as pg_autoctl makes it, is not worth the question.
+ */
+export async function demandsVerification(
+  {host, docker, container}: MonitorContainer,
+  stream: Duplex,
+): Promise<boolean> {
+  const certificate = stream instanceof TLSSocket ? stream.getPeerX509Certificate() : undefined;
+  if (certificate === undefined || certificate.checkIssued(certificate)) return false;
+  const own = await credentialsOfContainer(host, docker, container);
+  return own.ok && own.value.sslMode?.startsWith('verify') === true;
+}
+
+/** The monitor's password is not sent before its certificate is verified. */
+export class UnverifiedMonitor extends Error {
+  readonly problem: Problem = bad(
+    'monitor-tls',
+    'the connection string of the monitor asks to verify its certificate',
+  ).problem;
+}
+
+/** Reads the CA certificate that a connection string names (sslrootcert), where that string was written: in the monitor's container. */
+export async function certificateAuthority(
+  host: Pick<HostConnection, 'name' | 'run'>,
+  docker: readonly string[],
+  container: string,
+  path: string | undefined,
+): Promise<Outcome<string>> {
+  const remedy =
+    'give the connection string an sslrootcert that exists in the container, or use sslmode=require: SSH already proves the host';
+  if (path === undefined) {
+    return bad(
+      'monitor-tls',
+      'pgaf is to verify the certificate of the monitor, and its connection string names no sslrootcert',
+      {remedy},
+    );
+  }
+  const outcome = await host.run(dockerExec(docker, container, ['cat', path]), {
+    deadlineMs: 5000,
+    maxBytes: 1024 * 1024,
+  });
+  if (!outcome.ok) return outcome;
+  const {exitCode, stdout, stderr} = outcome.value;
+  if (exitCode === 0 && stdout.includes('-----BEGIN CERTIFICATE-----')) return good(stdout);
+  if (exitCode === 0) {
+    return bad('monitor-tls', `${path} in ${container} on ${host.name} is not a certificate in PEM format`, {
+      remedy: 'save it as text that begins with -----BEGIN CERTIFICATE-----, in UTF-8 or ASCII',
+    });
+  }
+  return bad('monitor-tls', `the CA certificate ${path} could not be read in ${container} on ${host.name}`, {
+    remedy,
+    detail: stderr,
+  });
+}

@@ -1,0 +1,114 @@
+import {bad, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {current, problemOf} from '../../cluster/sample.ts';
+import type {HostPort} from '../../docker/host-port.ts';
+import type {EdgeClock} from '../../scheduling/back-off.ts';
+import {withinMs} from '../../scheduling/within-ms.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {type MonitorConnection, type Purpose, tryWay, type Way} from './attempt.ts';
+import type {SslMode} from './connection-string.ts';
+import {connectThroughOthers, type KeeperAnswers, type OtherHost, type ThroughOthers} from './other-hosts.ts';
+import {connectAsBefore, connectThroughOwnHost, plainWay} from './own-host.ts';
+import type {NodePlace} from './own-reports.ts';
+
+export type MonitorOptions = {
+  host: HostConnection;
+  /** The docker command of that host. */
+  docker: readonly string[];
+  /** The host's own address. */
+  address: string;
+  container: string;
+  port: number;
+  /** PGDATA, where the configuration has it. */
+  pgdata?: string | undefined;
+  formation: string;
+  /** What the container's own connection string would say, when the configuration says otherwise. */
+  user?: string;
+  database?: string;
+  sslMode?: SslMode;
+  password?: () => Promise<Outcome<string | undefined>>;
+  /** Hosts with data nodes: they reach the monitor, or there would be no cluster. */
+  others?: readonly OtherHost[];
+  /** Where the data nodes are, as the configuration has it. */
+  nodes?: readonly NodePlace[];
+  clock: EdgeClock;
+};
+
+/** Remembers the way that worked, so that a reconnection takes it at once, and the port that Docker has named last. */
+export type WayMemory = {way?: Way; answered?: KeeperAnswers; hostPort?: HostPort};
+
+/** How long only the monitor's own host is tried. */
+const aloneMs = 1000;
+
+/** Connects to the monitor's database. Docker has confirmed that it is not the monitor of another cluster. */
+export async function connectMonitor(
+  options: MonitorOptions,
+  purpose: Purpose,
+  memory: WayMemory = {},
+): Promise<Outcome<MonitorConnection>> {
+  const connected = await connectUnproven(options, purpose, memory);
+  if (!connected.ok || (await connected.value.proof) !== false) return connected;
+  return connectMonitor(options, purpose, memory);
+}
+
+/**
+ * The same without waiting for the proof of Docker. There are three ways, tried in this order: the monitor's port through its own host, `docker exec`
+ * in its container, and its port through another host of the cluster. When none works, the problem is that of its own host.
+ */
+export async function connectUnproven(
+  options: MonitorOptions,
+  purpose: Purpose,
+  memory: WayMemory,
+): Promise<Outcome<MonitorConnection>> {
+  const {way} = memory;
+  if (way !== undefined && current(way.route.through.link()) !== undefined) {
+    const again = await connectAsBefore(options, purpose, way, memory);
+    if (again !== undefined) return again;
+  }
+  const configured = await options.password?.();
+  if (configured !== undefined && !configured.ok) return configured;
+  const password = configured?.value;
+  const own = connectThroughOwnHost(options, purpose, password, memory);
+  const {others = [], host} = options;
+  if (others.length === 0) return own;
+  const isConnected = () => current(host.link()) !== undefined;
+  const first =
+    (await withinMs(own, problemOf(host.link()) === undefined ? aloneMs : 0)) ??
+    (isConnected() ? await own : undefined);
+  if (first !== undefined && (first.ok || !isOnlyOurs(first.problem, host))) return first;
+
+  const plain = {...plainWay(options, password), address: options.address};
+  const answered = memory.answered ?? new Map();
+  memory.answered = answered;
+  const through = connectThroughOthers(others, plain, (files, found) => tryWay(files, purpose, found), answered);
+  // A failure waits for the other one.
+  await Promise.race([
+    own.then(found => (found.ok ? undefined : through)),
+    through.then(found => (found.ok ? undefined : own)),
+  ]);
+  return quicker(own, through, memory);
+}
+
+/** One of the two has connected, or both have failed. */
+async function quicker(
+  own: Promise<Outcome<MonitorConnection>>,
+  through: Promise<ThroughOthers>,
+  memory: WayMemory,
+): Promise<Outcome<MonitorConnection>> {
+  const [direct, other] = await Promise.all([withinMs(own, 0), withinMs(through, 0)]);
+  if (direct?.ok === true) {
+    void through.then(late => (late.ok ? late.value.connection.close() : undefined));
+    return direct;
+  }
+  if (other?.ok === true) {
+    void own.then(late => (late.ok ? late.value.close() : undefined));
+    memory.way = other.value.way;
+    return {ok: true, value: other.value.connection};
+  }
+  const {problem} = direct ?? bad('internal', 'the monitor was not tried');
+  return {ok: false, problem: other?.answers === undefined ? problem : {...problem, answers: other.answers}};
+}
+
+/** Whether the monitor may be well all the same: its host keeps pgaf from it. */
+function isOnlyOurs(problem: Problem, host: HostConnection): boolean {
+  return current(host.link()) === undefined || problem.kind === 'unreachable';
+}

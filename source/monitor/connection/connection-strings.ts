@@ -1,0 +1,37 @@
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
+import {asOwner, containerOwner} from '../../docker/container-owner.ts';
+import {dockerExec} from '../../docker/docker.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {withBrackets} from './connection-string.ts';
+
+const deadlineMs = 8000;
+
+/**
+ * What `pg_autoctl show uri` prints in the monitor's container: the connection string of the formation, which never holds a password, and that
+ * of the monitor, where it is masked.
+ */
+export async function connectionStrings(
+  host: HostConnection,
+  docker: readonly string[],
+  container: string,
+  formation: string,
+): Promise<Outcome<{application: string | undefined; monitor: string | undefined}>> {
+  const owner = await containerOwner(host, docker, container);
+  if (!owner.ok) return owner;
+  const argv = dockerExec(docker, container, ['pg_autoctl', 'show', 'uri'], asOwner(owner.value));
+  const result = await host.run(argv, {deadlineMs});
+  if (!result.ok) return result;
+  const {exitCode, stdout, stderr} = result.value;
+  if (exitCode !== 0) {
+    return bad('command-failed', `\`pg_autoctl show uri\` in ${container} ended with status ${exitCode ?? '?'}`, {
+      ...(stderr.trim() === '' ? {} : {detail: maskPasswords(stderr.trim())}),
+    });
+  }
+  const rows = withBrackets(stdout)
+    .split('\n')
+    .map(line => line.split('|').map(cell => cell.trim()));
+  const application = rows.find(([type, name]) => type === 'formation' && name === formation)?.[2];
+  const monitor = rows.find(([type]) => type === 'monitor')?.[2];
+  return good({application, monitor: monitor && maskPasswords(monitor)});
+}

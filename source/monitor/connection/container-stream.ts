@@ -1,0 +1,121 @@
+import {Duplex, type Readable} from 'node:stream';
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {configuredData} from '../../docker/container-owner.ts';
+import {dockerExec} from '../../docker/docker.ts';
+import {dockerProblem} from '../../docker/docker-problem.ts';
+import {serverPlaceScript} from '../../docker/server-place.ts';
+import {withinMs} from '../../scheduling/within-ms.ts';
+import type {HostConnection, Session} from '../../ssh/host-connection.ts';
+
+/** A container whose server is wanted. `port`: where the server does not say it itself. */
+export type ServerContainer = {
+  host: HostConnection;
+  docker: readonly string[];
+  container: string;
+  port: number;
+  pgdata?: string | undefined;
+};
+
+/** The line that comes before the server's first byte. */
+export const streamMark = 'pgaf_open';
+
+/**
+ * Connects its input and output with the server in its container, until one of the two sides ends. Debian's images have bash, Alpine's have nc.
+ * It waits for what it starts: pg_autoctl logs an error for each process that it inherits.
+ */
+export const containerStreamScript = `
+${serverPlaceScript}
+if command -v bash >/dev/null; then
+  exec bash -c '
+    exec 3<>"/dev/tcp/$0/$1" 4<&0 || exit 1
+    echo ${streamMark}
+    cat <&3 &
+    cat <&4 >&3 &
+    wait -n
+    kill $(jobs -p) 2>/dev/null
+    wait' "$address" "$port"
+fi
+nc -z "$address" "$port" || exit 1
+echo ${streamMark}
+exec nc "$address" "$port"`.trim();
+
+/**
+ * A byte stream to the server of a container, through `docker exec`: for a server whose port is not published, or a host that forbids tunnels.
+ */
+export async function streamIntoContainer(server: ServerContainer, deadlineMs: number): Promise<Outcome<Duplex>> {
+  const {host, docker, container, port, pgdata} = server;
+  const argv = dockerExec(docker, container, ['sh', '-c', containerStreamScript, 'pgaf', String(port)], {
+    interactive: true,
+    ...configuredData(pgdata),
+  });
+  // The end of its input ends what runs in the container. A `docker exec` that hangs is ended on the host: the monitor is tried again and again.
+  const started = await host.session(argv, {deadlineMs, afterLoss: undefined});
+  if (!started.ok) return started;
+  const session = started.value;
+  let words = '';
+  session.stderr.on('data', (chunk: Buffer) => {
+    words = (words + chunk.toString('utf8')).slice(-4096);
+  });
+  const isOpen = await withinMs(readMark(session.stdout), deadlineMs);
+  if (isOpen === true) return good(new ProcessStream(session));
+  session.close();
+  if (isOpen === undefined) return bad('timeout', `${container} on ${host.name} does not answer`);
+  const {exitCode, problem} = await session.ended;
+  if (problem !== undefined) return {ok: false, problem};
+  const failure = dockerProblem({exitCode, stderr: words, host: host.name, docker, container});
+  return failure.kind === 'command-failed'
+    ? bad('monitor-refused', `PostgreSQL does not listen in ${container} on ${host.name}`, {detail: words})
+    : {ok: false, problem: failure};
+}
+
+/** Reads the first line and leaves the rest; false: it is another one, or there is none. */
+function readMark(stdout: Readable): Promise<boolean> {
+  const {promise, resolve} = Promise.withResolvers<boolean>();
+  let head = Buffer.alloc(0);
+  const look = (chunk: Buffer) => {
+    head = Buffer.concat([head, chunk]);
+    const end = head.indexOf('\n');
+    if (end < 0 && head.length <= streamMark.length) return;
+    stdout.off('data', look).pause();
+    if (end >= 0 && end + 1 < head.length) stdout.unshift(head.subarray(end + 1));
+    resolve(head.subarray(0, Math.max(0, end)).toString('latin1') === streamMark);
+  };
+  stdout.on('data', look);
+  stdout.once('end', () => resolve(false));
+  return promise;
+}
+
+/** What a process reads and writes, as one stream that ends, breaks and is destroyed as a socket is. */
+class ProcessStream extends Duplex {
+  readonly #session: Session;
+
+  constructor(session: Session) {
+    super({allowHalfOpen: false});
+    this.#session = session;
+    session.stdout.on('data', (chunk: Buffer) => {
+      if (!this.push(chunk)) session.stdout.pause();
+    });
+    session.stdout.on('end', () => this.push(null));
+    void session.ended.then(({problem}) => {
+      if (problem !== undefined) this.destroy(new Error(problem.message));
+    });
+  }
+
+  override _read(): void {
+    this.#session.stdout.resume();
+  }
+
+  override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
+    this.#session.stdin.write(chunk, () => done());
+  }
+
+  override _final(done: () => void): void {
+    this.#session.stdin.end();
+    done();
+  }
+
+  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    this.#session.close();
+    done(error);
+  }
+}

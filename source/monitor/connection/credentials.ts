@@ -1,0 +1,100 @@
+import {bad, type Outcome} from '../../cluster/problem.ts';
+import {asOwner, containerOwner} from '../../docker/container-owner.ts';
+import {dockerExec} from '../../docker/docker.ts';
+import {dockerProblem} from '../../docker/docker-problem.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {type ConnectionTarget, parseConnectionString} from './connection-string.ts';
+
+const deadlineMs = 8000;
+
+/** Asks pg_autoctl in the monitor's container for the monitor's own connection string. The answer may hold a password. */
+export async function credentialsOfContainer(
+  host: HostConnection,
+  docker: readonly string[],
+  container: string,
+  pgdata?: string,
+): Promise<Outcome<ConnectionTarget>> {
+  const owner = await containerOwner(host, docker, container, {pgdata});
+  if (!owner.ok) return owner;
+  // Of `--formation monitor` it only reads its configuration file. Without that it calls a function of the extension pgautofailover.
+  const words = ['pg_autoctl', 'show', 'uri', '--formation', 'monitor', '--json'];
+  const argv = dockerExec(docker, container, words, asOwner(owner.value));
+  const outcome = await host.run(argv, {deadlineMs});
+  if (!outcome.ok) return outcome;
+  const {exitCode, stdout, stderr} = outcome.value;
+  if (exitCode !== 0)
+    return {ok: false, problem: dockerProblem({exitCode, stderr, host: host.name, docker, container})};
+  const uri = monitorUri(stdout);
+  if (uri === undefined) {
+    return bad(
+      'monitor-unknown',
+      `pg_autoctl in ${container} on ${host.name} did not print the monitor's connection string`,
+      {
+        remedy: 'check `monitor.container` in the configuration',
+      },
+    );
+  }
+  return parseConnectionString(uri);
+}
+
+/** Asks the keeper in the container of a data node where its monitor is. The answer may hold a password. */
+export async function credentialsOfKeeper(
+  host: HostConnection,
+  docker: readonly string[],
+  container: string,
+  pgdata?: string,
+): Promise<Outcome<ConnectionTarget>> {
+  const owner = await containerOwner(host, docker, container, {pgdata});
+  if (!owner.ok) return owner;
+  const words = ['pg_autoctl', 'config', 'get', 'pg_autoctl.monitor'];
+  const outcome = await host.run(dockerExec(docker, container, words, asOwner(owner.value)), {deadlineMs});
+  return outcome.ok ? parseConnectionString(outcome.value.stdout) : outcome;
+}
+
+/** The password of autoctl_node that a container has in a ~/.pgpass, as after `pgaf bootstrap`. */
+export async function passwordInContainer(
+  host: HostConnection,
+  docker: readonly string[],
+  container: string,
+): Promise<string | undefined> {
+  const files = ['/var/lib/postgres', '/var/lib/postgresql', '/home/postgres', '/root'].map(home => `${home}/.pgpass`);
+  const words = ['sed', '-n', 's/^[^#]*:autoctl_node://p;T;q', ...files];
+  const outcome = await host.run(dockerExec(docker, container, words), {deadlineMs});
+  // Its exit status is that of the files that are not there.
+  const password = outcome.ok ? outcome.value.stdout.trim() : '';
+  return password === '' ? undefined : password.replaceAll(/\\(.)/g, '$1');
+}
+
+/** Its argument is the container. The files are those of `pgaf bootstrap`, in its default folders. */
+const keptPasswordScript = [
+  'for folder in "$HOME"/pgaf/* /opt/pgaf; do',
+  '  grep -qsxF "    container_name: $1" "$folder/docker-compose.yml" && sed -n "s/^PGAF_MONITOR_PASSWORD=//p" "$folder/secrets.env"',
+  'done',
+].join('\n');
+
+/** The same password as a bootstrap keeps it on the host. It needs no Docker, which may be what is down. */
+export async function passwordOnHost(host: HostConnection, container: string): Promise<string | undefined> {
+  const outcome = await host.run(['sh', '-c', keptPasswordScript, 'password', container], {deadlineMs});
+  return outcome.ok ? /^[A-Za-z0-9]{16,}$/m.exec(outcome.value.stdout)?.[0] : undefined;
+}
+
+/** The monitor's URI in what `pg_autoctl show uri --json` prints: a list of {type, name, uri}, an object {monitor: uri}, or the bare text. */
+export function monitorUri(output: string): string | undefined {
+  const text = output.trim();
+  if (/^postgres(ql)?:\/\/\S+$/.test(text)) return text;
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+  const entries: unknown[] = Array.isArray(value) ? value : [value];
+  for (const entry of entries) {
+    if (typeof entry === 'string') return entry;
+    if (typeof entry !== 'object' || entry === null) continue;
+    if ('type' in entry && entry.type === 'monitor' && 'uri' in entry && typeof entry.uri === 'string')
+      return entry.uri;
+    if ('monitor' in entry && typeof entry.monitor === 'string') return entry.monitor;
+  }
+  return undefined;
+}

@@ -1,0 +1,241 @@
+import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {current} from '../../cluster/sample.ts';
+import {askHostPort, type HostPort} from '../../docker/host-port.ts';
+import {withinMs} from '../../scheduling/within-ms.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {type MonitorConnection, type Purpose, type Route, tryWay, type Way} from './attempt.ts';
+import type {MonitorOptions, WayMemory} from './connect.ts';
+import type {ConnectionTarget} from './connection-string.ts';
+import {credentialsOfContainer, passwordInContainer, passwordOnHost} from './credentials.ts';
+import {portRoute, routeIntoContainer} from './routes.ts';
+
+/** How long a new connection waits for Docker to confirm that it leads to the monitor. */
+const proofMs = 3000;
+/** pg_autoctl's own names (defaults.h). */
+const defaultUser = 'autoctl_node';
+const defaultDatabase = 'pg_auto_failover';
+
+/**
+ * Connects in the way that worked last. undefined: another way may work now. The container may have been created again with another port, and the
+ * former port may lead to the monitor of another cluster.
+ */
+export async function connectAsBefore(
+  options: MonitorOptions,
+  purpose: Purpose,
+  way: Way,
+  memory: WayMemory,
+): Promise<Outcome<MonitorConnection> | undefined> {
+  const asked = way.route.kind === 'port' ? askPort(options) : undefined;
+  const again = await tryWay(options, purpose, way);
+  if (again.ok) return asked === undefined ? again : good(withProof(again.value, way.port, asked, memory));
+  // Docker may fail while the monitor can be reached without it.
+  const isOfDocker = /^(docker|container)-/.test(again.problem.kind);
+  if (way.route.kind !== 'other-host' && !isOfDocker && !mayDifferElsewhere(again, options.host)) return again;
+  delete memory.way;
+  return undefined;
+}
+
+function askPort({host, docker, container, port}: MonitorOptions): Promise<HostPort | undefined> {
+  return askHostPort(host, docker, container, port);
+}
+
+/** Closes a connection when Docker says, now or later, that its port does not lead to the monitor. */
+function withProof(
+  connection: MonitorConnection,
+  port: number,
+  asked: Promise<HostPort | undefined>,
+  memory: WayMemory,
+): MonitorConnection {
+  const isRight = asked.then(found => {
+    if (found === undefined || found === port) return true;
+    delete memory.way;
+    memory.hostPort = found;
+    void connection.close();
+    return false;
+  });
+  return {...connection, proof: withinMs(isRight, proofMs).then(answer => answer ?? true)};
+}
+
+/**
+ * Tries loopback and the host's address with pg_autoctl's own role and no password; where that is not let in, asks the host and the monitor's
+ * container for its password or its connection string. Then the same from inside the container. One problem, the most telling one, when no way works.
+ *
+ * On a host with several clusters, the configured port may lead to the monitor of another cluster. pgaf asks Docker for the right port while it
+ * connects. If the answer comes late and shows that the connection is wrong, pgaf closes it.
+ */
+export async function connectThroughOwnHost(
+  configured: MonitorOptions,
+  purpose: Purpose,
+  password: string | undefined,
+  memory: WayMemory,
+  asked = askPort(configured),
+): Promise<Outcome<MonitorConnection>> {
+  const {host, docker, container, pgdata} = configured;
+  const inside = routeIntoContainer(configured);
+  const tryAll = (ways: readonly Way[]) => tryWays(configured, purpose, ways, memory);
+  const {hostPort} = memory;
+  const connectAt = (found: HostPort) => {
+    memory.hostPort = found;
+    return connectThroughOwnHost(configured, purpose, password, memory, Promise.resolve(found));
+  };
+  if (hostPort === 'none') {
+    const connected = await connectInside(configured, password, inside, tryAll);
+    const found = connected.ok ? undefined : await withinMs(asked, proofMs);
+    return found === undefined || found === 'none' ? connected : connectAt(found);
+  }
+  const options = {...configured, port: hostPort ?? configured.port};
+  const port = portRoute(host, options.address);
+  const plain = plainWay(options, password);
+  const addresses = [...new Set(['127.0.0.1', options.address])];
+  const tryPlainly = (more: Partial<Way>) =>
+    tryAll(addresses.map(address => ({...plain, ...more, address, route: port})));
+
+  const first = await tryPlainly({});
+  if (first.ok) return good(withProof(first.value, options.port, asked, memory));
+  if (!mayDifferElsewhere(first, host)) return first;
+  const found = await withinMs(asked, proofMs);
+  if (found !== undefined && found !== options.port) return connectAt(found);
+  const asksForPassword = first.problem.kind === 'monitor-authentication';
+  if (asksForPassword && password !== undefined) return first;
+
+  // What pgaf can find is the password of pg_autoctl's own role.
+  if (asksForPassword && plain.user !== defaultUser) return first;
+  const ofHost = asksForPassword ? await passwordOnHost(host, container) : undefined;
+  const withIt = ofHost === undefined ? first : await tryPlainly({password: ofHost});
+  if (withIt.ok) return good(withProof(withIt.value, options.port, asked, memory));
+  const kept = asksForPassword ? await passwordInContainer(host, docker, container) : undefined;
+  const again = kept === undefined ? first : await tryPlainly({password: kept});
+  if (again.ok) return again;
+  const credentials = await credentialsOfContainer(host, docker, container, pgdata);
+  if (!credentials.ok) {
+    const {kind, message, remedy = ''} = credentials.problem;
+    // Behind a forbidden tunnel, only Docker tells that nothing runs there.
+    if (kind.startsWith('container-'))
+      return first.problem.kind === 'unreachable' ? bad('monitor-refused', message, {remedy}) : first;
+    return kind.startsWith('docker-')
+      ? first
+      : better(first, await tryInside(first.problem, {...plain, route: inside}, tryAll));
+  }
+  const secret = password ?? credentials.value.password ?? kept ?? (await passwordInContainer(host, docker, container));
+  // Its own port is the one inside the container. On the host, the monitor of another cluster may have that number.
+  const isKnown = (hostPort ?? found) !== undefined;
+  const target = {...credentials.value, password: secret, ...(isKnown ? {port: options.port} : {})};
+  const second = better(again, await tryAll(waysOf(target, options, port)));
+  if (second.ok) return second;
+  return better(second, await tryInside(second.problem, wayOf(target, options, inside), tryAll));
+}
+
+/** Where no port of the host leads to the monitor. */
+async function connectInside(
+  options: MonitorOptions,
+  password: string | undefined,
+  inside: Route,
+  tryAll: (ways: readonly Way[]) => Promise<Outcome<MonitorConnection>>,
+): Promise<Outcome<MonitorConnection>> {
+  const {host, docker, container, pgdata} = options;
+  const first = await tryAll([{...plainWay(options, password), route: inside}]);
+  if (first.ok || first.problem.kind !== 'monitor-authentication') return first;
+  const credentials = await credentialsOfContainer(host, docker, container, pgdata);
+  if (!credentials.ok) return first;
+  const secret = password ?? credentials.value.password ?? (await passwordInContainer(host, docker, container));
+  return better(first, await tryAll([wayOf({...credentials.value, password: secret}, options, inside)]));
+}
+
+/** From inside the container there is no published port, no sshd that forbids tunnels, and another line of pg_hba.conf. */
+async function tryInside(
+  problem: Problem,
+  way: Way,
+  tryAll: (ways: readonly Way[]) => Promise<Outcome<MonitorConnection>>,
+): Promise<Outcome<MonitorConnection>> {
+  const mayHelp = ['refused', 'unreachable'].includes(problem.kind) || problem.kind.startsWith('monitor-');
+  return mayHelp ? tryAll([way]) : {ok: false, problem};
+}
+
+type Failure = Extract<Outcome<MonitorConnection>, {ok: false}>;
+
+function better(first: Failure, second: Outcome<MonitorConnection>): Outcome<MonitorConnection> {
+  return second.ok || moreTelling(second.problem, first.problem) ? second : first;
+}
+
+export function plainWay(options: MonitorOptions, password: string | undefined): Omit<Way, 'route'> {
+  return {
+    address: '127.0.0.1',
+    port: options.port,
+    user: options.user ?? defaultUser,
+    database: options.database ?? defaultDatabase,
+    password,
+    tls: {
+      mode: options.sslMode ?? 'prefer',
+      rootCertificatePath: undefined,
+      isUsual: options.sslMode === undefined,
+    },
+  };
+}
+
+/** What the container's own connection string says, as far as the configuration says nothing else. */
+function wayOf(target: ConnectionTarget, options: MonitorOptions, route: Route): Way {
+  return {
+    route,
+    address: '127.0.0.1',
+    port: options.port,
+    user: options.user ?? target.user ?? defaultUser,
+    database: options.database ?? target.database ?? defaultDatabase,
+    password: target.password,
+    tls: {
+      mode: options.sslMode ?? target.sslMode ?? 'prefer',
+      rootCertificatePath: target.sslRootCert,
+      name: target.host,
+    },
+  };
+}
+
+function waysOf(target: ConnectionTarget, options: MonitorOptions, route: Route): Way[] {
+  const way = wayOf(target, options, route);
+  const places = [
+    {address: target.host ?? options.address, port: target.port ?? options.port},
+    {address: options.address, port: options.port},
+    {address: '127.0.0.1', port: options.port},
+  ];
+  const distinct = new Map(places.map(place => [`${place.address} ${place.port}`, place]));
+  return [...distinct.values()].map(place => ({...way, ...place}));
+}
+
+async function tryWays(
+  options: MonitorOptions,
+  purpose: Purpose,
+  ways: readonly Way[],
+  memory: WayMemory,
+): Promise<Outcome<MonitorConnection>> {
+  let worst: Outcome<MonitorConnection> = bad('internal', 'pgaf has no address for the monitor');
+  for (const way of ways) {
+    const outcome = await tryWay(options, purpose, way);
+    if (outcome.ok) {
+      memory.way = way;
+      return outcome;
+    }
+    if (worst.ok || worst.problem.kind === 'internal' || moreTelling(outcome.problem, worst.problem)) worst = outcome;
+    if (!mayDifferElsewhere(outcome, options.host)) return outcome;
+  }
+  return worst;
+}
+
+/** Whether another address or other credentials may fare better; a host that cannot be reached stays so. */
+function mayDifferElsewhere(outcome: Outcome<unknown>, host: HostConnection): boolean {
+  if (outcome.ok || current(host.link()) === undefined) return false;
+  const {kind} = outcome.problem;
+  return kind.startsWith('monitor-') || ['refused', 'unreachable', 'timeout'].includes(kind);
+}
+
+const telling: readonly Problem['kind'][] = [
+  'monitor-schema',
+  'monitor-authentication',
+  'monitor-tls',
+  'query',
+  'timeout',
+  'monitor-refused',
+];
+
+function moreTelling(problem: Problem, than: Problem): boolean {
+  const rank = (kind: Problem['kind']) => (telling.includes(kind) ? telling.indexOf(kind) : telling.length);
+  return rank(problem.kind) < rank(than.kind);
+}

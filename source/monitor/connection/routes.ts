@@ -1,0 +1,38 @@
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import type {Route} from './attempt.ts';
+import {type ServerContainer, streamIntoContainer} from './container-stream.ts';
+
+const tunnelMs = 3500;
+/** On a busy host, Docker takes seconds to start a program. */
+const containerMs = 8000;
+
+/** The monitor's port, through its own host. Loopback means nothing to a reader: there the host's name stands for it. */
+export function portRoute(host: HostConnection, ownAddress: string): Route {
+  return {
+    kind: 'port',
+    through: host,
+    open: (address, port) => host.forward(address, port, tunnelMs),
+    shown: (address, port) => `${['127.0.0.1', ownAddress].includes(address) ? host.name : address}:${port}`,
+  };
+}
+
+/** `docker exec` in the monitor's container, on any port there. Reads the container's name for each connection, because the name may change. */
+export function routeIntoContainer(server: ServerContainer): Route {
+  const {host} = server;
+  return {
+    kind: 'container',
+    through: host,
+    open: () => streamIntoContainer(server, containerMs),
+    shown: () => `${server.container} on ${host.name}, through docker exec`,
+  };
+}
+
+/** The monitor's port, through another host. */
+export function otherRoute(host: HostConnection, deadlineMs: number): Route {
+  return {
+    kind: 'other-host',
+    through: host,
+    open: (address, port) => host.forward(address, port, deadlineMs),
+    shown: (address, port) => `${address}:${port}, through ${host.name}`,
+  };
+}

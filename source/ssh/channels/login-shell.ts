@@ -1,0 +1,78 @@
+import type {Writable} from 'node:stream';
+import {good, type Outcome} from '../../cluster/problem.ts';
+import {quoteArgv} from '../quote.ts';
+
+/** Printed on the host right before a command starts, on each of its outputs. Whatever came before it is the login shell's greeting. */
+export const outputMark: string = 'pgaf:begins:';
+
+/** Prints the mark. It never stands in the command line as a whole, so a login shell that prints what it runs does not print the mark. */
+const printMark = 'printf %s pgaf: begins:';
+
+/** Messages in English: pgaf recognises what sudo and others complain about. The character set stays as it is. */
+const speakEnglish = 'test -z "$LC_ALL" || LANG=$LC_ALL; export LANG LC_ALL= LC_MESSAGES=C';
+
+/** Restores the script and runs it in the same shell. */
+const runScript = 'eval "$(printf %b "$@")"';
+
+/** Old C shells accept no longer words than 1024 characters. An escape has five. */
+const longestPart = 200;
+
+/**
+ * What /bin/sh runs for an argv. `sh -c SCRIPT sh WORDS`, which nearly every command is, needs no second shell for its script, as long as
+ * that is one line.
+ */
+export function scriptOf(argv: readonly string[]): Outcome<string> {
+  const [program, option, script, name, ...words] = argv;
+  if (program !== 'sh' || option !== '-c' || script === undefined || name !== 'sh' || script.includes('\n')) {
+    return quoteArgv(argv);
+  }
+  const set = quoteArgv(['set', '--', ...words]);
+  return set.ok ? good(`${set.value}\n${script}`) : set;
+}
+
+/**
+ * The line that makes any login shell hand a script to /bin/sh: sh, csh, tcsh, fish and zsh read words in single quotes alike as long as
+ * they contain no quote, backslash, exclamation mark or line break. Those are sent as octal escapes.
+ */
+export function lineForLoginShell(script: string, terminal: boolean): string {
+  const parts = escaped(script).match(partPattern) ?? [];
+  return `${opening(terminal)}'${parts.join("' '")}'`;
+}
+
+/** What the line does, for a server that only plays a host: prints the mark and gives the command line. Other lines stay as they are. */
+export function playLoginShell(line: string, outputs: {stdout: Writable; stderr: Writable}): string {
+  const terminal = [true, false].find(each => line.startsWith(opening(each)));
+  if (terminal === undefined) return line;
+  outputs.stdout.write(outputMark);
+  if (!terminal) outputs.stderr.write(outputMark);
+  const script = unescaped(line.slice(opening(terminal).length + 1, -1).replaceAll("' '", ''));
+  const end = script.lastIndexOf('\n');
+  if (!script.startsWith('set -- ') || end < 0) return script;
+  return `sh -c '${script.slice(end + 1).replaceAll("'", "'\\''")}' sh ${script.slice('set -- '.length, end)}`;
+}
+
+/** A terminal has one output. */
+function opening(terminal: boolean): string {
+  return `/bin/sh -c '${terminal ? '' : `${printMark} >&2; `}${printMark}; ${speakEnglish}; ${runScript}' sh `;
+}
+
+const partPattern = new RegExp(`(?:\\\\0[0-7]{3}|[^\\\\]){1,${longestPart}}`, 'g');
+
+/** A script has hundreds of the four ASCII characters, and seldom any other. */
+function escaped(text: string): string {
+  return text
+    .replaceAll('\\', '\\0134')
+    .replaceAll("'", '\\0047')
+    .replaceAll('!', '\\0041')
+    .replaceAll('\n', '\\0012')
+    .replaceAll(/[^ -~]+/g, characters =>
+      [...Buffer.from(characters)].map(byte => `\\0${byte.toString(8).padStart(3, '0')}`).join(''),
+    );
+}
+
+function unescaped(text: string): string {
+  const latin = text.replaceAll(/\\0([0-7]{3})/g, (_escape, octal: string) =>
+    String.fromCharCode(Number.parseInt(octal, 8)),
+  );
+  return Buffer.from(latin, 'latin1').toString('utf8');
+}

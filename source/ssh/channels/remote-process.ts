@@ -1,0 +1,125 @@
+import {type Readable, Writable} from 'node:stream';
+import type {Problem} from '../../cluster/problem.ts';
+import type {ProcessEnd, RemoteProcess, Session} from '../host-connection.ts';
+import type {SshConnection} from '../transport/connect.ts';
+import {whenClosed} from '../transport/when-closed.ts';
+import type {ProgramChannel} from './channels.ts';
+import {OwnOutput} from './own-output.ts';
+
+/** A process that was started in a channel, until its end, the connection's, or close(). A terminal has one output. */
+export function remoteProcess(
+  channel: ProgramChannel,
+  connection: SshConnection,
+  terminal: boolean,
+): RemoteProcess & Session {
+  const stdout = new OwnOutput(channel);
+  const stderr = terminal ? channel.stderr : new OwnOutput(channel.stderr);
+  const ended = Promise.withResolvers<ProcessEnd>();
+  let exitCode: number | null = null;
+  let signal: string | null = null;
+  let exited = false;
+  let over = false;
+
+  const drain = () => {
+    // In ssh2 a channel ends only when both outputs have been read.
+    stdout.resume();
+    stderr.resume();
+  };
+  const finish = (problem?: Problem) => {
+    over = true;
+    forget();
+    ended.resolve(problem === undefined ? {exitCode, signal} : {exitCode, signal, problem});
+  };
+  channel.on('exit', (code: number | null, name?: string) => {
+    exited = true;
+    exitCode = code;
+    signal = name ?? null;
+    // Not at once: start, output and end may come in one packet, before anyone could begin to read.
+    setImmediate(() => {
+      if (stderr.readableFlowing === null) stderr.resume();
+    });
+  });
+  channel.on('error', ignoreChannelError);
+  channel.stderr.on('error', ignoreChannelError);
+  channel.on('close', () => {
+    if (exited || over) return void Promise.all([wholeRead(stdout), wholeRead(stderr)]).then(() => finish());
+    // The connection's own reason, where it is the cause, is known a moment later.
+    setImmediate(() => finish(connection.lost() ?? unexplainedEnd(connection)));
+  });
+  const forget = whenClosed(connection, problem => {
+    if (!exited) finish(problem);
+  });
+
+  return {
+    stdin: new ChannelInput(channel),
+    stdout,
+    stderr,
+    resize({columns, rows}) {
+      if (!over) channel.setWindow(rows, columns, 0, 0);
+    },
+    ended: ended.promise,
+    write(text) {
+      if (!over && channel.writable) channel.write(text);
+    },
+    close() {
+      if (over) return;
+      finish();
+      channel.close();
+      drain();
+    },
+  };
+}
+
+/** The input of a channel. A bare channel never calls back for what is written after its end; here that is taken and forgotten. */
+class ChannelInput extends Writable {
+  readonly #channel: ProgramChannel;
+  #pending: (() => void) | undefined;
+  #closed: boolean = false;
+
+  constructor(channel: ProgramChannel) {
+    super();
+    this.#channel = channel;
+    channel.on('close', () => {
+      this.#closed = true;
+      this.#settle();
+    });
+  }
+
+  override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
+    if (this.#closed || !this.#channel.writable) {
+      done();
+      return;
+    }
+    this.#pending = done;
+    this.#channel.write(chunk, () => this.#settle());
+  }
+
+  override _final(done: () => void): void {
+    if (!this.#closed) this.#channel.end();
+    done();
+  }
+
+  #settle(): void {
+    const done = this.#pending;
+    this.#pending = undefined;
+    done?.();
+  }
+}
+
+function unexplainedEnd({settings}: SshConnection): Problem {
+  return {
+    kind: 'closed',
+    message: `the command on ${settings.name} ended without an exit status: the session was closed there`,
+  };
+}
+
+/** Resolves when a stream that has come to its end was read to it. */
+function wholeRead(stream: Readable): Promise<void> {
+  return new Promise(resolve => {
+    if (stream.readableEnded || stream.destroyed) resolve();
+    else stream.once('end', resolve).once('close', resolve);
+  });
+}
+
+/** An error of a channel is always followed by its close, where it is reported. */
+function ignoreChannelError() {}

@@ -1,0 +1,188 @@
+import type {PseudoTtyOptions} from 'ssh2';
+import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import type {RemoteProcess, Session} from '../host-connection.ts';
+import type {SshConnection} from '../transport/connect.ts';
+import {execute, sessionLimit} from './open-channel.ts';
+
+/** sshd allows ten sessions a connection (MaxSessions); two are left to the person's own use of the same limit and to races. */
+const usualLimit = 8;
+/** Sessions that last, such as a followed log, leave this number free for short commands. */
+const keptForShort = 3;
+/** A second connection that is not used any more is closed after this time. */
+const idleMs = 30_000;
+
+/** After this time the server may allow more again: a session that was left behind counts there until its process has ended. */
+const recoveryMs = 30_000;
+
+/** `lasting`: how many of the used places are not free soon. `served`: it has allowed a session before. */
+type Slots = {connection: SshConnection; used: number; lasting: number; limit: number; served: boolean};
+
+type StartOptions = {
+  /** Runs until somebody ends it. */
+  isLasting?: boolean;
+  /** On a terminal of its own. */
+  pty?: PseudoTtyOptions | undefined;
+};
+
+/**
+ * The sessions of one host, over its first connection and, when that is full, a second one. What finds no place waits for one.
+ */
+export class SessionPool {
+  readonly #connectSecond: () => Promise<Outcome<SshConnection>>;
+  readonly #waiting = new Set<() => void>();
+  readonly #first: Slots;
+  #second: Promise<Outcome<Slots>> | undefined;
+  readonly #recoveryMs: number;
+  readonly #recoveries = new Set<NodeJS.Timeout>();
+  #idleTimer: NodeJS.Timeout | undefined;
+
+  constructor(first: SshConnection, connectSecond: () => Promise<Outcome<SshConnection>>, recovery = recoveryMs) {
+    this.#first = {connection: first, used: 0, lasting: 0, limit: usualLimit, served: false};
+    this.#connectSecond = connectSecond;
+    this.#recoveryMs = recovery;
+  }
+
+  /** Starts a script of /bin/sh; waits for a free session until the signal is aborted, then says why there was none. */
+  async start(
+    script: string,
+    signal: AbortSignal,
+    options: StartOptions = {},
+  ): Promise<Outcome<RemoteProcess & Session>> {
+    let refusal: Problem | undefined;
+    while (!signal.aborted) {
+      const slots = await this.#takePlace(signal, options.isLasting === true);
+      if (!slots.ok) return slots;
+      if (slots.value === undefined) break;
+      const started = await this.#startIn(slots.value, script, signal, options);
+      if (started.ok) return good(started.process);
+      if (!started.refusal.limit) return {ok: false, problem: started.refusal.problem};
+      refusal = started.refusal.problem;
+      if (slots.value.limit === 0) return {ok: false, problem: refusal};
+    }
+    return {ok: false, problem: refusal ?? sessionLimit(this.#first.connection)};
+  }
+
+  /** Closes the second connection; the first is its owner's. */
+  async close(): Promise<void> {
+    clearTimeout(this.#idleTimer);
+    for (const timer of this.#recoveries) clearTimeout(timer);
+    const second = await this.#second;
+    if (second?.ok === true) await second.value.connection.close();
+  }
+
+  /** Starts it in a place that was taken for it, which becomes free again at its end. */
+  async #startIn(slots: Slots, script: string, signal: AbortSignal, {isLasting = false, pty}: StartOptions) {
+    if (isLasting) slots.lasting++;
+    const started = await execute(slots.connection, script, signal, pty);
+    if (started.ok) {
+      slots.served = true;
+      void started.closed.then(() => this.#release(slots, isLasting));
+      return started;
+    }
+    // The connection has room for this many sessions, or for none if this was the first. One that has just ended may count there for a moment yet.
+    if (started.refusal.limit) this.#narrow(slots, Math.max(slots.used - 1, slots.served ? 1 : 0));
+    this.#release(slots, isLasting);
+    return started;
+  }
+
+  #narrow(slots: Slots, limit: number): void {
+    slots.limit = limit;
+    const timer = setTimeout(() => {
+      this.#recoveries.delete(timer);
+      slots.limit = usualLimit;
+      this.#wakeAll();
+    }, this.#recoveryMs);
+    this.#recoveries.add(timer);
+  }
+
+  #release(slots: Slots, wasLasting: boolean): void {
+    slots.used--;
+    if (wasLasting) slots.lasting--;
+    this.#wakeAll();
+    if (slots !== this.#first && slots.used === 0) this.#closeWhenIdle(slots);
+  }
+
+  /**
+   * Takes a place in one of the connections; undefined when the signal came before there was one. It is taken in the same moment in which it is
+   * found free: several may wait for it.
+   */
+  async #takePlace(signal: AbortSignal, isLasting: boolean): Promise<Outcome<Slots | undefined>> {
+    while (!signal.aborted) {
+      if (suits(this.#first, isLasting) || this.#first.limit === 0) return good(taken(this.#first));
+      this.#second ??= this.#openSecond();
+      const second = await untilAborted(this.#second, signal);
+      if (second === undefined) break;
+      if (second.ok && suits(second.value, isLasting)) return good(taken(second.value));
+      const all = [this.#first, ...(second.ok ? [second.value] : [])];
+      const free = all.find(({used, limit}) => used < limit);
+      if (free !== undefined) return good(taken(free));
+      await this.#placeFreed(signal);
+    }
+    return good(undefined);
+  }
+
+  async #openSecond(): Promise<Outcome<Slots>> {
+    const connected = await this.#connectSecond();
+    if (!connected.ok) {
+      // Tried again with the next command that finds the first one full.
+      this.#second = undefined;
+      return connected;
+    }
+    void connected.value.closed.then(() => {
+      this.#second = undefined;
+      this.#wakeAll();
+    });
+    return good({
+      connection: connected.value,
+      used: 0,
+      lasting: 0,
+      limit: Math.min(usualLimit, this.#first.limit),
+      served: false,
+    });
+  }
+
+  #wakeAll(): void {
+    for (const wake of [...this.#waiting]) wake();
+  }
+
+  #placeFreed(signal: AbortSignal): Promise<void> {
+    return new Promise(resolve => {
+      const wake = () => {
+        this.#waiting.delete(wake);
+        signal.removeEventListener('abort', wake);
+        resolve();
+      };
+      this.#waiting.add(wake);
+      signal.addEventListener('abort', wake);
+      if (signal.aborted) wake();
+    });
+  }
+
+  #closeWhenIdle(slots: Slots): void {
+    clearTimeout(this.#idleTimer);
+    this.#idleTimer = setTimeout(() => {
+      if (slots.used === 0) void slots.connection.close();
+    }, idleMs);
+  }
+}
+
+function suits({used, lasting, limit}: Slots, isLasting: boolean): boolean {
+  return used < limit && (!isLasting || lasting < limit - keptForShort);
+}
+
+function taken(slots: Slots): Slots {
+  slots.used++;
+  return slots;
+}
+
+/** The result, or undefined when the signal comes first. */
+function untilAborted<T>(result: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
+  return new Promise(resolve => {
+    const giveUp = () => resolve(undefined);
+    signal.addEventListener('abort', giveUp);
+    void result.then(value => {
+      signal.removeEventListener('abort', giveUp);
+      resolve(value);
+    });
+  });
+}

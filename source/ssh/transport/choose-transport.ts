@@ -1,0 +1,84 @@
+import type {Duplex} from 'node:stream';
+import type {Outcome, Problem} from '../../cluster/problem.ts';
+import {commandOf} from '../command-of.ts';
+import type {HostSettings} from '../host-settings.ts';
+import {passedOverKeys} from '../login/unsupported-keys.ts';
+import type {SshConnection} from './connect.ts';
+import {connectBySystem, type OpenWay} from './system-ssh.ts';
+
+/** One host of the way to another. */
+type Hop = {
+  settings: HostSettings;
+  /** Opens a stream to its sshd. */
+  open: OpenWay;
+  /** It is a plain TCP connection, which ssh makes as well. */
+  isPlain: boolean;
+  /** Speaks SSH over that stream by the library. `keysOnly`: nobody is asked for a password. */
+  start(socket: Duplex, keysOnly: boolean): Promise<Outcome<SshConnection>>;
+};
+
+/** Accounts that only the ssh program could log in to, and why. The next connection begins with it. */
+const bySystem = new Map<string, string>();
+/** Accounts that a password has let in after the ssh program had failed. It is not tried there again. */
+const byPassword = new Set<string>();
+
+/** Connects by the SSH library, and by the ssh program of this machine where the library lacks what the host wants. */
+export async function connectEitherWay(hop: Hop, signal: AbortSignal): Promise<Outcome<SshConnection>> {
+  const {settings, open} = hop;
+  const account = `${settings.user}@${settings.address}:${settings.port}`;
+  const way = hop.isPlain ? undefined : open;
+  // Node cannot receive a socket from another program.
+  if (settings.proxyUseFdpass === true) return connectBySystem(settings, undefined, 'ProxyUseFdpass', signal);
+  const before = bySystem.get(account);
+  if (before !== undefined) {
+    const again = await connectBySystem(settings, way, before, signal);
+    if (again.ok || signal.aborted) return again;
+    bySystem.delete(account);
+  }
+  const keys = byPassword.has(account) ? [] : await passedOverKeys(settings);
+  const own = await connectByLibrary(hop, keys.length > 0);
+  if (own.ok || signal.aborted) return own;
+  const lacks = lackOf(own.problem, keys);
+  if (lacks === undefined) return own;
+  const other = await connectBySystem(settings, way, lacks, signal);
+  if (other.ok) {
+    bySystem.set(account, lacks);
+    return other;
+  }
+  if (signal.aborted) return other;
+  // Now a person may be asked for a password.
+  const last = keys.length > 0 ? await connectByLibrary(hop, false) : own;
+  if (last.ok) byPassword.add(account);
+  return last.ok ? last : {ok: false, problem: withBoth(last.problem, lacks, other.problem, settings)};
+}
+
+async function connectByLibrary({open, start}: Hop, keysOnly: boolean): Promise<Outcome<SshConnection>> {
+  const socket = await open();
+  return socket.ok ? start(socket.value, keysOnly) : socket;
+}
+
+/** What ssh can do and the library cannot, where that may be why it failed. */
+function lackOf({kind, message}: Problem, keys: readonly string[]): string | undefined {
+  switch (kind) {
+    case 'host-certificate':
+      return 'host certificates';
+    case 'algorithms':
+      return 'the algorithms of this server';
+    case 'authentication':
+    case 'key-file':
+      if (keys.length > 0) return keys.join(', ');
+      // The message lists what the server accepts.
+      if (message.includes('gssapi-with-mic')) return 'Kerberos';
+      return message.includes('hostbased') ? 'host-based logins' : undefined;
+    default:
+      return undefined;
+  }
+}
+
+function withBoth(own: Problem, lacks: string, other: Problem, settings: HostSettings): Problem {
+  return {
+    ...own,
+    remedy: `pgaf has no support for ${lacks}, and ${other.message}; when \`${commandOf(settings)}\` works, pgaf connects too`,
+    detail: [own.detail, other.detail].filter(text => text !== undefined && text !== '').join('\n'),
+  };
+}

@@ -1,0 +1,160 @@
+import {bad, errorText, type Problem} from '../../cluster/problem.ts';
+import {exactDuration} from '../../text/duration.ts';
+import {safeMessage} from '../../text/safe-line.ts';
+import {commandOf} from '../command-of.ts';
+import {hostLabel} from '../host-label.ts';
+import type {HostSettings} from '../host-settings.ts';
+
+/** The step of a connection that was under way when it failed. */
+export type ConnectStep = 'connect' | 'handshake' | 'authenticate' | 'session';
+
+/** An error of the socket, of name resolution or of the SSH protocol, in the words of the person who has to act. */
+export function connectProblem(error: unknown, settings: HostSettings, step: ConnectStep): Problem {
+  const host = hostLabel(settings);
+  const text = safeMessage(innermostText(error));
+  const name = settings.address === settings.name ? settings.name : `${settings.address} of ${settings.name}`;
+  const detail = {detail: text};
+  switch (codeOf(error)) {
+    case 'ENOTFOUND':
+      return bad('name-unknown', `the name ${name} does not resolve`, {
+        remedy: 'check HostName in ssh_config or `address` in the configuration, or the DNS',
+        ...detail,
+      }).problem;
+    case 'EAI_AGAIN':
+      return bad('name-unknown', `the name ${name} cannot be resolved: no name server answers`, {
+        remedy: 'check the network and the DNS of this machine, or configure an IP address',
+        ...detail,
+      }).problem;
+    case 'ECONNREFUSED':
+      return bad('refused', `${host} refused the connection: nothing listens on port ${settings.port}`, {
+        remedy: 'start sshd on that machine, or check the port; a firewall can also refuse it',
+        ...detail,
+      }).problem;
+    case 'ETIMEDOUT':
+      return bad('timeout', `no answer from ${host}: packets are dropped or the host is down`, detail).problem;
+    case 'EHOSTUNREACH':
+    case 'EHOSTDOWN':
+    case 'ENETUNREACH':
+    case 'EADDRNOTAVAIL':
+      return bad('unreachable', `${host} cannot be reached from this machine: ${text}`, {
+        remedy: 'check the network or VPN of this machine, and that the host is up',
+        ...detail,
+      }).problem;
+    case 'EACCES':
+    case 'EPERM':
+      return bad('unreachable', `this machine forbids the connection to ${host}: ${text}`, detail).problem;
+    default:
+      return protocolProblem(text, settings, step);
+  }
+}
+
+/** The line with which OpenSSH refuses a connection instead of greeting; undefined: what came first was no such line. */
+export function refusalProblem(firstWords: string, settings: HostSettings): Problem | undefined {
+  const host = hostLabel(settings);
+  if (firstWords.startsWith('Not allowed at this time')) {
+    return bad('closed', `sshd on ${host} refuses this address for now: too many logins from here failed`, {
+      remedy: 'correct the key or the password, and wait: it takes 15 seconds to 10 minutes (PerSourcePenalties)',
+      detail: safeMessage(firstWords.trim()),
+    }).problem;
+  }
+  if (firstWords.startsWith('Exceeded MaxStartups')) {
+    return bad('closed', `sshd on ${host} refuses more connections: too many have not logged in yet`, {
+      remedy: 'try again in a minute; if that happens often, raise MaxStartups in its sshd_config',
+      detail: safeMessage(firstWords.trim()),
+    }).problem;
+  }
+  return undefined;
+}
+
+/** A step did not end within its time. */
+export function timeoutProblem(settings: HostSettings, step: ConnectStep, milliseconds: number): Problem {
+  const host = hostLabel(settings);
+  const within = `within ${exactDuration(milliseconds / 1000)}`;
+  switch (step) {
+    case 'connect':
+      return bad('timeout', `no answer from ${host} ${within}: packets are dropped or the host is down`, {
+        remedy: 'check that the host is up, and the firewalls and the VPN in between',
+      }).problem;
+    case 'handshake':
+      return bad(
+        'timeout',
+        `${host} accepts the connection, but its sshd does not answer ${within}: frozen, overloaded or no sshd`,
+        {
+          remedy: "check memory, disk and sshd on the machine's own console",
+        },
+      ).problem;
+    case 'authenticate':
+      return bad('timeout', `${host} does not answer the authentication ${within}`, {
+        remedy: 'check the machine: a directory service (LDAP, PAM) or a disk that hangs can block logins',
+      }).problem;
+    case 'session':
+      return lostProblem(settings, `it has sent nothing for ${exactDuration(milliseconds / 1000)}`, 'timeout');
+  }
+}
+
+/** The connection ended while it was in use. */
+export function lostProblem(settings: HostSettings, how: string, kind: 'closed' | 'timeout' = 'closed'): Problem {
+  return bad(kind, `the connection to ${hostLabel(settings)} is lost: ${how}`, {
+    remedy: 'pgaf reconnects automatically, and shows the reason if that fails',
+  }).problem;
+}
+
+/** A jump host could not open the way to the next host. `reason` is RFC 4254's code. */
+export function jumpProblem(jump: HostSettings, next: HostSettings, error: unknown): Problem {
+  const words = safeMessage(errorText(error).replace(/^\(SSH\) Channel open failure: /, ''));
+  const reason = typeof error === 'object' && error !== null && 'reason' in error ? error.reason : undefined;
+  const message = `the jump host ${jump.name} cannot reach ${hostLabel(next)}: ${words}`;
+  if (reason === 1) {
+    return bad('unreachable', message, {
+      remedy: `it refuses to forward: allow it in its sshd_config with AllowTcpForwarding or PermitOpen`,
+    }).problem;
+  }
+  return bad(/refused/i.test(words) ? 'refused' : 'unreachable', message, {
+    remedy: `try \`${commandOf(jump)}\` and from there the next host; the address is resolved on the jump host`,
+  }).problem;
+}
+
+function protocolProblem(text: string, settings: HostSettings, step: ConnectStep): Problem {
+  const host = hostLabel(settings);
+  const detail = {detail: text};
+  const unmatched = /no matching (.+)$/.exec(text)?.[1];
+  if (unmatched !== undefined) {
+    return bad('algorithms', `${host} and pgaf have no ${unmatched} in common`, {
+      remedy:
+        unmatched === 'host key format'
+          ? 'the server has only host keys that pgaf cannot verify (certificates, security keys), or HostKeyAlgorithms excludes its keys'
+          : 'allow one of the usual algorithms in the sshd_config of the server (curve25519-sha256, aes256-gcm, chacha20-poly1305)',
+      ...detail,
+    }).problem;
+  }
+  if (step === 'session') return lostProblem(settings, text === '' ? 'the other side closed it' : text);
+  if (/lost before handshake|ECONNRESET|EPIPE|socket hang up|closed/i.test(text) || text === '') {
+    return bad(
+      'closed',
+      `${host} closed the connection ${step === 'authenticate' ? 'during the authentication' : 'before the SSH handshake'}`,
+      {
+        remedy:
+          'check the log of its sshd: too many connections (MaxStartups), a ban (fail2ban, PerSourcePenalties), or a firewall',
+        ...detail,
+      },
+    ).problem;
+  }
+  return bad('closed', `${host} does not speak SSH as expected: ${text}`, {
+    remedy: `check that sshd listens on port ${settings.port}`,
+    ...detail,
+  }).problem;
+}
+
+/** With several addresses of one name, node reports an AggregateError; its first cause is the one to tell. */
+function innermost(error: unknown): unknown {
+  return error instanceof AggregateError && error.errors.length > 0 ? innermost(error.errors[0]) : error;
+}
+
+function innermostText(error: unknown): string {
+  return errorText(innermost(error));
+}
+
+function codeOf(error: unknown): unknown {
+  const inner = innermost(error);
+  return inner instanceof Error && 'code' in inner ? inner.code : undefined;
+}

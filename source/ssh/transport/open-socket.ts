@@ -1,0 +1,53 @@
+import {isIP, type Socket} from 'node:net';
+import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {exactDuration} from '../../text/duration.ts';
+import type {HostSettings} from '../host-settings.ts';
+import {connectAny, type Lookup, systemLookup} from './connect-any.ts';
+import {connectProblem, timeoutProblem} from './connect-problem.ts';
+
+/** A TCP connection to the host's address, within the deadline; aborting the signal gives it up. */
+export async function openSocket(
+  settings: HostSettings,
+  deadlineMs: number,
+  signal: AbortSignal,
+  lookup: Lookup = systemLookup,
+): Promise<Outcome<Socket>> {
+  const over = new AbortController();
+  const {promise, resolve} = Promise.withResolvers<Outcome<Socket>>();
+  const abort = () => resolve(bad('cancelled', `connecting to ${settings.name} was cancelled`));
+  let isResolved = isIP(settings.address) !== 0;
+  const timer = setTimeout(
+    () =>
+      resolve({
+        ok: false,
+        problem: isResolved ? timeoutProblem(settings, 'connect', deadlineMs) : noNameServer(settings, deadlineMs),
+      }),
+    deadlineMs,
+  );
+  const noticed: Lookup = async name => {
+    const addresses = await lookup(name);
+    isResolved = true;
+    return addresses;
+  };
+  signal.addEventListener('abort', abort);
+  if (signal.aborted) abort();
+  connectAny(settings.address, settings.port, over.signal, noticed).then(
+    socket => {
+      // Too late: nobody waits for it.
+      if (over.signal.aborted) socket.destroy();
+      else resolve(good(socket));
+    },
+    (error: unknown) => resolve({ok: false, problem: connectProblem(error, settings, 'connect')}),
+  );
+  const outcome = await promise;
+  clearTimeout(timer);
+  signal.removeEventListener('abort', abort);
+  if (!outcome.ok) over.abort();
+  return outcome;
+}
+
+/** The system itself says so only after a long time. */
+function noNameServer(settings: HostSettings, deadlineMs: number): Problem {
+  const error = new Error(`no answer within ${exactDuration(deadlineMs / 1000)}`);
+  return connectProblem(Object.assign(error, {code: 'EAI_AGAIN'}), settings, 'connect');
+}

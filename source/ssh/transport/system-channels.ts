@@ -1,0 +1,147 @@
+import {type ChildProcessWithoutNullStreams, spawn} from 'node:child_process';
+import {PassThrough} from 'node:stream';
+import type {PseudoTtyOptions} from 'ssh2';
+import type {Channels, ProgramChannel, TunnelChannel} from '../channels/channels.ts';
+import {ChildStream, errorWords} from './child-stream.ts';
+
+/** The master is asked by its socket; a client that does not find it ends instead of connecting by itself. */
+function clientArguments(socket: string): string[] {
+  const options = ['ControlMaster=no', 'ProxyCommand=false', 'BatchMode=yes'].flatMap(option => ['-o', option]);
+  return ['-F', 'none', '-S', socket, ...options, '-e', 'none'];
+}
+
+/**
+ * Channels of a connection that a master process of the system's ssh keeps: a small ssh client for each. `masterSays` gives the master's last
+ * line: why a channel was not opened stands only there.
+ */
+export function systemChannels(program: string, socket: string, masterSays: () => string): Channels {
+  const start = (argv: readonly string[], environment: NodeJS.ProcessEnv = process.env) =>
+    spawn(program, [...clientArguments(socket), ...argv], {env: environment, stdio: ['pipe', 'pipe', 'pipe']});
+  return {
+    exec(line, {pty}, opened) {
+      const child =
+        pty === undefined
+          ? start(['-T', '-o', 'LogLevel=ERROR', 'host', line])
+          : start(
+              ['-tt', '-o', 'LogLevel=QUIET', 'host', `${prepareTerminal(pty)}; ${line}`],
+              terminalEnvironment(pty),
+            );
+      const resize = (device: string, rows: number, columns: number) => {
+        start(['-T', 'host', `stty rows ${rows} cols ${columns} <${device}`]).on('error', ignoreFailure);
+      };
+      whenStarted(child, new SystemProgram(child, resize), opened);
+    },
+    forwardOut(_fromAddress, _fromPort, address, port, opened) {
+      const target = `${address.includes(':') ? `[${address}]` : address}:${port}`;
+      const child = start(['-o', 'LogLevel=DEBUG1', '-W', target, 'host']);
+      whenForwarded(child, new SystemTunnel(child), masterSays, opened);
+    },
+  };
+}
+
+class SystemTunnel extends ChildStream implements TunnelChannel {
+  constructor(child: ChildProcessWithoutNullStreams) {
+    super(child, () => child.kill());
+    child.on('close', () => this.over());
+  }
+
+  close(): void {
+    this.destroy();
+  }
+}
+
+class SystemProgram extends ChildStream implements ProgramChannel {
+  readonly stderr: PassThrough = new PassThrough();
+  readonly #resize: (device: string, rows: number, columns: number) => void;
+  /** The terminal's device on the host, once it is known. */
+  #device: string | undefined;
+
+  constructor(child: ChildProcessWithoutNullStreams, resize: (device: string, rows: number, columns: number) => void) {
+    super(child, () => child.kill());
+    this.#resize = resize;
+    child.stderr.pipe(this.stderr);
+    child.stdout.once('data', (first: Buffer) => {
+      this.#device = /\/dev\/[\w/]+/.exec(first.toString('latin1'))?.[0];
+    });
+    child.on('close', (status, signal) => {
+      this.emit('exit', status, signal ?? undefined);
+      this.over();
+    });
+  }
+
+  setWindow(rows: number, columns: number): void {
+    if (this.#device !== undefined) this.#resize(this.#device, rows, columns);
+  }
+
+  close(): void {
+    this.destroy();
+  }
+}
+
+/** A started command prints its mark at once. A client that ends without it may have been refused. */
+function whenStarted(
+  child: ChildProcessWithoutNullStreams,
+  channel: ProgramChannel,
+  opened: Parameters<Channels['exec']>[2],
+): void {
+  let isOpen = false;
+  let words = '';
+  const open = (error?: Error) => {
+    if (isOpen) return;
+    isOpen = true;
+    opened(error, channel);
+  };
+  child.stdout.once('data', () => open());
+  child.stderr.on('data', (chunk: Buffer) => {
+    if (!isOpen) words += chunk.toString();
+  });
+  child.on('error', error => open(error));
+  child.prependListener('close', () => {
+    const refusal = /session request failed: (.*)/.exec(words)?.[1];
+    open(refusal === undefined ? undefined : refused(refusal));
+  });
+}
+
+/** Only its messages for debugging tell when the other end has answered. */
+function whenForwarded(
+  child: ChildProcessWithoutNullStreams,
+  channel: TunnelChannel,
+  masterSays: () => string,
+  opened: Parameters<Channels['forwardOut']>[4],
+): void {
+  let isOpen = false;
+  const words = errorWords(child);
+  const open = (error?: Error) => {
+    if (isOpen) return;
+    isOpen = true;
+    opened(error, channel);
+  };
+  child.stderr.on('data', () => {
+    if (words.all().includes('master session id')) open();
+  });
+  child.on('error', error => open(error));
+  child.prependListener('close', () => {
+    open(refused(/open failed: (.*)/.exec(masterSays())?.[1] ?? words.lastLine()));
+  });
+}
+
+/** As the SSH library reports what the server did not open. */
+function refused(words: string): Error {
+  const reason = /prohibited/.test(words) ? 1 : 2;
+  return Object.assign(new Error(`(SSH) Channel open failure: ${words}`), {reason});
+}
+
+/**
+ * Without a terminal of its own ssh asks for one without a size and with all modes off. The host sets them, before the mark, and says which
+ * device it is.
+ */
+function prepareTerminal({rows = 24, cols = 80}: PseudoTtyOptions): string {
+  return `tty; stty sane -echo -icanon -icrnl -ixon -ixoff -iexten min 1 time 0 rows ${rows} cols ${cols}`;
+}
+
+function terminalEnvironment({term}: PseudoTtyOptions): NodeJS.ProcessEnv {
+  return {...process.env, TERM: term ?? 'xterm'};
+}
+
+/** A window that keeps its old size is no reason to end the session. */
+function ignoreFailure() {}

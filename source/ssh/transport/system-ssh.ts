@@ -1,0 +1,249 @@
+import {type ChildProcessWithoutNullStreams, spawn} from 'node:child_process';
+import {mkdtemp, rm} from 'node:fs/promises';
+import {createServer, type Server} from 'node:net';
+import {tmpdir} from 'node:os';
+import path from 'node:path';
+import type {Duplex} from 'node:stream';
+import {bad, errorText, good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {exactDuration} from '../../text/duration.ts';
+import {safeMessage, safeMessageLines} from '../../text/safe-line.ts';
+import {lineForLoginShell, outputMark} from '../channels/login-shell.ts';
+import {commandOf} from '../command-of.ts';
+import {type ConnectionTiming, defaultTiming, type HostSettings} from '../host-settings.ts';
+import {pastedCommand} from '../quote.ts';
+import {errorWords} from './child-stream.ts';
+import type {SshConnection} from './connect.ts';
+import {lostProblem} from './connect-problem.ts';
+import {proxyDeadlineMs} from './proxy-command.ts';
+import {systemChannels} from './system-channels.ts';
+
+/** Opens the way to the server's port: through a jump host, or a ProxyCommand. */
+export type OpenWay = () => Promise<Outcome<Duplex>>;
+
+/** Passes bytes between ssh and pgaf, which holds the way. */
+const bridge = 'const s=require("node:net").connect(process.argv[1]);process.stdin.pipe(s).pipe(process.stdout)';
+
+/** Runs ssh and removes its folder, also when pgaf was killed meanwhile. */
+const removeAfter = 'folder=$1; shift; "$@"; status=$?; rm -rf "$folder"; exit $status';
+
+/**
+ * The same connection as `connect` makes, by the ssh program of this machine: it knows certificates, security keys and algorithms that the
+ * SSH library does not. One process keeps the connection, and small ones use it through a socket in a private folder. `way` is given where
+ * ssh is not to connect by itself; `lacks` says what the library cannot use.
+ */
+export async function connectBySystem(
+  settings: HostSettings,
+  way: OpenWay | undefined,
+  lacks: string,
+  signal: AbortSignal,
+  program = 'ssh',
+): Promise<Outcome<SshConnection>> {
+  const timing = {...defaultTiming, ...settings.timing};
+  const sockets = await makeSockets(way);
+  if (!sockets.ok) return sockets;
+  const {folder, server} = sockets.value;
+  const socket = path.join(folder, 'm');
+  const argv = [
+    ...['-M', '-S', socket, '-T', '-a', '-x', '-e', 'none'],
+    ...options(settings, timing, way === undefined ? undefined : path.join(folder, 'w')).flatMap(each => ['-o', each]),
+    ...settings.identityFiles.flatMap(file => ['-i', file]),
+    ...['-l', settings.user, '-p', String(settings.port), '--', settings.name],
+    // It answers every line, and ends with pgaf: then its input ends.
+    lineForLoginShell('exec cat', false),
+  ];
+  const master = spawn('/bin/sh', ['-c', removeAfter, 'sh', folder, program, ...argv], {
+    stdio: ['pipe', 'pipe', 'pipe'],
+    detached: true,
+  });
+  const closed = Promise.withResolvers<Problem>();
+  const outcome = await untilUp(master, settings, signal);
+  let lost: Problem | undefined;
+  const end = (problem: Problem) => {
+    if (lost !== undefined) return;
+    lost = problem;
+    endGroup(master);
+    server?.close();
+    void removeFolder(folder).then(() => closed.resolve(problem));
+  };
+  if (!outcome.ok) {
+    end(outcome.problem);
+    return outcome;
+  }
+  const words = errorWords(master);
+  master.on('close', () => end(lostProblem(settings, safeMessage(words.lastLine()) || 'ssh has ended')));
+  const pulse = startPulse(master, timing);
+  void closed.promise.then(pulse.stop);
+  return good({
+    client: systemChannels(program, socket, words.lastLine),
+    settings,
+    remarks: [`connected by the ssh program of this machine, because pgaf has no support for ${lacks}`],
+    closed: closed.promise,
+    lost: () => lost,
+    roundTripMs: pulse.roundTripMs,
+    onRoundTrip: pulse.onRoundTrip,
+    probe: pulse.probe,
+    async close() {
+      end(bad('cancelled', `pgaf closed the connection to ${settings.name}`).problem);
+      await closed.promise;
+    },
+  });
+}
+
+/** A private folder for the sockets; the one of the way is served at once. */
+async function makeSockets(way: OpenWay | undefined): Promise<Outcome<{folder: string; server: Server | undefined}>> {
+  let folder: string | undefined;
+  try {
+    // Short: a socket's path may have about 100 characters.
+    folder = await mkdtemp(path.join(tmpdir(), 'pgaf-'));
+    return good({folder, server: way === undefined ? undefined : await serveWay(path.join(folder, 'w'), way)});
+  } catch (error) {
+    if (folder !== undefined) await removeFolder(folder);
+    return bad('unreachable', `the ssh program cannot be run: ${errorText(error)}`, {
+      remedy: `pgaf puts sockets for ssh into ${tmpdir()}: check its permissions and free space, or set a shorter TMPDIR`,
+    });
+  }
+}
+
+/** The shell around ssh removes it as well; what both leave behind does no harm. */
+async function removeFolder(folder: string): Promise<void> {
+  await rm(folder, {recursive: true, force: true}).catch(() => undefined);
+}
+
+/** Ends ssh together with the shell that waits for it. */
+function endGroup({pid, exitCode, signalCode}: ChildProcessWithoutNullStreams): void {
+  if (pid === undefined || exitCode !== null || signalCode !== null) return;
+  try {
+    process.kill(-pid, 'SIGTERM');
+  } catch {
+    // It has ended a moment ago.
+  }
+}
+
+/** What is decided here wins over ssh_config, which ssh reads for all the rest. */
+function options(settings: HostSettings, timing: ConnectionTiming, way: string | undefined): string[] {
+  const {address, knownHostsFiles, agentSocket, hostKeyAlias, identitiesOnly, strictHostKeyChecking} = settings;
+  const {revokedHostKeysFile: revoked} = settings;
+  const literal = (text: string) => text.replaceAll('%', '%%');
+  const quoted = (text: string) => `"${literal(text).replaceAll(/["\\]/g, '\\$&')}"`;
+  const own = settings.proxyUseFdpass === true ? settings.proxyCommand : undefined;
+  const command = way === undefined ? (own ?? 'none') : literal(pastedCommand([process.execPath, '-e', bridge, way]));
+  return [
+    'BatchMode=yes',
+    'ControlPersist=no',
+    'ClearAllForwardings=yes',
+    'PermitLocalCommand=no',
+    'RemoteCommand=none',
+    'LogLevel=INFO',
+    // For ssh, the exchange of keys is a part of it.
+    `ConnectTimeout=${Math.ceil((command === 'none' ? timing.connectMs + timing.handshakeMs : proxyDeadlineMs) / 1000)}`,
+    `ServerAliveInterval=${Math.ceil(timing.keepaliveMs / 1000)}`,
+    `ServerAliveCountMax=${timing.keepaliveMisses}`,
+    `HostName=${literal(address)}`,
+    `ProxyCommand=${command}`,
+    `ProxyUseFdpass=${own === undefined ? 'no' : 'yes'}`,
+    `IdentityAgent=${agentSocket === undefined ? 'none' : quoted(agentSocket)}`,
+    ...hostKeyAlgorithms(settings),
+    ...(identitiesOnly ? ['IdentitiesOnly=yes'] : []),
+    ...(knownHostsFiles.length === 0 ? [] : [`UserKnownHostsFile=${knownHostsFiles.map(quoted).join(' ')}`]),
+    ...(hostKeyAlias === undefined ? [] : [`HostKeyAlias=${hostKeyAlias}`]),
+    ...(revoked === undefined ? [] : [`RevokedHostKeys=${quoted(revoked)}`]),
+    ...(strictHostKeyChecking === undefined ? [] : [`StrictHostKeyChecking=${strictHostKeyChecking}`]),
+  ];
+}
+
+/** The allowed types of host keys, each with its certificates, which the library's list is without. New versions of ssh do not know DSA. */
+function hostKeyAlgorithms({hostKeyAlgorithms: allowed}: HostSettings): string[] {
+  const names = allowed?.filter(name => name !== 'ssh-dss') ?? [];
+  const certificates = names.filter(name => !name.includes('@')).map(name => `${name}-cert-v01@openssh.com`);
+  return names.length === 0 ? [] : [`HostKeyAlgorithms=${[...certificates, ...names].join(',')}`];
+}
+
+/** Waits for the mark of the master's own session: then the host has let us in. */
+function untilUp(
+  master: ChildProcessWithoutNullStreams,
+  settings: HostSettings,
+  signal: AbortSignal,
+): Promise<Outcome<void>> {
+  const {promise, resolve} = Promise.withResolvers<Outcome<void>>();
+  const words = errorWords(master);
+  let output = '';
+  const listen = (chunk: Buffer) => {
+    output += chunk.toString('latin1');
+    if (output.includes(outputMark)) resolve(good(undefined));
+  };
+  const abort = () => resolve(bad('cancelled', `connecting to ${settings.name} was cancelled`));
+  const timer = setTimeout(
+    () =>
+      resolve(
+        bad('timeout', `ssh has not connected to ${settings.name} within ${exactDuration(proxyDeadlineMs / 1000)}`),
+      ),
+    proxyDeadlineMs,
+  );
+  master.stdin.on('error', () => undefined);
+  master.stdout.on('data', listen);
+  master.on('error', error => resolve(bad('unreachable', `the ssh program cannot be run: ${error.message}`)));
+  master.on('close', exitCode => {
+    const line = safeMessage(words.lastLine());
+    // The shell's own status for a program that is not there.
+    if (exitCode === 127) return resolve(bad('unreachable', `the ssh program cannot be run: ${line}`));
+    resolve(
+      bad(
+        /denied|verification failed/i.test(line) ? 'authentication' : 'unreachable',
+        `the ssh program does not connect to ${settings.name}: ${line}`,
+        {remedy: `try \`${commandOf(settings)}\``, detail: safeMessageLines(words.all())},
+      ),
+    );
+  });
+  signal.addEventListener('abort', abort);
+  if (signal.aborted) abort();
+  return promise.finally(() => {
+    clearTimeout(timer);
+    signal.removeEventListener('abort', abort);
+    master.stdout.off('data', listen);
+  });
+}
+
+/** Measures how long a line takes there and back. Whether the host still lives is watched by ssh itself. */
+function startPulse(master: ChildProcessWithoutNullStreams, {keepaliveMs}: ConnectionTiming) {
+  const listeners = new Set<() => void>();
+  let roundTripMs: number | undefined;
+  let sentAt: number | undefined;
+  const probe = () => {
+    if (sentAt !== undefined || !master.stdin.writable) return;
+    sentAt = performance.now();
+    master.stdin.write('\n');
+  };
+  master.stdout.on('data', () => {
+    if (sentAt === undefined) return;
+    roundTripMs = performance.now() - sentAt;
+    sentAt = undefined;
+    for (const listener of listeners) listener();
+  });
+  const timer = setInterval(probe, keepaliveMs);
+  probe();
+  return {
+    probe,
+    roundTripMs: () => roundTripMs,
+    onRoundTrip: (listener: () => void) => void listeners.add(listener),
+    stop: () => clearInterval(timer),
+  };
+}
+
+/** Gives whoever connects to the socket the way to the server. */
+async function serveWay(socketPath: string, way: OpenWay): Promise<Server> {
+  const server = createServer(socket => {
+    socket.on('error', () => socket.destroy());
+    void way().then(opened => {
+      if (!opened.ok) {
+        socket.destroy();
+        return;
+      }
+      const stream = opened.value;
+      stream.on('error', () => socket.destroy()).on('close', () => socket.destroy());
+      socket.on('close', () => stream.destroy());
+      socket.pipe(stream).pipe(socket);
+    });
+  });
+  await new Promise<void>((resolve, reject) => server.once('error', reject).listen(socketPath, resolve));
+  return server;
+}

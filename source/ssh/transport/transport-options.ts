@@ -1,0 +1,91 @@
+import type {Outcome} from '../../cluster/problem.ts';
+import type {HostSettings} from '../host-settings.ts';
+
+/** What ssh_config says of a host beyond address, user, keys and jump hosts, as far as pgaf follows it. */
+export type WayOptions = {
+  proxyCommand: string | undefined;
+  proxyUseFdpass: boolean;
+  strictHostKeyChecking: HostSettings['strictHostKeyChecking'];
+  revokedHostKeys: string | undefined;
+  certificateFile: string | undefined;
+  pkcs11Provider: string | undefined;
+};
+
+/** `value` gives the first value of a keyword in lower case, as ssh_config or `ssh -G` has it; undefined: not set. */
+export function wayOptions(value: (keyword: string) => string | undefined): WayOptions {
+  return {
+    proxyCommand: unlessNone(value('proxycommand')),
+    proxyUseFdpass: isYes(value('proxyusefdpass')),
+    strictHostKeyChecking: checkingOf(value('stricthostkeychecking')),
+    revokedHostKeys: unlessNone(value('revokedhostkeys')),
+    certificateFile: unlessNone(value('certificatefile')),
+    pkcs11Provider: unlessNone(value('pkcs11provider')),
+  };
+}
+
+/** What pgaf's own configuration says in place of ssh_config. */
+type Given = {
+  address?: string | undefined;
+  port?: number | undefined;
+  user?: string | undefined;
+  identityFiles?: readonly string[] | undefined;
+  jump?: readonly string[] | undefined;
+};
+
+/** The same as settings of the host `name`. `jumps`: jump hosts lead to it. `expand` replaces the tokens of a path. */
+export function waySettings(
+  options: WayOptions,
+  name: string,
+  given: Given,
+  jumps: boolean,
+  expand: (path: string) => Outcome<string>,
+): Partial<HostSettings> {
+  const {pkcs11Provider, proxyCommand, proxyUseFdpass, strictHostKeyChecking, revokedHostKeys} = options;
+  const certificate = options.certificateFile === undefined ? undefined : expand(options.certificateFile);
+  // A path that cannot be told is one that cannot be read: then no host is trusted, as for ssh.
+  const revoked = revokedHostKeys === undefined ? undefined : expand(revokedHostKeys);
+  return {
+    sshWords: [...wordsOf(given), name],
+    ...(proxyCommand === undefined || jumps || given.jump !== undefined
+      ? {}
+      : {proxyCommand, ...(proxyUseFdpass ? {proxyUseFdpass} : {})}),
+    ...(strictHostKeyChecking === undefined ? {} : {strictHostKeyChecking}),
+    ...(pkcs11Provider === undefined ? {} : {pkcs11Provider}),
+    ...(certificate?.ok === true ? {certificateFile: certificate.value} : {}),
+    ...(revoked === undefined ? {} : {revokedHostKeysFile: revoked.ok ? revoked.value : (revokedHostKeys ?? '')}),
+  };
+}
+
+function wordsOf({address, port, user, identityFiles, jump}: Given): string[] {
+  return [
+    ...(address === undefined ? [] : ['-o', `HostName=${address.replaceAll('%', '%%')}`]),
+    ...(port === undefined ? [] : ['-p', String(port)]),
+    ...(user === undefined ? [] : ['-l', user]),
+    ...(identityFiles ?? []).flatMap(file => ['-i', file]),
+    ...(jump === undefined ? [] : ['-J', jump.join(',')]),
+  ];
+}
+
+function checkingOf(value: string | undefined): HostSettings['strictHostKeyChecking'] {
+  switch (value?.toLowerCase()) {
+    case 'yes':
+    case 'true':
+      return 'yes';
+    case 'no':
+    case 'off':
+    case 'false':
+      return 'no';
+    case 'accept-new':
+      return 'accept-new';
+    default:
+      return undefined;
+  }
+}
+
+function isYes(value: string | undefined): boolean {
+  return value !== undefined && /^(yes|true)$/i.test(value);
+}
+
+function unlessNone(value: string | undefined): string | undefined {
+  return value?.toLowerCase() === 'none' ? undefined : value;
+}

@@ -1,0 +1,169 @@
+import {assess} from '../../cluster/assess.ts';
+import type {Level} from '../../cluster/assessment.ts';
+import {levelOfQuietLine, type Sight, SightReader, timeOfLine} from './recording.ts';
+
+/** A sight of which only the line is kept: a day has ten thousands of them. */
+type Kept = {
+  at: number;
+  level: Level;
+  line: string;
+  events: Sight['snapshot']['events'];
+  messages: Sight['snapshot']['monitorMessages'];
+};
+
+/** A console writes more often than this while it is open. Milliseconds. */
+const gapMs = 30_000;
+
+/** A time in which the level stayed the same and a console was open. */
+export type Stretch = {from: number; to: number; level: Level};
+
+/** The whole recording at a glance, and how it is played. */
+export type Timeline = {stretches: readonly Stretch[]; isPaused: boolean; speed: number};
+
+/** A recording that is looked at again: one sight at a time, at the speed at which it happened, or at any moment of it. */
+export class Player {
+  #speed = 1;
+  #isPaused: boolean;
+  readonly #listeners = new Set<() => void>();
+  readonly #stretches: readonly Stretch[];
+  readonly #kept: readonly Kept[];
+  #index = 0;
+  #sight: Sight;
+  /** This machine's clock when the present sight was due. */
+  #shownAt: number;
+
+  private constructor(kept: readonly Kept[], first: Sight, now: number) {
+    this.#kept = kept;
+    this.#stretches = stretchesOf(kept);
+    this.#sight = first;
+    this.#shownAt = now;
+    this.#isPaused = false;
+  }
+
+  /** undefined: there is nothing in it. */
+  static of(lines: readonly string[], now: number): Player | undefined {
+    const reader = new SightReader();
+    let first: Sight | undefined;
+    const kept: Kept[] = [];
+    for (const line of lines) {
+      const [last, at, quiet] = [kept.at(-1), timeOfLine(line), levelOfQuietLine(line)];
+      if (last !== undefined && at !== undefined && quiet !== undefined) {
+        if (at > last.at) kept.push({...last, at, level: quiet, line});
+        continue;
+      }
+      const sight = reader.read(line);
+      // Two consoles may have written at the same time.
+      if (sight === undefined || sight.at <= (kept.at(-1)?.at ?? 0)) continue;
+      first ??= sight;
+      const {events, monitorMessages: messages} = sight.snapshot;
+      kept.push({at: sight.at, level: assess(sight.snapshot, sight.at).verdict.level, line, events, messages});
+    }
+    return first === undefined ? undefined : new Player(kept, first, now);
+  }
+
+  get isPaused(): boolean {
+    return this.#isPaused;
+  }
+
+  /** Recorded seconds in a second. */
+  get speed(): number {
+    return this.#speed;
+  }
+
+  set speed(speed: number) {
+    this.#speed = speed;
+    this.#tell();
+  }
+
+  get timeline(): Timeline {
+    return {stretches: this.#stretches, isPaused: this.#isPaused, speed: this.#speed};
+  }
+
+  /** Called after every change of what is shown and of how it is played; returns the unsubscriber. */
+  subscribe(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** Stops the time, or lets it run again. */
+  pause(): void {
+    this.#isPaused = !this.#isPaused;
+    this.#tell();
+  }
+
+  get sight(): Sight {
+    return this.#sight;
+  }
+
+  /** When it begins and ends. */
+  get range(): {from: number; to: number} {
+    return {from: this.#kept[0]?.at ?? 0, to: this.#kept.at(-1)?.at ?? 0};
+  }
+
+  /** Moves on by the time that has passed; true when there is another sight now. */
+  tick(now: number): boolean {
+    if (this.#isPaused) {
+      this.#shownAt = now;
+      return false;
+    }
+    const wanted = this.#sight.at + (now - this.#shownAt) * this.speed;
+    const next = this.#kept[this.#index + 1];
+    if (next === undefined) return false;
+    // Nothing was recorded for a while: nobody waits for that.
+    const isGap = next.at - this.#sight.at > gapMs && now - this.#shownAt >= 1000;
+    if (next.at > wanted && !isGap) return false;
+    this.#show(isGap ? this.#index + 1 : this.#lastUntil(wanted), now);
+    return true;
+  }
+
+  /** By so many milliseconds, at least to the next sight or the one before. */
+  move(milliseconds: number, now: number): void {
+    const wanted = this.#lastUntil(this.#sight.at + milliseconds);
+    const index = milliseconds > 0 ? Math.max(wanted, this.#index + 1) : Math.min(wanted, this.#index - 1);
+    this.#show(Math.min(Math.max(0, index), this.#kept.length - 1), now);
+  }
+
+  /** To the last sight until a moment, or the first one of all. */
+  go(at: number, now: number): void {
+    this.#show(Math.max(0, this.#lastUntil(at)), now);
+  }
+
+  /** To the next or the last change of the verdict; false when there is none. */
+  change(direction: 1 | -1, now: number): boolean {
+    for (let index = this.#index + direction; index >= 1 && index < this.#kept.length; index += direction) {
+      if (this.#kept[index]?.level === this.#kept[index - 1]?.level) continue;
+      this.#show(index, now);
+      return true;
+    }
+    return false;
+  }
+
+  #lastUntil(at: number): number {
+    return this.#kept.findLastIndex(each => each.at <= at);
+  }
+
+  #show(index: number, now: number): void {
+    const kept = this.#kept[index];
+    const read = kept === undefined ? undefined : new SightReader().read(kept.line);
+    if (kept === undefined || read === undefined) return;
+    this.#index = index;
+    this.#shownAt = now;
+    this.#sight = {at: kept.at, snapshot: {...read.snapshot, events: kept.events, monitorMessages: kept.messages}};
+    this.#tell();
+  }
+
+  #tell(): void {
+    for (const listener of this.#listeners) listener();
+  }
+}
+
+function stretchesOf(kept: readonly Kept[]): readonly Stretch[] {
+  const stretches: Stretch[] = [];
+  for (const {at, level} of kept) {
+    const last = stretches.at(-1);
+    const isOpen = last !== undefined && at - last.to <= gapMs;
+    if (isOpen) last.to = at;
+    if (!isOpen || last.level !== level) stretches.push({from: at, to: at, level});
+  }
+  return stretches;
+}

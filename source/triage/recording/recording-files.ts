@@ -1,0 +1,147 @@
+import {appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync} from 'node:fs';
+import {join} from 'node:path';
+import {promisify} from 'node:util';
+import {constants, gunzipSync, gzip, gzipSync} from 'node:zlib';
+import {bad, errorText, good, isMissing, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {levelOfLine, timeOfLine} from './recording.ts';
+
+/** The folder with the recordings of a cluster, below the state folder of pgaf. */
+export function recordingFolder(stateFolder: string, cluster: string): string {
+  return join(stateFolder, 'recordings', encodeURIComponent(cluster));
+}
+
+const keptMs = 24 * 3_600_000;
+/** Of all recordings of a cluster, compressed. They are read at once, and are forty times as long then. */
+const mostBytes = 20 * 1024 * 1024;
+const ending = '.jsonl.gz';
+
+/** Compresses lines as a whole, so that damage to a file costs no more than these. */
+export function packLines(lines: readonly string[]): Buffer {
+  return gzipSync(`${lines.join('\n')}\n`);
+}
+
+/** The same without holding up the console: the lines are compressed beside it. */
+export function packLinesSoon(lines: readonly string[]): Promise<Buffer> {
+  return promisify<string, Buffer>(gzip)(`${lines.join('\n')}\n`);
+}
+
+/** Appends packed lines to the file of this hour. */
+export function appendRecording(folder: string, packed: Buffer, now: number, owner: number): void {
+  mkdirSync(folder, {recursive: true, mode: 0o700});
+  const hour = new Date(now).toISOString().slice(0, 13);
+  appendFileSync(join(folder, `${hour}-${owner}${ending}`), packed, {mode: 0o600});
+}
+
+/** Deletes what is older than a day, and the oldest of what is too much. */
+export function pruneRecordings(folder: string, now: number): void {
+  let bytes = 0;
+  for (const {path, changedAt, size} of filesIn(folder).toReversed()) {
+    bytes += size;
+    if (now - changedAt > keptMs || bytes > mostBytes) rmSync(path, {force: true});
+  }
+}
+
+/** Hears of a file of which a part, or all, cannot be read. */
+export type DamageListener = (path: string, problem: Problem) => void;
+
+/** The lines of a file, or of all files in a folder, oldest first: several consoles may have written. Of a damaged file, the rest is read. */
+export function readRecording(place: string, damaged: DamageListener): Outcome<readonly string[]> {
+  try {
+    const paths = statSync(place).isDirectory() ? filesIn(place).map(({path}) => path) : [place];
+    const lines = paths.flatMap(path => linesOf(path, damaged));
+    return good(paths.length === 1 ? lines : inOrder(lines));
+  } catch (error) {
+    return bad('configuration', `${place} cannot be read as a recording: ${errorText(error)}`);
+  }
+}
+
+/** The number of newest lines that a story needs. */
+const mostLines = 5000;
+
+/** The lines since a moment; nothing where no console was open. Where they are too many, those in the midst of healthy times are left out first. */
+export function recordedSince(
+  folder: string,
+  since: number,
+  damaged: DamageListener = () => undefined,
+): readonly string[] {
+  if (!existsSync(folder)) return [];
+  try {
+    const files = filesIn(folder).filter(({changedAt}) => changedAt >= since);
+    const all = files.flatMap(({path}) => linesOf(path, damaged));
+    const lines = inOrder(all.filter(line => (timeOfLine(line) ?? 0) >= since));
+    if (lines.length <= mostLines) return lines;
+    const isHealthy = (index: number) => levelOfLine(lines[index] ?? '') === 'healthy';
+    return lines.filter((_line, index) => ![index - 1, index, index + 1].every(isHealthy)).slice(-mostLines);
+  } catch (error) {
+    damaged(folder, bad('configuration', errorText(error)).problem);
+    return [];
+  }
+}
+
+function inOrder(lines: readonly string[]): readonly string[] {
+  const timed = lines.map(line => ({line, at: timeOfLine(line) ?? 0}));
+  return timed.sort((one, other) => one.at - other.at).map(({line}) => line);
+}
+
+/** In an archive of `pgaf report --full` the recording is one of the files, and what is no line of it is passed over. */
+function linesOf(path: string, damaged: DamageListener): readonly string[] {
+  const tell = (message: string) => damaged(path, bad('configuration', message).problem);
+  try {
+    const bytes = readFileSync(path);
+    const parts =
+      isCompressed(bytes) || bytes.includes(partMark)
+        ? partsOf(bytes).map(unpack)
+        : [{text: bytes.toString(), isWhole: true}];
+    const texts = parts.map(({text}) => (text.startsWith('ustar', 257) ? text.replaceAll(/\0+/g, '\n') : text));
+    const lines = texts
+      .flatMap(text => text.replace(/^\ufeff/, '').split(/[\r\n]+/))
+      .filter(line => line.includes('"format"'));
+    if (lines.length === 0) tell('it is damaged, or no recording');
+    else if (parts.some(({isWhole}) => !isWhole)) tell('it is damaged: a part of it is missing');
+    return lines;
+  } catch (error) {
+    // Another console has deleted it.
+    if (!isMissing(error)) tell(errorText(error));
+    return [];
+  }
+}
+
+function isCompressed([first, second]: Buffer): boolean {
+  return first === 0x1f && second === 0x8b;
+}
+
+/** How everything that `packLines` makes begins. */
+const partMark = Buffer.from('1f8b080000000000', 'hex');
+
+function partsOf(bytes: Buffer): readonly Buffer[] {
+  const parts: Buffer[] = [];
+  for (let from = 0; from < bytes.length; ) {
+    const next = bytes.indexOf(partMark, from + 1);
+    const end = next === -1 ? bytes.length : next;
+    parts.push(bytes.subarray(from, end));
+    from = end;
+  }
+  return parts;
+}
+
+/** Of a part that was cut off, the beginning is read. zlib takes zero bytes behind a whole part for its end; a power cut leaves them for lost ones. */
+function unpack(part: Buffer): {text: string; isWhole: boolean} {
+  try {
+    const plain = gunzipSync(part, {finishFlush: constants.Z_SYNC_FLUSH});
+    return {text: plain.toString(), isWhole: part.readUInt32LE(part.length - 4) === plain.length};
+  } catch {
+    return {text: '', isWhole: false};
+  }
+}
+
+/** Oldest first. */
+function filesIn(folder: string): readonly {path: string; changedAt: number; size: number}[] {
+  return readdirSync(folder)
+    .filter(name => name.endsWith(ending))
+    .sort()
+    .flatMap(name => {
+      const path = join(folder, name);
+      const found = statSync(path, {throwIfNoEntry: false});
+      return found === undefined ? [] : [{path, changedAt: found.mtimeMs, size: found.size}];
+    });
+}

@@ -1,0 +1,121 @@
+import type {Level} from '../../cluster/assessment.ts';
+import {parseLsn} from '../../cluster/lsn.ts';
+import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
+import type {ClusterEvent, MonitorMessage, Snapshot} from '../../cluster/snapshot.ts';
+
+/** What the console saw at a moment of its machine's clock, and its verdict where that was recorded. */
+export type Sight = {at: number; snapshot: Snapshot; level?: Level | undefined};
+
+/** The newest recorded sight, and since when its level has been the same. Milliseconds. */
+export type Recorded = {at: number; level: Level; since: number};
+
+/** Between two recorded sights while nothing changes, and in the first minutes after a change. Milliseconds. */
+const calmMs = 10_000;
+const closeMs = 900;
+const eventfulMs = 300_000;
+
+/** Whether a sight is worth its place: each second after a change of the verdict is, and few of the hours in which it stays as it is. */
+export function isWorthRecording(before: Recorded | undefined, {at, level}: {at: number; level: Level}): boolean {
+  if (before === undefined || before.level !== level) return true;
+  const isEventful = level !== 'healthy' && at - before.since < eventfulMs;
+  return at - before.at >= (isEventful ? closeMs : calmMs);
+}
+
+/** The number of past events in the first sight of a recording. */
+const mostEvents = 200;
+
+/** One line of a recording, without secrets. Events and messages that the sight before it had are left out. With its level, nobody has to judge it again. */
+export function encodeSight({at, snapshot}: Sight, before: Sight | undefined, level?: Level): string {
+  const lastEvent = before?.snapshot.events.at(-1)?.id ?? -1;
+  const lastMessage = before?.snapshot.monitorMessages.at(-1)?.at ?? Number.NEGATIVE_INFINITY;
+  const events = snapshot.events.filter(({id}) => id > lastEvent).slice(-mostEvents);
+  const monitorMessages = snapshot.monitorMessages.filter(message => message.at > lastMessage).slice(-mostEvents);
+  const line = {
+    format: 1,
+    at,
+    ...(level === undefined ? {} : {level}),
+    snapshot: {...snapshot, events, monitorMessages},
+  };
+  return JSON.stringify(line, (_key, value: unknown) => {
+    if (typeof value === 'string') return maskPasswords(value);
+    if (typeof value === 'bigint') return {$lsn: positionText(value)};
+    if (value instanceof Map) return {$map: [...value]};
+    return value;
+  });
+}
+
+const levels: readonly Level[] = ['healthy', 'degraded', 'changing', 'blocked', 'down', 'unknown'];
+
+/** When a line is of; undefined: it is none of a recording. */
+export function timeOfLine(line: string): number | undefined {
+  const time = /^\{"format":1,"at":(\d+)/.exec(line)?.[1];
+  return time === undefined ? undefined : Number(time);
+}
+
+/** The level of a line, without reading the rest of it: a day has thousands. */
+export function levelOfLine(line: string): Level | undefined {
+  const named = /^\{"format":1,"at":\d+,"level":"(\w+)"/.exec(line)?.[1];
+  return levels.find(level => level === named);
+}
+
+/** The same of a line in which no event and no message is new. */
+export function levelOfQuietLine(line: string): Level | undefined {
+  const isQuiet = line.includes('"events":[]') && line.includes('"monitorMessages":[]') && line.endsWith('}}');
+  return isQuiet ? levelOfLine(line) : undefined;
+}
+
+/** Reads the lines of a recording in their order. */
+export class SightReader {
+  #events: readonly ClusterEvent[] = [];
+  #messages: readonly MonitorMessage[] = [];
+
+  /** undefined: the line is none of a recording, or was cut off. */
+  read(line: string): Sight | undefined {
+    const sight = parseSight(line);
+    if (sight === undefined) return undefined;
+    const {events, monitorMessages} = sight.snapshot;
+    const [lastEvent, lastMessage] = [this.#events.at(-1)?.id ?? -1, this.#messages.at(-1)?.at ?? 0];
+    const freshEvents = events.filter(({id}) => id > lastEvent);
+    const freshMessages = monitorMessages.filter(({at}) => at > lastMessage);
+    if (freshEvents.length > 0) this.#events = [...this.#events, ...freshEvents].slice(-kept);
+    if (freshMessages.length > 0) this.#messages = [...this.#messages, ...freshMessages].slice(-kept);
+    return {
+      at: sight.at,
+      snapshot: {...sight.snapshot, events: this.#events, monitorMessages: this.#messages},
+      level: levels.find(level => level === sight.level),
+    };
+  }
+}
+
+/** As many as the console itself keeps. */
+const kept = 2000;
+
+function parseSight(line: string): Sight | undefined {
+  try {
+    const value: unknown = JSON.parse(line, (_key, each: unknown) => {
+      if (typeof each !== 'object' || each === null) return each;
+      if ('$lsn' in each && typeof each.$lsn === 'string') return parseLsn(each.$lsn);
+      if ('$map' in each && Array.isArray(each.$map)) return new Map(each.$map);
+      return each;
+    });
+    return isSight(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** A recording is read by the version that wrote it, or one soon after it: what has this shape was written by pgaf. */
+function isSight(value: unknown): value is Sight {
+  if (typeof value !== 'object' || value === null || !('format' in value) || value.format !== 1) return false;
+  if (!('at' in value) || !Number.isFinite(value.at) || !('snapshot' in value)) return false;
+  const {snapshot} = value;
+  if (typeof snapshot !== 'object' || snapshot === null) return false;
+  const lists = ['hosts', 'events', 'monitorMessages'];
+  const fields = new Map<string, unknown>(Object.entries(snapshot));
+  return lists.every(name => Array.isArray(fields.get(name))) && typeof fields.get('cluster') === 'object';
+}
+
+/** As PostgreSQL writes a position in the WAL. */
+function positionText(value: bigint): string {
+  return `${(value >> 32n).toString(16)}/${(value & 0xffffffffn).toString(16)}`;
+}

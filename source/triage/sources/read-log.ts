@@ -1,0 +1,41 @@
+import type {Problem} from '../../cluster/problem.ts';
+import type {LogEntry} from '../../logs/log-entry.ts';
+import type {LogInput, RunningInput} from '../../logs/log-input.ts';
+import {damageText} from '../../logs/sources/container-log.ts';
+import {dayTime} from '../time-text.ts';
+
+/** What was read of a log, oldest first; the problem that kept the rest from being read. */
+type ReadLog = {entries: readonly LogEntry[]; problem: Problem | undefined};
+
+/** Reads a log to its present end, or as far as it comes within the deadline. Of more than `most` entries the newest are kept. */
+export function readLog(input: LogInput, deadlineMs: number, most: number): Promise<ReadLog> {
+  const {promise, resolve} = Promise.withResolvers<ReadLog>();
+  let entries: LogEntry[] = [];
+  let last: Problem | undefined;
+  let damage: Problem | undefined;
+  let running: RunningInput | undefined;
+  const finish = (problem: Problem | undefined) => {
+    clearTimeout(timer);
+    running?.close();
+    resolve({entries: entries.slice(-most), problem: problem ?? damage});
+  };
+  const timer = setTimeout(() => {
+    finish(last ?? {kind: 'timeout', message: `not read within ${deadlineMs / 1000} s`});
+  }, deadlineMs);
+  running = input.start({
+    entry(entry) {
+      if (entry.component === 'pgaf' && entry.message === damageText) {
+        const message = `some lines before ${dayTime(entry.order)}Z are missing: Docker's log file is damaged`;
+        damage = {kind: 'command-failed', message};
+      }
+      entries.push(entry);
+      if (entries.length > 2 * most) entries = entries.slice(-most);
+    },
+    caughtUp: () => undefined,
+    problem(problem) {
+      last = problem;
+    },
+    ended: finish,
+  });
+  return promise;
+}

@@ -1,0 +1,64 @@
+import type {AuditEntry} from '../../audit/audit-entries.ts';
+import type {Outcome} from '../../cluster/problem.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
+import type {Reach} from '../reach.ts';
+import {type Sight, SightReader} from '../recording/recording.ts';
+import type {DamageListener} from '../recording/recording-files.ts';
+import {clocksOf} from '../story/clocks.ts';
+import {commitStory} from '../story/commit-story.ts';
+import {type Story, storyOf} from '../story/story.ts';
+import {type WriteGap, writeGapsOf} from '../story/write-gaps.ts';
+import {readReach} from './read-reach.ts';
+import {type Missing, type ReadOptions, type ReadSources, readSources} from './read-sources.ts';
+
+/** Everything that was read of an incident, and its story. */
+export type Past = ReadSources & {
+  story: Story;
+  reach: readonly Reach[];
+  gaps: readonly WriteGap[];
+  /** The story from a later moment on, in which no line has begun before it. */
+  storySince(moment: number): Story;
+};
+
+/** The audit log of this machine since a moment of its clock. */
+export type ReadAudit = (since: number) => Promise<Outcome<readonly AuditEntry[]>>;
+
+/** Lines that consoles on this machine have recorded since a moment of its clock. */
+export type ReadRecorded = (since: number, damaged?: DamageListener) => readonly string[];
+
+type PastOptions = Omit<ReadOptions, 'audit'> & {
+  audit: ReadAudit;
+  recorded?: ReadRecorded | undefined;
+};
+
+/** Reads what has happened to a cluster. What cannot be read is listed as missing. */
+export async function readPast(options: PastOptions): Promise<Past> {
+  const begin = options.clock.now() - options.seconds * 1000;
+  const lookedAt = options.clock.now();
+  const reader = new SightReader();
+  const damaged: Missing[] = [];
+  const lines = options.recorded?.(begin, (path, problem) => damaged.push({what: `the recording ${path}`, problem}));
+  const recorded = (lines ?? []).flatMap(line => reader.read(line) ?? []);
+  const audit = await options.audit(begin);
+  const [read, reach] = await Promise.all([
+    readSources({...options, snapshot: withEvents(options.snapshot, recorded), audit: audit.ok ? audit.value : []}),
+    readReach(options),
+  ]);
+  const {ofThisMachine} = clocksOf(options.snapshot);
+  const sights = recorded.map(({at, snapshot}) => ({at: ofThisMachine(at), snapshot}));
+  const told = commitStory(recorded).map(line => ({...line, at: ofThisMachine(line.at)}));
+  const missing = [
+    ...(audit.ok ? [] : [{what: 'what operators did', problem: audit.problem}]),
+    ...read.missing,
+    ...damaged,
+  ];
+  const gaps = writeGapsOf([...recorded, {at: lookedAt, snapshot: options.snapshot}], ofThisMachine);
+  const storySince = (moment: number) => storyOf({...read.sources, sights, told, gaps}, moment);
+  return {...read, reach, missing, gaps, storySince, story: storySince(read.since)};
+}
+
+/** Without a monitor, its events are as old as the last console that saw them. */
+function withEvents(snapshot: Snapshot, recorded: readonly Sight[]): Snapshot {
+  if (snapshot.events.length > 0) return snapshot;
+  return {...snapshot, events: recorded.at(-1)?.snapshot.events ?? []};
+}

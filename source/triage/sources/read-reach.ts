@@ -1,0 +1,102 @@
+import type {Assessment} from '../../cluster/assessment.ts';
+import {current} from '../../cluster/sample.ts';
+import type {Container, HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
+import {asOwner} from '../../docker/container-owner.ts';
+import {dockerExec} from '../../docker/docker.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {monitorName, mostReached, type Reach, reachOf} from '../reach.ts';
+import {monitorTarget, parseReach, reachScript} from './reach-script.ts';
+
+type ReadReachOptions = {
+  snapshot: Snapshot;
+  assessment: Assessment;
+  /** `docker` prefix by host name. */
+  docker: ReadonlyMap<string, readonly string[]>;
+  host(name: string): HostConnection | undefined;
+  deadlineMs: number;
+  /** Logs in as the nodes do, which tells TLS, pg_hba.conf and passwords apart. Whoever is refused leaves a line in the log of that server. */
+  login?: boolean;
+};
+
+/** Who is connected now needs no question. Seconds. */
+const lately = 10;
+
+/** What the monitor's reading proves: it logs in to every node for its health checks, and every node logs in to it to report. */
+export function provenReach({
+  snapshot,
+  assessment,
+}: Pick<ReadReachOptions, 'snapshot' | 'assessment'>): readonly Reach[] {
+  const rows = current(snapshot.monitor)?.nodes ?? [];
+  const monitorHost = snapshot.hosts.find(({monitor}) => monitor !== undefined);
+  const monitorAddress = `${monitorHost?.address ?? '?'}:${monitorHost?.monitor?.port ?? '?'}`;
+  const open = {state: 'open', layer: null} as const;
+  return rows.flatMap(({name, host, port, health, healthAgeSeconds = lately, reportAgeSeconds}) => {
+    if (!assessment.nodes.some(node => node.name === name)) return [];
+    return [
+      ...(health === 'good' && healthAgeSeconds < lately
+        ? [{from: monitorName, to: name, address: `${host}:${port}`, ...open}]
+        : []),
+      ...(reportAgeSeconds < lately ? [{from: name, to: monitorName, address: monitorAddress, ...open}] : []),
+    ];
+  });
+}
+
+/**
+ * Tries from the container of every node, and of the monitor, whether the others answer: an answer for each container. Only what runs is
+ * looked for: that others do not answer is known.
+ */
+export function askReach(options: ReadReachOptions): readonly Promise<readonly Reach[]>[] {
+  const {snapshot, assessment, docker, host, deadlineMs, login = false} = options;
+  const nodes = assessment.nodes.filter(node => {
+    const own = snapshot.hosts.find(each => each.name === node.host);
+    return node.address !== null && node.port !== null && current(own?.postgres) !== undefined;
+  });
+  if (nodes.length > mostReached) return [];
+  const proven = login ? [] : provenReach(options);
+  const monitorHost = snapshot.hosts.find(({monitor}) => monitor !== undefined);
+  const monitor = {
+    name: monitorName,
+    words: monitorTarget,
+    address: `${monitorHost?.address ?? '?'}:${monitorHost?.monitor?.port ?? '?'}`,
+  };
+  const targets = [
+    ...nodes.map(({name, address, port}) => ({name, words: `${address} ${port}`, address: `${address}:${port}`})),
+    ...(current(snapshot.monitor) === undefined ? [] : [monitor]),
+  ];
+  return snapshot.hosts.flatMap(each => {
+    const connection = host(each.name);
+    if (connection === undefined || current(each.link) === undefined) return [];
+    return runningIn(each, assessment).flatMap(({container, name: from}) => {
+      const asked = targets.filter(
+        ({name: to}) => to !== from && !proven.some(known => known.from === from && known.to === to),
+      );
+      if (asked.length === 0) return [];
+      const role = from === monitorName ? 'pgautofailover_monitor' : 'pgautofailover_replicator';
+      const argv = ['sh', '-c', reachScript, 'pgaf', login ? 'login' : 'port', role, ...asked.map(({words}) => words)];
+      const command = dockerExec(docker.get(each.name) ?? ['docker'], container.name, argv, asOwner(container.owner));
+      return connection.run(command, {deadlineMs}).then(outcome => {
+        const answers = parseReach(outcome.ok ? outcome.value.stdout : '');
+        return asked.flatMap(({name: to, address}, number) => {
+          const answer = answers.get(number);
+          return answer === undefined ? [] : [{from, to, address, ...reachOf(answer.exitStatus, answer.text)}];
+        });
+      });
+    });
+  });
+}
+
+/** All that is proven, and the answers to all that is asked. */
+export async function readReach(options: ReadReachOptions): Promise<readonly Reach[]> {
+  const answers = await Promise.all(askReach(options));
+  return [...(options.login === true ? [] : provenReach(options)), ...answers.flat()];
+}
+
+function runningIn(host: HostSnapshot, {nodes}: Assessment): readonly {container: Container; name: string}[] {
+  return (current(host.containers) ?? [])
+    .filter(({state}) => state === 'running')
+    .flatMap(container => {
+      const node = nodes.find(each => each.host === host.name && each.container === container.name);
+      if (node !== undefined) return [{container, name: node.name}];
+      return container.name === host.monitor?.container ? [{container, name: monitorName}] : [];
+    });
+}

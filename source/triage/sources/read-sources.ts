@@ -1,0 +1,225 @@
+import type {AuditEntry} from '../../audit/audit-entries.ts';
+import type {Assessment} from '../../cluster/assessment.ts';
+import type {Problem} from '../../cluster/problem.ts';
+import {current, latest, problemOf} from '../../cluster/sample.ts';
+import type {HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
+import {type ContainerEvent, lastEventsOf, readContainerEvents} from '../../docker/container-events.ts';
+import {type KeeperState, readKeeperState} from '../../docker/keeper-state.ts';
+import type {LogEntry} from '../../logs/log-entry.ts';
+import {dockerLogInput, postgresLogInput} from '../../logs/sources/container-inputs.ts';
+import type {EdgeClock} from '../../scheduling/back-off.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {monitorName} from '../reach.ts';
+import {type Clocks, clocksOf} from '../story/clocks.ts';
+import type {NamedContainerEvent} from '../story/container-story.ts';
+import type {NamedEntry} from '../story/log-story.ts';
+import type {StorySources} from '../story/story.ts';
+import {readLog} from './read-log.ts';
+
+export type ReadOptions = {
+  snapshot: Snapshot;
+  assessment: Assessment;
+  host(name: string): HostConnection | undefined;
+  /** `docker` prefix by host name. */
+  docker: ReadonlyMap<string, readonly string[]>;
+  audit: readonly AuditEntry[];
+  /** How far back. */
+  seconds: number;
+  /** For everything: what has not answered by then is missing. */
+  deadlineMs: number;
+  clock: EdgeClock;
+};
+
+/** Something that could not be read: `the log of pg_node1 on vm1`. */
+export type Missing = {what: string; problem: Problem};
+
+export type ReadSources = {
+  sources: Required<Omit<StorySources, 'sights' | 'told' | 'gaps'>>;
+  /** By the names of nodes. */
+  keepers: ReadonlyMap<string, KeeperState>;
+  missing: readonly Missing[];
+  /** The time of the story now, and where it begins. */
+  now: number;
+  since: number;
+};
+
+/** Lines of each log, and entries that are kept of it. */
+const mostLines = 3000;
+
+/** A part of what is read, which arrives by itself. */
+export type PastPiece = {
+  containers?: readonly NamedContainerEvent[];
+  logs?: readonly NamedEntry[];
+  keepers?: readonly (readonly [string, KeeperState])[];
+  missing?: readonly Missing[];
+};
+
+/** Reads the logs and events of an incident from all hosts at the same time. It changes nothing there, and limits how many lines it reads. */
+export async function readSources(options: ReadOptions): Promise<ReadSources> {
+  const {seconds, audit} = options;
+  const pieces = await Promise.all(readPieces(options).map(({piece}) => piece));
+  const known = knownSources(options);
+  return {
+    sources: {
+      events: known.events,
+      containers: withRemembered(
+        pieces.flatMap(({containers = []}) => containers),
+        known.containers,
+      ),
+      logs: pieces.flatMap(({logs = []}) => logs),
+      audit: correctedAudit(audit, options.snapshot),
+    },
+    keepers: new Map(pieces.flatMap(({keepers = []}) => keepers)),
+    missing: pieces.flatMap(({missing = []}) => missing),
+    now: known.now,
+    since: known.now - seconds * 1000,
+  };
+}
+
+/** What a snapshot tells of the past without asking anybody: the monitor's events, and the last start and end of each container. */
+export function knownSources({snapshot, assessment, clock}: Pick<ReadOptions, 'snapshot' | 'assessment' | 'clock'>) {
+  const clocks = clocksOf(snapshot);
+  const monitorHost = snapshot.hosts.find(host => host.monitor !== undefined)?.name ?? '';
+  return {
+    events: snapshot.events.map(event => ({...event, at: clocks.ofHost(monitorHost, event.at)})),
+    containers: snapshot.hosts.flatMap(host => rememberedEvents(host, clocks, assessment)),
+    now: clocks.ofThisMachine(clock.now()),
+  };
+}
+
+/** The audit log has the times of this machine. */
+export function correctedAudit(audit: readonly AuditEntry[], snapshot: Snapshot): readonly AuditEntry[] {
+  const {ofThisMachine} = clocksOf(snapshot);
+  return audit.map(({line, ended}) => {
+    const time = new Date(ofThisMachine(Date.parse(line.at)));
+    return {line: Number.isNaN(time.getTime()) ? line : {...line, at: time.toISOString()}, ended};
+  });
+}
+
+/** Docker's events, and what the containers remember besides them, oldest first. */
+export function withRemembered(
+  told: readonly NamedContainerEvent[],
+  remembered: readonly NamedContainerEvent[],
+): readonly NamedContainerEvent[] {
+  const others = remembered.filter(each => !told.some(event => isSame(event, each)));
+  return [...told, ...others].sort((one, other) => one.event.at - other.event.at);
+}
+
+/** What is being read: `the log of pg_node1 on vm1`. */
+type PieceToCome = {what: string; piece: Promise<PastPiece>};
+
+/** Begins to read from every host that can be asked. Each piece comes when it is there, or says what is missing. */
+export function readPieces(options: Omit<ReadOptions, 'audit'>): readonly PieceToCome[] {
+  const clocks = clocksOf(options.snapshot);
+  return options.snapshot.hosts.flatMap(host => {
+    const connection = options.host(host.name);
+    if (connection === undefined) return [];
+    const problem = problemOf(host.link);
+    if (problem !== undefined) {
+      const what = everythingOn(host);
+      return [{what, piece: Promise.resolve({missing: [{what, problem}]})}];
+    }
+    if (current(host.link) === undefined) return [];
+    return piecesOf(host, connection, clocks, options);
+  });
+}
+
+/** What is missing of a host that pgaf does not reach. */
+export function everythingOn({name}: Pick<HostSnapshot, 'name'>): string {
+  return `everything on ${name}`;
+}
+
+function piecesOf(
+  host: HostSnapshot,
+  connection: HostConnection,
+  clocks: Clocks,
+  options: Omit<ReadOptions, 'audit'>,
+): readonly PieceToCome[] {
+  const {deadlineMs, seconds, clock} = options;
+  const docker = options.docker.get(host.name) ?? ['docker'];
+  const known = current(host.containers) ?? [];
+  const nameOf = namesOn(host, options.assessment);
+  const since = clock.now() - seconds * 1000;
+  const own = [...new Set([host.node?.container, host.monitor?.container])];
+  const there = known.filter(({name}) => own.includes(name));
+  const node = there.find(({name, state}) => name === host.node?.container && state === 'running');
+  const events = `the events of Docker on ${host.name}`;
+  return [
+    {
+      what: events,
+      piece: readContainerEvents(connection, docker, seconds, {deadlineMs}).then(read =>
+        read.ok
+          ? {containers: read.value.flatMap(event => named(event, host, clocks, nameOf))}
+          : {missing: [{what: events, problem: read.problem}]},
+      ),
+    },
+    ...(node === undefined
+      ? []
+      : [
+          {
+            what: `the state file in ${node.name} on ${host.name}`,
+            piece: readKeeperState(connection, docker, node, {deadlineMs}).then((keeper): PastPiece => {
+              const name = nameOf(node.name);
+              return keeper.ok && name !== undefined ? {keepers: [[name, keeper.value]]} : {};
+            }),
+          },
+        ]),
+    ...there.flatMap(({name: container}) => {
+      const more = {host: connection, docker, container, follow: false, tail: mostLines, clock};
+      const inputs = [
+        {what: `the log of ${container} on ${host.name}`, input: dockerLogInput({...more, since})},
+        {
+          what: `the log of PostgreSQL in ${container} on ${host.name}`,
+          input: postgresLogInput({...more, onlyLastWords: true}),
+        },
+      ];
+      const name = nameOf(container) ?? container;
+      return inputs.map(({what, input}) => ({
+        what,
+        piece: readLog(input, deadlineMs, mostLines).then(
+          ({entries, problem}): PastPiece => ({
+            logs: entries.map(entry => ({entry: corrected(entry, host, clocks), name})),
+            missing: problem === undefined ? [] : [{what, problem}],
+          }),
+        ),
+      }));
+    }),
+  ];
+}
+
+function corrected(entry: LogEntry, {name}: HostSnapshot, clocks: Clocks): LogEntry {
+  const order = clocks.ofHost(name, entry.order);
+  return {...entry, order, at: entry.at === null ? null : clocks.ofHost(name, entry.at)};
+}
+
+type NameOf = (container: string) => string | undefined;
+
+/** The nodes of a host, and the monitor, by their containers. Other containers are nobody's business. */
+function namesOn(host: HostSnapshot, {nodes}: Assessment): NameOf {
+  return container =>
+    nodes.find(node => node.host === host.name && node.container === container)?.name ??
+    (container === host.monitor?.container ? monitorName : undefined);
+}
+
+function named(
+  event: ContainerEvent,
+  host: HostSnapshot,
+  clocks: Clocks,
+  nameOf: NameOf,
+): readonly NamedContainerEvent[] {
+  const name = nameOf(event.container);
+  return name === undefined ? [] : [{name, event: {...event, at: clocks.ofHost(host.name, event.at)}}];
+}
+
+/** The last start and end of each container, also of a host that has gone away since. */
+function rememberedEvents(host: HostSnapshot, clocks: Clocks, assessment: Assessment): readonly NamedContainerEvent[] {
+  const containers = latest(host.containers)?.value ?? [];
+  return containers.flatMap(lastEventsOf).flatMap(event => named(event, host, clocks, namesOn(host, assessment)));
+}
+
+/** Docker gives the same moment twice, with some milliseconds between. */
+const sameMs = 2000;
+
+function isSame({name, event}: NamedContainerEvent, other: NamedContainerEvent): boolean {
+  return name === other.name && event.action === other.event.action && Math.abs(event.at - other.event.at) < sameMs;
+}

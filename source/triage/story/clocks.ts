@@ -1,0 +1,15 @@
+import {clusterClock} from '../../cluster/cluster-clock.ts';
+import {clockOffsets} from '../../cluster/findings/clock-skew.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
+import {compareClocks} from '../../logs/compare-clocks.ts';
+
+/** Turns times of several clocks into those of one, which most hosts agree with. Milliseconds since 1970. */
+export type Clocks = {ofHost(host: string, at: number): number; ofThisMachine(at: number): number};
+
+export function clocksOf(snapshot: Snapshot): Clocks {
+  const {usual, differing} = compareClocks(new Map(clockOffsets({snapshot}).map(({host, offset}) => [host, offset])));
+  return {
+    ofHost: (host, at) => at - (differing.get(host) ?? 0),
+    ofThisMachine: at => clusterClock(snapshot, at) + usual,
+  };
+}

@@ -1,0 +1,64 @@
+import {assess} from '../../cluster/assess.ts';
+import type {Level} from '../../cluster/assessment.ts';
+import {exactDuration} from '../../text/duration.ts';
+import type {Sight} from '../recording/recording.ts';
+import type {StoryLine, Told} from './story-line.ts';
+
+const waiting = 'commits wait: no standby acknowledges them';
+const waitedFor = 'commits get through again, after ';
+
+/** What is over sooner is not worth telling. Milliseconds. */
+const briefMs = 2000;
+
+/** When commits waited for a standby, as a console saw it. The monitor and the logs say nothing of it. */
+export class CommitStory {
+  #since: number | undefined;
+  #told: readonly Told[] = [];
+
+  /** Oldest first. Another list only when there is something new. */
+  get told(): readonly Told[] {
+    return this.#told;
+  }
+
+  /** `canWrite` is asked for only when there may be something to tell. */
+  see(now: () => number, level: Level | undefined, canWrite: () => boolean): void {
+    if (level === undefined || (level !== 'blocked' && this.#since === undefined)) return;
+    const at = now();
+    if (this.#since === undefined) {
+      this.#since = at;
+      this.#tell(at, waiting, 'bad');
+    } else if (level !== 'blocked' && at - this.#since < briefMs) {
+      // A standby that only connects again, or the first guess about a primary that hangs.
+      this.#told = this.#told.slice(0, -1);
+      this.#since = undefined;
+    } else if (level !== 'blocked' && canWrite()) {
+      this.#tell(at, `${waitedFor}${exactDuration((at - this.#since) / 1000)}`, 'good');
+      this.#since = undefined;
+    }
+  }
+
+  #tell(at: number, text: string, tone: Told['tone']): void {
+    this.#told = [...this.#told, {at, source: 'pgaf' as const, about: null, text, tone}].slice(-mostTold);
+  }
+}
+
+/** A console may be open for months. */
+const mostTold = 500;
+
+/** The same of what a console has recorded. All times are by the clock of its machine. */
+export function commitStory(sights: readonly Sight[]): readonly Told[] {
+  const story = new CommitStory();
+  for (const {at, level, snapshot} of sights) {
+    story.see(
+      () => at,
+      level,
+      () => assess(snapshot, at).verdict.writable === true,
+    );
+  }
+  return story.told;
+}
+
+/** The lines of a story from which a reader learns that nobody could write, although the primary stayed the same. */
+export function waitLines(lines: readonly StoryLine[]): readonly StoryLine[] {
+  return lines.filter(({source, text}) => source === 'pgaf' && (text === waiting || text.startsWith(waitedFor)));
+}

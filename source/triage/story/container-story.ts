@@ -1,0 +1,45 @@
+import type {ContainerEvent} from '../../docker/container-events.ts';
+import type {Told} from './story-line.ts';
+
+/** An event of Docker, and the node (or the monitor) whose container it is about. */
+export type NamedContainerEvent = {event: ContainerEvent; name: string};
+
+/** What became of the containers. */
+export function containerStory(events: readonly NamedContainerEvent[]): readonly Told[] {
+  return events.flatMap(({event, name}) => {
+    const words = wordsOf(event, name);
+    return words === undefined ? [] : [{at: event.at, source: 'docker', about: name, ...words}];
+  });
+}
+
+function wordsOf({action, exitCode}: ContainerEvent, name: string): Pick<Told, 'text' | 'tone'> | undefined {
+  const container = `the container of ${name}`;
+  switch (action) {
+    case 'start':
+      return {text: `${container} starts`, tone: 'plain'};
+    case 'die':
+      return {text: `${container} ${endWords(exitCode)}`, tone: isOrderly(exitCode) ? 'plain' : 'bad'};
+    case 'oom':
+      return {text: `the memory of ${container} ran out`, tone: 'bad'};
+    case 'pause':
+      return {text: `${container} is paused: nothing in it runs`, tone: 'bad'};
+    case 'unpause':
+      return {text: `${container} runs again after a pause`, tone: 'good'};
+    case 'destroy':
+      return {text: `${container} is deleted`, tone: 'plain'};
+    default:
+      return undefined;
+  }
+}
+
+/** As after `docker stop`. */
+function isOrderly(exitCode: number | undefined): boolean {
+  return exitCode === undefined || exitCode === 0 || exitCode === 143;
+}
+
+function endWords(exitCode: number | undefined): string {
+  if (isOrderly(exitCode)) return 'stops';
+  // Docker notes this when it starts again.
+  if (exitCode === 255) return 'had ended with its machine or with Docker';
+  return exitCode === 137 ? 'is killed' : `ends with exit status ${exitCode}`;
+}

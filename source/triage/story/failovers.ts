@@ -1,0 +1,154 @@
+import type {AuditEntry} from '../../audit/audit-entries.ts';
+import {type EndedOutage, type Outage, outagesOf} from '../../cluster/analysis/history.ts';
+import type {ClusterEvent} from '../../cluster/snapshot.ts';
+import type {NamedContainerEvent} from './container-story.ts';
+import {type DataLoss, dataLossOf} from './data-loss.ts';
+import type {Told} from './story-line.ts';
+import type {WriteGap} from './write-gaps.ts';
+
+/** One time without a node that accepts writes, summed up. Times are milliseconds since 1970, lengths are seconds. */
+export type SummedUp = {
+  group: number;
+  cause: Outage['cause'];
+  from: string;
+  /** The node that has accepted writes since; null: there is none yet. */
+  to: string | null;
+  writesEndedAt: number;
+  endedAt: number | null;
+  /** null while it lasts. */
+  secondsWithoutWrites: number | null;
+  /** Writes may have ended earlier: nobody but the monitor noticed, and that takes it some seconds. */
+  isLeast: boolean;
+  /** Writes may have ended later: this counts from the last commit, and the application may have written nothing for a while. */
+  isMost: boolean;
+  phases: readonly Phase[];
+  dataLoss: DataLoss;
+};
+
+/** A part of the time without writes. */
+type Phase = {name: string; seconds: number};
+
+/** Who knows better than the monitor when writes ended. */
+type Witnesses = {
+  containers: readonly NamedContainerEvent[];
+  gaps: readonly WriteGap[];
+  told: readonly Told[];
+  audit: readonly AuditEntry[];
+};
+
+/** Every switchover and failover that the monitor's events tell of, oldest first. */
+export function failoversOf(events: readonly ClusterEvent[], witnesses: Witnesses): readonly SummedUp[] {
+  const groups = Map.groupBy(events, event => event.group);
+  const found = [...groups].flatMap(([group, own]) => {
+    const {outage, ended} = outagesOf(own, group);
+    const open = outage === undefined ? [] : [{...outage, endedAt: null, to: null}];
+    return [...ended, ...open].map(each => summedUp(each, own, group, witnesses));
+  });
+  return found.sort((one, other) => one.writesEndedAt - other.writesEndedAt);
+}
+
+type AnyOutage = EndedOutage | (Outage & {endedAt: null; to: null});
+
+function summedUp(
+  outage: AnyOutage,
+  events: readonly ClusterEvent[],
+  group: number,
+  {containers, gaps, told, audit}: Witnesses,
+): SummedUp {
+  const {cause, from, to, beganAt, endedAt} = outage;
+  const isAsked = cause === 'switchover' || cause === 'maintenance';
+  const stopped = stoppedAt(from, beganAt, containers);
+  const seen = isAsked ? undefined : seenAt(outage, gaps);
+  const known =
+    stopped === undefined || seen === undefined ? (stopped ?? seen) : seen < stopped - lateMs ? seen : stopped;
+  const lastCommit = isAsked || known !== undefined ? undefined : lastCommitAt(outage, told);
+  const writesEndedAt = Math.min(outage.writesEndedAt, known ?? lastCommit ?? outage.writesEndedAt);
+  const during = events.filter(({at}) => at >= beganAt && (endedAt === null || at <= endedAt));
+  const before = events.filter(({at}) => at < beganAt);
+  return {
+    ...{group, cause, from, to, writesEndedAt, endedAt},
+    secondsWithoutWrites: endedAt === null ? null : (ownFigure(outage, audit) ?? (endedAt - writesEndedAt) / 1000),
+    isLeast: !isAsked && known === undefined && lastCommit === undefined,
+    isMost: lastCommit !== undefined,
+    phases: phasesOf({...outage, writesEndedAt}, during),
+    dataLoss: dataLossOf(outage, during, before),
+  };
+}
+
+/** A primary that stopped this long before the monitor acted is why it acted. Milliseconds. */
+const noticedWithinMs = 90_000;
+/** One that was back for this long had recovered. Milliseconds. */
+const recoveredMs = 10_000;
+
+/** When the container of the old primary ended, if that is why there were no writes. */
+function stoppedAt(node: string, beganAt: number, containers: readonly NamedContainerEvent[]): number | undefined {
+  const own = containers.filter(({name, event}) => name === node && event.at <= beganAt);
+  const end = own.findLast(({event}) => event.action === 'die')?.event.at;
+  if (end === undefined || beganAt - end > noticedWithinMs) return undefined;
+  const start = own.findLast(({event}) => event.action === 'start')?.event.at ?? 0;
+  return start > end && beganAt - start > recoveredMs ? undefined : end;
+}
+
+/** A container that ends this much later than its writes was hanging before. Milliseconds. */
+const lateMs = 3000;
+
+/** When a console saw writes end. One that had lost sight of the cluster long before knows nothing of this failure. */
+function seenAt({beganAt}: Outage, gaps: readonly WriteGap[]): number | undefined {
+  const gap = gaps.find(
+    ({from, until, sawEnd}) =>
+      from <= beganAt + lateMs && (until === null || until >= beganAt || !sawEnd) && beganAt - from <= noticedWithinMs,
+  );
+  return gap?.sawBegin === true ? gap.from : undefined;
+}
+
+/** The monitor notices a lost primary within this time. After an older commit, the application just wrote nothing. Milliseconds. */
+const unnoticedMs = 45_000;
+
+/** At its promotion, the new primary logs the time of the last commit that it has received. */
+function lastCommitAt({to, beganAt, endedAt, writesEndedAt}: AnyOutage, told: readonly Told[]): number | undefined {
+  const promotion = told.findLast(
+    ({about, at, committedAt}) => committedAt !== undefined && about === to && at >= beganAt && at <= (endedAt ?? 0),
+  );
+  const at = promotion?.committedAt;
+  return at !== undefined && at <= writesEndedAt && writesEndedAt - at <= unnoticedMs ? at : undefined;
+}
+
+/** These actions move the primary once, and do nothing else that stops writes. */
+const switchovers = ['switchover', 'promote', 'maintenance-on'];
+
+/** The seconds without writes that the action has shown and recorded. */
+function ownFigure({cause, beganAt}: Outage, audit: readonly AuditEntry[]): number | undefined {
+  const run = audit.find(({line: {action, outcome, at, durationSeconds}}) => {
+    const sinceMs = Date.parse(at) - beganAt;
+    return (
+      switchovers.includes(action) &&
+      outcome === 'done' &&
+      sinceMs >= 0 &&
+      sinceMs <= (durationSeconds ?? 0) * 1000 + 1000
+    );
+  });
+  return cause === 'failover' ? undefined : (run?.line.withoutWritesSeconds ?? undefined);
+}
+
+/** What the time without writes was spent on. The last part of an outage that lasts is not known yet. */
+function phasesOf({from, to, writesEndedAt, beganAt, endedAt}: AnyOutage, during: readonly ClusterEvent[]): Phase[] {
+  const assigned = (states: readonly string[], isPart: (name: string) => boolean) =>
+    during.find(({assignedState, nodeName}) => states.includes(assignedState) && isPart(nodeName))?.at;
+  const isNext = (name: string) => (to === null ? name !== from : name === to);
+  const fenced = assigned(['stop_replication'], isNext);
+  const marks = [
+    {name: 'until the monitor acted', at: writesEndedAt},
+    {name: 'election', at: beganAt},
+    {name: 'promotion', at: assigned(['prepare_promotion', 'fast_forward'], isNext)},
+    {name: 'wait until the old primary had certainly stopped', at: fenced},
+    {name: 'end of the promotion', at: fenced === undefined ? undefined : assigned(['wait_primary'], isNext)},
+    {name: '', at: endedAt ?? undefined},
+  ].filter((mark): mark is {name: string; at: number} => mark.at !== undefined);
+  return marks.slice(0, -1).flatMap(({name, at}, index) => {
+    const seconds = ((marks[index + 1]?.at ?? at) - at) / 1000;
+    return seconds < shortestPhase ? [] : [{name, seconds}];
+  });
+}
+
+/** Seconds. */
+const shortestPhase = 0.05;

@@ -1,0 +1,171 @@
+import {type LogEntry, maskEntry} from '../../logs/log-entry.ts';
+import {momentOf} from '../../text/moment.ts';
+import {clockTime} from '../time-text.ts';
+import type {Told} from './story-line.ts';
+
+/** An entry of a log, and the node (or the monitor) whose log it is. */
+export type NamedEntry = {entry: LogEntry; name: string};
+
+/** What a message means. `pattern` matches it from its beginning, as the rest may quote an application; `words` has the node's name and what the pattern captured. */
+type Meaning = {
+  pattern: RegExp;
+  words(name: string, found: readonly (string | undefined)[]): string;
+  tone: Told['tone'];
+  lastsMs?: number;
+};
+
+const diskFull = (name: string) => `the disk of ${name} is full`;
+
+const ofPostgres: readonly Meaning[] = [
+  meaning(
+    /^could not resize shared memory segment "[^"]*" to \d+ bytes: No space left on device/,
+    name => `a statement on ${name} failed: the shared memory of its container (/dev/shm) is full`,
+    'bad',
+  ),
+  // Semaphores and shared memory end with the same words. So does a COPY, whose file may be anywhere.
+  meaning(
+    /^could not (?:write|extend|create|open|close|fsync|flush|rename|truncate|link) (?!semaphore|shared|to COPY).*: No space left on device(?: at character \d+)?$/,
+    diskFull,
+    'bad',
+  ),
+  meaning(/^received (?:smart|fast|immediate) shutdown request/, name => `PostgreSQL on ${name} is asked to stop`),
+  meaning(/^database system is ready to accept/, name => `PostgreSQL on ${name} accepts connections`, 'good'),
+  meaning(
+    /^[\w /-]+(?:"[^"]*" )?\(PID \d+\) was terminated by signal (\d+)/,
+    (name, [signal]) =>
+      `signal ${signal} ended a process of PostgreSQL on ${name}${signal === '9' ? ': often because the memory ran out' : ''}`,
+    'bad',
+  ),
+  meaning(
+    /^database system was (?:interrupted|not properly shut down)/,
+    name => `PostgreSQL on ${name} recovers from a crash`,
+    'bad',
+  ),
+  meaning(
+    /^(?:could not (?:connect to the primary server|receive data from WAL stream)|terminating walreceiver due to timeout)/,
+    name => `${name} lost its connection to the primary`,
+    'bad',
+  ),
+  meaning(/^started streaming WAL from primary/, name => `${name} receives WAL from the primary`, 'good'),
+  meaning(
+    /^terminating walsender process due to replication timeout/,
+    name => `${name} lost the connection of a standby`,
+    'bad',
+  ),
+  meaning(
+    /^(?:requested timeline \d+ is not a child of|highest timeline \d+ of the primary is behind|new timeline \d+ forked off)/,
+    name => `${name} cannot follow the primary: their data differs`,
+    'bad',
+  ),
+  meaning(
+    /^requested WAL segment \S+ has already been removed/,
+    name => `WAL that a standby needs was deleted on ${name}`,
+    'bad',
+  ),
+  meaning(/^selected new timeline ID: (\d+)/, (name, [timeline]) => `${name} begins timeline ${timeline}`),
+  meaning(
+    /^canceling (?:the )?wait for synchronous replication/,
+    name => `a commit on ${name} no longer waits for a standby: only ${name} has it`,
+    'bad',
+  ),
+  meaning(
+    /^no pg_hba.conf entry for .*?host "([^"]*)", user "([^"]*)"/,
+    (name, [host, user]) => `pg_hba.conf on ${name} has no line for ${user} from ${host}`,
+    'bad',
+  ),
+  meaning(
+    /^password authentication failed for user "([^"]*)"/,
+    (name, [user]) => `${name} refuses the password of ${user}`,
+    'bad',
+  ),
+  meaning(/^(?:sorry, too many clients|remaining connection slots)/, name => `${name} has no free connection`, 'bad'),
+];
+
+const ofAutoctl: readonly Meaning[] = [
+  meaning(
+    /^(?:Failed to|pg_\w+: (?:error|fatal):) (?!.*(?:semaphore|shared memory|[A-Z]{5}: )).*: No space left on device$/,
+    diskFull,
+    'bad',
+  ),
+  meaning(
+    /^(?:Failed to get the goal state from the monitor|Failed to (?:connect to|contact) (?:the )?monitor|We lost the monitor)/,
+    name => `${name} cannot reach the monitor`,
+    'bad',
+  ),
+  meaning(
+    /^Network i[ns] not healthy/,
+    name => `${name} is cut off, and stops its PostgreSQL to prevent two primaries`,
+    'bad',
+  ),
+  meaning(/^PostgreSQL was not running, restarted/, name => `pg_autoctl starts PostgreSQL on ${name}`),
+  meaning(
+    /^Failed to (?:restart PostgreSQL|start Postgres instance)/,
+    name => `PostgreSQL on ${name} does not start`,
+    'bad',
+  ),
+  meaning(/^[^:]*has already been restarted \d+ times/, name => `pg_autoctl on ${name} gives up and ends`, 'bad'),
+  meaning(/^pg_autoctl received signal SIG(?:TERM|INT|QUIT)/, name => `pg_autoctl on ${name} is asked to stop`),
+  meaning(
+    /^[^:]*has been dropped from the monitor/,
+    name => `pg_autoctl on ${name} ends, because the monitor does not know the node`,
+    'bad',
+  ),
+  meaning(
+    /^[^:]*does not know how to reach state "(\w+)" from "(\w+)"/,
+    (name, [to, from]) => `${name} cannot change from ${from} to ${to}`,
+    'bad',
+  ),
+  meaning(
+    /^[^:]*is already running with PID/,
+    name => `pg_autoctl on ${name} does not start: an old pidfile is there`,
+    'bad',
+  ),
+  {
+    pattern: /^Failover still in progress after \d+ nodes? reported their LSN and we are waiting/,
+    words: () => 'the election waits for nodes that do not report',
+    tone: 'bad',
+    lastsMs: 5000,
+  },
+  meaning(
+    /^Failover still in progress with \d+ candidates/,
+    () => 'the election waits: too few standbys take part in it',
+    'bad',
+  ),
+  meaning(
+    /^Failover still in progress after all \d+ candidate nodes/,
+    () => 'the election finds no node that may take over',
+    'bad',
+  ),
+];
+
+/** What happens at every stop, start and health check, however bad it is called. */
+const noise =
+  /^(?:terminating (?:connection|walreceiver process|background worker)|the database system is|connection to client lost|could not receive data from client|unexpected EOF)/;
+
+/** What the logs tell of an incident: known messages in plain words, and whatever else was fatal as it stands. */
+export function logStory(entries: readonly NamedEntry[]): readonly Told[] {
+  return entries.flatMap(({entry, name}): readonly Told[] => {
+    const {component, message, order: at, level} = entry;
+    if (component !== 'postgres' && component !== 'pg_autoctl') return [];
+    const source = component === 'postgres' ? 'PostgreSQL' : component;
+    // With RAISE, an application can log any words.
+    if (entry.lines.some(line => /^CONTEXT: .* at RAISE$/.test(line))) return [];
+    const committedAt = momentOf(/^last completed transaction was at log time (.*)$/.exec(message)?.[1] ?? '', at);
+    if (committedAt !== undefined) {
+      const text = `the last commit that ${name} has replayed is of ${clockTime(committedAt)} UTC`;
+      return [{at, source, about: name, text, tone: 'plain', committedAt}];
+    }
+    const known = (component === 'postgres' ? ofPostgres : ofAutoctl).find(({pattern}) => pattern.test(message));
+    if (known !== undefined) {
+      const found = known.pattern.exec(message)?.slice(1) ?? [];
+      const lasting = known.lastsMs === undefined ? {} : {lastsMs: known.lastsMs};
+      return [{at, source, about: name, text: known.words(name, found), tone: known.tone, ...lasting}];
+    }
+    if (level !== 'fatal' || noise.test(message)) return [];
+    return [{at, source, about: name, text: `${source} on ${name}: ${maskEntry(entry).message}`, tone: 'bad'}];
+  });
+}
+
+function meaning(pattern: RegExp, words: Meaning['words'], tone: Told['tone'] = 'plain'): Meaning {
+  return {pattern, words, tone};
+}

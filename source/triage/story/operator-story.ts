@@ -1,0 +1,36 @@
+import type {AuditEntry} from '../../audit/audit-entries.ts';
+import {exactDuration} from '../../text/duration.ts';
+import {gapLength} from '../time-text.ts';
+import type {Told} from './story-line.ts';
+
+/** What people did through pgaf, each at the moment when it began. */
+export function operatorStory(entries: readonly AuditEntry[]): readonly Told[] {
+  return entries.flatMap(({line, ended}) => {
+    const {user, sudoUser} = line.who;
+    const time = Date.parse(line.at);
+    if (Number.isNaN(time)) return [];
+    const at = time - (line.durationSeconds ?? 0) * 1000;
+    const how = ended ? resultOf(line) : {words: 'not finished, or pgaf ended before it could record the result'};
+    const text = `${sudoUser ?? user}: ${line.title}${how === undefined ? '' : `: ${how.words}`}`;
+    return [{at, source: 'operator', about: line.target, text, tone: how?.tone ?? 'plain'}];
+  });
+}
+
+function resultOf({outcome, message, durationSeconds, withoutWritesSeconds}: AuditEntry['line']) {
+  const why = message === null ? '' : `, ${message}`;
+  const took = durationSeconds === null ? '' : ` after ${exactDuration(durationSeconds)}`;
+  const writes = withoutWritesSeconds === null ? '' : `, no writes for ${gapLength(withoutWritesSeconds)}`;
+  switch (outcome) {
+    case 'done':
+      return {words: `done${took}${writes}`, tone: 'good' as const};
+    case 'failed':
+      return {words: `failed${took}${why}`, tone: 'bad' as const};
+    case 'refused':
+      return {words: `refused${why}`};
+    case 'unknown':
+      return {words: `result unknown${took}${why}`, tone: 'bad' as const};
+    // Nobody judges a session.
+    case null:
+      return undefined;
+  }
+}

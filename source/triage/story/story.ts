@@ -1,0 +1,85 @@
+import type {AuditEntry} from '../../audit/audit-entries.ts';
+import type {ClusterEvent} from '../../cluster/snapshot.ts';
+import type {Sight} from '../recording/recording.ts';
+import {gapLength} from '../time-text.ts';
+import {connectionStory} from './connection-story.ts';
+import {containerStory, type NamedContainerEvent} from './container-story.ts';
+import {type Failover, reasonOf} from './failover-reason.ts';
+import {failoversOf, type SummedUp} from './failovers.ts';
+import {logStory, type NamedEntry} from './log-story.ts';
+import {monitorStory} from './monitor-story.ts';
+import {operatorStory} from './operator-story.ts';
+import type {StoryLine, Told} from './story-line.ts';
+import type {WriteGap} from './write-gaps.ts';
+
+/** What an incident left behind. All times are by the same clock: whoever reads a source corrects them. */
+export type StorySources = {
+  /** Oldest first. */
+  events: readonly ClusterEvent[];
+  logs?: readonly NamedEntry[];
+  /** Oldest first. */
+  containers?: readonly NamedContainerEvent[];
+  audit?: readonly AuditEntry[];
+  /** What a console on this machine saw, oldest first. */
+  sights?: readonly Sight[];
+  /** What was told already, of logs that are not kept, and of commits that waited. */
+  told?: readonly Told[];
+  gaps?: readonly WriteGap[];
+};
+
+export type Story = {
+  /** Oldest first. */
+  lines: readonly StoryLine[];
+  failovers: readonly Failover[];
+};
+
+/** One story of what the monitor, Docker, the logs and the operators know, in plain English. Nothing before `since` is told. */
+export function storyOf(sources: StorySources, since = Number.NEGATIVE_INFINITY): Story {
+  const {events, logs = [], containers = [], audit = [], sights = [], told: before = [], gaps = []} = sources;
+  const logged = logStory(logs);
+  const failovers = failoversOf(events, {containers, gaps, audit, told: [...before, ...logged]}).filter(
+    ({endedAt}) => endedAt === null || endedAt >= since,
+  );
+  const told = [
+    ...before,
+    ...operatorStory(audit),
+    ...connectionStory(sights),
+    ...containerStory(containers),
+    ...logged,
+    ...monitorStory(events),
+    ...failovers.flatMap(openedAgain),
+  ];
+  const lines = folded(told.filter(({at}) => at >= since).sort((one, other) => one.at - other.at));
+  return {lines, failovers: failovers.map(failover => ({...failover, reason: reasonOf(failover, lines)}))};
+}
+
+function openedAgain(failover: SummedUp): readonly Told[] {
+  const {to, endedAt, secondsWithoutWrites} = failover;
+  if (to === null || endedAt === null || secondsWithoutWrites === null) return [];
+  const text = `${to} accepts writes, after ${gapLength(secondsWithoutWrites, failover)} without`;
+  return [{at: endedAt, source: 'monitor', about: to, text, tone: 'good', isTurn: true}];
+}
+
+/** The same is told once for this long after it last happened. Milliseconds. */
+const foldedMs = 600_000;
+
+/** What repeats becomes one line, at its first time. A line from before a change of the primary is not continued after it. */
+function folded(told: readonly Told[]): readonly StoryLine[] {
+  const lines: StoryLine[] = [];
+  const brief = new Map<number, number>();
+  const open = new Map<string, number>();
+  for (const {isTurn = false, lastsMs = 0, committedAt: _, ...line} of told) {
+    if (isTurn) open.clear();
+    const key = `${line.source} ${line.text.replaceAll(/(?<![\w.])\d+/g, '0')}`;
+    const index = open.get(key) ?? -1;
+    const before = lines[index];
+    if (!isTurn && before !== undefined && line.at - before.until <= foldedMs) {
+      lines[index] = {...before, until: line.at, times: before.times + 1};
+    } else {
+      open.set(key, lines.length);
+      brief.set(lines.length, lastsMs);
+      lines.push({...line, until: line.at, times: 1});
+    }
+  }
+  return lines.filter(({at, until}, index) => until - at >= (brief.get(index) ?? 0));
+}

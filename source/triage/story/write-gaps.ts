@@ -1,0 +1,86 @@
+import {assess} from '../../cluster/assess.ts';
+import type {Assessment} from '../../cluster/assessment.ts';
+import {latest} from '../../cluster/sample.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
+import type {Sight} from '../recording/recording.ts';
+
+/** A time in which a console did not see the application able to write. Milliseconds since 1970. */
+export type WriteGap = {
+  from: number;
+  /** null: it lasts. */
+  until: number | null;
+  /** False: no console was open at that moment, so the gap may be longer. */
+  sawBegin: boolean;
+  sawEnd: boolean;
+  /** What the console said when it was first certain that nobody could write; null: it never was. */
+  why: string | null;
+};
+
+/** Between two looks that are further apart, no console was open. Milliseconds. */
+const unwatchedMs = 30_000;
+/** An open console may not have written its newest looks yet. Milliseconds. */
+const unwrittenMs = 90_000;
+/** The primary is asked once a second, so on average it failed this long after its last answer. Milliseconds. */
+const afterAnswerMs = 500;
+/** A console may be open for months. */
+const mostGaps = 500;
+
+/** When writes stopped and came back, as a console saw it. The monitor notices a lost machine up to half a minute later. */
+export class WriteGaps {
+  #gaps: readonly WriteGap[] = [];
+  #seenAt = Number.NEGATIVE_INFINITY;
+
+  /** Oldest first. */
+  get gaps(): readonly WriteGap[] {
+    return this.#gaps;
+  }
+
+  /** `at` is by this machine's clock, which `corrected` turns into that of the story. No assessment: all is well. */
+  see(at: number, snapshot: Snapshot, assessment: Assessment | undefined, corrected: (at: number) => number): void {
+    const seenAt = this.#seenAt;
+    const wasWatched = at - seenAt <= unwatchedMs;
+    this.#seenAt = at;
+    const isWritable = assessment === undefined || assessment.verdict.writable === true;
+    if (this.#open() !== undefined && (isWritable || at - seenAt > unwrittenMs))
+      this.#change({until: corrected(wasWatched ? at : seenAt), sawEnd: wasWatched});
+    if (isWritable) return;
+    const {verdict, findings} = assessment;
+    // Before its first bootstrap, a cluster has not failed.
+    if (this.#open() === undefined && verdict.isCreated !== false) {
+      const began = corrected(wasWatched ? Math.max(at - unwatchedMs, lastWriteAt(snapshot, at)) : at);
+      const from = Math.max(began, this.#gaps.at(-1)?.until ?? began);
+      this.#gaps = [...this.#gaps, {from, until: null, sawBegin: wasWatched, sawEnd: true, why: null}].slice(-mostGaps);
+    }
+    if (this.#open()?.why === null && verdict.writable === false)
+      this.#change({why: findings[0]?.title ?? verdict.summary});
+  }
+
+  #open(): WriteGap | undefined {
+    const last = this.#gaps.at(-1);
+    return last?.until === null ? last : undefined;
+  }
+
+  #change(more: Partial<WriteGap>): void {
+    this.#gaps = this.#gaps.map((gap, index) => (index === this.#gaps.length - 1 ? {...gap, ...more} : gap));
+  }
+}
+
+/** A verdict waits for some seconds of silence, or of commits that wait. Writes ended when those began. */
+function lastWriteAt({hosts}: Snapshot, at: number): number {
+  const times = hosts.flatMap(({postgres}) => {
+    const answer = latest(postgres);
+    if (answer === undefined || answer.value.inRecovery) return [];
+    const stalledMs = (answer.value.commitsStalledSeconds ?? 0) * 1000;
+    return stalledMs > 0 ? answer.at - stalledMs : answer.at + afterAnswerMs;
+  });
+  return times.length === 0 ? at : Math.min(at, Math.max(...times));
+}
+
+/** The same of what consoles have recorded. */
+export function writeGapsOf(sights: readonly Sight[], corrected: (at: number) => number): readonly WriteGap[] {
+  const story = new WriteGaps();
+  for (const {at, snapshot, level} of sights) {
+    story.see(at, snapshot, level === 'healthy' ? undefined : assess(snapshot, at), corrected);
+  }
+  return story.gaps;
+}

@@ -1,0 +1,140 @@
+import {assess} from '../cluster/assess.ts';
+import type {Assessment, Finding, Level} from '../cluster/assessment.ts';
+import type {Problem} from '../cluster/problem.ts';
+import type {Sample} from '../cluster/sample.ts';
+import type {MonitorReading, Snapshot} from '../cluster/snapshot.ts';
+import {worseFirst} from '../cluster/verdict/verdict.ts';
+import type {ClusterConfiguration} from '../config/configuration.ts';
+
+/** What is known of one cluster among several. */
+export type ClusterSight = {
+  assessment: Assessment;
+  /** This machine's clock when the assessment was made. */
+  at: number;
+  /** Why its monitor cannot be asked. */
+  problem?: Problem | undefined;
+  /**
+   * What the monitor does not know, such as a full disk: found by the last look at all hosts. `known`: what that look has found of the monitor's own
+   * findings, whose remedies depend on the hosts.
+   */
+  hidden?: {findings: readonly Finding[]; known: readonly Finding[]; at: number} | undefined;
+};
+
+/** A cluster in the list of all: the configuration without its hosts, and what is known; no sight: it has not answered yet. */
+export type ListedCluster = {configuration: ClusterConfiguration; sight: ClusterSight | undefined};
+
+/** What one line says of a cluster. */
+export type ClusterSummary = {
+  /** null: no answer yet. */
+  level: Level | null;
+  /** false: the hosts are bare. */
+  isCreated: boolean;
+  /** How long it has been so; null when not known. */
+  sinceSeconds: number | null;
+  primary: string | null;
+  /** The worst finding, or what is happening; empty where all is well. */
+  trouble: string;
+};
+
+/** The snapshot of a cluster of which only the monitor is asked. */
+export function snapshotOfMonitor(
+  {name, environment, formation, readOnly}: ClusterConfiguration,
+  monitor: Sample<MonitorReading>,
+): Snapshot {
+  return {
+    cluster: {name, environment, formation, readOnly},
+    ...{hosts: [], monitor, events: [], monitorMessages: []},
+  };
+}
+
+/** A cluster that has changed since this many seconds is still full of findings that go by themselves. */
+const settledSeconds = 30;
+
+/** The findings that only a look at all hosts brings; undefined while the cluster changes. */
+export function hiddenFindings(snapshot: Snapshot, now: number): ClusterSight['hidden'] {
+  const {verdict, findings} = assess(snapshot, now);
+  if (verdict.level === 'changing' || (verdict.sinceSeconds ?? settledSeconds) < settledSeconds) return undefined;
+  const known = assess({...snapshot, hosts: []}, now).findings;
+  const isKnown = ({code, node}: Finding) => known.some(each => each.code === code && each.node === node);
+  const troubles = findings.filter(({severity}) => severity !== 'info');
+  return {findings: troubles.filter(each => !isKnown(each)), known: troubles.filter(isKnown), at: now};
+}
+
+export function summaryOf(sight: ClusterSight | undefined, now: number): ClusterSummary {
+  if (sight === undefined)
+    return {level: null, isCreated: true, sinceSeconds: null, primary: null, trouble: 'connecting'};
+  const {verdict} = sight.assessment;
+  const [worst] = troublesOf(sight);
+  const isMoving = verdict.level === 'changing' || verdict.level === 'unknown' || verdict.isCreated === false;
+  const level = verdict.level === 'healthy' && worst !== undefined ? 'degraded' : verdict.level;
+  // A cluster that is healthy for its monitor has been in trouble for a time that nobody knows.
+  const lasted = level === verdict.level ? lastedSeconds(sight.assessment) : null;
+  return {
+    level,
+    isCreated: verdict.isCreated !== false,
+    sinceSeconds: lasted === null ? null : lasted + Math.max(0, now - sight.at) / 1000,
+    primary: verdict.primary,
+    trouble:
+      level === 'healthy'
+        ? ''
+        : isMoving
+          ? (sight.problem?.message ?? verdict.summary)
+          : (worst?.title ?? verdict.summary),
+  };
+}
+
+/** A healthy node reports once a second. */
+const silentSeconds = 5;
+
+/** The verdict counts from the last change of a state. That is when a cluster became degraded only if a state shows the trouble. */
+function lastedSeconds({verdict, nodes}: Assessment): number | null {
+  const {level, sinceSeconds} = verdict;
+  if (level !== 'degraded' || sinceSeconds === null) return sinceSeconds;
+  const isUsual = (state: string | null) => state === 'primary' || state === 'secondary';
+  if (nodes.some(({assignedState}) => !isUsual(assignedState))) return sinceSeconds;
+  const silence = Math.max(0, ...nodes.map(({reportAgeSeconds}) => reportAgeSeconds ?? 0));
+  return silence > silentSeconds ? Math.min(silence, sinceSeconds) : null;
+}
+
+/** Whether nobody can write, and no person has planned that. */
+export function lacksWrites({assessment: {verdict}}: ClusterSight): boolean {
+  const isPlanned = verdict.change?.kind === 'switchover' || verdict.change?.kind === 'maintenance';
+  const isOut = verdict.writable === false || verdict.noWritesSeconds !== undefined;
+  return isOut && verdict.isCreated !== false && !isPlanned;
+}
+
+/** What is wrong in a cluster, the worst first. */
+export function troublesOf({assessment, hidden}: ClusterSight): readonly Finding[] {
+  const seen = assessment.findings
+    .filter(({severity}) => severity !== 'info')
+    .map(finding => withRemedyOf(finding, hidden?.known));
+  const isSeen = ({code, node}: Finding) => seen.some(each => each.code === code && each.node === node);
+  const all = hidden === undefined ? seen : [...seen, ...hidden.findings.filter(finding => !isSeen(finding))];
+  const rank = ({severity}: Finding) => (severity === 'critical' ? 0 : 1);
+  return all.toSorted((one, other) => rank(one) - rank(other));
+}
+
+/** The monitor alone cannot tell whether a silent node has to be started, or its machine to be brought back. */
+function withRemedyOf(finding: Finding, known: readonly Finding[] = []): Finding {
+  const whole = known.find(({code, node}) => code === finding.code && node === finding.node);
+  if (whole === undefined) return finding;
+  const {moves: _, ...rest} = finding;
+  return {...rest, remedy: whole.remedy, ...(whole.moves === undefined ? {} : {moves: whole.moves})};
+}
+
+/** The worst cluster first; of two with the same verdict one with a critical finding, then production, then the first one in the file. Those that have not answered are last. */
+export function worstFirst(
+  clusters: readonly ListedCluster[],
+  now: number,
+  isProduction: (environment: string | undefined) => boolean,
+): readonly ListedCluster[] {
+  const ranked = clusters.map(cluster => {
+    const {level} = summaryOf(cluster.sight, now);
+    const rank = level === null ? worseFirst.length : worseFirst.indexOf(level);
+    const [worst] = cluster.sight === undefined ? [] : troublesOf(cluster.sight);
+    const isCritical = worst?.severity === 'critical';
+    const isLess = isProduction(cluster.configuration.environment) ? 0 : 1;
+    return {cluster, rank: 4 * rank + (isCritical ? 0 : 2) + isLess};
+  });
+  return ranked.toSorted((one, other) => one.rank - other.rank).map(({cluster}) => cluster);
+}

@@ -1,0 +1,162 @@
+import type {Situation, Step} from '../../../source/actions/action.ts';
+import {switchover as switchoverKind} from '../../../source/actions/primary/switchover.ts';
+import type {ActionRun} from '../../../source/actions/run/action-run.ts';
+import {openAction} from '../../../source/actions/run/action-run.ts';
+import {type ActionEdges, type RunSignals, runAction} from '../../../source/actions/run/run-action.ts';
+import {assess} from '../../../source/cluster/assess.ts';
+import {bad, good, type Outcome} from '../../../source/cluster/problem.ts';
+import type {Snapshot} from '../../../source/cluster/snapshot.ts';
+import type {KeptLock} from '../../../source/monitor/kept-lock.ts';
+import {
+  at,
+  host,
+  monitorNode,
+  monitorReading,
+  postgresReading,
+  replicationRow,
+  snapshot,
+  withNodes,
+} from '../../snapshots/snapshot.ts';
+
+export const switchover = switchoverKind.of({});
+
+/** A cluster that a test moves by hand, and the run that watches it. */
+export function steeredSwitchover(first: Snapshot = snapshot()) {
+  let now = at;
+  let seen = first;
+  const listeners = new Set<() => void>();
+  const command = Promise.withResolvers<Outcome<{exitCode: number | null}>>();
+  const executed: Step[] = [];
+  const runs: ActionRun[] = [];
+  const recorded: ActionRun[] = [];
+  let print: (line: string) => void = () => undefined;
+  let audit: Outcome<void> = good(undefined);
+  let releases = 0;
+  let lock: KeptLock = {
+    kind: 'unknown',
+    release() {
+      releases += 1;
+    },
+  };
+  const situation = (): Situation => ({snapshot: seen, assessment: assess(seen, now), now, docker: new Map()});
+  const edges: ActionEdges = {
+    execute(step, onLine) {
+      executed.push(step);
+      print = onLine;
+      onLine('03:12:47 INFO  Listening monitor notifications');
+      return command.promise;
+    },
+    lock: () => Promise.resolve(lock),
+    record(run) {
+      recorded.push(run);
+      return audit;
+    },
+    situation,
+    subscribe(listener) {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+    now: () => now,
+    onChange: run => runs.push(run),
+  };
+  return {
+    edges,
+    /** The command prints it; after that it ends. */
+    refuse(words: string, exitCode = 1) {
+      print(words);
+      command.resolve(good({exitCode}));
+    },
+    executed,
+    /** How often the lock was given back. */
+    released: () => releases,
+    listeners,
+    recorded,
+    /** The audit log takes no more. */
+    breakAudit() {
+      audit = bad('internal', 'no space left on device');
+    },
+    takeLock(by: string) {
+      lock = {kind: 'taken', by};
+    },
+    situation,
+    last: () => runs.at(-1),
+    command,
+    /** A new snapshot, so much later. */
+    see(next: Snapshot, laterMs: number) {
+      return this.seeAsItIs(refreshed(next, now + laterMs), laterMs);
+    },
+    /** The same, with observations as old as they say. */
+    async seeAsItIs(next: Snapshot, laterMs: number) {
+      now += laterMs;
+      seen = next;
+      for (const listener of listeners) listener();
+      await settled();
+    },
+    /** Resolves when the command runs. */
+    async start(signals: RunSignals = {}) {
+      const ended = runAction(openAction(switchover, situation()), switchover.identity(situation()), edges, signals);
+      await settled();
+      return {ended};
+    },
+    startConfirmedAs(identity: string) {
+      return runAction(openAction(switchover, situation()), identity, edges);
+    },
+    startForced() {
+      return runAction(openAction(switchover, situation(), true), switchover.identity(situation()), edges);
+    },
+  };
+}
+
+/** What is pending in this turn has happened. */
+export function settled(): Promise<void> {
+  return new Promise(resolve => setImmediate(resolve));
+}
+
+/** The same observations, made just now. */
+function refreshed(of: Snapshot, now: number): Snapshot {
+  const monitor = of.monitor !== undefined && 'value' in of.monitor ? {...of.monitor, at: now - 200} : of.monitor;
+  const hosts = of.hosts.map(each =>
+    each.postgres !== undefined && 'value' in each.postgres
+      ? {...each, postgres: {...each.postgres, at: now - 200}}
+      : each,
+  );
+  return {...of, monitor, hosts};
+}
+
+export const electing = {
+  ...withNodes([
+    monitorNode(1, {reportedState: 'draining', assignedState: 'report_lsn', postgresRunning: false}),
+    monitorNode(2, {assignedState: 'report_lsn'}),
+    monitorNode(3, {assignedState: 'report_lsn'}),
+  ]),
+  hosts: [
+    host(1, {postgres: {error: bad('postgres-down', 'Postgres is not running').problem, at, source: 'psql'}}),
+    host(2),
+    host(3),
+  ],
+};
+
+export const switched = {
+  ...snapshot({
+    monitor: {
+      value: monitorReading([
+        monitorNode(1, {reportedState: 'secondary', assignedState: 'secondary', timeline: 6}),
+        monitorNode(2, {reportedState: 'primary', assignedState: 'primary', timeline: 6, replicationState: 'quorum'}),
+        monitorNode(3, {timeline: 6}),
+      ]),
+      at,
+      source: 'monitor',
+    },
+  }),
+  hosts: [
+    host(1, {postgres: {value: postgresReading(2, {timeline: 6}), at, source: 'psql'}}),
+    host(2, {
+      postgres: {
+        value: postgresReading(1, {timeline: 6, replication: [replicationRow(1), replicationRow(3)]}),
+        at,
+        source: 'psql',
+      },
+    }),
+    host(3, {postgres: {value: postgresReading(3, {timeline: 6}), at, source: 'psql'}}),
+  ],
+};

@@ -1,0 +1,74 @@
+import {expect, onTestFinished, test} from 'vitest';
+import {applyPlan} from '../../../source/bootstrap/apply/apply.ts';
+import type {ApplyEdges} from '../../../source/bootstrap/apply/edges.ts';
+import type {BootstrapStep} from '../../../source/bootstrap/plan/step.ts';
+import {monitorProof, standbyProof} from '../../../source/bootstrap/plan/step-proof.ts';
+import type {Proof} from '../../../source/docker/proven-command.ts';
+import {fakeDocker} from '../../docker/fake-docker.ts';
+import {openLocalHost} from '../../docker/local-host.ts';
+import {monitorNode, monitorReading} from '../../snapshots/snapshot.ts';
+import {orders} from '../fixtures.ts';
+
+/** Applies one step, `docker restart db`, on a host where the container says that it is this. */
+async function restarted(identity: string, proofOf: (docker: readonly string[]) => Proof) {
+  const docker = fakeDocker(
+    `case $1 in restart) echo restarted >"$folder/done";; *) echo "pgaf_identity ${identity} name=db";; esac`,
+  );
+  const host = openLocalHost();
+  onTestFinished(async () => {
+    await host.close();
+    docker.remove();
+  });
+  const step: BootstrapStep = {
+    ...{kind: 'command', host: 'vm1', title: 'restart db'},
+    argv: [...docker.docker, 'restart', 'db'],
+    proof: proofOf(docker.docker),
+  };
+  const edges: ApplyEdges = {
+    host: () => host,
+    docker: () => docker.docker,
+    monitor: () => monitorReading(),
+    subscribe: () => () => undefined,
+    say: () => undefined,
+    note: () => undefined,
+    now: () => 0,
+    random: bytes => Buffer.alloc(bytes),
+    ownDocker: {
+      save: () => {
+        throw new Error('no image is needed');
+      },
+    },
+    signal: new AbortController().signal,
+  };
+  const outcome = await applyPlan(orders, {exists: [], steps: [step], renewals: [], drift: []}, edges);
+  return outcome.ok ? 'restarted' : outcome.problem.message;
+}
+
+const standby = (docker: readonly string[]) => standbyProof(docker, 'db', monitorNode(2));
+const monitor = (docker: readonly string[]) => monitorProof(docker, 'db');
+const system = 'system=7277694203142172922';
+
+test.each([
+  ['a standby that is still one', `node=2 ${system} role=standby`, standby, 'restarted'],
+  [
+    'a standby that is the primary now',
+    `node=2 ${system} role=primary`,
+    standby,
+    'refused: db has become the primary; nothing was changed there',
+  ],
+  [
+    'another node in a container of that name',
+    `node=3 ${system} role=standby`,
+    standby,
+    'refused: db is not node 2 of the monitor; nothing was changed there',
+  ],
+  ['the monitor', 'node= system=5 role=primary', monitor, 'restarted'],
+  [
+    'a data node that has the name of the monitor',
+    `node=1 ${system} role=primary`,
+    monitor,
+    'refused: db is not the monitor, but data node 1; nothing was changed there',
+  ],
+])('a bootstrap looks at what it restarts or stops: %s', async (_, identity, proof, words) => {
+  expect(await restarted(identity, proof)).toBe(words);
+});

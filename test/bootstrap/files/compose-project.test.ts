@@ -1,0 +1,55 @@
+import {describe, expect, test} from 'vitest';
+import {hostChecks} from '../../../source/bootstrap/checks/preflight.ts';
+import {composeCommand} from '../../../source/bootstrap/files/compose-file.ts';
+import {isOwn, projectName, projectNames} from '../../../source/bootstrap/files/compose-project.ts';
+import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
+import {bareHost, hosts, madeHost, orders} from '../fixtures.ts';
+
+describe('the Compose project of a cluster', () => {
+  test.each<[string, string, readonly string[]]>([
+    ['orders', 'orders', ['orders']],
+    ['Orders', 'orders', ['orders']],
+    ['web shop.eu', 'webshopeu', ['webshopeu']],
+    ['_orders-2', 'orders-2', ['orders-2', '_orders-2']],
+    ['заказы', '', []],
+  ])('named %s is called %s by Compose', (name, project, all) => {
+    expect([projectName(name), projectNames({name})]).toEqual([project, all]);
+  });
+
+  test('is named to each version of Compose as that version would write it', () => {
+    const cluster = {...orders, name: '_Orders'};
+    expect(composeCommand(cluster, 'vm1', ['docker', 'compose'])).toContain('orders');
+    expect(composeCommand(cluster, 'vm1', ['sudo', 'docker-compose'])).toContain('_orders');
+  });
+
+  test('does not make a container the cluster’s: that takes a label of pgaf', () => {
+    expect(isOwn(orders, {project: 'orders', isCurrent: false})).toBe(true);
+    expect(isOwn({name: 'Orders'}, {project: 'orders', isCurrent: true})).toBe(true);
+    expect(isOwn(orders, {project: 'orders', isCurrent: undefined})).toBe(false);
+    expect(isOwn(orders, {project: 'shop', isCurrent: true})).toBe(false);
+    expect(isOwn(orders, undefined)).toBe(false);
+  });
+});
+
+describe('a name that Compose does not accept', () => {
+  const failures = (name: string, surveys: readonly HostSurvey[]) =>
+    hostChecks({...orders, name}, surveys, undefined).filter(({result}) => result === 'fail');
+
+  test.each<[string, string]>([
+    ['Orders', 'write `name: orders` in the configuration'],
+    ['ab c', 'write `name: abc` in the configuration'],
+    ['!', 'choose another `name` in the configuration'],
+  ])('is refused before anything is created: %s', (name, remedy) => {
+    const failed = failures(
+      name,
+      hosts.map(host => bareHost(host)),
+    );
+    expect(failed).toMatchObject([
+      {id: 'name', evidence: expect.stringContaining(`name "${name}": it takes lower-case`), remedy},
+    ]);
+  });
+
+  test('stays with a cluster that exists: its containers are not taken for those of somebody else', () => {
+    expect(failures('Orders', hosts.map(madeHost))).toEqual([]);
+  });
+});

@@ -1,0 +1,78 @@
+import {describe, expect, test} from 'vitest';
+import {labelsOf} from '../../../source/bootstrap/files/compose-file.ts';
+import type {DesiredCluster} from '../../../source/bootstrap/files/desired-cluster.ts';
+import {hbaBlock, hbaLines} from '../../../source/bootstrap/files/host-based-access.ts';
+import {planBootstrap} from '../../../source/bootstrap/plan/plan.ts';
+import {titleOf} from '../../../source/bootstrap/plan/step.ts';
+import {isMadeOf} from '../../../source/bootstrap/survey/compose-match.ts';
+import type {ServerSurvey} from '../../../source/bootstrap/survey/server.ts';
+import {monitorReading} from '../../snapshots/snapshot.ts';
+import {bareServer, hosts, madeHostOf, orders} from '../fixtures.ts';
+
+const database = {name: 'shop', user: 'shopper', from: ['samenet']};
+const withDatabase: DesiredCluster = {...orders, settings: {...orders.settings, database}};
+const fresh = {
+  monitorPassword: 'monitorMonitorMonitor',
+  replicationPassword: 'replicationReplication',
+  applicationPassword: 'applicationApplication',
+};
+
+/** The hosts after a bootstrap of `cluster`, with what the PostgreSQL of each node says. */
+function madeHosts(cluster: DesiredCluster, more: Partial<ServerSurvey> = {}) {
+  return hosts.map(host => {
+    const here = cluster.nodes.filter(node => node.host === host);
+    const servers = here.map(node => {
+      const server: ServerSurvey = {...bareServer, hba: hbaBlock(hbaLines(cluster, node)), ...more};
+      return [node.container, server] as const;
+    });
+    return {...madeHostOf(cluster, host), servers: new Map(servers)};
+  });
+}
+
+const planOf = (surveys: ReturnType<typeof madeHosts>) =>
+  planBootstrap(withDatabase, surveys, monitorReading(), new Map(), fresh);
+
+describe('a database that is added to a running cluster', () => {
+  test('is created without a new container, and the plan says so', () => {
+    const {steps, renewals, drift} = planOf(madeHosts(orders));
+    expect(steps.map(titleOf)).toContain('vm1: create the user shopper and the database shop; nothing restarts');
+    expect([renewals, drift]).toEqual([[], []]);
+  });
+
+  test('leaves every container current, also when it gets another name', () => {
+    const renamed = {...orders, settings: {...orders.settings, database: {...database, name: 'store'}}};
+    const made = {labels: labelsOf(withDatabase, 'pg_node1')};
+    const server = {databases: new Map([['shop', {owner: 'shopper', isSuperuser: false}]])};
+    expect(isMadeOf(withDatabase, 'pg_node1', {labels: labelsOf(orders, 'pg_node1')}, undefined)).toBe(true);
+    expect(isMadeOf(orders, 'pg_node1', made, server)).toBe(true);
+    expect(isMadeOf(renamed, 'pg_node1', made, server)).toBe(true);
+    expect(isMadeOf({...withDatabase, image: 'another'}, 'pg_node1', made, server)).toBe(false);
+  });
+});
+
+describe('an application.env without URLs', () => {
+  const old = [
+    'PGHOST=10.0.0.11,10.0.0.12,10.0.0.13',
+    'PGPORT=5432,5432,5432',
+    'PGDATABASE=shop',
+    'PGUSER=shopper',
+    'PGPASSWORD=keptKeptKeptKept',
+    'PGTARGETSESSIONATTRS=read-write',
+    'PGSSLMODE=require',
+    '',
+  ].join('\n');
+
+  test('gets them, with the password that it has', () => {
+    const there = {databases: new Map([['shop', {owner: 'shopper', isSuperuser: false}]]), roles: ['shopper']};
+    const {steps} = planOf(
+      madeHosts(withDatabase, there).map(survey => ({...survey, applications: new Map([['application.env', old]])})),
+    );
+    expect(steps.map(titleOf)).toEqual(
+      hosts.map(host => `${host}: update /opt/pgaf/application.env; the application's password stays the same`),
+    );
+    for (const step of steps)
+      expect(step).toMatchObject({
+        content: expect.stringMatching(/^DATABASE_URL=postgresql:\/\/shopper:keptKeptKeptKept@/m),
+      });
+  });
+});

@@ -1,0 +1,34 @@
+import {expect, test} from 'vitest';
+import {assess} from '../../../source/cluster/assess.ts';
+import type {HostSnapshot, MonitorNode} from '../../../source/cluster/snapshot.ts';
+import {cluster, failedSample, host, monitorNode, now} from '../example-cluster.ts';
+import {dead, seeing} from '../verdict/verdict-case.ts';
+
+/** The monitor neither hears from pg_node2 nor connects to it, while its container runs. */
+function findingsOf(second: HostSnapshot, states: Partial<MonitorNode> = {}): readonly string[] {
+  const nodes = [monitorNode(1), {...dead(2), ...states}, monitorNode(3)];
+  const {findings} = assess(cluster({nodes, hosts: [seeing([3]), second, host(3)]}), now);
+  return findings.filter(({node}) => node === 'pg_node2').map(({code, title}) => `${code} ${title}`);
+}
+
+test('the network is cut when PostgreSQL of the standby answers pgaf', () => {
+  expect(findingsOf(host(2))).toContainEqual(
+    expect.stringMatching(/^node-silent the network between ubuntu24\.04-2 and ubuntu24\.04-3 is cut: pg_node2 runs/),
+  );
+});
+
+test('a report that is some seconds late is a cut network only where the monitor cannot connect either', () => {
+  const late = (health: MonitorNode['health']) =>
+    findingsOf(host(2), {reportAgeSeconds: 8, healthAgeSeconds: 4, health});
+  expect(late('bad')).toContainEqual(expect.stringMatching(/^node-silent the network /));
+  expect(late('good')).toEqual([]);
+});
+
+test.each<[string, Partial<MonitorNode>]>([
+  ['PostgreSQL of the standby is down too', {}],
+  ['an old primary rewinds its data', {reportedState: 'demoted', assignedState: 'catchingup'}],
+])('the network is not blamed when %s', (_case, states) => {
+  const found = findingsOf(host(2, {postgres: failedSample('postgres-down', 'no server running')}), states);
+  expect(found.filter(text => text.includes('network'))).toEqual([]);
+  expect(found).toContainEqual(expect.stringMatching(/^postgres-down /));
+});

@@ -1,0 +1,44 @@
+import {describe, expect, test} from 'vitest';
+import {assess} from '../../../source/cluster/assess.ts';
+import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';
+import {cluster, host, now, sample, serverTime, standbyReading} from '../example-cluster.ts';
+
+const found = ({hosts}: {hosts: readonly HostSnapshot[]}, code: string) =>
+  assess(cluster({hosts}), now).findings.find(finding => finding.code === code);
+
+test('clocks that differ by less than 2 s are not worth a word', () => {
+  const hosts = [host(1), host(2, {postgres: sample(standbyReading({serverTime: serverTime + 1900}))}), host(3)];
+  expect(found({hosts}, 'R51')).toBeUndefined();
+});
+
+test('clocks are not called different for an answer that took long', () => {
+  const read = (tookMs: number) =>
+    host(2, {postgres: {...sample(standbyReading({serverTime: serverTime - 4200})), tookMs}});
+  expect(found({hosts: [host(1), read(100), host(3)]}, 'R51')?.title).toMatch(/differ by 4\.2 s/);
+  expect(found({hosts: [host(1), read(4000), host(3)]}, 'R51')).toBeUndefined();
+});
+
+describe('clocks of a cluster with a time of its own, ten times as fast', () => {
+  // Read one after the other, as the console does: so the clocks were where they are to be.
+  const readAt = (id: number, ago: number, skew = 0) =>
+    host(id, {
+      postgres: sample(standbyReading({serverTime: serverTime - ago * 10 + skew}), {at: now - ago}),
+    });
+  const skewed = (hosts: readonly HostSnapshot[], steadySince = now - 60_000) => {
+    const time = {at: now - 500, clock: serverTime - 5000, pace: 10, steadySince};
+    const {findings: all} = assess(cluster({hosts, snapshot: {time}}), now);
+    return all.find(finding => finding.code === 'R51')?.title;
+  };
+
+  test('differ when they do, not for being read at different moments', () => {
+    expect(skewed([readAt(1, 900), readAt(2, 100), readAt(3, 500)])).toBeUndefined();
+    expect(skewed([readAt(1, 900), readAt(2, 100, 60_000), readAt(3, 500)])).toBe(
+      'clocks differ by 60 s: ubuntu24.04-2 is ahead of ubuntu24.04-1',
+    );
+  });
+
+  test('are not compared across a turn of time', () => {
+    const hosts = [readAt(1, 900), readAt(2, 100, 60_000), readAt(3, 500)];
+    expect(skewed(hosts, now - 200)).toBeUndefined();
+  });
+});

@@ -1,0 +1,54 @@
+import {join} from 'node:path';
+import {expect, test, vi} from 'vitest';
+import {recordConsole} from '../../../source/commands/console/recorder.ts';
+import {createConsoleStore} from '../../../source/console/store.ts';
+import {packLinesSoon, readRecording, recordedSince} from '../../../source/triage/recording/recording-files.ts';
+import {play} from '../../cluster/play.ts';
+import {temporaryFolder} from '../../robot/driver/console-program.ts';
+
+const seconds = play(['70 kill pg_node1'], 130);
+
+test('what a console sees is in a file after a minute, and all of it at the end', async () => {
+  const [first, ...others] = seconds;
+  if (first === undefined) throw new Error('there are seconds');
+  const folder = join(temporaryFolder(), 'recordings');
+  let clock = first.now;
+  const store = createConsoleStore(first.snapshot, first, first.now, []);
+  const end = recordConsole(store, folder, () => clock, 7);
+  for (const second of others) {
+    clock = second.now;
+    store.setState({snapshot: second.snapshot, assessment: second, now: second.now});
+  }
+  const count = () => {
+    const lines = readRecording(folder, () => undefined);
+    return lines.ok ? lines.value.length : 0;
+  };
+  await vi.waitFor(() => expect(count()).toBeGreaterThan(5), {timeout: 60_000});
+  const written = count();
+  end();
+  expect(count()).toBeGreaterThan(written);
+});
+
+test('lines that are still being compressed at the end are written then, and only then', async () => {
+  const [first, last] = [seconds[0], seconds.at(-1)];
+  if (first === undefined || last === undefined) throw new Error('there are seconds');
+  const folder = join(temporaryFolder(), 'recordings');
+  let clock = first.now;
+  const store = createConsoleStore(first.snapshot, first, first.now, []);
+  const end = recordConsole(store, folder, () => clock, 7);
+  clock = last.now;
+  store.setState({snapshot: last.snapshot, assessment: last, now: last.now});
+  end();
+  expect(recordedSince(folder, 0)).toHaveLength(1);
+  await packLinesSoon(['x'.repeat(10_000_000)]);
+  expect(recordedSince(folder, 0)).toHaveLength(1);
+});
+
+test('a folder that cannot be written does not disturb the console', () => {
+  const [first, second] = seconds;
+  if (first === undefined || second === undefined) throw new Error('there are seconds');
+  const store = createConsoleStore(first.snapshot, first, first.now, []);
+  const end = recordConsole(store, '/dev/null/recordings', () => second.now, 7);
+  store.setState({snapshot: second.snapshot, assessment: second, now: second.now});
+  expect(end).not.toThrow();
+});

@@ -1,0 +1,65 @@
+import {afterEach, beforeEach, expect, test, vi} from 'vitest';
+import {bad, good} from '../../../source/cluster/problem.ts';
+import {followLook} from '../../../source/console/bootstrap/survey-progress.ts';
+import type {HostConnection} from '../../../source/ssh/host-connection.ts';
+
+beforeEach(() => {
+  vi.useFakeTimers();
+});
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+/** A look at a host on which no command ends by itself. */
+function lookAtSilentHost() {
+  const refused = () => Promise.resolve(bad('not-connected', 'nothing is connected in this test'));
+  const signals: (AbortSignal | undefined)[] = [];
+  const host: HostConnection = {
+    ...{name: 'vm2', link: () => undefined, subscribe: () => () => undefined, retryNow: () => undefined},
+    ...{stream: refused, session: refused, forward: refused, close: () => Promise.resolve()},
+    run(_argv, {signal}) {
+      signals.push(signal);
+      return new Promise(() => undefined);
+    },
+  };
+  const said: string[] = [];
+  const person = new AbortController();
+  const looked = followLook(
+    async hosts => hosts('vm2')?.run(['docker', 'version'], {deadlineMs: 1000}),
+    () => host,
+    {say: line => said.push(line), signal: person.signal},
+  );
+  return {looked, said, person, isEnded: () => signals.map(signal => signal?.aborted)};
+}
+
+test('when a host does not answer, the survey names it and ends its commands', async () => {
+  const {looked, said, isEnded} = lookAtSilentHost();
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(said.at(-1)).toBe('  no answer yet from vm2');
+  expect(isEnded()).toEqual([false]);
+  await vi.advanceTimersByTimeAsync(600_000);
+  expect(await looked).toMatchObject({
+    ok: false,
+    problem: {kind: 'timeout', message: 'no answer from vm2 within 4 min'},
+  });
+  expect(isEnded()).toEqual([true]);
+  expect(vi.getTimerCount()).toBe(0);
+});
+
+test('when the person leaves, the survey ends its commands', async () => {
+  const {looked, person, isEnded} = lookAtSilentHost();
+  person.abort();
+  expect(await looked).toMatchObject({ok: false, problem: {kind: 'cancelled'}});
+  expect(isEnded()).toEqual([true]);
+});
+
+test('when all hosts answer, the survey returns what they said', async () => {
+  const {signal} = new AbortController();
+  const looked = followLook(
+    async () => 'three bare hosts',
+    () => undefined,
+    {say: () => undefined, signal},
+  );
+  expect(await looked).toEqual(good('three bare hosts'));
+  expect(vi.getTimerCount()).toBe(0);
+});

@@ -1,0 +1,58 @@
+import {expect, test} from 'vitest';
+import {situationOf} from '../../../source/actions/context.ts';
+import {actionKinds} from '../../../source/actions/registry.ts';
+import {assess} from '../../../source/cluster/assess.ts';
+import {reportCommand} from '../../../source/console/incident/triage-page.ts';
+import {bindingFor, bindings} from '../../../source/console/keys/bindings.ts';
+import {remedyOffer} from '../../../source/triage/remedy-action.ts';
+import {cluster, deadHost, host, hostWithStoppedNode, now} from '../../cluster/example-cluster.ts';
+import {frameText} from '../../screens/fixtures/frame-text.ts';
+import {partlyDown} from '../../screens/fixtures/snapshots.ts';
+import {consoleOnSnapshots} from '../console-on-snapshots.ts';
+
+/** No host can be asked, as when all connections were lost a moment ago. */
+function surroundings() {
+  const snapshot = cluster({hosts: [host(1), deadHost(2), host(3)]});
+  const state = {snapshot, assessment: assess(snapshot, now), now};
+  return {
+    situation: () => situationOf(state),
+    host: () => undefined,
+    clock: {now: () => now, random: () => 0.5},
+  };
+}
+
+test('t shows the answer, the advice and who says what at once, before any host has answered', () => {
+  const {press, state} = consoleOnSnapshots({snapshot: partlyDown});
+  press('t');
+  const text = frameText(state(), {columns: 120, rows: 90});
+  expect(text).toContain('| Triage ');
+  expect(text).toMatch(/The application can write: degraded/);
+  expect(text).toMatch(/POSSIBLE NOW, BUT READ THIS FIRST +\|\n\| {3}:switchover /);
+  expect(text).toMatch(/pg_node3 +.*host not reachable/);
+  expect(text).toMatch(/asking the hosts: \d+ of \d+ answers to come/);
+});
+
+test('t opens it, unless an action of the cluster has that key', () => {
+  expect(bindingFor('t', 'cluster')?.id).toBe('triage');
+  expect(bindings.filter(({keys, screens}) => keys.includes('t') && screens.includes('cluster'))).toHaveLength(1);
+});
+
+test(':report needs a new file', async () => {
+  const answer = await reportCommand(surroundings()).run(['/dev/null'], '/dev/null');
+  expect(answer).toMatchObject({ok: false, problem: {message: '/dev/null exists already'}});
+});
+
+test('! means the action that the first finding names', () => {
+  const snapshot = cluster({hosts: [host(1), hostWithStoppedNode(2), host(3)]});
+  const situation = situationOf({snapshot, assessment: assess(snapshot, now), now});
+  const {action} = remedyOffer(situation, actionKinds);
+  expect([action?.kind.id, action?.request]).toEqual(['container-start', {node: 'pg_node2'}]);
+});
+
+test('! says so when no finding names an action', () => {
+  const {press, state} = consoleOnSnapshots({snapshot: cluster()});
+  press('!');
+  expect(state().action).toBe(undefined);
+  expect(state().notice?.text).toContain('no finding names an action');
+  expect(frameText(state(), {columns: 120, rows: 24})).not.toContain('! start its action');
+});

@@ -1,0 +1,48 @@
+import {expect, test} from 'vitest';
+import {actionKinds} from '../../../source/actions/registry.ts';
+import {bindings} from '../../../source/console/keys/bindings.ts';
+import {asUsual, commandName, withChosenKeys} from '../../../source/console/keys/key-map.ts';
+import {withOtherClusters} from '../../../source/console/overview-bindings.ts';
+import type {Screen} from '../../../source/console/store.ts';
+
+const usual = withOtherClusters(bindings);
+
+function chosen(keys: Readonly<Record<string, readonly string[]>>) {
+  const made = withChosenKeys(usual, actionKinds, keys);
+  if (!made.ok) throw new Error(made.problem.message);
+  return (key: string, screen: Screen['name'] = 'cluster') => {
+    const event = asUsual({kind: 'key', key, text: key}, made.value, screen);
+    return event.kind === 'key' ? event.key : undefined;
+  };
+}
+
+test('every command has a name of its own', () => {
+  const names = usual.map(binding => commandName(binding, actionKinds));
+  expect(new Set(names).size).toBe(names.length);
+  expect(names).toContain('switchover');
+});
+
+test('a chosen key replaces the usual one', () => {
+  const meaning = chosen({logs: ['o'], switchover: ['f5']});
+  expect(['o', 'l', 'f5', 'S', 'e'].map(key => meaning(key))).toEqual(['l', '', 'S', '', 'e']);
+});
+
+test('two commands can swap their keys', () => {
+  const meaning = chosen({logs: ['e'], events: ['l']});
+  expect(['e', 'l'].map(key => meaning(key))).toEqual(['l', 'e']);
+});
+
+test('a key that is chosen for one screen keeps its meaning on the others', () => {
+  const meaning = chosen({'log:time': ['T']});
+  expect([meaning('t', 'log'), meaning('T', 'log'), meaning('t', 'cluster')]).toEqual(['', 't', 't']);
+});
+
+test.each([
+  [{logz: ['o']}, 'pgaf has no command logz'],
+  [{logs: ['e']}, 'e would mean both logs and events on the screen cluster'],
+  [{switchover: ['y']}, 'switchover cannot have the key y, which answers the question of an action'],
+  [{quit: ['ctrl-c']}, 'quit cannot have the key ctrl-c, which always quits'],
+])('%j is refused: %s', (keys, message) => {
+  const made = withChosenKeys(usual, actionKinds, keys);
+  expect(made.ok ? '' : made.problem.message).toContain(message);
+});

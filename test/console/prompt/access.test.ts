@@ -1,0 +1,122 @@
+import {describe, expect, test} from 'vitest';
+import {commandList, fixedWords, youngerWords} from '../../../source/commands/command-line/command-list.ts';
+import {kindsOfCluster, wordsOfThePrompt} from '../../../source/commands/console/cluster-kinds.ts';
+import {bindingFor, bindings} from '../../../source/console/keys/bindings.ts';
+import {forgottenRuns} from '../../../source/console/keys/quitting.ts';
+import {consoleOnSnapshots} from '../console-on-snapshots.ts';
+
+describe('a read-only console', () => {
+  test(':readonly refuses every action, and :write allows them again', () => {
+    const cluster = consoleOnSnapshots();
+    cluster.press(':', ...'readonly', 'enter', 'S');
+    expect(cluster.screen()).toBe('cluster');
+    expect(cluster.state().snapshot.cluster.readOnly).toBe(true);
+    cluster.press(':', ...'write', 'enter', 'S');
+    expect(cluster.screen()).toBe('action');
+  });
+
+  test('stays read-only after :write when it was started with --read-only', async () => {
+    const cluster = consoleOnSnapshots({readOnly: true});
+    cluster.press(':', ...'write', 'enter');
+    await expect.poll(() => cluster.state().notice?.text).toContain('--read-only');
+    expect(cluster.state().snapshot.cluster.readOnly).toBe(true);
+  });
+});
+
+describe('quitting while an action runs', () => {
+  test('asks first, and stays unless the answer is yes', async () => {
+    const cluster = consoleOnSnapshots();
+    let left = false;
+    void cluster.running.left.then(() => {
+      left = true;
+    });
+    cluster.press('S', ...(cluster.state().snapshot.cluster.environment === 'production' ? 'pg_node1' : 'y'), 'enter');
+    await cluster.executes(1);
+    cluster.press('escape', 'q');
+    expect(cluster.state().question?.lines.join(' ')).toContain('Switchover is running');
+    cluster.press('n', 'o', 'enter');
+    expect(cluster.state().question).toBeUndefined();
+    await Promise.resolve();
+    expect(left).toBe(false);
+    cluster.press('q', 'y', 'e', 's', 'enter');
+    await cluster.running.left;
+  });
+});
+
+describe('quitting in one of several clusters', () => {
+  const consoles = async () => {
+    const [busy, calm] = [consoleOnSnapshots(), consoleOnSnapshots()];
+    busy.press('S', 'y', 'enter');
+    await busy.executes(1);
+    const runs = (here?: string) =>
+      forgottenRuns(
+        new Map([
+          ['busy', busy.state()],
+          ['calm', calm.state()],
+        ]),
+        here,
+      );
+    return {busy, calm, runs};
+  };
+
+  test('is held up by an action that runs in another one', async () => {
+    const {runs} = await consoles();
+    expect(runs('calm')).toEqual(['busy']);
+    expect(runs()).toEqual(['busy']);
+  });
+
+  test('is not held up by the action of this one, whose question was answered', async () => {
+    const {runs} = await consoles();
+    expect(runs('busy')).toEqual([]);
+  });
+
+  test('is not held up after ctrl-c twice', async () => {
+    const {calm, runs} = await consoles();
+    calm.press('ctrl-c', 'ctrl-c');
+    await calm.running.left;
+    expect(runs('calm')).toEqual([]);
+  });
+});
+
+describe('what an action of a team may be called', () => {
+  test('not the name of a command of the prompt', () => {
+    const cluster = consoleOnSnapshots();
+    cluster.press(':');
+    const words = (cluster.state().prompt?.entries ?? []).map(entry => entry.usage.split(' ')[0] ?? '');
+    // Younger than actions of a team, which keep such a name.
+    const younger = ['reach'];
+    const others = new Set<string>([...younger, ...wordsOfThePrompt, ...bindings.map(binding => binding.id)]);
+    const kinds = kindsOfCluster({actions: []});
+    const ofActions = kinds.ok ? kinds.value.map(kind => kind.usage.split(' ')[0] ?? '') : [];
+    expect(words.filter(word => !others.has(word) && !ofActions.includes(word))).toEqual([]);
+  });
+
+  test('no action can have the key B, which creates the cluster', () => {
+    const kinds = kindsOfCluster({actions: [{name: 'build', key: 'B', help: 'ours', tier: 'read', argv: ['true']}]});
+    expect(kinds).toMatchObject({ok: false, problem: {message: expect.stringContaining('B is in use')}});
+  });
+
+  test.each(['c', 't', 'v'])('the key %s, which pgaf uses elsewhere since', key => {
+    const kinds = kindsOfCluster({actions: [{name: 'check', key, help: 'ours', tier: 'read', argv: ['true']}]});
+    expect(kinds.ok && bindingFor(key, 'cluster', kinds.value)?.id).toBe(`action:${key}`);
+  });
+
+  test.each(youngerWords)('the word %s, which became a command later', name => {
+    const kinds = kindsOfCluster({actions: [{name, help: 'ours', tier: 'read', argv: ['true']}]});
+    expect(kinds.ok && kinds.value.at(-1)).toMatchObject({id: name, help: 'ours'});
+    const cluster = consoleOnSnapshots({kinds: kinds.ok ? kinds.value : []});
+    cluster.press(':');
+    const usages = (cluster.state().prompt?.entries ?? []).map(({usage}) => usage);
+    expect(usages.filter(usage => usage.split(' ')[0] === name)).toEqual([`${name} NAME`]);
+  });
+
+  const words = commandList.flatMap(({usage}) => fixedWords(usage)[0] ?? []);
+  test.each(words.filter(word => !youngerWords.includes(word)))('not %s, the name of a command of pgaf', name => {
+    const custom = {name, help: '', tier: 'read' as const, argv: ['true']};
+    const kinds = kindsOfCluster({actions: [custom]});
+    expect(kinds).toMatchObject({
+      ok: false,
+      problem: {message: expect.stringContaining('pgaf has a command of that name')},
+    });
+  });
+});

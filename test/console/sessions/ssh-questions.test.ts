@@ -1,0 +1,35 @@
+import {expect, test} from 'vitest';
+import type {Question} from '../../../source/console/sessions/question.ts';
+import {askingWhoIsThere} from '../../../source/console/sessions/ssh-questions.ts';
+
+function opened() {
+  const shown: (Question | undefined)[] = [];
+  return {...askingWhoIsThere(question => shown.push(question)), shown};
+}
+
+test('a question of SSH waits for its answer while a person sees the console', async () => {
+  const {ask, shown} = opened();
+  const answer = ask.password('root', 'vm1', false);
+  shown.at(-1)?.answer('secret');
+  expect(await answer).toBe('secret');
+});
+
+test('a question is given up when its console is left, and a later one is not shown', async () => {
+  const {ask, attend, shown} = opened();
+  const open = ask.password('root', 'vm1', false);
+  attend(false);
+  expect(await open).toBeUndefined();
+  expect(await ask.password('root', 'vm2', false)).toBeUndefined();
+  expect(shown.filter(question => question !== undefined)).toHaveLength(1);
+  expect(shown.at(-1)).toBeUndefined();
+});
+
+test('whoever comes back is asked again, but only if there was a question', async () => {
+  const {ask, attend} = opened();
+  attend(false);
+  expect(attend(true)).toBe(false);
+  attend(false);
+  await ask.passphrase('id_ed25519', false);
+  expect(attend(true)).toBe(true);
+  expect(attend(true)).toBe(false);
+});

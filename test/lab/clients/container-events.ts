@@ -1,0 +1,140 @@
+import {type ChildProcess, spawn} from 'node:child_process';
+import {createInterface} from 'node:readline';
+import {z} from 'zod';
+import {plainEnvironment} from '../command.ts';
+import type {Lab} from '../lab.ts';
+import {marks} from '../machines/processes.ts';
+import {waitUntil} from '../wait.ts';
+
+/** What docker can do to a container. What merely looks at one, or runs a command in it, is left out. */
+const actions = [
+  'create',
+  'start',
+  'restart',
+  'stop',
+  'kill',
+  'die',
+  'pause',
+  'unpause',
+  'rename',
+  'update',
+  'destroy',
+] as const;
+
+const line = z.object({
+  Action: z.enum(actions),
+  Actor: z.object({ID: z.string(), Attributes: z.looseObject({name: z.string(), signal: z.string().optional()})}),
+  timeNano: z.number(),
+});
+
+/** Something that docker did to a container; `signal` is the number that `kill` sent, `at` is in ms since 1970. */
+export type ContainerEvent = {
+  host: string;
+  container: string;
+  action: (typeof actions)[number];
+  signal: string | undefined;
+  at: number;
+};
+
+/** A record that goes on until it is ended, which gives all of it, oldest first. */
+type ContainerRecord = {end(): Promise<readonly ContainerEvent[]>};
+
+/**
+ * Records from now on what docker does to containers, on every host of a lab and by docker's own events. Goes on where a host is switched off
+ * and on again; what a power cut ended is in no record, and what docker started again after it is.
+ */
+export function recordContainers(lab: Lab): ContainerRecord {
+  const records = lab.hosts().map(({name}) => recordHost(lab, name));
+  return {
+    async end() {
+      const events = await Promise.all(records.map(record => record.end()));
+      return events.flat().toSorted((a, b) => a.at - b.at);
+    },
+  };
+}
+
+/**
+ * The containers of a record as HOST/CONTAINER, each once, in the order of the alphabet. One that was created and removed again is left out: it read
+ * the files of a stopped container (`docker run --rm`).
+ */
+export function touchedContainers(events: readonly ContainerEvent[]): string[] {
+  const byContainer = Map.groupBy(events, ({host, container}) => `${host}/${container}`);
+  const touched = [...byContainer].filter(([, all]) => all[0]?.action !== 'create' || all.at(-1)?.action !== 'destroy');
+  return touched.map(([place]) => place).toSorted((a, b) => a.localeCompare(b));
+}
+
+function recordHost(lab: Lab, host: string): ContainerRecord {
+  const events = new Map<string, ContainerEvent>();
+  const keep = (text: string) => {
+    const {Action: action, Actor: actor, timeNano} = line.parse(JSON.parse(text));
+    const {name: container, signal} = actor.Attributes;
+    events.set(`${timeNano} ${actor.ID} ${action}`, {host, container, action, signal, at: timeNano / 1e6});
+  };
+  let since = Date.now();
+  let ended = false;
+  let child: ChildProcess | undefined;
+  const follow = async () => {
+    while (!ended) {
+      const began = Date.now();
+      child = startEvents(lab, host, [`--since=${since / 1000}`], keep);
+      await closed(child);
+      // The next one may hear the last events again, which are kept once.
+      since = began;
+      await dockerAnswers(lab, host, () => ended);
+    }
+  };
+  const following = follow();
+  return {
+    async end() {
+      ended = true;
+      child?.kill('SIGKILL');
+      await following;
+      // What docker did a moment ago may not have been heard yet.
+      await closed(startEvents(lab, host, [`--since=${since / 1000}`, `--until=${Date.now() / 1000}`], keep));
+      return [...events.values()];
+    },
+  };
+}
+
+/** Resolves when the host is on and its Docker answers, or when nobody needs that any more. */
+function dockerAnswers(lab: Lab, host: string, isOver: () => boolean): Promise<true> {
+  return waitUntil(`Docker answers on ${host}`, Number.POSITIVE_INFINITY, async () => {
+    if (isOver()) return true;
+    if (lab.argvInside(host, ['true']) === undefined) return false;
+    const {exitCode} = await lab.exec(host, ['docker', 'version'], {timeout: 10_000});
+    return exitCode === 0;
+  });
+}
+
+/** Starts `docker events` on a host, for the actions above. One that is off has none to tell: undefined. */
+function startEvents(
+  lab: Lab,
+  host: string,
+  period: readonly string[],
+  keep: (text: string) => void,
+): ChildProcess | undefined {
+  const filters = ['type=container', ...actions.map(action => `event=${action}`)].map(filter => `--filter=${filter}`);
+  // A signal ends only nsenter, which is its parent.
+  const endsWithParent = ['setpriv', '--pdeathsig=KILL'];
+  const argv = lab.argvInside(host, [
+    ...endsWithParent,
+    ...['docker', 'events', '--format={{json .}}', ...filters, ...period],
+  ]);
+  const [command, ...words] = argv ?? [];
+  if (command === undefined) return undefined;
+  const child = spawn(command, words, {
+    env: {...plainEnvironment, ...marks(lab.name, 'events')},
+    cwd: '/',
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
+  createInterface(child.stdout).on('line', keep);
+  return child;
+}
+
+function closed(child: ChildProcess | undefined): Promise<void> {
+  if (child === undefined) return Promise.resolve();
+  return new Promise((resolve, reject) => {
+    child.once('error', reject);
+    child.once('close', () => resolve());
+  });
+}

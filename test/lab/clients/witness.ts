@@ -1,0 +1,50 @@
+import {isWritable} from '../cluster.ts';
+import type {Lab, LabServer} from '../lab.ts';
+import {waitUntil} from '../wait.ts';
+import {type ContainerEvent, recordContainers, touchedContainers} from './container-events.ts';
+import {lostRows} from './lost-rows.ts';
+
+/** What was seen while something was done to a lab. */
+type Testimony = {
+  /** HOST/CONTAINER of each container that docker started, stopped, killed, removed or made. */
+  touched: readonly string[];
+  events: readonly ContainerEvent[];
+  /** Rows that were acknowledged to the application and that the primary does not have. */
+  lostRows: number;
+};
+
+const minutes = 60_000;
+
+/**
+ * Does the work while an application writes numbered rows and docker's events on all hosts are recorded, and tells what came of both. The
+ * application has to be able to write before the work and after it.
+ */
+export async function witness(lab: Lab, work: () => Promise<unknown>): Promise<Testimony> {
+  await lab.fault('load', 20);
+  const record = recordContainers(lab);
+  let events: readonly ContainerEvent[] = [];
+  try {
+    await rowsAreWritten(lab);
+    await work();
+    await rowsAreWritten(lab);
+  } finally {
+    await lab.fault('load', 0);
+    events = await record.end();
+  }
+  const {host, container} = await primaryOf(lab);
+  return {touched: touchedContainers(events), events, lostRows: await lostRows(lab, host, container)};
+}
+
+/** The node that takes writes, as the monitor says. */
+export async function primaryOf(lab: Lab): Promise<LabServer> {
+  return waitUntil('there is a primary', 2 * minutes, async () => {
+    const row = (await lab.showState().catch(() => [])).find(isWritable);
+    return row === undefined ? undefined : lab.nodeOf(row);
+  });
+}
+
+/** Waits until the application gets rows confirmed that it had not asked for yet. */
+async function rowsAreWritten(lab: Lab): Promise<void> {
+  const before = lab.loadProgress()?.acknowledged ?? 0;
+  await waitUntil('the application writes', 3 * minutes, () => (lab.loadProgress()?.acknowledged ?? 0) > before + 10);
+}

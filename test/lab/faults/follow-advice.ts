@@ -1,0 +1,63 @@
+import {type Move, waysOf} from '../../advice/advice.ts';
+import type {Ended} from '../../commands/run-pgaf.ts';
+import type {Lab} from '../lab.ts';
+import {waitUntil} from '../wait.ts';
+
+type Seen = {
+  verdict: {level: string; summary: string};
+  findings: {node: string | null; title: string; remedy: string}[];
+};
+
+/**
+ * Somebody who does what the first finding says, to the letter, until the cluster is healthy; where it offers nothing to do, he waits. Each thing
+ * that was done once is given half a minute to help.
+ */
+export async function followAdvice(
+  lab: Lab,
+  pgaf: (words: readonly string[]) => Promise<Ended>,
+  patience: number,
+): Promise<readonly string[]> {
+  const done: string[] = [];
+  const doneAt = new Map<string, number>();
+  let seen = '';
+  try {
+    const look = async () => {
+      const {stdout, stderr} = await pgaf(['status', '--json']);
+      if (stdout === '') throw new Error(stderr);
+      const {verdict, findings}: Seen = JSON.parse(stdout);
+      const [first] = findings;
+      seen = `${verdict.summary}; ${first?.title}: ${first?.remedy}`;
+      if (verdict.level === 'healthy') return true;
+      if (first === undefined || performance.now() - (doneAt.get(first.remedy) ?? Number.NEGATIVE_INFINITY) < 30_000)
+        return false;
+      for (const move of waysOf(first, name => hostOf(lab, name))[0]?.moves ?? []) {
+        done.push(await follow(move, lab, pgaf));
+        doneAt.set(first.remedy, performance.now());
+      }
+      return false;
+    };
+    // Each look connects to every host.
+    await waitUntil('the cluster is healthy', patience, look, 2000);
+  } catch (error) {
+    throw new Error(`${String(error)}\nlast seen: ${seen}\ndone: ${done.join('\n') || 'nothing'}`);
+  }
+  return done;
+}
+
+async function follow(move: Move, lab: Lab, pgaf: (words: readonly string[]) => Promise<Ended>): Promise<string> {
+  if (move.kind === 'action') {
+    const {exitCode, stderr} = await pgaf([...move.words.replace(/^force (.*)$/, '$1 --force').split(' '), '--yes']);
+    return `pgaf ${move.words}: ${exitCode} ${stderr.trim().split('\n').at(-1)}`;
+  }
+  if (move.kind === 'command') {
+    const {exitCode, stderr} = await lab.exec(move.host, ['sh', '-c', move.line], {timeout: 120_000});
+    return `${move.host}: ${move.line}: ${exitCode} ${stderr.trim()}`;
+  }
+  await lab.fault('start', lab.monitor.name);
+  return move.words;
+}
+
+function hostOf(lab: Lab, name: string): string {
+  const server = [...lab.nodes, lab.monitor].find(each => each.name === name || each.container === name);
+  return server?.host ?? lab.monitor.host;
+}

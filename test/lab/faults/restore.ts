@@ -1,0 +1,96 @@
+import {makeCluster} from '../bootstrap.ts';
+import {forgetNode, isSettled, isWritable, monitorPsql, monitorQuery, rowOf, showState} from '../cluster.ts';
+import {recreateLocked} from '../foreign-cluster.ts';
+import {bootMachine, runInside} from '../machines/machine.ts';
+import {machinesOf, type Plan} from '../plan.ts';
+import {containerArgv, type Server, shapeOf} from '../shape.ts';
+import {waitUntil} from '../wait.ts';
+import {injectFault} from './faults.ts';
+import {faultsInPlace} from './faults-in-place.ts';
+
+/**
+ * Takes all faults back and waits until the cluster is at rest. A node that cannot follow the new primary (pg_auto_failover 2.0 does not rewind
+ * every old primary) gets a fresh disk.
+ */
+export async function restore(plan: Plan): Promise<void> {
+  const faults = faultsInPlace(plan.name);
+  await injectFault(plan, 'thaw');
+  await injectFault(plan, 'heal');
+  await injectFault(plan, 'load', '0');
+  for (const host of Object.keys(faults.slow)) await injectFault(plan, 'slow', host, '0');
+  await Promise.all(faults.off.map(host => injectFault(plan, 'poweron', host)));
+  await Promise.all(machinesOf(plan).map(index => bootMachine(plan, index)));
+  for (const container of faults.stopped) await injectFault(plan, 'start', container);
+  const {nodes, monitor} = shapeOf(plan);
+  await Promise.all([monitor, ...nodes].map(server => startAsMade(plan, server)));
+  // With the monitor's own timeouts, a failover that has just begun takes a minute.
+  if ((await comesToRest(plan, 120_000)) && (await pausedMachines(plan)).length === 0) return;
+  // A node that is to fetch what it misses from itself waits for ever, and nobody is the primary meanwhile (R09): the election begins anew.
+  await monitorPsql(plan, "update pgautofailover.node set goalstate = 'report_lsn' where goalstate = 'fast_forward'");
+  await waitUntil('there is a primary', 60_000, async () => ((await showState(plan)) ?? []).some(isWritable));
+  await rebuildStuckNodes(plan);
+  if (!(await comesToRest(plan, 90_000)))
+    throw new Error(`the cluster does not come to rest: ${JSON.stringify(await showState(plan))}`);
+}
+
+/** What a test that broke off has left: a container that is stopped, or that docker would not start again (a drop sees to that). */
+async function startAsMade(plan: Plan, {machine, container}: Server): Promise<void> {
+  const options = {timeout: 90_000};
+  await runInside(plan.name, machine, ['docker', 'update', '--restart', 'unless-stopped', container], options);
+  await runInside(plan.name, machine, ['docker', 'start', container], options);
+}
+
+/** One that was elected by fast_forward stops there when it is a standby again (its recovery_target_lsn stays), and to resume it would promote it. */
+async function pausedMachines(plan: Plan): Promise<readonly number[]> {
+  const sql = 'select pg_is_in_recovery() and pg_get_wal_replay_pause_state() <> $$not paused$$';
+  const answers = await Promise.all(
+    shapeOf(plan).nodes.map(async node => {
+      const {machine, port} = node;
+      const argv = containerArgv(node, ['psql', '-XqAt', '-p', String(port), '-d', 'postgres', '-c', sql]);
+      return {machine, paused: (await runInside(plan.name, machine, argv, {timeout: 10_000})).stdout.trim() === 't'};
+    }),
+  );
+  return answers.filter(({paused}) => paused).map(({machine}) => machine);
+}
+
+async function rebuildStuckNodes(plan: Plan): Promise<void> {
+  const rows = (await showState(plan)) ?? [];
+  if (!rows.some(isWritable)) return;
+  const paused = await pausedMachines(plan);
+  // A secondary that has not become healthy by now has lost its way as well.
+  const isStuck = (node: Server) => {
+    const row = rowOf(plan, node, rows);
+    if (row === undefined) return true;
+    const follows = row.current_group_state === 'secondary' && row.health === 1 && !paused.includes(node.machine);
+    return !isWritable(row) && !follows;
+  };
+  for (const node of shapeOf(plan).nodes.filter(isStuck)) await forgetNode(plan, node);
+  await makeCluster(plan);
+}
+
+/**
+ * At rest: the states are as they should be, and every node has reported a running Postgres since this began: the monitor takes its time to
+ * notice what a short fault did.
+ */
+async function comesToRest(plan: Plan, deadline: number): Promise<boolean> {
+  let began: unknown;
+  try {
+    return await waitUntil('the cluster is at rest', deadline, async () => {
+      if (plan.shape === 'foreign') await recreateLocked(plan);
+      began ??= (await monitorQuery(plan, 'select now()::text as now'))?.[0]?.now;
+      return (
+        began !== undefined &&
+        (await allReportSince(plan, String(began))) &&
+        isSettled((await showState(plan)) ?? [], shapeOf(plan).nodes.length)
+      );
+    });
+  } catch {
+    return false;
+  }
+}
+
+async function allReportSince(plan: Plan, began: string): Promise<boolean> {
+  const fresh = `reportedpgisrunning and reporttime >= greatest('${began}'::timestamptz, now() - interval '8 s')`;
+  const rows = await monitorQuery(plan, `select bool_and(${fresh}) as fresh from pgautofailover.node`);
+  return rows?.[0]?.fresh === true;
+}

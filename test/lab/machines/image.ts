@@ -1,0 +1,233 @@
+import {createHash} from 'node:crypto';
+import {existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync} from 'node:fs';
+import {join} from 'node:path';
+import {fileURLToPath} from 'node:url';
+import {must, plainEnvironment, run} from '../command.ts';
+import {withLock} from '../lock.ts';
+import {cacheDirectory, repositoryDirectory, stateRoot} from '../places.ts';
+import type {SuiteName} from '../plan.ts';
+import {buildArguments, imageOf, imagePackages, machinePackages} from '../suite.ts';
+import {proxies} from './packages.ts';
+import {killProcesses} from './processes.ts';
+
+/** The container image as a dockerd keeps it: `data` is a folder to be /var/lib/docker. The folder `mirror` beside it has what it was built from. */
+type Image = {data: string; storageDriver: 'overlay2' | 'vfs'};
+
+// No lab can have such a name.
+const makersOf = (suite: SuiteName) => ({PGAF_LAB: `.image-${suite}`, PGAF_LAB_ROLE: 'image'});
+/** The images of different releases are made beside each other. */
+const lockOf = (suite: SuiteName) => (suite === 'bookworm' ? 'image' : `image-${suite}`);
+const dockerfile = join(repositoryDirectory, 'config/Dockerfile');
+
+/** Gives the image from the cache, or builds it (two minutes) when there is none of the packages' present versions. */
+export async function prepareImage(suite: SuiteName, say: (line: string) => void): Promise<Image> {
+  return withLock(lockOf(suite), async () => {
+    const storageDriver = await storageDriverFor(stateRoot);
+    const folder = join(cacheDirectory(), `${await versionKey(suite)}-${storageDriver}`);
+    const data = join(folder, 'docker');
+    if (existsSync(data)) return {data, storageDriver};
+    // A maker that was killed leaves its children at work on that folder.
+    await killProcesses(makersOf(suite).PGAF_LAB, () => true);
+    rmSync(folder, {recursive: true, force: true});
+    mkdirSync(folder, {recursive: true});
+    say('fetching the base image and its packages from Debian');
+    const tar = join(folder, 'base.tar');
+    const packages = join(folder, 'mirror/packages');
+    mkdirSync(join(packages, 'partial'), {recursive: true});
+    await debootstrap(suite, baseCommand(suite, tar, packages), folder);
+    say('building the container image from config/Dockerfile');
+    await buildImage(suite, folder, storageDriver);
+    rmSync(tar);
+    renameSync(join(folder, 'unfinished'), data);
+    return {data, storageDriver};
+  });
+}
+
+/** Gives the root file system of machines that run another release of Debian than this one; undefined: they share this machine's. */
+export async function prepareRoot(suite: SuiteName, say: (line: string) => void): Promise<string | undefined> {
+  const packages = machinePackages(suite);
+  if (packages === undefined) return undefined;
+  return withLock(lockOf(suite), async () => {
+    const argv = (target: string) => [
+      'mmdebstrap',
+      '--quiet',
+      '--variant=apt',
+      ...withPackages(packages),
+      suite,
+      target,
+    ];
+    const folder = join(cacheDirectory(), `${keyOf(argv(''))}-root`);
+    if (existsSync(folder)) return folder;
+    say(`making the machines from packages of ${suite}`);
+    const unfinished = `${folder}.unfinished`;
+    rmSync(unfinished, {recursive: true, force: true});
+    mkdirSync(unfinished, {recursive: true});
+    await debootstrap(suite, argv(unfinished), cacheDirectory());
+    renameSync(unfinished, folder);
+    return folder;
+  });
+}
+
+/** Gives the program of Compose 2, which Debian 12 does not have: that of Debian 13 runs on it too. */
+export async function prepareCompose(say: (line: string) => void): Promise<string> {
+  return withLock('compose', async () => {
+    const program = join(cacheDirectory(), 'docker-compose-2');
+    if (existsSync(program)) return program;
+    say('fetching Compose 2 from Debian');
+    const unfinished = `${program}.unfinished`;
+    rmSync(unfinished, {recursive: true, force: true});
+    await debootstrap(
+      'trixie',
+      ['mmdebstrap', '--quiet', '--variant=extract', '--include=docker-compose', 'trixie', unfinished],
+      cacheDirectory(),
+    );
+    renameSync(join(unfinished, 'usr/libexec/docker/cli-plugins/docker-compose'), program);
+    rmSync(unfinished, {recursive: true});
+    return program;
+  });
+}
+
+// The packages' versions and how the image is made of them: what changes one of these makes another image.
+async function versionKey(suite: SuiteName): Promise<string> {
+  const versions = suite === 'bookworm' ? await packageVersions(imagePackages(suite)) : [];
+  return keyOf([
+    versions.join(' '),
+    ...[scriptFile(), dockerfile].map(file => readFileSync(file, 'utf8')),
+    ...baseCommand(suite, '', ''),
+  ]);
+}
+
+function keyOf(recipe: readonly string[]): string {
+  return createHash('sha256').update(recipe.join('\n')).digest('hex').slice(0, 16);
+}
+
+/** As apt of this machine knows them, which has no other release. */
+async function packageVersions(packages: readonly string[]): Promise<readonly string[]> {
+  const policy = async () => must(['apt-cache', 'policy', ...packages]);
+  let text = await policy();
+  if (candidates(text).length < packages.length) {
+    await run(['apt-get', 'update', '-q'], {env: {...plainEnvironment, ...proxies()}, timeout: 300_000});
+    text = await policy();
+  }
+  const versions = candidates(text);
+  if (versions.length < packages.length) throw new Error(`apt does not know all of ${packages.join(', ')}`);
+  return versions;
+}
+
+function candidates(policy: string): string[] {
+  return [...policy.matchAll(/^ {2}Candidate: (\S+)$/gm)].flatMap(([, version]) =>
+    version === undefined || version === '(none)' ? [] : [version],
+  );
+}
+
+/** Runs mmdebstrap with this machine's way to its mirrors; `temporary` is a folder with space. */
+async function debootstrap(suite: SuiteName, argv: readonly string[], temporary: string): Promise<void> {
+  const env = {...plainEnvironment, ...proxies(), ...makersOf(suite), TMPDIR: temporary};
+  // What it mounts in the new root file system is gone with it, however it ends.
+  await must(['unshare', '--mount', ...argv, ...debianSources(suite), ...(await aptOptions())], {
+    env,
+    timeout: 1_800_000,
+  });
+}
+
+/** Debian as its official image has it, and into the folder `packages` all that the Dockerfile installs on top. No machine of a lab reaches a mirror. */
+function baseCommand(suite: SuiteName, tar: string, packages: string): string[] {
+  const fetch = `apt-get install -qq --download-only --no-install-recommends -o Dir::Cache::archives=${packages} -o APT::Sandbox::User=root`;
+  return [
+    'mmdebstrap',
+    '--quiet',
+    '--variant=minbase',
+    ...withPackages(['apt']),
+    `--customize-hook=APT_CONFIG="$MMDEBSTRAP_APT_CONFIG" ${fetch} ${imagePackages(suite).join(' ')}`,
+    '--customize-hook=rm -rf "$1"/etc/apt/sources.list* "$1"/etc/apt/apt.conf.d/99mmdebstrap',
+    '--customize-hook=echo "deb [trusted=yes] http://127.0.0.1:8080 ./" >"$1"/etc/apt/sources.list',
+    suite,
+    tar,
+  ];
+}
+
+function withPackages(packages: readonly string[]): readonly string[] {
+  return [
+    `--include=${packages.join(',')}`,
+    ...['doc', 'man', 'locale'].map(folder => `--dpkgopt=path-exclude=/usr/share/${folder}/*`),
+    '--dpkgopt=force-unsafe-io',
+  ];
+}
+
+// How this machine reaches its mirrors (proxies, checks) holds for the image as well.
+async function aptOptions(): Promise<string[]> {
+  const dump = await must(['apt-config', 'dump']);
+  const lines = dump
+    .split('\n')
+    .filter(line => /^Acquire::(http|https|ftp|Check|Retries|IndexTargets)\S* "[^"]+";$/i.test(line));
+  return lines.filter(line => !/ProxyAutoDetect|IndexTargets/i.test(line)).map(line => `--aptopt=${line}`);
+}
+
+/** Where this machine gets Debian from; another release is at the same place. */
+function debianSources(suite: SuiteName): string[] {
+  const files = bookwormSources();
+  if (suite === 'bookworm') return files;
+  const text = files.map(file => readFileSync(file, 'utf8')).join('\n');
+  const mirror = /^(?:URIs:|deb(?: \[.*\])?)\s+(\S+)/m.exec(text)?.[1];
+  if (mirror === undefined) throw new Error(`no mirror of Debian in ${files.join(', ')}`);
+  return [`deb ${mirror} ${suite} main`];
+}
+
+// Sources of other makers are left out: they would need their keys in the image.
+function bookwormSources(): string[] {
+  const folder = '/etc/apt/sources.list.d';
+  const inFolder = existsSync(folder) ? readdirSync(folder).map(file => join(folder, file)) : [];
+  const files = ['/etc/apt/sources.list', ...inFolder].filter(
+    file => /\.(list|sources)$/.test(file) && existsSync(file),
+  );
+  const debian = files.filter(file => {
+    const lines = readFileSync(file, 'utf8')
+      .split('\n')
+      .filter(line => !line.startsWith('#'));
+    return lines.some(
+      line => /\bbookworm(-updates|-security)?\b.*|^Suites:.*\bbookworm\b/.test(line) && /\bmain\b|^Suites:/.test(line),
+    );
+  });
+  if (debian.length === 0)
+    throw new Error('no apt source of Debian bookworm in /etc/apt: the image is made from its packages');
+  return debian;
+}
+
+async function buildImage(suite: SuiteName, folder: string, driver: string): Promise<void> {
+  const env = {
+    ...plainEnvironment,
+    ...makersOf(suite),
+    ...buildArguments(suite),
+    IMAGE_FOLDER: folder,
+    IMAGE_NAME: imageOf(suite),
+    IMAGE_DOCKERFILE: dockerfile,
+    IMAGE_STORAGE_DRIVER: driver,
+  };
+  const namespaces = [
+    'unshare',
+    '--mount',
+    '--uts',
+    '--pid',
+    '--ipc',
+    '--net',
+    '--fork',
+    '--mount-proc',
+    '--kill-child',
+  ];
+  await must([...namespaces, 'bash', scriptFile()], {env, timeout: 1_800_000});
+}
+
+// overlay2 needs a file system that can be the upper layer of an overlay; where it cannot (an overlay itself), vfs copies.
+async function storageDriverFor(folder: string): Promise<Image['storageDriver']> {
+  const trial = join(folder, '.overlay-trial');
+  for (const name of ['lower', 'upper', 'work', 'merged']) mkdirSync(join(trial, name), {recursive: true});
+  const options = `lowerdir=${trial}/lower,upperdir=${trial}/upper,workdir=${trial}/work`;
+  const mount = `mount -t overlay -o ${options} overlay ${trial}/merged`;
+  const {exitCode} = await run(['unshare', '--mount', 'sh', '-c', `mount --make-rprivate / && ${mount}`]);
+  rmSync(trial, {recursive: true, force: true});
+  return exitCode === 0 ? 'overlay2' : 'vfs';
+}
+
+function scriptFile(): string {
+  return fileURLToPath(new URL('image.sh', import.meta.url));
+}

@@ -1,0 +1,27 @@
+import {copyFileSync, mkdirSync, writeFileSync} from 'node:fs';
+import {join} from 'node:path';
+import {labDirectory} from '../places.ts';
+import {machinesOf, type Plan} from '../plan.ts';
+import {hostName, personsMachine} from '../shape.ts';
+import {diskDirectory} from './machine.ts';
+
+/**
+ * What the account `oncall` has in the shape ubuntu: Compose 2 on the VMs. On its own machine it has a key, no ssh_config, and the host keys of
+ * the VMs under their names, as after `ssh NAME`. `knownHosts` are the lines of each machine.
+ */
+export function prepareAccounts(plan: Plan, knownHosts: readonly (readonly string[])[]): void {
+  const inHome = (machine: number, folder: string) => {
+    const path = join(diskDirectory(plan, machine), 'home/oncall', folder);
+    mkdirSync(path, {recursive: true});
+    return path;
+  };
+  const vms = machinesOf(plan).filter(machine => machine !== personsMachine);
+  for (const machine of vms)
+    copyFileSync(plan.compose ?? '', join(inHome(machine, '.docker/cli-plugins'), 'docker-compose'));
+  const byName = vms.flatMap(machine =>
+    (knownHosts[machine - 1] ?? []).map(line => line.replace(/^\S+/, hostName(plan, machine))),
+  );
+  const ssh = inHome(personsMachine, '.ssh');
+  writeFileSync(join(ssh, 'known_hosts'), `${byName.join('\n')}\n`);
+  copyFileSync(join(labDirectory(plan.name), 'id_ed25519'), join(ssh, 'id_ed25519'));
+}

@@ -1,0 +1,41 @@
+import {execFileSync} from 'node:child_process';
+import {mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {expect, onTestFinished, test} from 'vitest';
+import {filesInArchive} from '../../../source/logs/sources/tar-archive.ts';
+import {tarArchive} from '../../../source/simulator/host-shell/docker/tar.ts';
+
+const contents = {'a.log': 'one\n'.repeat(400), 'b.log': '', 'c.log': 'a word: ustar ➜\n'};
+
+function archiveOf(format: string): Buffer {
+  const folder = mkdtempSync(join(tmpdir(), 'pgaf-tar-'));
+  onTestFinished(() => rmSync(folder, {recursive: true, force: true}));
+  mkdirSync(join(folder, 'log'));
+  for (const [name, text] of Object.entries(contents)) {
+    writeFileSync(join(folder, 'log', name), text);
+    utimesSync(join(folder, 'log', name), 1_768_446_767, 1_768_446_767);
+  }
+  return execFileSync('tar', ['-C', folder, `--format=${format}`, '--sort=name', '-cf', '-', 'log']);
+}
+
+const told = (archive: Buffer) => filesInArchive(archive).map(({name, data}) => [name, data.toString()]);
+const all = Object.entries(contents).map(([name, text]) => [`log/${name}`, text]);
+
+test.each(['ustar', 'gnu', 'posix'])('an archive in the format %s has its files', format => {
+  const archive = archiveOf(format);
+  expect(told(archive)).toEqual(all);
+  expect(filesInArchive(archive)[0]).toMatchObject({size: 1600, modifiedAt: 1_768_446_767_000});
+});
+
+test('an archive without its beginning has the files that are whole, or the rest of the only one', () => {
+  const archive = archiveOf('ustar');
+  expect(told(archive.subarray(1536))).toEqual(all.slice(1));
+  const single = Buffer.from(tarArchive([['a.log', contents['a.log']]]));
+  const [rest, ...others] = filesInArchive(single.subarray(1024));
+  expect([rest?.name, rest?.size, rest?.data.toString(), others]).toEqual(['', Number.NaN, 'one\n'.repeat(272), []]);
+});
+
+test('the simulated docker writes such archives', () => {
+  expect(told(Buffer.from(tarArchive(all.map(([name = '', text = '']) => [name, text] as const))))).toEqual(all);
+});

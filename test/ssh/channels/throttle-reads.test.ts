@@ -1,0 +1,46 @@
+import {once} from 'node:events';
+import {PassThrough} from 'node:stream';
+import {expect, test} from 'vitest';
+import {readInTurns} from '../../../source/ssh/channels/throttle-reads.ts';
+
+/** Takes as long as the work that a chunk of a connection brings. */
+function work(milliseconds: number): void {
+  const end = performance.now() + milliseconds;
+  while (performance.now() < end);
+}
+
+test('a burst leaves others their turns, and all of it arrives, up to its end', async () => {
+  const socket = new PassThrough({highWaterMark: 1024});
+  for (let index = 0; index < 40; index++) socket.write(Buffer.from([index]));
+  socket.end();
+  const got: number[] = [];
+  let turns = 0;
+  const others = () => {
+    turns += 1;
+    if (!socket.readableEnded) setImmediate(others);
+  };
+  socket.on('data', (chunk: Buffer) => {
+    got.push(...chunk);
+    work(3);
+  });
+  readInTurns(socket);
+  setImmediate(others);
+  await once(socket, 'end');
+  expect(got).toEqual(Array.from({length: 40}, (_, index) => index));
+  expect(turns).toBeGreaterThan(5);
+});
+
+test('what somebody else has paused stays paused', async () => {
+  const socket = new PassThrough();
+  const paused = Promise.withResolvers<void>();
+  socket.on('data', () => {
+    socket.pause();
+    paused.resolve();
+  });
+  readInTurns(socket);
+  socket.write('one');
+  await paused.promise;
+  for (let turn = 0; turn < 3; turn++) await new Promise(setImmediate);
+  expect(socket.isPaused()).toBe(true);
+  socket.destroy();
+});

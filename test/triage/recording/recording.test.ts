@@ -1,0 +1,216 @@
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {gzipSync} from 'node:zlib';
+import fc from 'fast-check';
+import {expect, onTestFinished, test} from 'vitest';
+import {assess} from '../../../source/cluster/assess.ts';
+import {tar} from '../../../source/install/tar.ts';
+import {Player} from '../../../source/triage/recording/player.ts';
+import {encodeSight, isWorthRecording, type Sight, SightReader} from '../../../source/triage/recording/recording.ts';
+import {
+  appendRecording,
+  packLines,
+  pruneRecordings,
+  readRecording,
+  recordedSince,
+} from '../../../source/triage/recording/recording-files.ts';
+import {play} from '../../cluster/play.ts';
+
+/** A minute in which the primary is killed and replaced; a sight each second. */
+const sights: readonly Sight[] = play(['10 kill pg_node1'], 90).map(({snapshot, now}) => ({snapshot, at: now}));
+const lines = sights.map((sight, index) => encodeSight(sight, sights[index - 1]));
+
+test('what is read from a recording means the same as what was seen', () => {
+  const reader = new SightReader();
+  for (const [index, sight] of sights.entries()) {
+    const read = reader.read(lines[index] ?? '');
+    expect(read?.at).toBe(sight.at);
+    expect(read && assess(read.snapshot, read.at)).toEqual(assess(sight.snapshot, sight.at));
+  }
+});
+
+test('a line that is none of a recording is passed over, whatever it is', () => {
+  fc.assert(fc.property(fc.oneof(fc.string(), fc.json()), line => new SightReader().read(line) === undefined));
+  expect(new SightReader().read((lines[0] ?? '').slice(0, 500))).toBe(undefined);
+});
+
+test('the verdict is recorded seldom while it stays, each second after a change, and a change at once', () => {
+  const last = (seconds: number, level: 'healthy' | 'down', since = 0) => ({
+    at: seconds * 1000,
+    level,
+    since: since * 1000,
+  });
+  const isWorth = (before: ReturnType<typeof last> | undefined, seconds: number, level: 'healthy' | 'down') =>
+    isWorthRecording(before, {at: seconds * 1000, level});
+  expect(isWorth(undefined, 0, 'healthy')).toBe(true);
+  expect(isWorth(last(0, 'healthy'), 5, 'healthy')).toBe(false);
+  expect(isWorth(last(0, 'healthy'), 10, 'healthy')).toBe(true);
+  expect(isWorth(last(0, 'healthy'), 0.1, 'down')).toBe(true);
+  expect(isWorth(last(60, 'down'), 61, 'down')).toBe(true);
+  expect(isWorth(last(3600, 'down'), 3601, 'down')).toBe(false);
+  expect(isWorth(last(3600, 'down'), 3610, 'down')).toBe(true);
+});
+
+function levelOf(player: Player) {
+  return assess(player.sight.snapshot, player.sight.at).verdict.level;
+}
+
+test('a recording plays at its speed, stops, and goes to each change of the verdict and back', () => {
+  const player = Player.of(lines, 0);
+  if (player === undefined) throw new Error('there are sights');
+  const begin = player.range.from;
+  expect(player.tick(500)).toBe(false);
+  expect(player.tick(1000)).toBe(true);
+  expect(player.sight.at).toBe(begin + 1000);
+  player.pause();
+  expect(player.tick(9000)).toBe(false);
+  player.pause();
+  player.speed = 5;
+  player.tick(10_000);
+  expect(player.sight.at).toBe(begin + 6000);
+  expect(levelOf(player)).toBe('healthy');
+  expect(player.change(1, 10_000)).toBe(true);
+  expect(levelOf(player)).not.toBe('healthy');
+  expect(player.change(-1, 10_000)).toBe(false);
+  player.go(player.range.to + 5000, 10_000);
+  expect(player.sight.at).toBe(player.range.to);
+  expect(player.sight.snapshot.events.at(-1)).toEqual(sights.at(-1)?.snapshot.events.at(-1));
+  expect(player.change(1, 10_000)).toBe(false);
+});
+
+test('it moves by a time, at least to the next sight, and tells of every change', () => {
+  const player = Player.of(lines, 0);
+  if (player === undefined) throw new Error('there are sights');
+  const begin = player.range.from;
+  let told = 0;
+  player.subscribe(() => {
+    told += 1;
+  });
+  player.move(30_000, 0);
+  expect(player.sight.at).toBe(begin + 30_000);
+  player.move(10, 0);
+  expect(player.sight.at).toBe(begin + 31_000);
+  player.move(-10, 0);
+  player.move(-100_000, 0);
+  expect(player.sight.at).toBe(begin);
+  player.pause();
+  expect(told).toBe(5);
+  const {stretches, isPaused} = player.timeline;
+  expect(isPaused).toBe(true);
+  expect(stretches.at(0)).toMatchObject({from: begin, level: 'healthy'});
+  expect(stretches.at(-1)?.to).toBe(player.range.to);
+  expect(stretches.length).toBeGreaterThan(1);
+});
+
+test('a recording that has its levels is the same one, and need not be judged again', () => {
+  const levels = play(['10 kill pg_node1'], 90).map(({verdict}) => verdict.level);
+  const short = sights.map((sight, index) => encodeSight(sight, sights[index - 1], levels[index]));
+  const [one, other] = [Player.of(lines, 0), Player.of(short, 0)];
+  expect(one?.timeline).toEqual(other?.timeline);
+  for (const player of [one, other]) player?.go(Number.POSITIVE_INFINITY, 0);
+  expect(one?.sight).toEqual(other?.sight);
+  const wrong = short.map(line => line.replace(/"level":"\w+"/, '"level":"down"'));
+  expect(Player.of(wrong, 0)?.timeline.stretches.map(({level}) => level)).toContain('down');
+});
+
+test('the archive of a report is a recording too', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'pgaf-recording-'));
+  onTestFinished(() => rmSync(folder, {recursive: true}));
+  const file = join(folder, 'incident.tar.gz');
+  const content = Buffer.from(`${lines.slice(0, 3).join('\n')}\n`);
+  const others = ['report.md', 'z.txt'].map(path => ({
+    path,
+    isProgram: false,
+    content: Buffer.from('# Incident\n{}\n'),
+  }));
+  const recording = {path: 'incident/recording.jsonl', isProgram: false, content};
+  writeFileSync(file, gzipSync(tar([...others.slice(0, 1), recording, ...others.slice(1)])));
+  const read = readRecording(file, () => undefined);
+  const player = Player.of(read.ok ? read.value : [], 0);
+  expect(player?.range).toEqual({from: sights[0]?.at, to: sights[2]?.at});
+});
+
+test('what two consoles wrote at the same time is read in the order in which it happened', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'pgaf-recording-'));
+  onTestFinished(() => rmSync(folder, {recursive: true}));
+  const now = Date.UTC(2026, 0, 15, 3);
+  appendRecording(folder, packLines([lines[0] ?? '', lines[3] ?? '']), now, 9);
+  appendRecording(folder, packLines([lines[1] ?? '', lines[2] ?? '']), now, 10);
+  expect(readRecording(folder, () => undefined)).toEqual({ok: true, value: lines.slice(0, 4)});
+});
+
+test('nobody waits for the hours in which no console was open', () => {
+  const [first, second] = sights;
+  if (first === undefined || second === undefined) throw new Error('there are sights');
+  const later = {...second, at: first.at + 7_200_000};
+  const player = Player.of([encodeSight(first, undefined), encodeSight(later, first)], 0);
+  expect(player?.tick(900)).toBe(false);
+  expect(player?.tick(1000)).toBe(true);
+  expect(player?.sight.at).toBe(later.at);
+});
+
+test('files keep one day, only for their owner, and a file that was cut off is read as far as it goes', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'pgaf-recording-'));
+  onTestFinished(() => rmSync(folder, {recursive: true}));
+  const now = Date.UTC(2026, 0, 15, 3);
+  appendRecording(folder, packLines(lines.slice(0, 2)), now, 7);
+  appendRecording(folder, packLines(lines.slice(2, 4)), now, 7);
+  appendRecording(folder, packLines(lines.slice(4, 5)), now + 3_600_000, 7);
+  expect(readRecording(folder, () => undefined)).toEqual({ok: true, value: lines.slice(0, 5)});
+  const [first = '', second = ''] = readdirSync(folder).map(name => join(folder, name));
+  expect(statSync(first).mode & 0o777).toBe(0o600);
+  truncateSync(first, statSync(first).size - 20);
+  const read = readRecording(first, () => undefined);
+  expect(read.ok && read.value.slice(0, 3)).toEqual(lines.slice(0, 3));
+  utimesSync(first, 0, (now - 25 * 3_600_000) / 1000);
+  utimesSync(second, 0, now / 1000);
+  pruneRecordings(folder, now);
+  expect(readdirSync(folder).map(name => join(folder, name))).toEqual([second]);
+  writeFileSync(join(folder, 'plain.jsonl'), lines.slice(0, 2).join('\n'));
+  expect(readRecording(join(folder, 'plain.jsonl'), () => undefined)).toEqual({ok: true, value: lines.slice(0, 2)});
+  expect(readRecording(join(folder, 'missing'), () => undefined)).toMatchObject({ok: false});
+});
+
+test.each<[string, (bytes: Buffer, second: number) => Buffer, readonly number[]]>([
+  [
+    'a changed byte',
+    (bytes, second) => bytes.fill(bytes.readUInt8(second + 99) ^ 0xff, second + 99, second + 100),
+    [0, 2, 3],
+  ],
+  ['zero bytes at its beginning', bytes => bytes.fill(0, 0, 50), [1, 2, 3]],
+  ['zero bytes at its end', (bytes, second) => bytes.fill(0, second), [0, 3]],
+  ['nothing but zero bytes', bytes => bytes.fill(0), [3]],
+  ['no bytes', () => Buffer.alloc(0), [3]],
+])('a file with %s is named, and costs only what is damaged', (_what, damage, kept) => {
+  const folder = mkdtempSync(join(tmpdir(), 'pgaf-recording-'));
+  onTestFinished(() => rmSync(folder, {recursive: true}));
+  const packed = lines.slice(0, 4).map(line => packLines([line]));
+  for (const [index, part] of packed.entries()) appendRecording(folder, part, index < 3 ? 0 : 3_600_000, 7);
+  const file = join(folder, '1970-01-01T00-7.jsonl.gz');
+  writeFileSync(file, damage(readFileSync(file), packed[0]?.length ?? 0));
+  const named: string[] = [];
+  const expected = kept.map(index => lines[index]);
+  expect(readRecording(folder, path => named.push(path))).toEqual({ok: true, value: expected});
+  expect(recordedSince(folder, 0, path => named.push(path))).toEqual(expected);
+  expect(named).toEqual([file, file]);
+});
+
+test('an incident stays in what a story reads, however many healthy hours follow it', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'pgaf-recording-'));
+  onTestFinished(() => rmSync(folder, {recursive: true}));
+  const day = Array.from({length: 8000}, (_, at) =>
+    JSON.stringify({format: 1, at, level: at === 5 ? 'down' : 'healthy'}),
+  );
+  appendRecording(folder, packLines(day), 0, 7);
+  expect(recordedSince(folder, 0)).toEqual([0, 4, 5, 6, 7999].map(at => day[at]));
+});

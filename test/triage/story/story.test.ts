@@ -1,0 +1,232 @@
+import fc from 'fast-check';
+import {describe, expect, test} from 'vitest';
+import type {AuditEntry} from '../../../source/audit/audit-entries.ts';
+import {complaintsIn} from '../../../source/cluster/readings/log-errors.ts';
+import {replicationStates} from '../../../source/cluster/replication-state.ts';
+import type {ClusterEvent} from '../../../source/cluster/snapshot.ts';
+import {levelOfServerLog} from '../../../source/logs/severity.ts';
+import {runCommand} from '../../../source/simulator/model/command.ts';
+import {commitStory} from '../../../source/triage/story/commit-story.ts';
+import {type Story, storyOf} from '../../../source/triage/story/story.ts';
+import {play} from '../../cluster/play.ts';
+import {readTrace} from '../../cluster/trace.ts';
+import {anEntry} from '../../logs/an-entry.ts';
+import {settledWorld, truth} from '../../simulator/settled-world.ts';
+import {watchWorld} from '../watch-world.ts';
+
+function textsOf({lines}: Story): readonly string[] {
+  return lines.map(({text, times}) => (times === 1 ? text : `${text} (${times} times)`));
+}
+
+describe('the events of a real monitor', () => {
+  test('a switchover is a few sentences, and no data is lost', () => {
+    const story = storyOf(
+      {events: readTrace('events_monitor1.csv', 1, 47)},
+      readTrace('events_monitor1.csv', 23)[0]?.at,
+    );
+    expect(textsOf(story)).toEqual([
+      'switchover: pg_node1 stops accepting writes',
+      'pg_node2 is chosen as the new primary',
+      'pg_node2 accepts writes, after 1.9 s without',
+      'pg_node1 follows the primary',
+      'pg_node3 follows the primary',
+      'a standby acknowledges the commits on pg_node2',
+    ]);
+    expect(story.failovers).toMatchObject([
+      {cause: 'switchover', from: 'pg_node1', to: 'pg_node2', isLeast: false, dataLoss: {possible: false}},
+    ]);
+  });
+
+  test('a failover has its phases, and the time without writes is a least one', () => {
+    const {failovers} = storyOf({events: readTrace('events_monitor1.csv', 1, 75)});
+    expect(failovers.at(-1)).toMatchObject({cause: 'failover', isLeast: true, dataLoss: {possible: false}});
+    expect(failovers.at(-1)?.phases.map(({name, seconds}) => `${name}: ${Math.round(seconds)} s`)).toEqual([
+      'until the monitor acted: 12 s',
+      'election: 1 s',
+      'promotion: 1 s',
+      'wait until the old primary had certainly stopped: 30 s',
+      'end of the promotion: 0 s',
+    ]);
+  });
+
+  test('a standby that is promoted without an election may lack commits', () => {
+    const {failovers} = storyOf({events: readTrace('events_restarts.csv', 91, 137)});
+    expect(failovers.map(({dataLoss}) => dataLoss.possible)).toEqual([true]);
+  });
+});
+
+/** Plays commands, each with the simulated seconds that pass after it. */
+function played(steps: readonly (readonly [command: string, seconds: number])[]) {
+  const world = settledWorld(3);
+  const watcher = watchWorld(world);
+  const since = world.now();
+  const before = truth(world).secondsWithoutWrites;
+  for (const [command, seconds] of steps) {
+    expect(runCommand(world, command)).toMatchObject({ok: true});
+    world.advance(seconds * 1000);
+  }
+  return {story: storyOf(watcher.sources(), since), withoutWrites: truth(world).secondsWithoutWrites - before};
+}
+
+describe('a simulated incident', () => {
+  test.each([
+    ['kill pg_node1', 'the container of pg_node1 is killed'],
+    ['stop pg_node1', 'the container of pg_node1 stops'],
+  ])('%s: Docker knows when the primary ended, so the seconds without writes are right', (command, first) => {
+    const {story, withoutWrites} = played([[command, 90]]);
+    expect(textsOf(story)).toContain(first);
+    const [failover, ...others] = story.failovers;
+    expect(others).toEqual([]);
+    expect(failover).toMatchObject({from: 'pg_node1', isLeast: false});
+    expect(Math.abs((failover?.secondsWithoutWrites ?? 0) - withoutWrites)).toBeLessThan(2);
+  });
+
+  test('after a power cut the story claims no more seconds than there were', () => {
+    const {story, withoutWrites} = played([['poweroff vm1', 90]]);
+    const [failover] = story.failovers;
+    expect(failover?.isLeast).toBe(true);
+    expect(textsOf(story).join('\n')).not.toContain('the election waits');
+    expect(failover?.secondsWithoutWrites).toBeGreaterThan(20);
+    expect(failover?.secondsWithoutWrites).toBeLessThanOrEqual(withoutWrites + 1);
+  });
+
+  test('a node that comes and goes is told once, with the number of times', () => {
+    const again = [
+      ['stop pg_node3', 15],
+      ['start pg_node3', 25],
+    ] as const;
+    const {story} = played([...again, ...again, ...again]);
+    const texts = textsOf(story);
+    expect(texts).toContain('the container of pg_node3 stops (3 times)');
+    expect(new Set(texts).size).toBe(texts.length);
+    expect(story.failovers).toEqual([]);
+  });
+
+  test('an election that does not end says what it waits for', () => {
+    const {story} = played([
+      ['kill pg_node3', 5],
+      ['failover', 40],
+    ]);
+    expect(textsOf(story).join('\n')).toContain('the election waits for nodes that do not report (');
+    expect(story.failovers.at(-1)).toMatchObject({to: null, secondsWithoutWrites: null, dataLoss: {possible: null}});
+  });
+});
+
+test('a power cut is in the story, when a console was open', () => {
+  const sights = play(['5 poweroff vm1', '60 poweron vm1'], 120).map(({snapshot, now}) => ({snapshot, at: now}));
+  const texts = textsOf(storyOf({events: [], sights}));
+  expect(texts).toEqual(['pgaf does not reach vm1', 'pgaf reaches vm1 again']);
+});
+
+test('commits that waited for a standby are in the story, when a console was open', () => {
+  const steps = ['5 poweroff vm2', '5 kill pg_node3', '35 start pg_node3'];
+  const sights = play(steps, 60).map(({snapshot, now, verdict}) => ({snapshot, at: now, level: verdict.level}));
+  expect(textsOf(storyOf({events: [], told: commitStory(sights)}))).toEqual([
+    'commits wait: no standby acknowledges them',
+    expect.stringMatching(/^commits get through again, after (?:2[5-9]|3\d) s$/),
+  ]);
+});
+
+test('a primary that hangs does not make commits wait for a standby', () => {
+  const [{snapshot} = {snapshot: undefined}] = play([], 1);
+  if (snapshot === undefined) throw new Error('there is a first second');
+  const levels = ['healthy', 'blocked', 'down', 'down'] as const;
+  expect(commitStory(levels.map((level, index) => ({snapshot, at: index * 500, level})))).toEqual([]);
+});
+
+test('operators stand in the story at the moment when they began', () => {
+  const line: AuditEntry['line'] = {
+    ...{event: 'end', id: '1', at: '2026-01-15T03:12:10.000Z', cluster: 'orders', formation: 'default'},
+    who: {user: 'root', sudoUser: 'anna', machine: 'desk', sshConnection: null},
+    ...{action: 'switchover', title: 'Switchover', target: null, value: null, options: [], forced: false},
+    ...{checks: [], steps: [], outcome: 'done', message: null, durationSeconds: 4, withoutWritesSeconds: 1.25},
+  };
+  const {lines} = storyOf({events: [], audit: [{line, ended: true}]});
+  expect(lines).toMatchObject([
+    {at: Date.parse('2026-01-15T03:12:06Z'), text: 'anna: Switchover: done after 4 s, no writes for 1.3 s'},
+  ]);
+});
+
+test('an unknown fatal message stands as it is, without its password; what happens at every stop does not', () => {
+  const fatal = (message: string) => ({name: 'pg_node1', entry: anEntry(1, {level: 'fatal', message})});
+  const logs = [
+    fatal('cannot use postgres://me:hunter2@db/orders'),
+    fatal('terminating connection due to administrator command'),
+  ];
+  expect(textsOf(storyOf({events: [], logs}))).toEqual([
+    'PostgreSQL on pg_node1: cannot use postgres://me:***@db/orders',
+  ]);
+});
+
+describe('the words of a log', () => {
+  const told = (message: string, lines: readonly string[] = []) =>
+    textsOf(storyOf({events: [], logs: [{name: 'db', entry: anEntry(1, {message, lines})}]}));
+
+  test.each([
+    ['could not extend file "base/5/16384": No space left on device', 'the disk of db is full'],
+    ['could not write to file "pg_wal/xlogtemp.30": No space left on device', 'the disk of db is full'],
+    ['could not resize shared memory segment "/PostgreSQL.7" to 8388608 bytes: No space left on device', '/dev/shm'],
+    ['background worker "logical replication launcher" (PID 31) was terminated by signal 11: Segfault', 'signal 11'],
+    ["requested timeline 3 is not a child of this server's history", 'their data differs'],
+    ['database system was interrupted', 'recovers from a crash'],
+  ])('%s is told, but not where an application has written it', (message, words) => {
+    expect(told(message)).toEqual([expect.stringContaining(words)]);
+    for (const quoted of [`statement: select $$${message}`, `invalid input syntax for type date: "${message}"`]) {
+      expect(told(quoted)).toEqual([]);
+      expect(levelOfServerLog(quoted)).toBe('info');
+    }
+    expect(told(message, ['CONTEXT:  PL/pgSQL function f() line 3 at RAISE'])).toEqual([]);
+    const statement = `2026-01-15 03:12:10 UTC [7] LOG:  statement: select 'FATAL:  ${message}\n\tPANIC:  ${message}'`;
+    expect(complaintsIn(statement)).toEqual([]);
+  });
+
+  test('semaphores that run out are no full disk', () => {
+    expect(told('could not create semaphores: No space left on device')).toEqual([]);
+  });
+});
+
+const state = fc.constantFrom(...replicationStates);
+const anyEvents: fc.Arbitrary<ClusterEvent[]> = fc
+  .array(
+    fc.record({
+      at: fc.integer({min: 0, max: 1_000_000}),
+      group: fc.constantFrom(0, 1),
+      nodeId: fc.integer({min: 1, max: 3}),
+      reportedState: state,
+      assignedState: state,
+      description: fc.oneof(
+        fc.constantFrom(
+          'New state is reported by node',
+          'Setting goal state of node',
+          'is marked as unhealthy',
+          'Removing node',
+        ),
+        fc.string(),
+      ),
+    }),
+    {maxLength: 40},
+  )
+  .map(events =>
+    events
+      .toSorted((one, other) => one.at - other.at)
+      .map((event, index) => ({
+        ...{id: index + 1, nodeName: `pg_node${event.nodeId}`, timeline: 1, lsn: undefined},
+        ...{candidatePriority: 50, replicationQuorum: true},
+        ...event,
+      })),
+  );
+
+test('any events give a story in order of time, without a negative length', () => {
+  fc.assert(
+    fc.property(anyEvents, events => {
+      const {lines, failovers} = storyOf({events});
+      expect(lines.map(({at}) => at)).toEqual(lines.map(({at}) => at).toSorted((one, other) => one - other));
+      expect(lines.every(({at, until, times}) => until >= at && times >= 1)).toBe(true);
+      const lengths = failovers.flatMap(({secondsWithoutWrites, phases}) => [
+        secondsWithoutWrites ?? 0,
+        ...phases.map(({seconds}) => seconds),
+      ]);
+      expect(lengths.every(length => length >= 0)).toBe(true);
+    }),
+  );
+});
