@@ -5,6 +5,7 @@ import {createStyle} from '../terminal/style.ts';
 import type {Terminal} from '../terminal/terminal.ts';
 import {type KeyHint, keyBar} from '../widgets/key-bar.ts';
 import type {Appearance} from './appearance.ts';
+import {showRows} from './finished-rows.tsx';
 import {keyLabel} from './footer.ts';
 import type {FrameSize} from './frame.ts';
 import {filterRow} from './log-filter-rows.ts';
@@ -25,33 +26,22 @@ export function drawOverview(
   {screen, style, capabilities}: Pick<Terminal, 'screen' | 'style' | 'capabilities'>,
 ): {stop(): void} {
   const appearance = {style, unicode: capabilities.unicode, timeOfDay: localTimeOfDay, day: localDay};
-  let shown = '';
   const draw = () => {
     const state = overview.store.getState();
     const size = {columns: screen.columns, rows: screen.rows};
     const rows = overviewFrame(state, size, appearance);
-    const content = JSON.stringify([size, rows]);
-    if (content !== shown) screen.setPane('overview', {left: 0, top: 0, ...size}, rows);
-    shown = content;
-    if (state.question === undefined) {
-      screen.removePane('question');
-      return;
-    }
-    const {rectangle, lines} = questionDialog(state.question, size.columns, size.rows, appearance);
-    screen.setPane('question', rectangle, lines);
+    const {question} = state;
+    const dialog = question === undefined ? [] : [questionDialog(question, size.columns, size.rows, appearance)];
+    show({lines: rows, panes: dialog.map(pane => ({id: 'question', ...pane}))});
   };
   const schedule = createSchedule(draw, {intervalMs, rest: 3, busy: () => screen.busy});
   const unsubscribe = overview.store.subscribe(() => schedule.request());
-  const onResize = () => schedule.now();
-  screen.stdout.on('resize', onResize);
+  const show = showRows(screen, () => schedule.request());
   draw();
   return {
     stop() {
       unsubscribe();
       schedule.stop();
-      screen.stdout.off('resize', onResize);
-      screen.removePane('overview');
-      screen.removePane('question');
     },
   };
 }

@@ -1,8 +1,8 @@
 import {clusterClock} from '../cluster/cluster-clock.ts';
 import type {Anchor} from '../console/state/reading-position.ts';
 import type {ConsoleState, Screen} from '../console/store.ts';
-import type {Rectangle} from '../terminal/cells.ts';
 import {truncate} from '../terminal/width.ts';
+import type {Rectangle} from '../widgets/dialog.ts';
 import {actionRows} from './action-screen.ts';
 import type {Appearance} from './appearance.ts';
 import {bootstrapRows} from './bootstrap-screen.ts';

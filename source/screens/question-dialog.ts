@@ -1,7 +1,7 @@
 import type {Question} from '../console/sessions/question.ts';
-import type {Rectangle} from '../terminal/cells.ts';
 import {marksFor} from '../terminal/marks.ts';
 import {safeLine} from '../text/safe-line.ts';
+import type {Rectangle} from '../widgets/dialog.ts';
 import {centred, drawDialog} from '../widgets/dialog.ts';
 import type {Appearance} from './appearance.ts';
 import {painted, paragraph, type Row, rowText} from './row.ts';

@@ -4,10 +4,6 @@ import {closeSync, constants, openSync, writeSync} from 'node:fs';
 export type Sink = {
   /** Still writing the last frame; do not call `write` then. */
   readonly busy: boolean;
-  /** Bytes that the terminal has taken since the start. */
-  readonly bytes: number;
-  /** How long the last frame took to be taken, in ms. */
-  readonly drainMs: number;
   write(frame: string | Uint8Array): void;
   /** Called whenever the sink is no longer busy; returns the unsubscriber. */
   onDrain(listener: () => void): () => void;
@@ -25,7 +21,6 @@ export type Sink = {
 export type SinkDevice = {
   write(bytes: Uint8Array, offset: number): number;
   close(): void;
-  now(): number;
   after(milliseconds: number, run: () => void): () => void;
   /** Stops the whole program for a moment. */
   pause(milliseconds: number): void;
@@ -43,7 +38,6 @@ export function openTerminalDevice(paths = ['/proc/self/fd/1', '/dev/tty']): Sin
     close: () => {
       if (descriptor !== undefined) closeSync(descriptor);
     },
-    now: () => performance.now(),
     after: (milliseconds, run) => {
       const timer = setTimeout(run, milliseconds);
       return () => clearTimeout(timer);
@@ -68,12 +62,9 @@ const finishPauseMs = 10;
 const cancelSequence = '\u0018';
 
 class DeviceSink implements Sink {
-  bytes = 0;
-  drainMs = 0;
   readonly #device: SinkDevice;
   #pending: Uint8Array | undefined;
   #offset = 0;
-  #startedAt = 0;
   #retryMs = firstRetryMs;
   #cancelRetry: (() => void) | undefined;
   #gone: boolean = false;
@@ -94,7 +85,6 @@ class DeviceSink implements Sink {
     this.#pending = typeof frame === 'string' ? encoder.encode(frame) : frame;
     this.#offset = 0;
     this.#retryMs = firstRetryMs;
-    this.#startedAt = this.#device.now();
     this.#push();
   }
 
@@ -115,9 +105,7 @@ class DeviceSink implements Sink {
     let offset = 0;
     for (let waited = 0; offset < bytes.length && waited < longestFinishMs; ) {
       try {
-        const written = this.#device.write(bytes, offset);
-        offset += written;
-        this.bytes += written;
+        offset += this.#device.write(bytes, offset);
       } catch (error) {
         if (!isTemporary(error)) return false;
         this.#device.pause(finishPauseMs);
@@ -148,7 +136,6 @@ class DeviceSink implements Sink {
       while (this.#offset < pending.length) {
         const written = this.#device.write(pending, this.#offset);
         this.#offset += written;
-        this.bytes += written;
         if (written > 0) this.#retryMs = firstRetryMs;
       }
     } catch (error) {
@@ -156,7 +143,6 @@ class DeviceSink implements Sink {
       return;
     }
     this.#pending = undefined;
-    this.drainMs = this.#device.now() - this.#startedAt;
     if (waited) this.#drained();
   }
 

@@ -66,7 +66,7 @@ export function openTerminal(options: TerminalOptions): Terminal | undefined {
   let isLight = theme === 'light' || (theme === 'auto' && isLightByEnvironment(environment));
   const sink = createSink(openTerminalDevice());
   const [columns, rows] = stdout.getWindowSize();
-  const screen = new Screen({sink, columns, rows, ascii: !capabilities.unicode, mouse});
+  const screen = new Screen({sink, columns, rows, mouse});
   if (theme === 'auto' && capabilities.colours > 0 && canBeAsked(environment)) screen.ask(backgroundQuestion);
   const onAnswer = (answer: string) => {
     const answered = isLightAnswer(answer);
@@ -123,6 +123,8 @@ export function openTerminal(options: TerminalOptions): Terminal | undefined {
     }
   };
   const guard = guardTerminal({restore: giveBack, onCrash: error => options.onCrash?.(error)});
+  // At the very end, Ink shows the cursor once more on standard error. That write would wait for a stalled terminal.
+  process.once('exit', () => catchStrayOutput(() => undefined));
   let gone = false;
   const onGone = () => {
     if (gone) return;
@@ -158,6 +160,7 @@ export function openTerminal(options: TerminalOptions): Terminal | undefined {
       closed = true;
       guard.restore();
       guard.release();
+      screen.close();
       stdout.off('resize', onResize);
       process.off('SIGCONT', onContinued);
       stdin.off('error', onGone);

@@ -1,7 +1,8 @@
-import type {Rectangle} from '../terminal/cells.ts';
 import type {Marks} from '../terminal/marks.ts';
 import type {Style, Tone} from '../terminal/style.ts';
 import {displayWidth, fitTo, truncate} from '../terminal/width.ts';
+
+export type Rectangle = {readonly left: number; readonly top: number; readonly columns: number; readonly rows: number};
 
 /** A box in front of a screen. Lines may carry styles; each is cut at the box's edge. */
 type Dialog = {

@@ -1,4 +1,4 @@
-import {afterEach, expect, it, onTestFinished, vi} from 'vitest';
+import {afterEach, expect, it, vi} from 'vitest';
 import {actionKinds} from '../../source/actions/registry.ts';
 import type {Urgency} from '../../source/console/running-console.ts';
 import type {Question} from '../../source/console/sessions/question.ts';
@@ -27,8 +27,6 @@ function start(more: Partial<ConsoleState> = {}, size = {columns: 80, rows: 24})
   const written: string[] = [];
   const sink: Sink = {
     busy: false,
-    bytes: 0,
-    drainMs: 0,
     write: frame => written.push(String(frame)),
     onDrain: () => () => undefined,
     onGone: () => undefined,
@@ -61,6 +59,7 @@ function start(more: Partial<ConsoleState> = {}, size = {columns: 80, rows: 24})
   });
   stop = () => {
     screens.stop();
+    screen.close();
     emulator.dispose();
   };
   let bytes = 0;
@@ -80,9 +79,6 @@ function start(more: Partial<ConsoleState> = {}, size = {columns: 80, rows: 24})
     draw: (urgent: boolean) => {
       for (const listener of draws) listener(urgent ? 'soon' : 'calm');
     },
-    press: () => {
-      for (const listener of draws) listener('key');
-    },
     redraw: () => {
       for (const listener of redraws) listener();
     },
@@ -95,7 +91,7 @@ it('draws the state that is there when it starts', async () => {
   const {shows, resized} = start();
   await shows('pg_node1 accepts writes');
   await shows('enter node');
-  expect(resized).toEqual([{columns: 80, rows: 24}]);
+  expect(resized.at(-1)).toEqual({columns: 80, rows: 24});
 });
 
 it('draws a change when it is told of one, and nothing when no row is different', async () => {
@@ -184,35 +180,4 @@ it('stops listening when it is stopped', async () => {
   stop?.();
   stop = undefined;
   expect(listeners()).toBe(0);
-});
-
-it('when Ink takes over from the first painting, nothing is written, and Ink draws what comes later', async () => {
-  const {screen, store, draw, shows, look, bytes} = start();
-  await shows('pg_node1 accepts writes');
-  const before = bytes();
-  const removed = vi.spyOn(screen, 'removePane');
-  await vi.waitFor(() => expect(removed).toHaveBeenCalledWith('window'), {timeout: patience});
-  await look();
-  expect(bytes()).toBe(before);
-  store.setState({snapshot: partlyDown, assessment: degraded});
-  draw(true);
-  await shows('DEGRADED');
-});
-
-it('does not start Ink while keys are pressed, and paints a dialog without it', async () => {
-  vi.useFakeTimers({toFake: ['setTimeout', 'clearTimeout']});
-  onTestFinished(() => void vi.useRealTimers());
-  const {screen, store, press} = start();
-  const removed = vi.spyOn(screen, 'removePane');
-  const painted = vi.spyOn(screen, 'setPane');
-  store.setState({question: passwordQuestion});
-  for (let count = 0; count < 10; count += 1) {
-    press();
-    await vi.advanceTimersByTimeAsync(900);
-  }
-  await vi.dynamicImportSettled();
-  expect(removed).not.toHaveBeenCalledWith('window');
-  expect(painted).toHaveBeenCalledWith('question', expect.anything(), expect.anything());
-  await vi.advanceTimersByTimeAsync(100);
-  await vi.waitFor(() => expect(removed).toHaveBeenCalledWith('window'), {timeout: patience});
 });

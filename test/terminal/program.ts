@@ -1,11 +1,12 @@
 import {appendFileSync} from 'node:fs';
-import {render, Text} from 'ink';
+import {Box, Text, useWindowSize} from 'ink';
 import {createElement} from 'react';
+import {create} from 'zustand';
 import {openTerminal} from '../../source/terminal/terminal.ts';
 
 /**
  * A program for terminal.test.ts to drive in a PTY. Shows `ready`, what was typed last and a counter that runs on; writes
- * the counter to the file that its argument names as well. Keys: q quits, x throws, p rejects, s hands the terminal over for
+ * the counter to the file that its argument names as well. Keys: q quits, x throws, p rejects, c makes a component throw, s hands the terminal over for
  * one line of input, f floods the screen, ctrl-z stops.
  */
 const beat = process.argv[2] ?? '/dev/null';
@@ -38,25 +39,24 @@ if (terminal === undefined) {
   process.exit(64);
 }
 
-const ink = render(createElement(Text, null, ''), {
-  stdout: terminal.screen.stdout,
-  debug: true,
-  interactive: true,
-  patchConsole: false,
-  exitOnCtrlC: false,
-});
+const useShown = create(() => ({typed, count, flooding}));
+
+function Window() {
+  const {columns, rows} = useWindowSize();
+  const shown = useShown();
+  if (shown.typed === 'c') throw new Error('drawn wrong on purpose');
+  const flood = Array.from({length: shown.flooding ? rows - 5 : 0}, () => String(shown.count % 10).repeat(columns));
+  const lines = [`ready ${columns}x${rows}`, `key ${shown.typed}`, `count ${shown.count}`, '中文 é', ...flood];
+  return createElement(Box, {height: rows}, createElement(Text, null, lines.join('\n')));
+}
+
+terminal.screen.show(createElement(Window));
 
 function draw(): void {
-  const {columns = 80, rows = 24} = terminal?.screen ?? {};
-  ink.rerender(createElement(Text, null, `ready ${columns}x${rows}\nkey ${typed}\ncount ${count}\n中文 é`));
-  if (!flooding) return;
-  const line = String(count % 10).repeat(columns);
-  const lines = Array.from({length: rows - 5}, (_, row) => line.slice(row % 2) + String(row));
-  terminal?.screen.setPane('flood', {left: 0, top: 5, columns, rows: rows - 5}, lines);
+  useShown.setState({typed, count, flooding});
 }
 
 function quit(): void {
-  ink.unmount();
   terminal?.close();
   process.exit(0);
 }

@@ -8,7 +8,6 @@ class SlowDevice implements SinkDevice {
   failure: string | undefined;
   pauses = 0;
   closed = false;
-  time = 0;
   #retry: (() => void) | undefined;
 
   write(bytes: Uint8Array, offset: number): number {
@@ -34,10 +33,6 @@ class SlowDevice implements SinkDevice {
     run?.();
   }
 
-  now(): number {
-    return this.time;
-  }
-
   pause(): void {
     this.pauses++;
   }
@@ -54,7 +49,6 @@ test('a frame that the terminal takes at once leaves the sink free', () => {
   sink.write('héllo');
   expect(device.taken).toBe('héllo');
   expect(sink.busy).toBe(false);
-  expect(sink.bytes).toBe(6);
 });
 
 test('a terminal that takes part of a frame gets the rest later, and the sink says when it is free', () => {
@@ -69,10 +63,9 @@ test('a terminal that takes part of a frame gets the rest later, and the sink sa
   device.retry();
   expect(sink.busy).toBe(true);
   device.room = 100;
-  device.time = 250;
   device.retry();
   expect(device.taken).toBe('frame one');
-  expect([sink.busy, drained, sink.drainMs]).toEqual([false, 1, 250]);
+  expect([sink.busy, drained]).toEqual([false, 1]);
 });
 
 test.each(['EIO', 'EPIPE', 'ENXIO'])(

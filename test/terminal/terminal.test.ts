@@ -104,6 +104,7 @@ describe('openTerminal', () => {
   test.each([
     ['x', 'thrown on purpose'],
     ['p', 'rejected on purpose'],
+    ['c', 'drawn wrong on purpose'],
   ])('after a crash (%s) the terminal is back, with the reason on it, and the status is 70', async (key, words) => {
     const {pty, see, emulator, raw} = start({shell: true});
     await see(/ready/);

@@ -99,8 +99,6 @@ export async function openConsole(
   {terminal, log, hear}: ConsoleSeat,
 ): Promise<OpenedConsole> {
   log.write('info', 'start', `cluster ${cluster.name}, ${terminal.screen.columns}x${terminal.screen.rows}`);
-  // Loaded before anything is started, so that the first frame is on its way before the first host is connected to.
-  const {startScreens} = await import('../../screens/start-screens.ts');
   const {signalVerdict} = await import('../../screens/verdict-signals.ts');
   const {startConsole} = await import('../../console/console.ts');
   const {probeWrites} = await import('../../postgres/write-probe.ts');
@@ -174,6 +172,8 @@ export async function openConsole(
   };
   // A signal or a crash ends the process without closing the console.
   process.on('exit', saveWhatIsPending);
+  // The connections are on their way while React and Ink load.
+  const {startScreens} = await import('../../screens/start-screens.ts');
   let untune = () => {};
   return {
     running,
