@@ -2,7 +2,6 @@ import {createStore, type StoreApi} from 'zustand/vanilla';
 import type {ActionKind} from '../actions/action.ts';
 import type {ActionRun} from '../actions/run/action-run.ts';
 import type {Assessment, Finding} from '../cluster/assessment.ts';
-import type {NotifiedEvent} from '../cluster/readings/notified-event.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {Timeline} from '../triage/recording/player.ts';
 import type {BootstrapState} from './bootstrap/bootstrap-state.ts';
@@ -22,8 +21,6 @@ import type {Anchor} from './state/reading-position.ts';
 export type ConsoleState = {
   snapshot: Snapshot;
   assessment: Assessment;
-  /** What the monitor has notified since it was last read. Only the cluster screen shows it; no key, hook or alarm goes by it. */
-  notified: readonly NotifiedEvent[];
   /** This machine's clock in ms when the assessment was made; moves once a second at least. */
   now: number;
   /** The worst lag of every few seconds, newest last, by node name. */
@@ -104,7 +101,6 @@ export function createConsoleStore(
   return createStore<ConsoleState>(() => ({
     snapshot,
     assessment,
-    notified: [],
     now,
     lagHistory: new Map(),
     changes: new Map(),

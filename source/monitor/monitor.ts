@@ -1,5 +1,4 @@
 import {good, type Outcome, type Problem} from '../cluster/problem.ts';
-import type {NotifiedEvent} from '../cluster/readings/notified-event.ts';
 import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {ClusterEvent, MonitorMessage, MonitorReading} from '../cluster/snapshot.ts';
 import {containerRuns} from '../docker/docker.ts';
@@ -11,8 +10,6 @@ import {connectUnproven, type MonitorOptions, type WayMemory} from './connection
 import {hasOwnReports} from './connection/own-reports.ts';
 import {EventCursor} from './event-cursor.ts';
 import {monitorProblem} from './monitor-problem.ts';
-import {NotificationRelay} from './notification-relay.ts';
-import {type Notification, notifiedEvents} from './notifications.ts';
 import {shortestGapMs} from './read-throttle.ts';
 import {type ParsedReading, parseReading} from './reading.ts';
 import {eventPage} from './reading-query.ts';
@@ -28,11 +25,7 @@ export type MonitorUpdate = {
   isAnother: boolean;
 };
 
-type WatchOptions = MonitorOptions & {
-  beat?: Beat;
-  /** Hears what notifications say, before the read that they cause. The next update includes it. */
-  onNotified?(events: readonly NotifiedEvent[]): void;
-};
+type WatchOptions = MonitorOptions & {beat?: Beat};
 
 export type MonitorWatch = {
   close(): Promise<void>;
@@ -74,11 +67,6 @@ export function watchMonitor(
     isAnother = false;
   };
   const fail = (problem: Problem) => deliver(failed(sample, problem, clock.now(), `monitor ${where}`), []);
-  const tellNotified = (notifications: readonly Notification[]) => {
-    if (options.onNotified === undefined || closed || sample === undefined || 'error' in sample) return;
-    const events = notifiedEvents(notifications, options.formation, sample.value.serverTime + clock.now() - sample.at);
-    if (events.length > 0) options.onNotified(events);
-  };
 
   const watch = async () => {
     let failures = 0;
@@ -113,9 +101,7 @@ export function watchMonitor(
     let reads = 0;
     /** Since the last rest. */
     let newEvents = 0;
-    const relay = new NotificationRelay(tellNotified);
     session.client.on('notification', message => {
-      relay.hear(message);
       if (message.channel === 'log' && message.payload !== undefined)
         messages.push({at: clock.now(), text: message.payload});
       wake.ring();
@@ -131,7 +117,6 @@ export function watchMonitor(
       while (!closed && lostCause === undefined) {
         const startedAt = clock.now();
         wake.forget();
-        relay.readBegins();
         const outcome = await read(session);
         if (outcome === undefined) break;
         // What the way there and back takes is work for nobody.
@@ -145,7 +130,6 @@ export function watchMonitor(
           // The first read brings the past.
           if (reads > 1) newEvents += events.length;
           if (full) continue;
-          relay.readDelivered();
         } else {
           fail(outcome.problem);
         }

@@ -3,24 +3,15 @@ import {chosenIndex} from '../console/incident/chosen-finding.ts';
 import type {ConsoleState} from '../console/store.ts';
 import {memoizeLast} from '../scheduling/memoize.ts';
 import type {Appearance} from './appearance.ts';
-import {eventRows, type ShownEvent} from './event-lines.ts';
+import {eventRows} from './event-lines.ts';
 import {chosenFindingRows, findingRows, leastFindingHeight} from './finding-lines.ts';
 import {lagRows} from './lag-lines.ts';
 import {nodeTableHeight, nodeTableRows} from './node-table.ts';
-import {withNotifiedStates} from './notified-nodes.ts';
 import {blankRow, painted, type Row} from './row.ts';
 
 type ClusterView = Pick<
   ConsoleState,
-  | 'snapshot'
-  | 'assessment'
-  | 'notified'
-  | 'now'
-  | 'lagHistory'
-  | 'changes'
-  | 'selectedNode'
-  | 'chosenFinding'
-  | 'nodeFilter'
+  'snapshot' | 'assessment' | 'now' | 'lagHistory' | 'changes' | 'selectedNode' | 'chosenFinding' | 'nodeFilter'
 >;
 
 /** From this many rows on, parts of the screen have a heading; below it a blank row has to do. */
@@ -42,12 +33,7 @@ export function clusterRows(
 ): readonly Row[] {
   const headings = height >= roomyHeight;
   const heading = headings ? 1 : 0;
-  const assessment = withNotifiedStates(view.assessment, view.notified);
-  const table = nodeTableRows(
-    {...view, assessment},
-    columns,
-    Math.min(nodeTableHeight(view), Math.max(2, height - leastFindings - 1)),
-  );
+  const table = nodeTableRows(view, columns, Math.min(nodeTableHeight(view), Math.max(2, height - leastFindings - 1)));
   const rest = height - table.length;
   const blank = rest < 5 ? [] : [blankRow];
   const room = rest - blank.length;
@@ -58,7 +44,8 @@ export function clusterRows(
   const hasCharts = charts.length > 0 && free >= charts.length + usual + heading + 2;
   const eventHeight = hasCharts ? usual : free - 1 - heading;
   const clock = clusterClock(view.snapshot, view.now);
-  const events = eventHeight < 1 ? [] : eventRows(newestEvents(view, eventHeight), {now: clock}, columns, appearance);
+  const events =
+    eventHeight < 1 ? [] : eventRows(view.snapshot.events.slice(-eventHeight), {now: clock}, columns, appearance);
   const bottom = [
     ...(hasCharts ? [...charts, blankRow] : []),
     ...(events.length === 0 ? [] : lowerPart('EVENTS', headings, events)),
@@ -67,10 +54,6 @@ export function clusterRows(
   ];
   const between = Array.from({length: Math.max(0, free - bottom.length)}, () => blankRow);
   return [...top, ...between, ...bottom].slice(0, height);
-}
-
-function newestEvents({snapshot, notified}: ClusterView, count: number): readonly ShownEvent[] {
-  return [...snapshot.events.slice(-count), ...notified].slice(-count);
 }
 
 /** As much of the findings as leaves some events. */

@@ -1,4 +1,3 @@
-import type {NotifiedEvent} from '../cluster/readings/notified-event.ts';
 import type {ClusterEvent} from '../cluster/snapshot.ts';
 import {memoize, memoizeLast} from '../scheduling/memoize.ts';
 import {displayWidth} from '../terminal/width.ts';
@@ -6,8 +5,6 @@ import {safeLine} from '../text/safe-line.ts';
 import type {Appearance} from './appearance.ts';
 import {fittingStates, isMoving, statesText, widestStates} from './node-states.ts';
 import {cell, painted, type Row} from './row.ts';
-
-export type ShownEvent = ClusterEvent | NotifiedEvent;
 
 /** A change that is older is history, and stays calm. */
 const recentMs = 60_000;
@@ -29,7 +26,7 @@ export const eventRows = memoizeLast(
 );
 
 function layOutEvents(
-  events: readonly ShownEvent[],
+  events: readonly ClusterEvent[],
   {now, isDated = false}: {now: number; isDated?: boolean},
   columns: number,
   appearance: Appearance,
@@ -61,7 +58,7 @@ export function eventText(event: ClusterEvent, {day, timeOfDay}: Appearance): st
 }
 
 /** The monitor's sentences repeat node, address and states, which stand beside them; what says why is what remains. */
-const reasonOf = memoize((event: ShownEvent): string =>
+const reasonOf = memoize((event: ClusterEvent): string =>
   event.description
     .replace(/^New state is reported by node \d+ "[^"]*" \([^)]*\)[^:]*: .*$/, '')
     .replace(/^Setting goal state of node \d+ "[^"]*" \([^)]*\).*? to "?\w+"?[ .]*/, '')

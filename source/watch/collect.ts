@@ -1,5 +1,4 @@
 import type {ProblemKind} from '../cluster/problem.ts';
-import type {NotifiedEvent} from '../cluster/readings/notified-event.ts';
 import {current, latest, problemOf, type Sample} from '../cluster/sample.ts';
 import type {HostSnapshot, MonitorReading, Snapshot} from '../cluster/snapshot.ts';
 import {isNothingCreated} from '../cluster/verdict/nothing-created.ts';
@@ -28,7 +27,6 @@ export const needsAnswer: readonly ProblemKind[] = ['authentication', 'key-file'
 /** Starts all watchers of a cluster. */
 export function collect(cluster: ClusterConfiguration, environment: CollectorEnvironment): Collector {
   const listeners = new Set<(urgent: boolean) => void>();
-  const notifiedListeners = new Set<(events: readonly NotifiedEvent[]) => void>();
   /** Nothing is waited for any more. */
   const over = Promise.withResolvers<void>();
   let snapshot = firstSnapshot(cluster, environment.readOnly);
@@ -72,35 +70,27 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   const monitorHost = hosts.find(host => host.configuration.monitor !== undefined);
   const options = monitorHost && monitorOptions(monitorHost, hosts, cluster, environment);
   const refusals = options && watchRefusals(options, found => change({refusals: found}));
-  const onNotified = (events: readonly NotifiedEvent[]) => {
-    for (const listener of notifiedListeners) listener(events);
-  };
   const monitor =
     options &&
-    watchMonitor(
-      {...options, beat: beatOf(0), onNotified},
-      ({reading, newEvents, newMessages: messages, isAnother}) => {
-        monitorFirst.monitorSpoke();
-        refusals?.see(reading);
-        const {events, monitorMessages} = isAnother ? {events: [], monitorMessages: []} : snapshot;
-        if (namesOtherNodes(snapshot.monitor, reading)) for (const host of hosts) host.identifyAgain();
-        const urgent =
-          newEvents.length > 0 ||
-          messages.length > 0 ||
-          'error' in reading !== 'error' in (snapshot.monitor ?? reading);
-        change(
-          {
-            monitor: reading,
-            events: newEvents.length === 0 ? events : [...events, ...newEvents].slice(-maximumEvents),
-            monitorMessages:
-              messages.length === 0 ? monitorMessages : [...monitorMessages, ...messages].slice(-maximumMessages),
-          },
-          urgent,
-        );
-        // News of the monitor does not wait for the other connections.
-        if (urgent) queueMicrotask(tell);
-      },
-    );
+    watchMonitor({...options, beat: beatOf(0)}, ({reading, newEvents, newMessages: messages, isAnother}) => {
+      monitorFirst.monitorSpoke();
+      refusals?.see(reading);
+      const {events, monitorMessages} = isAnother ? {events: [], monitorMessages: []} : snapshot;
+      if (namesOtherNodes(snapshot.monitor, reading)) for (const host of hosts) host.identifyAgain();
+      const urgent =
+        newEvents.length > 0 || messages.length > 0 || 'error' in reading !== 'error' in (snapshot.monitor ?? reading);
+      change(
+        {
+          monitor: reading,
+          events: newEvents.length === 0 ? events : [...events, ...newEvents].slice(-maximumEvents),
+          monitorMessages:
+            messages.length === 0 ? monitorMessages : [...monitorMessages, ...messages].slice(-maximumMessages),
+        },
+        urgent,
+      );
+      // News of the monitor does not wait for the other connections.
+      if (urgent) queueMicrotask(tell);
+    });
   if (monitorHost === undefined) {
     monitorFirst.monitorSpoke();
     change({monitor: withoutMonitor(environment.now())});
@@ -147,10 +137,6 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
     subscribe(listener) {
       listeners.add(listener);
       return () => listeners.delete(listener);
-    },
-    onNotified(listener) {
-      notifiedListeners.add(listener);
-      return () => notifiedListeners.delete(listener);
     },
     settled: deadlineMs => until(() => isSettled(snapshot), deadlineMs, listeners, over.promise),
     identified: deadlineMs =>

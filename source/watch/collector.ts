@@ -1,5 +1,4 @@
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
-import type {NotifiedEvent} from '../cluster/readings/notified-event.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {KeptLock} from '../monitor/kept-lock.ts';
 import type {EdgeClock} from '../scheduling/back-off.ts';
@@ -17,8 +16,6 @@ export type Collector = {
    * of the event loop make one call, but news of the monitor comes at once.
    */
   subscribe(listener: (urgent: boolean) => void): () => void;
-  /** Called with what the monitor's notifications say, one round trip before the snapshot has it. A recording has none. */
-  onNotified?(listener: (events: readonly NotifiedEvent[]) => void): () => void;
   /** Resolves when every source has answered or failed once, or when the deadline is over. */
   settled(deadlineMs: number): Promise<void>;
   /** The same, and each container of a node has said which node it is: nothing is changed before. */

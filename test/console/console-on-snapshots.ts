@@ -3,7 +3,6 @@ import {expect, onTestFinished, vi} from 'vitest';
 import type {ActionKind} from '../../source/actions/action.ts';
 import type {ActionRun} from '../../source/actions/run/action-run.ts';
 import {bad, good} from '../../source/cluster/problem.ts';
-import type {NotifiedEvent} from '../../source/cluster/readings/notified-event.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';
 import {defaultBootstrap} from '../../source/config/configuration.ts';
@@ -38,7 +37,6 @@ export function consoleOnSnapshots(
   const recorded: ActionRun[] = [];
   const outputs: PassThrough[] = [];
   const listeners = new Set<(urgent: boolean) => void>();
-  const notifiedListeners = new Set<(events: readonly NotifiedEvent[]) => void>();
   const cluster: ClusterConfiguration = {
     name: 'orders',
     ...(options.environment === undefined ? {} : {environment: options.environment}),
@@ -60,10 +58,6 @@ export function consoleOnSnapshots(
     subscribe(listener) {
       listeners.add(listener);
       return () => listeners.delete(listener);
-    },
-    onNotified(listener) {
-      notifiedListeners.add(listener);
-      return () => notifiedListeners.delete(listener);
     },
     settled: () => Promise.resolve(),
     identified: () => Promise.resolve(),
@@ -125,9 +119,6 @@ export function consoleOnSnapshots(
     paste(text: string) {
       now += 500;
       running.press({kind: 'paste', text});
-    },
-    notified(events: readonly NotifiedEvent[]) {
-      for (const listener of notifiedListeners) listener(events);
     },
     see(next: Snapshot) {
       seen = asConfigured(next);

@@ -1,6 +1,5 @@
 import {afterEach, describe, expect, test, vi} from 'vitest';
 import {formatLsn} from '../../source/cluster/lsn.ts';
-import type {NotifiedEvent} from '../../source/cluster/readings/notified-event.ts';
 import {current, problemOf} from '../../source/cluster/sample.ts';
 import {connectMonitor, type MonitorOptions} from '../../source/monitor/connection/connect.ts';
 import {credentialsOfContainer} from '../../source/monitor/connection/credentials.ts';
@@ -31,10 +30,9 @@ function options(more: Partial<MonitorOptions> = {}): MonitorOptions {
   };
 }
 
-function watch(more: Partial<MonitorOptions> = {}, notified: NotifiedEvent[] = []): MonitorUpdate[] {
+function watch(more: Partial<MonitorOptions> = {}): MonitorUpdate[] {
   const updates: MonitorUpdate[] = [];
-  const onNotified = (events: readonly NotifiedEvent[]) => notified.push(...events);
-  const running = watchMonitor({...options(more), onNotified}, update => updates.push(update));
+  const running = watchMonitor(options(more), update => updates.push(update));
   closers.unshift(() => running.close());
   return updates;
 }
@@ -160,22 +158,6 @@ describe('the monitor of a real cluster', () => {
       expect(ids).toEqual([...new Set(ids)].sort((left, right) => left - right));
     }, soon);
     expect(updates.flatMap(update => update.newMessages.map(message => message.text)).join('\n')).toMatch(/pg_node2/);
-  });
-
-  test('notifies nothing but the events that the next reads bring', async () => {
-    const notified: NotifiedEvent[] = [];
-    const updates = watch({}, notified);
-    await vi.waitFor(() => expect(reading(updates)).toBeDefined(), soon);
-    const before = updates.length;
-    for (const priority of [60, 50]) {
-      await lab.monitorQuery(`select pgautofailover.set_node_candidate_priority('default', 'pg_node2', ${priority})`);
-      await lab.waitFor(isSettled, 60_000);
-    }
-    await vi.waitFor(() => {
-      const read = updates.slice(before).flatMap(update => update.newEvents);
-      expect(notified).not.toEqual([]);
-      expect(read).toEqual(expect.arrayContaining(notified.map(({at: _at, ...said}) => expect.objectContaining(said))));
-    }, soon);
   });
 
   test('that is stopped is said to be, by name, and read again when it is back', async () => {

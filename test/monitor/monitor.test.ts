@@ -106,26 +106,6 @@ describe('the reading', () => {
     expect(server.readings).toBeLessThanOrEqual(4);
   });
 
-  test('is preceded by what a notification says, also by one that came during the read before', async () => {
-    const told: string[] = [];
-    const notify = (goalState: string) =>
-      server.notify(
-        'state',
-        JSON.stringify({formation: 'default', nodeId: 1, name: 'pg_node1', reportedState: 'primary', goalState}),
-      );
-    // No read comes unasked, so none is under way at the first notification.
-    start({onNotified: events => told.push(...events.map(event => event.assignedState))}, 600_000);
-    await vi.waitFor(() => expect(updates).toHaveLength(1), soon);
-    server.hold = true;
-    notify('draining');
-    await vi.waitFor(() => expect(told).toEqual(['draining']), soon);
-    expect(updates).toHaveLength(1);
-    notify('report_lsn');
-    server.release();
-    await vi.waitFor(() => expect(updates).toHaveLength(3), soon);
-    expect(told).toEqual(['draining', 'report_lsn']);
-  });
-
   test('brings each event once, page by page', async () => {
     const all = Array.from({length: 1203}, (_, index) => ({eventid: index + 1, at: index}));
     let first = true;

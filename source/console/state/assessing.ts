@@ -56,6 +56,6 @@ export function assessing(
   };
 }
 
-export function isLarge({hosts, monitor}: Snapshot): boolean {
+function isLarge({hosts, monitor}: Snapshot): boolean {
   return Math.max(hosts.length, latest(monitor)?.value.nodes.length ?? 0) > fewNodes;
 }

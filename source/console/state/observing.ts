@@ -1,12 +1,10 @@
 import {checksOf} from '../../actions/run/action-run.ts';
-import {type NotifiedEvent, notYetRead} from '../../cluster/readings/notified-event.ts';
-import type {Snapshot} from '../../cluster/snapshot.ts';
 import {asBeingCreated} from '../../cluster/verdict/nothing-created.ts';
 import {createSchedule} from '../../terminal/schedule.ts';
 import {isSettled} from '../../watch/settled.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import {quitAgainMs} from '../keys/quitting.ts';
-import {type Assessed, assessing, isLarge} from './assessing.ts';
+import {type Assessed, assessing} from './assessing.ts';
 import {noteChanges} from './changes.ts';
 import {addLag} from './lag-history.ts';
 import {withProbe} from './probe-state.ts';
@@ -32,9 +30,6 @@ export function observing({
     () => ({now: now(), snapshot: withProbe(collector.snapshot(), store.getState().probe)}),
     show,
   );
-  /** What was notified after one answer of the monitor. Any other answer replaces it. */
-  let unread: {after: Snapshot['monitor']; events: readonly NotifiedEvent[]} = {after: undefined, events: []};
-
   function show({snapshot, assessment: found, now: at}: Assessed, urgent: boolean): void {
     const before = store.getState();
     const isCreating = before.bootstrap?.phase === 'running' && before.bootstrap.isFirst === true;
@@ -47,11 +42,7 @@ export function observing({
     // Whoever was among the findings is back at the nodes when there are none.
     const chosenFinding = assessment.findings.length === 0 ? undefined : before.chosenFinding;
     const timeline = collector.timeline?.();
-    const notified = snapshot.monitor === unread.after ? unread.events : [];
-    set(
-      {snapshot, assessment, notified, now: at, changes, selectedNode, chosenFinding, timeline},
-      urgent || moved || starting,
-    );
+    set({snapshot, assessment, now: at, changes, selectedNode, chosenFinding, timeline}, urgent || moved || starting);
     const run = store.getState().action;
     // What a person reads before confirming is as fresh as the table behind it.
     if (run?.phase === 'confirm') set({action: {...run, checks: checksOf(run.action, run.plan, situation())}}, false);
@@ -88,22 +79,11 @@ export function observing({
     // The samples of the nodes wait for the next second, unless an action needs each of them.
     if (urgent || inAction || !isSettled(snapshot)) promptly.request();
   });
-  const unnotify = collector.onNotified?.(events => {
-    const snapshot = collector.snapshot();
-    // A large cluster is assessed in steps, so an older read could still replace them.
-    if (isLarge(snapshot)) return;
-    const fresh = notYetRead(events, snapshot.events);
-    unread = {after: snapshot.monitor, events: [...(snapshot.monitor === unread.after ? unread.events : []), ...fresh]};
-    // The store can still have the answer before, with what was notified after that one.
-    if (fresh.length > 0) set({notified: [...store.getState().notified, ...fresh]}, true);
-  });
-
   return {
     observe: looks.atOnce,
     stop() {
       clearTimeout(clock);
       unsubscribe();
-      unnotify?.();
       looks.stop();
       promptly.stop();
     },
