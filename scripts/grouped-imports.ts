@@ -21,7 +21,7 @@ const groups: Readonly<Record<string, readonly string[]>> = {
     ),
     'source/config/load-cluster.ts',
     'source/config/load-configuration.ts',
-    'source/config/state-folder.ts',
+    'source/config/own-files.ts',
     'source/ssh/keep-connected.ts',
     'source/triage/recording/recording-files.ts',
   ],

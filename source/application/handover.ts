@@ -9,7 +9,6 @@ import {databasesOf, systemFolder} from '../bootstrap/files/desired-cluster.ts';
 import type {ApplicationDatabase, ClusterConfiguration} from '../config/configuration.ts';
 import type {ApplicationSettings} from './application-settings.ts';
 import type {ConnectionFacts} from './find-connection.ts';
-import {type FormationUri, parseFormationUri} from './formation-uri.ts';
 import type {NodeStorage} from './node-storage.ts';
 
 /** What the people who write an application get of a cluster. */
@@ -152,4 +151,28 @@ function certificateNote({bootstrap, hosts}: ClusterConfiguration, inside: strin
   const place =
     authority === undefined ? `${inside ?? 'a file'} in the container of the monitor` : `${authority} on the hosts`;
   return `The application needs the certificate of the authority (${place}): add sslrootcert=FILE to the URLs.`;
+}
+
+/** What the monitor says in the connection string of a formation, which names every node. */
+export type FormationUri = {
+  nodes: DatabaseAddress['nodes'];
+  database: string;
+  sslMode: string | undefined;
+  /** A path in the container of the monitor. */
+  rootCertificate: string | undefined;
+};
+
+export function parseFormationUri(uri: string): FormationUri | undefined {
+  const [, hosts, database, query = ''] = /^postgres(?:ql)?:\/\/([^/@]+)\/([^?]+)(?:\?(.*))?$/.exec(uri) ?? [];
+  if (hosts === undefined || database === undefined) return undefined;
+  const parameters = new URLSearchParams(query);
+  return {
+    nodes: hosts.split(',').flatMap(host => {
+      const [, address, port] = /^\[?([^\]]+?)\]?:(\d+)$/.exec(host) ?? [];
+      return address === undefined ? [] : [{address, port: Number(port)}];
+    }),
+    database,
+    sslMode: parameters.get('sslmode') ?? undefined,
+    rootCertificate: parameters.get('sslrootcert') ?? undefined,
+  };
 }

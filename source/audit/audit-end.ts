@@ -1,6 +1,6 @@
 import {type FileHandle, open} from 'node:fs/promises';
 import {bad, errorText, good, isMissing, type Outcome} from '../cluster/problem.ts';
-import {parseAuditLine} from './audit-entries.ts';
+import {type AuditEntry, auditEntries, parseAuditLine} from './audit-entries.ts';
 import type {AuditLine} from './audit-line.ts';
 
 /** The last lines of an audit log, oldest first. `broken` counts those that cannot be read, and `end` is the place behind the last whole one. */
@@ -54,4 +54,10 @@ async function* linesBackwards(handle: FileHandle): AsyncGenerator<{text: string
     parts.unshift(block);
   }
   yield {text: Buffer.concat(parts).toString(), behind, hasEnd};
+}
+
+/** What was done to a cluster since a moment of this machine's clock, from its audit log; nothing where there is no log yet. */
+export async function readAuditLog(file: string, since: number): Promise<Outcome<readonly AuditEntry[]>> {
+  const read = await readAuditEnd(file, ({at}) => !(Date.parse(at) < since));
+  return read.ok ? good(auditEntries(read.value.lines)) : read;
 }

@@ -1,5 +1,3 @@
-import type {Snapshot} from './snapshot.ts';
-
 /** The time that an embedded cluster lives by: it may run faster than this machine's, and stand still. `at` and `steadySince` are of this machine's clock. */
 export type ClusterTime = {
   at: number;
@@ -12,6 +10,6 @@ export type ClusterTime = {
 };
 
 /** The time of day to show beside what a cluster says: this machine's, and for an embedded cluster its own. */
-export function clusterClock({time}: Snapshot, now: number): number {
+export function clusterClock({time}: {time?: ClusterTime | undefined}, now: number): number {
   return time === undefined ? now : time.clock + (now - time.at) * time.pace;
 }

@@ -84,7 +84,7 @@ function rounded(value: number | null): number | null {
 }
 
 /** A host's clock may say anything; a time that is none is null. */
-function isoTime(milliseconds: number): string | null {
+export function isoTime(milliseconds: number): string | null {
   const time = new Date(milliseconds);
   return Number.isNaN(time.getTime()) ? null : time.toISOString();
 }

@@ -1,6 +1,6 @@
 import {enableCompileCache} from 'node:module';
 import {join} from 'node:path';
-import {cacheFolder} from '../config/cache-folder.ts';
+import {cacheFolder} from '../config/own-files.ts';
 
 /**
  * Lets Node keep what it compiles of this program from one start to the next, in the person's own cache folder (never in the shared

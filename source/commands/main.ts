@@ -139,7 +139,7 @@ async function replay(file: string | undefined, flags: Flags): Promise<number> {
   };
   if (file !== undefined) return play(file);
   return withCluster(flags, async ({name}) => {
-    const {stateFolder} = await import('../config/state-folder.ts');
+    const {stateFolder} = await import('../config/own-files.ts');
     const {recordingFolder} = await import('../triage/recording/recording-files.ts');
     return play(recordingFolder(stateFolder(process.env), name));
   });

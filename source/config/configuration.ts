@@ -177,3 +177,8 @@ type SslMode = 'disable' | 'allow' | 'prefer' | 'require' | 'verify-ca' | 'verif
 
 /** Where a password comes from; never the file itself. `command` is run on this machine, its first line of output is the password. */
 type PasswordSource = {environment: string} | {command: string[]};
+
+/** The argv that stands for `docker` on each host, such as `['sudo', '-n', 'docker']`. */
+export function dockerByHost({hosts}: Pick<ClusterConfiguration, 'hosts'>): ReadonlyMap<string, readonly string[]> {
+  return new Map(hosts.map(host => [host.name, host.docker]));
+}

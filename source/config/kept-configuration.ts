@@ -1,6 +1,7 @@
 import {createHash} from 'node:crypto';
-import {mkdir, readFile, rename, writeFile} from 'node:fs/promises';
+import {readFile} from 'node:fs/promises';
 import path from 'node:path';
+import {replaceFile} from './own-files.ts';
 import type {ConfigurationFile} from './schema/configuration-schema.ts';
 
 /** What the text of a configuration file was found to mean before, by the same program. */
@@ -11,8 +12,8 @@ export type KeptConfiguration = {
 };
 
 /**
- * Keeps what valid configurations mean in a folder of the person's own, one file for each: reading YAML and checking it takes a third of
- * the time to the first frame, and the same text means the same every time. `program` names the build: another one checks anew.
+ * Caches each valid configuration in parsed form, because parsing and checking YAML delays the first frame. `program` names the build:
+ * another build does not use the cache of this one.
  */
 export function keptConfiguration(folder: string, program: string): KeptConfiguration {
   const placeOf = (file: string) => path.join(folder, `${digest(file).slice(0, 32)}.json`);
@@ -30,19 +31,13 @@ export function keptConfiguration(folder: string, program: string): KeptConfigur
     },
     async keep(file, text, content) {
       const body = JSON.stringify(content);
-      const beside = `${placeOf(file)}.${process.pid}`;
-      try {
-        await mkdir(folder, {recursive: true, mode: 0o700});
-        await writeFile(beside, `${digest(program, text, body)}\n${body}\n`, {mode: 0o600});
-        await rename(beside, placeOf(file));
-      } catch {
-        // A folder that cannot be written costs time at the next start, and nothing else.
-        return;
-      }
+      // If this fails, the next start is slower, and nothing else.
+      replaceFile(placeOf(file), `${digest(program, text, body)}\n${body}\n`);
     },
   };
 }
 
-function digest(...parts: readonly string[]): string {
+/** A checksum of several texts. */
+export function digest(...parts: readonly string[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex');
 }

@@ -1,6 +1,5 @@
 import path from 'node:path';
 import type {Outcome} from '../cluster/problem.ts';
-import {cacheFolder} from './cache-folder.ts';
 import type {ClusterConfiguration} from './configuration.ts';
 import {keptConfiguration} from './kept-configuration.ts';
 import {
@@ -10,6 +9,7 @@ import {
   openConfiguration,
   ownPlaces,
 } from './load-configuration.ts';
+import {cacheFolder} from './own-files.ts';
 import {type Selection, selectCluster} from './select-cluster.ts';
 import {keptSshOptions} from './ssh-config/kept-ssh-options.ts';
 

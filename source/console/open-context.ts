@@ -1,8 +1,7 @@
 import {situationOf} from '../actions/context.ts';
 import {actionKinds} from '../actions/registry.ts';
 import {assess} from '../cluster/assess.ts';
-import type {ClusterConfiguration} from '../config/configuration.ts';
-import {dockerByHost} from '../config/docker-by-host.ts';
+import {type ClusterConfiguration, dockerByHost} from '../config/configuration.ts';
 import type {collect} from '../watch/collect.ts';
 import type {ConsoleContext} from './console-context.ts';
 import {bindingsOf} from './keys/bindings.ts';

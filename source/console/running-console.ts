@@ -16,7 +16,8 @@ import type {LogPiece} from './log/log-texts.ts';
 import type {SavedLogs} from './log/saved-logs.ts';
 import type {PromptCommand} from './prompt/prompt.ts';
 import type {Loan} from './sessions/terminal-handover.ts';
-import type {OpenProbe} from './state/probing.ts';
+import type {OpenProbe} from './state/probe-state.ts';
+import type {Urgency} from './state/state-changes.ts';
 import type {ConsoleStore, Notice} from './store.ts';
 
 /** The console while it runs: what the screens read, and the keys that they pass on. */
@@ -43,9 +44,6 @@ export type RunningConsole = {
   left: Promise<void>;
   close(): Promise<void>;
 };
-
-/** When something should be drawn: at once, because a person pressed a key; soon, because something happened; or at the next calm moment. */
-export type Urgency = 'key' | 'soon' | 'calm';
 
 /** How the console switches to another cluster of the configuration. */
 export type OtherClusters = {

@@ -1,5 +1,6 @@
 import type {Container} from '../cluster/snapshot.ts';
 import {shownCommand} from '../ssh/quote.ts';
+import {isJsonObject, number, text} from '../text/json.ts';
 
 /** What Compose notes of a container: its version, its project, the folder and the files of that, and the service. */
 const composeLabels = ['version', 'project', 'project.working_dir', 'project.config_files', 'service'].map(
@@ -37,7 +38,7 @@ export function byName(left: Container, right: Container): number {
 }
 
 function parseContainer(value: unknown): Container | undefined {
-  if (!isRecord(value)) return undefined;
+  if (!isJsonObject(value)) return undefined;
   const id = text(value.Id) ?? text(value.ID);
   const name = text(value.Name);
   if (id === undefined || name === undefined) return undefined;
@@ -200,22 +201,10 @@ function parseJson(source: string): unknown {
   }
 }
 
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 function record(value: unknown): Record<string, unknown> {
-  return isRecord(value) ? value : {};
-}
-
-function text(value: unknown): string | undefined {
-  return typeof value === 'string' && value !== '' ? value : undefined;
+  return isJsonObject(value) ? value : {};
 }
 
 function strings(value: unknown): readonly string[] {
   return Array.isArray(value) ? value.filter(each => typeof each === 'string') : [];
-}
-
-function number(value: unknown): number | undefined {
-  return typeof value === 'number' && Number.isFinite(value) ? value : undefined;
 }

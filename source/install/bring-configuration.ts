@@ -36,7 +36,7 @@ function portableHost(
 }
 
 /** Its argument is the number of bytes of its input. Prints `written` or `kept`, and the file. */
-export const bringScript = [
+const bringScript = [
   'set -e; umask 077; folder=$XDG_CONFIG_HOME; [ -n "$folder" ] || folder=$HOME/.config; file=$folder/pgaf/config.yaml',
   'if [ -e "$file" ] && [ "$(tail -n +2 "$file" | sha256sum | cut -c 1-16)" != "$(head -n 1 "$file" | sed "s/.* //")" ]; then',
   '  cat >/dev/null; echo "kept $file"; exit',

@@ -1,7 +1,8 @@
 import {duration} from '../text/duration.ts';
 import {safeLine} from '../text/safe-line.ts';
 import type {MonitorConnection} from './connection/attempt.ts';
-import {connectMonitor, type MonitorOptions} from './connection/connect.ts';
+import {connectMonitor} from './connection/connect.ts';
+import type {MonitorOptions} from './connection/own-host.ts';
 import {monitorStatements} from './statements.ts';
 
 /** The lock of a formation: ours until `release` or until its connection is lost, somebody else's, or the monitor could not be asked. */

@@ -9,6 +9,7 @@ import {
   type MonitorReading,
   type MonitorSettings,
 } from '../cluster/snapshot.ts';
+import {type JsonObject, number, record} from '../text/json.ts';
 import {eventDescription} from './event-description.ts';
 
 /** What the reading query returned: the state, and the next events, oldest first. */
@@ -61,7 +62,7 @@ export function parseReading(json: unknown, formation: string): Outcome<ParsedRe
   });
 }
 
-function parseSurroundings(row: Row): Pick<MonitorReading, 'elsewhere' | 'eventTable' | 'connections'> {
+function parseSurroundings(row: JsonObject): Pick<MonitorReading, 'elsewhere' | 'eventTable' | 'connections'> {
   const [used, allowed] = [number(row.connections), number(row.most_connections)];
   const table = record(row.event_table);
   const [rows, bytes] = [number(table.rows), number(table.bytes)];
@@ -78,7 +79,7 @@ function parseSurroundings(row: Row): Pick<MonitorReading, 'elsewhere' | 'eventT
   };
 }
 
-function parseNode(row: Row): MonitorNode {
+function parseNode(row: JsonObject): MonitorNode {
   return {
     id: number(row.nodeid) ?? 0,
     name: text(row.nodename) ?? '?',
@@ -102,7 +103,7 @@ function parseNode(row: Row): MonitorNode {
   };
 }
 
-function parseEvent(row: Row): ClusterEvent {
+function parseEvent(row: JsonObject): ClusterEvent {
   const event = {
     id: number(row.eventid) ?? 0,
     at: Math.round(number(row.at) ?? Number.NaN),
@@ -124,7 +125,7 @@ function parseHealth(health: number | undefined): MonitorNode['health'] {
   return health === 0 ? 'bad' : 'unknown';
 }
 
-function parseSettings(row: Row): MonitorSettings {
+function parseSettings(row: JsonObject): MonitorSettings {
   const setting = (name: string, otherwise: number) => parseSetting(text(row[name])) ?? otherwise;
   const defaults = defaultMonitorSettings;
   return {
@@ -163,26 +164,12 @@ export function parseSetting(value: string | undefined): number | undefined {
   return match === null || unit === undefined ? undefined : Number(match[1]) * unit;
 }
 
-type Row = Record<string, unknown>;
-
-function record(value: unknown): Row {
-  return isRow(value) ? value : {};
-}
-
-function isRow(value: unknown): value is Row {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 function list(value: unknown): unknown[] {
   return Array.isArray(value) ? value : [];
 }
 
 function text(value: unknown): string | undefined {
   return typeof value === 'string' ? value : undefined;
-}
-
-function number(value: unknown): number | undefined {
-  return typeof value === 'number' && Number.isFinite(value) ? value : undefined;
 }
 
 /** Clocks of one machine may step: an age is never negative. A node that never reported has none. */

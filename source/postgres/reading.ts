@@ -1,18 +1,18 @@
 import {parseLsn} from '../cluster/lsn.ts';
 import type {ServerActivity} from '../cluster/readings/server-activity.ts';
 import type {PostgresReading, ReplicationRow, ReplicationSlot} from '../cluster/snapshot.ts';
+import {type JsonObject, number, parseJsonObject, record, text} from '../text/json.ts';
 import {answerMark} from './reading-query.ts';
-import {number, parseRow, type Row, record, text} from './row.ts';
 
 /** The number and the reading in a line that psql printed; undefined for any other line. */
 export function parseAnswer(line: string): {request: number; reading: PostgresReading} | undefined {
   const match = /^(\S+) (\d+) (\{.*\})$/.exec(line);
   if (match === null || match[1] !== answerMark) return undefined;
-  const row = parseRow(match[3] ?? '');
+  const row = parseJsonObject(match[3] ?? '');
   return row === undefined ? undefined : {request: Number(match[2]), reading: parseReading(row)};
 }
 
-function parseReading(row: Row): PostgresReading {
+function parseReading(row: JsonObject): PostgresReading {
   const receiver = record(row.receiver);
   const receiverSilentSeconds = number(receiver.silent);
   const replication = Array.isArray(row.replication) ? row.replication : [];
@@ -41,7 +41,7 @@ function parseReading(row: Row): PostgresReading {
   };
 }
 
-function parseActivity(row: Row): ServerActivity {
+function parseActivity(row: JsonObject): ServerActivity {
   const [copied, failure] = [record(row.copied), record(row.archive_failure)];
   const [sentBytes, totalBytes] = [number(copied.sent), number(copied.total)];
   const [used, allowed] = [number(row.connections), number(row.most_connections)];
@@ -61,7 +61,7 @@ function parseActivity(row: Row): ServerActivity {
   };
 }
 
-function parseStandby(row: Row): ReplicationRow {
+function parseStandby(row: JsonObject): ReplicationRow {
   const applicationName = text(row.application_name) ?? '';
   return {
     applicationName,
@@ -79,7 +79,7 @@ function parseStandby(row: Row): ReplicationRow {
   };
 }
 
-function parseSlot(row: Row): ReplicationSlot {
+function parseSlot(row: JsonObject): ReplicationSlot {
   const name = text(row.name) ?? '';
   const [type, plugin, database, walStatus] = [row.type, row.plugin, row.database, row.wal_status].map(text);
   return {

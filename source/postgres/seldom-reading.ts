@@ -1,7 +1,7 @@
 import type {SeldomReading} from '../cluster/readings/catalog-reading.ts';
+import {parseJsonObject, text} from '../text/json.ts';
 import {clientsQueries} from './clients/clients-queries.ts';
 import {parseClients} from './clients/parse-clients.ts';
-import {parseRow, text} from './row.ts';
 import {stampQuery} from './setup/setup-queries.ts';
 
 /** What stands in front of the answer. */
@@ -26,6 +26,6 @@ export const askSeldom = `\\set ON_ERROR_STOP off\n${seldomStatement}\n\\set ON_
 
 /** The reading in a line that psql printed; undefined for any other line. */
 export function parseSeldom(line: string): SeldomReading | undefined {
-  const row = line.startsWith(`${seldomMark} `) ? parseRow(line.slice(seldomMark.length)) : undefined;
+  const row = line.startsWith(`${seldomMark} `) ? parseJsonObject(line.slice(seldomMark.length)) : undefined;
   return row && {setupStamp: text(row.setup_stamp) ?? '', clients: parseClients(row)};
 }

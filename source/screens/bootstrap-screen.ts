@@ -8,7 +8,7 @@ import {
 } from '../console/bootstrap/bootstrap-state.ts';
 import type {ConsoleState} from '../console/store.ts';
 import type {Tone} from '../terminal/style.ts';
-import {fewNames} from '../text/few-names.ts';
+import {fewNames} from '../text/words.ts';
 import type {KeyHint} from '../widgets/key-bar.ts';
 import {stopwatchText} from './measures.ts';
 import {nodeTableHeight, nodeTableRows} from './node-table.ts';

@@ -2,8 +2,8 @@ import type {Duplex, Readable, Writable} from 'node:stream';
 import type {Outcome, Problem} from '../cluster/problem.ts';
 import type {Sample} from '../cluster/sample.ts';
 import type {HostLink} from '../cluster/snapshot.ts';
+import type {Slots} from '../scheduling/slots.ts';
 import type {Ask} from './ask.ts';
-import type {Turns} from './turns.ts';
 
 /**
  * One host over SSH. It connects immediately, and reconnects with back-off until it is closed.
@@ -101,7 +101,7 @@ export type HostEnvironment = {
   /** The first attempt waits for it. */
   begin?: Promise<void>;
   /** Every attempt to connect waits for its turn among those of the other hosts. */
-  turns?: Turns;
+  turns?: Slots;
   /** Called when the host, or a jump host on the way, accepts a connection. */
   reached?: () => void;
 };

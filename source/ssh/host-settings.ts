@@ -1,3 +1,4 @@
+import {shownCommand} from './quote.ts';
 /** How one host is reached: what pgaf's configuration and ssh_config say, resolved. Paths are absolute. */
 export type HostSettings = {
   /** The name of the configuration, or of the jump host. */
@@ -58,3 +59,14 @@ export const defaultTiming: ConnectionTiming = {
   keepaliveMs: 5000,
   keepaliveMisses: 3,
 };
+
+/** What a person types to connect to a host by hand. */
+export function commandOf({sshWords, name}: Pick<HostSettings, 'sshWords' | 'name'>): string {
+  return shownCommand(['ssh', ...(sshWords ?? [name])]);
+}
+
+/** A host for a person: `vm2 (10.77.0.12:22)`; the name alone where it says it all. */
+export function hostLabel({name, address, port}: Pick<HostSettings, 'name' | 'address' | 'port'>): string {
+  if (name === address && port === 22) return name;
+  return `${name} (${address.includes(':') ? `[${address}]` : address}:${port})`;
+}

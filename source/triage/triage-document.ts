@@ -1,6 +1,6 @@
 import type {Assessment} from '../cluster/assessment.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
-import {statusDocument} from '../cluster/status-document.ts';
+import {isoTime, statusDocument} from '../cluster/status-document.ts';
 import type {PossibleAction} from './possible-actions.ts';
 import type {Reach} from './reach.ts';
 import type {Missing} from './sources/read-sources.ts';
@@ -35,17 +35,11 @@ export function triageDocument({snapshot, assessment, now, actions, witnesses, s
 /** A story with its times as text. */
 function storyDocument({lines, failovers}: Story) {
   return {
-    story: lines.map(({at, until, ...line}) => ({at: timeText(at), until: timeText(until), ...line})),
+    story: lines.map(({at, until, ...line}) => ({at: isoTime(at), until: isoTime(until), ...line})),
     failovers: failovers.map(({writesEndedAt, endedAt, ...failover}) => ({
-      writesEndedAt: timeText(writesEndedAt),
-      endedAt: endedAt === null ? null : timeText(endedAt),
+      writesEndedAt: isoTime(writesEndedAt),
+      endedAt: endedAt === null ? null : isoTime(endedAt),
       ...failover,
     })),
   };
-}
-
-/** A host's clock may say anything; a time that is none is null. */
-function timeText(milliseconds: number): string | null {
-  const time = new Date(milliseconds);
-  return Number.isNaN(time.getTime()) ? null : time.toISOString();
 }

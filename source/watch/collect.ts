@@ -8,8 +8,8 @@ import {keepLock} from '../monitor/kept-lock.ts';
 import {watchMonitor} from '../monitor/monitor.ts';
 import {watchRefusals} from '../monitor/refusals.ts';
 import {beatOf} from '../scheduling/poll-schedule.ts';
+import {connectionSlots} from '../scheduling/slots.ts';
 import type {Collector, CollectorEnvironment} from './collector.ts';
-import {connectionTurns} from './connection-turns.ts';
 import {firstSnapshot, withoutMonitor} from './first-snapshot.ts';
 import {HeadStart} from './head-start.ts';
 import {monitorOptions} from './monitor-options.ts';
@@ -61,7 +61,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
 
   const monitorFirst = new HeadStart();
   if (environment.once === true) monitorFirst.monitorSpoke();
-  const turns = environment.turns ?? connectionTurns();
+  const turns = environment.turns ?? connectionSlots();
   const hosts = cluster.hosts.map((configuration, place) =>
     watchHost(configuration, {...environment, turns, beat: beatOf(place)}, monitorFirst, more =>
       changeHost(place, more),

@@ -2,9 +2,9 @@ import type {ClusterTime} from '../cluster/cluster-clock.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {KeptLock} from '../monitor/kept-lock.ts';
 import type {EdgeClock} from '../scheduling/back-off.ts';
+import type {Slots} from '../scheduling/slots.ts';
 import type {Ask} from '../ssh/ask.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
-import type {Turns} from '../ssh/turns.ts';
 import type {Timeline} from '../triage/recording/player.ts';
 
 /** All watchers of one cluster, and the snapshot that they keep up to date. */
@@ -46,7 +46,7 @@ export type CollectorEnvironment = EdgeClock & {
   /** The newest backup that this machine has of the cluster. */
   lastBackup?(): Promise<{at: number} | undefined>;
   /** Shared with other clusters that are connected to at the same time. */
-  turns?: Turns;
+  turns?: Slots;
   /** One answer of every source is wanted, and nothing after it: none is waited for, and as little as possible runs on the hosts. */
   once?: boolean;
 };

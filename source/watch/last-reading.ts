@@ -1,7 +1,8 @@
-import {mkdirSync, readFileSync, renameSync, writeFileSync} from 'node:fs';
+import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {current, type Sample} from '../cluster/sample.ts';
 import type {MonitorReading, Snapshot} from '../cluster/snapshot.ts';
+import {replaceFile} from '../config/own-files.ts';
 import {encodeSight, SightReader} from '../triage/recording/recording.ts';
 
 /** Where the newest reading of the monitor is kept, in the folder with the recordings of the cluster. */
@@ -31,15 +32,8 @@ export function keepLastReading(folder: string): {see(snapshot: Snapshot): void;
     const {at} = last.monitor;
     dueAt = at + writeMs;
     const snapshot = {...last, hosts: [], events: [], monitorMessages: []};
-    const beside = join(folder, `${fileName}.${process.pid}`);
-    try {
-      mkdirSync(folder, {recursive: true, mode: 0o700});
-      writeFileSync(beside, encodeSight({at, snapshot}, undefined), {mode: 0o600});
-      renameSync(beside, join(folder, fileName));
-    } catch {
-      // The next console opens without it.
-      return;
-    }
+    // If this fails, the next console opens without the last reading.
+    replaceFile(join(folder, fileName), encodeSight({at, snapshot}, undefined));
   };
   return {
     see(snapshot) {

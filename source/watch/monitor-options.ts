@@ -1,5 +1,5 @@
 import type {ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
-import type {MonitorOptions} from '../monitor/connection/connect.ts';
+import type {MonitorOptions} from '../monitor/connection/own-host.ts';
 import {monitorPassword} from '../monitor/connection/password.ts';
 import type {EdgeClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';

@@ -7,9 +7,9 @@ import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {OpenedCluster} from '../config/load-configuration.ts';
 import {watchMonitor} from '../monitor/monitor.ts';
 import type {EdgeClock} from '../scheduling/back-off.ts';
+import type {Slots} from '../scheduling/slots.ts';
 import type {Ask} from '../ssh/ask.ts';
 import {openHost} from '../ssh/keep-connected.ts';
-import type {Turns} from '../ssh/turns.ts';
 import {createSchedule} from '../terminal/schedule.ts';
 import {snapshotOfMonitor} from './cluster-summary.ts';
 import {collect} from './collect.ts';
@@ -19,9 +19,9 @@ import {answerMs} from './settled.ts';
 
 export type LookEnvironment = EdgeClock & {
   ask: Ask;
-  turns: Turns;
+  turns: Slots;
   /** Runs what asks ssh_config, a few at a time. */
-  resolving<T>(resolve: () => Promise<T>): Promise<T>;
+  resolving: Slots;
 };
 
 /** A cluster that is looked at from the side. */
@@ -49,8 +49,8 @@ const patience = 2;
 export function lookLightly(cluster: OpenedCluster, environment: LookEnvironment, see: See): LightLook {
   let look: LightLook | undefined;
   let closed = false;
-  const begun = environment
-    .resolving(() => cluster.withHosts('monitor'))
+  const begun = environment.resolving
+    .run(() => cluster.withHosts('monitor'))
     .then(async resolved => {
       if (closed) return;
       if (resolved.ok) look = lookAtMonitor(cluster, resolved.value, environment, see);
@@ -137,8 +137,8 @@ function lookAtHosts(cluster: OpenedCluster, environment: LookEnvironment, see: 
     },
     {intervalMs: nodesMs, rest: 20},
   );
-  const begun = environment
-    .resolving(() => cluster.withHosts('all'))
+  const begun = environment.resolving
+    .run(() => cluster.withHosts('all'))
     .then(async resolved => {
       if (closed) return;
       if (!resolved.ok) {

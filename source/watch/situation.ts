@@ -1,8 +1,7 @@
 import type {Situation} from '../actions/action.ts';
 import {situationOf} from '../actions/context.ts';
 import {assess} from '../cluster/assess.ts';
-import type {ClusterConfiguration} from '../config/configuration.ts';
-import {dockerByHost} from '../config/docker-by-host.ts';
+import {type ClusterConfiguration, dockerByHost} from '../config/configuration.ts';
 import type {Collector} from './collector.ts';
 
 /** What actions see of a cluster that is being watched, judged at each call. */

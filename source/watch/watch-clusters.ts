@@ -5,6 +5,7 @@ import {problemOf} from '../cluster/sample.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {OpenedCluster} from '../config/load-configuration.ts';
+import {connectionSlots, Slots} from '../scheduling/slots.ts';
 import {askNobody} from '../ssh/ask.ts';
 import {
   type ClusterSight,
@@ -15,8 +16,6 @@ import {
   worstFirst,
 } from './cluster-summary.ts';
 import {needsAnswer} from './collect.ts';
-import {connectionTurns} from './connection-turns.ts';
-import {inTurns} from './in-turns.ts';
 import {type LightLook, type LookEnvironment, lookLightly, lookOnce} from './poll-cluster.ts';
 import {answerMs, isSettled} from './settled.ts';
 
@@ -56,7 +55,7 @@ export function watchClusters(
   edges: Omit<LookEnvironment, 'turns' | 'resolving'>,
   hearing: (cluster: ClusterConfiguration) => HearLook | undefined = () => undefined,
 ): ClusterWatch {
-  const environment = {...edges, turns: connectionTurns(), resolving: inTurns(resolvedAtOnce)};
+  const environment = {...edges, turns: connectionSlots(), resolving: new Slots(resolvedAtOnce)};
   // Nobody waits for these looks: no host key is shown for them, and no one-time code is asked for.
   const {trustHostKey, keyboardInteractive} = askNobody;
   const askLittle = {...edges.ask, trustHostKey, keyboardInteractive};

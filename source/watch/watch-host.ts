@@ -10,9 +10,9 @@ import {watchPostgres} from '../postgres/postgres.ts';
 import {watchServerErrors} from '../postgres/server-errors.ts';
 import {type SetupWatch, watchSetup} from '../postgres/setup/watch-setup.ts';
 import type {Beat} from '../scheduling/poll-schedule.ts';
+import type {Slots} from '../scheduling/slots.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {openHost} from '../ssh/keep-connected.ts';
-import type {Turns} from '../ssh/turns.ts';
 import type {CollectorEnvironment} from './collector.ts';
 import {placesIn} from './first-snapshot.ts';
 import {followNames} from './follow-names.ts';
@@ -32,7 +32,7 @@ type WatchedHost = {
 /** Connects to a host and watches its containers and its node, as soon as the monitor has had its head start. */
 export function watchHost(
   configuration: HostConfiguration,
-  environment: CollectorEnvironment & {turns: Turns; beat: Beat},
+  environment: CollectorEnvironment & {turns: Slots; beat: Beat},
   monitorFirst: HeadStart,
   change: (more: Partial<HostSnapshot>) => void,
 ): WatchedHost {

@@ -2,7 +2,7 @@ import type {ClientsReading} from '../../source/cluster/application/clients-read
 import type {FindingCode} from '../../source/cluster/codes/finding-code.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {message} from '../cluster/example-clients.ts';
-import type {Staged} from './situations.ts';
+import type {Staged} from './staged.ts';
 
 /** The simulated cluster has no roles and no log. test/lab/truth follows these remedies on a real one. */
 export const applicationSituations = {

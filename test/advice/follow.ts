@@ -6,7 +6,7 @@ import type {World} from '../../source/simulator/model/world.ts';
 import {settledWorld, truth} from '../simulator/settled-world.ts';
 import {type Move, type Way, waysOf} from './advice.ts';
 import {openReader, type Reader} from './reader.ts';
-import type {Staged} from './situations.ts';
+import type {Staged} from './staged.ts';
 
 /** What became of a situation in which the advice was followed, or nothing was done. */
 export type Ending = {finding: Finding; ways: readonly Way[]; truth: GroupTruth; refused: readonly string[]};

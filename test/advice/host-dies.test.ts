@@ -2,7 +2,8 @@ import {expect, test} from 'vitest';
 import type {FindingCode} from '../../source/cluster/codes/finding-code.ts';
 import {type Death, playOn} from './follow.ts';
 import {harmOf} from './harm.ts';
-import {type Staged, situations} from './situations.ts';
+import {situations} from './situations.ts';
+import type {Staged} from './staged.ts';
 
 /** Seconds after which the command of a remedy has begun, and has not had its effect yet. */
 const halfWay = 1;

@@ -10,12 +10,12 @@ import {bad, good, type Outcome} from '../../source/cluster/problem.ts';
 import {provenCommand, refusalIn} from '../../source/docker/proven-command.ts';
 import {containerProgram} from '../../source/simulator/container-programs/container-program.ts';
 import {createHost} from '../../source/simulator/host-shell/host.ts';
-// Simulated time does not wait for a module that is loaded when it is first needed.
-import '../../source/simulator/container-programs/bootstrap-scripts.ts';
 import {createObserver} from '../../source/simulator/model/observer.ts';
 import {outside, type World} from '../../source/simulator/model/world.ts';
 import {quoteArgv} from '../../source/ssh/quote.ts';
-import type {Staged} from './situations.ts';
+import type {Staged} from './staged.ts';
+// Simulated time does not wait for a module that is loaded when it is first needed.
+import '../../source/simulator/container-programs/bootstrap-scripts.ts';
 
 /** Somebody who reads the findings and types what they say. All of it happens in simulated time, without a wire. */
 export type Reader = {

@@ -5,7 +5,7 @@ import {available, unavailable} from './availability.ts';
 import {monitorOf, nodeNamed} from './cluster-facts.ts';
 
 /** The situation as if one group were alone in its formation. An election concerns nobody else: not a primary, not a maintenance, not a lag. */
-export function inGroup(situation: Situation, group: number | undefined): Situation {
+function inGroup(situation: Situation, group: number | undefined): Situation {
   const {monitor} = situation.snapshot;
   const reading = current(monitor);
   if (group === undefined || monitor === undefined || reading === undefined) return situation;

@@ -1,6 +1,6 @@
 import {canTakeWrites} from '../../cluster/replication-state.ts';
 import type {MonitorNode} from '../../cluster/snapshot.ts';
-import {sentence} from '../../text/sentence.ts';
+import {sentence} from '../../text/words.ts';
 import type {Check, Progress, Situation, Step} from '../action.ts';
 import {check} from '../checks/check.ts';
 import {

@@ -1,6 +1,6 @@
 import {clusterClock} from '../../cluster/cluster-clock.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
-import {fewNames} from '../../text/few-names.ts';
+import {fewNames} from '../../text/words.ts';
 import type {Situation} from '../action.ts';
 import {monitorHost, monitorOf, placeOf} from '../checks/cluster-facts.ts';
 import type {ActionRun} from './action-run.ts';

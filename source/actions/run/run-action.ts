@@ -3,7 +3,7 @@ import type {Outcome} from '../../cluster/problem.ts';
 import type {Proof} from '../../docker/proven-command.ts';
 import type {KeptLock} from '../../monitor/kept-lock.ts';
 import {duration} from '../../text/duration.ts';
-import {sentence} from '../../text/sentence.ts';
+import {sentence} from '../../text/words.ts';
 import type {Progress, Situation, Step} from '../action.ts';
 import {checkWithRemedy} from '../checks/check.ts';
 import {monitorOf} from '../checks/cluster-facts.ts';

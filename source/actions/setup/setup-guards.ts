@@ -9,7 +9,7 @@ import {flawsOf, flawTitle, monitorFlaws, monitorName, monitorServer, serverOf} 
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {memoize} from '../../scheduling/memoize.ts';
-import {fewNames} from '../../text/few-names.ts';
+import {fewNames} from '../../text/words.ts';
 import type {Check, Situation} from '../action.ts';
 import {check, warning} from '../checks/check.ts';
 import {monitorHost, placeOf, standbysOf} from '../checks/cluster-facts.ts';

@@ -1,9 +1,7 @@
-import type {Problem} from '../../cluster/problem.ts';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
-import type {ClusterConfiguration} from '../../config/configuration.ts';
-import {dockerByHost} from '../../config/docker-by-host.ts';
+import {type ClusterConfiguration, dockerByHost} from '../../config/configuration.ts';
 import type {OwnDocker} from '../../docker/own-docker.ts';
 import type {KeptLock} from '../../monitor/kept-lock.ts';
 import {backupCheck, hasNoData} from '../checks/backup-check.ts';

@@ -1,8 +1,7 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {lostNodes} from '../survey/lost-nodes.ts';
-import {nodeOf} from '../survey/membership.ts';
+import {lostNodes, nodeOf} from '../survey/membership.ts';
 import {failed, type HostCheck, passed} from './host-check.ts';
 
 /** A lost node is forgotten only when it is named, and only a lost one is: a bootstrap never touches data (`--replace`). */

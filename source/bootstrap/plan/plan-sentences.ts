@@ -1,5 +1,5 @@
 import {posix} from 'node:path';
-import {fewNames} from '../../text/few-names.ts';
+import {fewNames} from '../../text/words.ts';
 import type {BootstrapPlan} from './plan.ts';
 import type {BootstrapStep} from './step.ts';
 

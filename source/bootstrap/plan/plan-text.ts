@@ -1,12 +1,11 @@
 import type {Check} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
 import {shownCommand} from '../../ssh/quote.ts';
-import {fewNames} from '../../text/few-names.ts';
+import {fewNames} from '../../text/words.ts';
 import {type HostCheck, passed} from '../checks/host-check.ts';
 import type {BootstrapPlan} from './plan.ts';
 import {inOrder, laterSentences, planSentences} from './plan-sentences.ts';
-import type {BootstrapStep} from './step.ts';
-import {titleOf} from './step.ts';
+import {type BootstrapStep, titleOf} from './step.ts';
 
 const marks = {pass: '✔', warn: '!', fail: '✖'} as const;
 
@@ -61,7 +60,7 @@ export function wrongLines(checks: readonly ShownCheck[]): readonly string[] {
 }
 
 /** The checks that did not pass. Those that differ only in the name of their host are one, which says HOST in its place. */
-export function sameFaults(checks: readonly ShownCheck[]): readonly {hosts: readonly string[]; check: ShownCheck}[] {
+function sameFaults(checks: readonly ShownCheck[]): readonly {hosts: readonly string[]; check: ShownCheck}[] {
   const general = (check: ShownCheck): ShownCheck => {
     const {host, remedy} = check;
     const anyHost = (text: string) =>

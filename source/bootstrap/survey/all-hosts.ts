@@ -24,7 +24,7 @@ type SurveyEdges = {
 const deadlineMs = 15_000;
 
 /** `configuration` and `cluster` have what the hosts add to the file. */
-export type Surveyed = {configuration: ClusterConfiguration; cluster: DesiredCluster; surveys: readonly HostSurvey[]};
+type Surveyed = {configuration: ClusterConfiguration; cluster: DesiredCluster; surveys: readonly HostSurvey[]};
 
 /**
  * Surveys every host of a cluster. What the file leaves out is taken from the cluster that exists. Where no host has the image, each is asked

@@ -5,8 +5,7 @@ import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desir
 import type {BootstrapWishes} from '../files/wishes.ts';
 import type {HostSurvey} from './host/facts.ts';
 import {isLoopback} from './host/peers.ts';
-import {lostNodes} from './lost-nodes.ts';
-import {nodeOf} from './membership.ts';
+import {lostNodes, nodeOf} from './membership.ts';
 import {neverStarted} from './never-started.ts';
 
 /** A container whose address in the configuration leads elsewhere than the one that the cluster knows. */

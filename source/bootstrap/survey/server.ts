@@ -1,5 +1,6 @@
 import {literal} from '../../actions/commands.ts';
 import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
+import {isJsonObject} from '../../text/json.ts';
 import type {DesiredContainer} from '../files/desired-cluster.ts';
 import type {Run} from './host/run-on-host.ts';
 import {notedFile, parseNoted} from './noted-parameters.ts';
@@ -50,11 +51,11 @@ export const serverSurveyQuery = `select json_build_object(
   'bytes', (select sum(pg_database_size(oid)) from pg_database))`;
 
 /** undefined: it is not what the query answers. */
-export function parseServerSurvey(output: string): ServerSurvey | undefined {
+function parseServerSurvey(output: string): ServerSurvey | undefined {
   const value = parseJson(output);
-  if (!isRecord(value) || typeof value.hba !== 'string') return undefined;
+  if (!isJsonObject(value) || typeof value.hba !== 'string') return undefined;
   const {hba, parameters, noted, required, waiting, databases, roles, follows, bytes} = value;
-  const owners = Object.entries(isRecord(databases) ? databases : {}).map(([name, of]) => {
+  const owners = Object.entries(isJsonObject(databases) ? databases : {}).map(([name, of]) => {
     const [owner, isSuperuser, locale] = Array.isArray(of) ? of : [];
     return [
       name,
@@ -64,11 +65,11 @@ export function parseServerSurvey(output: string): ServerSurvey | undefined {
   return {
     hba,
     parameters: new Map(
-      Object.entries(isRecord(parameters) ? parameters : {}).map(([name, setting]) => [name, String(setting)]),
+      Object.entries(isJsonObject(parameters) ? parameters : {}).map(([name, setting]) => [name, String(setting)]),
     ),
     noted: parseNoted(typeof noted === 'string' ? noted : ''),
     required: new Map(
-      Object.entries(isRecord(required) ? required : {}).map(([name, setting]) => [name, Number(setting)]),
+      Object.entries(isJsonObject(required) ? required : {}).map(([name, setting]) => [name, Number(setting)]),
     ),
     waiting: words(waiting),
     databases: new Map(owners),
@@ -89,8 +90,4 @@ function parseJson(text: string): unknown {
     // What psql says instead of a row: the server does not answer yet.
     return undefined;
   }
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,6 +1,6 @@
 import {electionObstacle, inMaintenance} from './election.ts';
-import type {Group, GroupNode} from './group.ts';
-import {canBePromoted, reports} from './tolerance.ts';
+import {type Group, type GroupNode, reports} from './group.ts';
+import {canBePromoted} from './tolerance.ts';
 
 /** Whether only candidate priority 0 keeps the monitor from replacing a lost primary: as soon as one standby may be promoted, it is. */
 export function isHeldBack(group: Group): boolean {

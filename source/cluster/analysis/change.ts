@@ -1,14 +1,12 @@
 import {duration} from '../../text/duration.ts';
 import type {Change, ChangeKind} from '../assessment.ts';
-import type {ReplicationState} from '../replication-state.ts';
-import {canTakeWrites} from '../replication-state.ts';
+import {canTakeWrites, type ReplicationState} from '../replication-state.ts';
 import {demoteTimeout} from './countdown.ts';
-import type {Election} from './election.ts';
-import {inMaintenance, isChosen} from './election.ts';
+import {type Election, inMaintenance, isChosen} from './election.ts';
 import type {MonitorEvidence} from './evidence.ts';
-import type {Group, GroupNode} from './group.ts';
+import {type Group, type GroupNode, reports} from './group.ts';
 import type {History} from './history.ts';
-import {isConnected, isSoundStandby, reports} from './tolerance.ts';
+import {isConnected, isSoundStandby} from './tolerance.ts';
 
 /** How long each kind of change may take before it is called overdue, in seconds (twice what was measured, and more). */
 const budgets: Record<ChangeKind, number> = {

@@ -1,5 +1,5 @@
 import {duration} from '../../text/duration.ts';
-import {fewNames} from '../../text/few-names.ts';
+import {fewNames} from '../../text/words.ts';
 import type {Countdown} from '../assessment.ts';
 import type {MonitorNode, MonitorSettings} from '../snapshot.ts';
 import {isHeldBack} from './blocked-failover.ts';

@@ -1,7 +1,7 @@
 import type {ReplicationState} from '../replication-state.ts';
 import type {MonitorMessage} from '../snapshot.ts';
-import type {Group, GroupNode} from './group.ts';
-import {canBePromoted, isMissing, reports} from './tolerance.ts';
+import {type Group, type GroupNode, reports} from './group.ts';
+import {canBePromoted, isMissing} from './tolerance.ts';
 
 /** An election: the monitor looks for the standby to promote. */
 export type Election = {

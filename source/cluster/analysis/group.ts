@@ -1,12 +1,10 @@
 import {canTakeWrites} from '../replication-state.ts';
 import {latest} from '../sample.ts';
-import type {MonitorSettings} from '../snapshot.ts';
-import {defaultMonitorSettings} from '../snapshot.ts';
+import {defaultMonitorSettings, type MonitorSettings} from '../snapshot.ts';
 import type {Evidence, NodeEvidence} from './evidence.ts';
 import {isOfAnotherCluster} from './other-cluster.ts';
 import {commitsWait, type SynchronousReplication, synchronousReplication} from './synchronous.ts';
-import {reports} from './tolerance.ts';
-import {isBeingDemoted, type WriteProof, writeProof} from './writable.ts';
+import {freshReportSeconds, hasStopped, isBeingDemoted, type WriteProof, writeProof} from './writable.ts';
 
 /** A node with what is concluded about its writes. */
 export type GroupNode = NodeEvidence & {proof: WriteProof};
@@ -111,4 +109,10 @@ function primaryOf(
     nodes.find(node => node.row?.assignedState === 'primary') ??
     nodes.find(node => node.row !== undefined && canTakeWrites(node.row.assignedState))
   );
+}
+
+/** Its keeper reports to the monitor: not one of a container that has stopped, or of a machine that is gone, however fresh its last report is. */
+export function reports(node: GroupNode): boolean {
+  if (node.gone !== null || hasStopped(node)) return false;
+  return node.reportAge !== null && node.reportAge <= freshReportSeconds;
 }

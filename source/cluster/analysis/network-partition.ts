@@ -2,8 +2,7 @@ import {current} from '../sample.ts';
 import type {HostSnapshot} from '../snapshot.ts';
 import {onlyKeeperIsSilent} from './countdown.ts';
 import type {Evidence} from './evidence.ts';
-import type {GroupNode} from './group.ts';
-import {reports} from './tolerance.ts';
+import {type GroupNode, reports} from './group.ts';
 
 const wasPrimary: readonly string[] = ['primary', 'wait_primary', 'join_primary', 'apply_settings', 'single'];
 /** A node that is cut off answers pgaf for longer than this after its last report. Seconds. */

@@ -6,10 +6,10 @@ import {changeOf} from './change.ts';
 import {demoteTimeout, type PrimarySilence, primarySilence} from './countdown.ts';
 import {type Election, electionOf} from './election.ts';
 import type {Evidence} from './evidence.ts';
-import {type Group, type GroupNode, groupsOf} from './group.ts';
+import {type Group, type GroupNode, groupsOf, reports} from './group.ts';
 import {type History, historiesOf} from './history.ts';
 import {commitsWait, isLost} from './synchronous.ts';
-import {type Redundancy, redundancyOf, reports, toleratedFailures} from './tolerance.ts';
+import {type Redundancy, redundancyOf, toleratedFailures} from './tolerance.ts';
 
 const noHistory: History = {outage: undefined, lastOutage: undefined};
 

@@ -1,6 +1,5 @@
 import {canTakeWrites, type ReplicationState} from '../replication-state.ts';
-import type {Group, GroupNode} from './group.ts';
-import {freshReportSeconds, hasStopped} from './writable.ts';
+import {type Group, type GroupNode, reports} from './group.ts';
 
 /** What decides whether a group survives a loss: counts, because standbys of a kind are alike. */
 export type Redundancy = {
@@ -92,12 +91,6 @@ export function isSoundStandby(node: GroupNode): boolean {
     row.postgresRunning &&
     reports(node)
   );
-}
-
-/** Its keeper reports to the monitor: not one of a container that has stopped, or of a machine that is gone, however fresh its last report is. */
-export function reports(node: GroupNode): boolean {
-  if (node.gone !== null || hasStopped(node)) return false;
-  return node.reportAge !== null && node.reportAge <= freshReportSeconds;
 }
 
 /** An election would wait for this quorum node in vain; it asks no old primary that the monitor has given up. */

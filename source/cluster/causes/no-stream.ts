@@ -1,4 +1,4 @@
-import {fewNames} from '../../text/few-names.ts';
+import {fewNames} from '../../text/words.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import {reasonIn} from '../analysis/log-reasons.ts';
 import type {FindingCode} from '../codes/finding-code.ts';

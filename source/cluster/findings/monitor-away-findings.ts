@@ -1,4 +1,4 @@
-import {sentence} from '../../text/sentence.ts';
+import {sentence} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import {type MonitorSight, monitorSight} from '../analysis/monitor-reachability.ts';
 import type {Situation} from '../analysis/situation.ts';

@@ -1,5 +1,5 @@
 import {duration} from '../../text/duration.ts';
-import {fewNames} from '../../text/few-names.ts';
+import {fewNames} from '../../text/words.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import {isOfAnotherCluster} from '../analysis/other-cluster.ts';
 import type {Situation} from '../analysis/situation.ts';

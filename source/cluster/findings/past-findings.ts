@@ -1,9 +1,8 @@
 import {memoize} from '../../scheduling/memoize.ts';
 import {duration} from '../../text/duration.ts';
 import {type Evidence, isStoppedByHand} from '../analysis/evidence.ts';
-import type {GroupNode} from '../analysis/group.ts';
+import {type GroupNode, reports} from '../analysis/group.ts';
 import type {Situation} from '../analysis/situation.ts';
-import {reports} from '../analysis/tolerance.ts';
 import type {Found} from '../assessment.ts';
 import {readLog} from '../remedies/read-log.ts';
 import {advice} from '../remedies/remedy.ts';

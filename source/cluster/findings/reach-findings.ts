@@ -1,4 +1,4 @@
-import {fewNames} from '../../text/few-names.ts';
+import {fewNames} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Situation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';

@@ -1,13 +1,13 @@
 import {duration} from '../../text/duration.ts';
-import {fewNames} from '../../text/few-names.ts';
+import {fewNames} from '../../text/words.ts';
 import {inMaintenance} from '../analysis/election.ts';
 import type {Evidence} from '../analysis/evidence.ts';
-import type {GroupNode} from '../analysis/group.ts';
+import {type GroupNode, reports} from '../analysis/group.ts';
 import {registeredElsewhere, timelineOf} from '../analysis/lag.ts';
 import {cutOffFrom} from '../analysis/network-partition.ts';
 import type {Situation} from '../analysis/situation.ts';
 import {commitsWait, synchronousReplication} from '../analysis/synchronous.ts';
-import {canBePromoted, isSoundStandby, reports} from '../analysis/tolerance.ts';
+import {canBePromoted, isSoundStandby} from '../analysis/tolerance.ts';
 import {isBeingDemoted} from '../analysis/writable.ts';
 import type {Found} from '../assessment.ts';
 import {bringBack, bringOneBack} from '../remedies/bring-back.ts';

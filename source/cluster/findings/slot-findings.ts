@@ -1,6 +1,6 @@
 import {duration} from '../../text/duration.ts';
-import {quotedName} from '../../text/quoted-name.ts';
 import {size} from '../../text/size.ts';
+import {quotedName} from '../../text/words.ts';
 import {inMaintenance} from '../analysis/election.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {Found, Severity} from '../assessment.ts';

@@ -1,4 +1,4 @@
-import {sentence} from '../../text/sentence.ts';
+import {sentence} from '../../text/words.ts';
 
 /** What to do about a finding: sentences, and the actions and commands that they name. `remedyText` writes it out. */
 export type Remedy = string | readonly Part[];

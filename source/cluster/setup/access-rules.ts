@@ -20,7 +20,7 @@ export type AccessRule = {
 export type Login = {user: string; database: string; address: string; isEncrypted: boolean};
 
 /** `maybe`: that depends on a name server, on the interfaces of the machine or on the members of a role. */
-export type Match = 'yes' | 'no' | 'maybe';
+type Match = 'yes' | 'no' | 'maybe';
 
 /** The rules that may decide on a login, in their order, up to the first that certainly does. None: the login is refused. */
 export function decidingRules(rules: readonly AccessRule[], login: Login): readonly AccessRule[] {

@@ -1,5 +1,5 @@
 /** The first `length` of the `size` bits of an IP address. */
-export type Network = {bits: bigint; size: 32 | 128; length: number};
+type Network = {bits: bigint; size: 32 | 128; length: number};
 
 /** `10.0.0.5`, `10.0.0.0/24` or `fd00::/8`; undefined for anything else, such as a host name. */
 export function parseNetwork(text: string): Network | undefined {

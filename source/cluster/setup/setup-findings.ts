@@ -1,5 +1,5 @@
-import {fewNames} from '../../text/few-names.ts';
 import {size} from '../../text/size.ts';
+import {fewNames} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 import {monitorPsqlCommand} from '../remedies/exec-command.ts';

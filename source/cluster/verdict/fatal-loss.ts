@@ -1,10 +1,10 @@
 import {duration} from '../../text/duration.ts';
-import {fewNames} from '../../text/few-names.ts';
+import {fewNames} from '../../text/words.ts';
 import {inMaintenance} from '../analysis/election.ts';
 import {containerWords} from '../analysis/evidence.ts';
-import type {GroupNode} from '../analysis/group.ts';
+import {type GroupNode, reports} from '../analysis/group.ts';
 import type {Situation} from '../analysis/situation.ts';
-import {afterPrimaryLoss, afterQuorumLoss, isConnected, isSoundStandby, reports} from '../analysis/tolerance.ts';
+import {afterPrimaryLoss, afterQuorumLoss, isConnected, isSoundStandby} from '../analysis/tolerance.ts';
 
 /** Which loss would now stop writes, and how; undefined when the cluster survives the loss of any one node. */
 export function lossWords({group, redundancy, tolerates}: Situation): string | undefined {

@@ -1,5 +1,5 @@
 import {duration} from '../../text/duration.ts';
-import {fewNames} from '../../text/few-names.ts';
+import {fewNames} from '../../text/words.ts';
 import type {Assessment, Finding, NodeAssessment} from '../assessment.ts';
 import {current, latest} from '../sample.ts';
 import type {Container, HostSnapshot, Snapshot} from '../snapshot.ts';

@@ -1,9 +1,8 @@
 import {duration} from '../../text/duration.ts';
 import {isChosen} from '../analysis/election.ts';
-import type {GroupNode} from '../analysis/group.ts';
+import {type GroupNode, reports} from '../analysis/group.ts';
 import {registeredElsewhere, replicationRow} from '../analysis/lag.ts';
 import type {Situation} from '../analysis/situation.ts';
-import {reports} from '../analysis/tolerance.ts';
 import {formatLsn} from '../lsn.ts';
 import {current} from '../sample.ts';
 

@@ -1,5 +1,5 @@
 import {duration} from '../../text/duration.ts';
-import {fewNames} from '../../text/few-names.ts';
+import {fewNames} from '../../text/words.ts';
 import {type Sight, sightOf} from '../analysis/blind-spots.ts';
 import {changeWords, timeWords} from '../analysis/change.ts';
 import {failoverWords, resumeWords, secondsOfWaiting} from '../analysis/countdown.ts';

@@ -1,7 +1,6 @@
 import {demoteTimeout, secondsOfWaiting} from '../analysis/countdown.ts';
-import type {Group, GroupNode} from '../analysis/group.ts';
+import {type Group, type GroupNode, reports} from '../analysis/group.ts';
 import type {Situation} from '../analysis/situation.ts';
-import {reports} from '../analysis/tolerance.ts';
 import {hasStopped} from '../analysis/writable.ts';
 import type {ReplicationState} from '../replication-state.ts';
 import {latest} from '../sample.ts';

@@ -4,9 +4,8 @@ import {appendLine, auditFile, auditLog} from '../../audit/audit-log.ts';
 import {type Operator, thisOperator} from '../../audit/operator.ts';
 import type {BootstrapRecord} from '../../bootstrap/apply/bootstrap-record.ts';
 import type {Outcome} from '../../cluster/problem.ts';
-import type {ClusterConfiguration} from '../../config/configuration.ts';
-import {dockerByHost} from '../../config/docker-by-host.ts';
-import {stateFolder} from '../../config/state-folder.ts';
+import {type ClusterConfiguration, dockerByHost} from '../../config/configuration.ts';
+import {stateFolder} from '../../config/own-files.ts';
 import type {RecordSession} from '../../session/session-record.ts';
 import type {ReadAudit} from '../../triage/sources/read-past.ts';
 import {bootstrapLine} from './bootstrap-line.ts';
@@ -52,7 +51,7 @@ export function auditEdge(
     recordBootstrap: record =>
       appendLine(file, bootstrapLine(record, bootstrapId(record), dockerOn, place, Date.now())),
     // What checks its lines takes longer to load than the first frame may take.
-    audit: async since => (await import('../../triage/sources/read-audit-log.ts')).readAuditLog(file, since),
+    audit: async since => (await import('../../audit/audit-end.ts')).readAuditLog(file, since),
   };
 }
 

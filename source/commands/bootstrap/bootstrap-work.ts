@@ -7,7 +7,7 @@ import type {BootstrapWishes} from '../../bootstrap/files/wishes.ts';
 import {withRestore} from '../../bootstrap/plan/restore.ts';
 import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
-import {dockerByHost} from '../../config/docker-by-host.ts';
+import {dockerByHost} from '../../config/configuration.ts';
 import type {Collector} from '../../watch/collector.ts';
 import type {ActRecord} from '../act/follow-action.ts';
 import type {CommandIo} from '../io/command-io.ts';

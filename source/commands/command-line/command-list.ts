@@ -1,11 +1,8 @@
 import type {ActionKind} from '../../actions/action.ts';
 import {actionKinds} from '../../actions/registry.ts';
-import {actionHelp} from '../help/action-help.ts';
+import {actionHelp, type Example} from '../help/action-help.ts';
 import {type ExitMeaning, exitMeanings} from './exit-status.ts';
 import {demoOptions, type OptionName, optionsOfActions} from './options.ts';
-
-/** A command line, and what it does where that is not plain. */
-export type Example = readonly [line: string, effect?: string];
 
 /** One command as help, completion and docs/commands.md list it. */
 export type CommandEntry = {

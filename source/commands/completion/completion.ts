@@ -1,8 +1,8 @@
 import path from 'node:path';
-import {cacheFolder} from '../../config/cache-folder.ts';
 import {configuredNames} from '../../config/configured-names.ts';
 import {keptConfiguration} from '../../config/kept-configuration.ts';
 import {ownPlaces} from '../../config/load-configuration.ts';
+import {cacheFolder} from '../../config/own-files.ts';
 import {safeMessage} from '../../text/safe-line.ts';
 import {commandList, commandOfTeam} from '../command-line/command-list.ts';
 import {complete} from './complete.ts';

@@ -1,6 +1,5 @@
 import {environmentKind} from '../../cluster/environment.ts';
-import type {Problem} from '../../cluster/problem.ts';
-import {good} from '../../cluster/problem.ts';
+import {good, type Problem} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, Configuration} from '../../config/configuration.ts';
 import {type LoadOptions, loadConfiguration} from '../../config/load-configuration.ts';
 import {type Selection, selectCluster} from '../../config/select-cluster.ts';
@@ -10,7 +9,8 @@ import {kindsWithKeys} from '../console/cluster-kinds.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {hasChangingNames, withPresentNames} from '../target/present-containers.ts';
 import type {ConnectionEdges} from './connection-edges.ts';
-import {type Trial, tryConnections} from './try-connections.ts';
+import {tryConnections} from './try-connections.ts';
+import type {Trial} from './try-identities.ts';
 
 type Output = Pick<CommandIo, 'stdout' | 'stderr'>;
 

@@ -3,16 +3,15 @@ import path from 'node:path';
 import {good, type Outcome} from '../../cluster/problem.ts';
 import {configurationText} from '../../config/configuration-text.ts';
 import {type LoadOptions, loadConfiguration} from '../../config/load-configuration.ts';
-import {stateFolder} from '../../config/state-folder.ts';
+import {stateFolder} from '../../config/own-files.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import type {Dialog} from '../io/dialog.ts';
 import {checkCluster, checkStatus} from './config-check.ts';
 import type {FoundHost} from './found-host.ts';
-import {hostDrafts} from './host-drafts.ts';
 import {askForBootstrap} from './init-bootstrap.ts';
-import {askForHosts, type HostEnvironment} from './init-hosts.ts';
+import {askForHosts, type HostEnvironment, hostDrafts} from './init-hosts.ts';
 import {askForMonitor} from './init-monitor.ts';
 import {askForUnseenNodes} from './init-nodes.ts';
 import {readCluster} from './init-read-back.ts';
@@ -94,7 +93,7 @@ async function offerAnswers(ask: Questions, answers: Answers): Promise<void> {
 
 /** Keeps the answers for the next start, and says so. */
 async function keep(file: string, answers: Answers): Promise<string> {
-  const isKept = answers.size > 0 && (await writeAnswers(file, answers));
+  const isKept = answers.size > 0 && writeAnswers(file, answers);
   return `interrupted; no configuration was written${isKept ? '. The next `pgaf config init` proposes your answers again' : ''}`;
 }
 

@@ -12,7 +12,6 @@ import type {HostSettings} from '../../ssh/host-settings.ts';
 import {openHost} from '../../ssh/keep-connected.ts';
 import {monitorOptions} from '../../watch/monitor-options.ts';
 import {type ContainerRole, containerRole} from './container-role.ts';
-import {publishedPort} from './published-port.ts';
 
 /** The ways to the outside that `config check` and `config init` try, each once; nothing throws. */
 export type ConnectionEdges = {
@@ -112,4 +111,19 @@ async function firstSample<T>(
   clearTimeout(deadline);
   await watcher.close();
   return outcome;
+}
+
+const deadlineMs = 8000;
+
+/** Asks Docker which port of the host leads to this port of a container; undefined: none, as with host networking. */
+export async function publishedPort(
+  host: HostConnection,
+  docker: readonly string[],
+  container: string,
+  port: number,
+): Promise<number | undefined> {
+  const outcome = await host.run([...docker, 'port', container, `${port}/tcp`], {deadlineMs});
+  if (!outcome.ok || outcome.value.exitCode !== 0) return undefined;
+  const published = /:(\d+)\s*$/m.exec(outcome.value.stdout)?.[1];
+  return published === undefined ? undefined : Number(published);
 }

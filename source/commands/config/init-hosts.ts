@@ -1,11 +1,12 @@
+import type {HostDraft} from '../../config/configuration-text.ts';
 import {hostNamePattern} from '../../config/schema/configuration-schema.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import type {ConnectionEdges} from './connection-edges.ts';
-import {lacksMonitor, missingNodes} from './find-cluster.ts';
-import type {FoundHost} from './found-host.ts';
+import {lacksMonitor, missingNodes, rowOf} from './find-cluster.ts';
+import type {ChosenMonitor, FoundHost} from './found-host.ts';
 import {askForNodes} from './init-nodes.ts';
 import {lookAtHost} from './look-at-host.ts';
-import type {NameResolution} from './portable-address.ts';
+import {isLocalName, type NameResolution} from './portable-address.ts';
 import {proposeHost} from './propose-host.ts';
 import type {Questions} from './questions.ts';
 import {reachHost} from './reach-host.ts';
@@ -66,4 +67,26 @@ function offered(aliases: readonly string[]): string {
   if (aliases.length === 0) return '~/.ssh/config has no host names: type a DNS name or an address.';
   const shown = aliases.slice(0, 12).map(safeLine).join(', ');
   return `~/.ssh/config knows ${shown}${aliases.length > 12 ? ` and ${aliases.length - 12} more` : ''}; a DNS name or an address works too.`;
+}
+
+/** The hosts as the file has them. */
+export function hostDrafts(hosts: readonly FoundHost[], monitor: ChosenMonitor | undefined): readonly HostDraft[] {
+  return hosts.map(host => ({
+    name: host.name,
+    ...host.given,
+    address: host.given.address ?? registeredAddress(host, hosts),
+    docker: host.docker,
+    nodes: host.nodes,
+    monitor: monitor?.host === host.name ? {container: monitor.container, port: monitor.port} : undefined,
+  }));
+}
+
+/** `localhost`, or a machine's own name, is another machine elsewhere. The monitor knows this one by an address that is not. */
+function registeredAddress(host: FoundHost, hosts: readonly FoundHost[]): string | undefined {
+  const {settings, containers = [], nodes} = host;
+  if (settings === undefined || !isLocalName(settings.address) || settings.port !== 22) return undefined;
+  if (settings.jump.length > 0 || settings.proxyCommand !== undefined) return undefined;
+  const chosen = containers.find(({name}) => nodes.some(({container}) => container === name));
+  const address = chosen === undefined ? undefined : rowOf(chosen, hosts)?.host;
+  return address === undefined || isLocalName(address) ? undefined : address;
 }

@@ -12,7 +12,7 @@ import type {ConnectionEdges} from './connection-edges.ts';
 import type {ChosenMonitor, FoundHost} from './found-host.ts';
 
 /** What a cluster that pgaf created adds to its configuration. */
-export type ReadBack = {name: string; formation: string; bootstrap: BootstrapDraft; hosts: readonly HostDraft[]};
+type ReadBack = {name: string; formation: string; bootstrap: BootstrapDraft; hosts: readonly HostDraft[]};
 
 /** Reads the settings back from a cluster. undefined: pgaf did not create it, or a host does not say all that it has. */
 export async function readCluster(

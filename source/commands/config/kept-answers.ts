@@ -1,6 +1,6 @@
-import {mkdir, readFile, rename, rm, writeFile} from 'node:fs/promises';
-import path from 'node:path';
+import {readFile} from 'node:fs/promises';
 import * as z from 'zod';
+import {replaceFile} from '../../config/own-files.ts';
 import {isPort, type Questions} from './questions.ts';
 
 /** Answers of a dialog by their questions. Passwords are asked elsewhere and are never among them. */
@@ -19,18 +19,8 @@ export async function readAnswers(file: string): Promise<Answers> {
 }
 
 /** Writes them so that only their owner can read them. false: that was not possible. */
-export async function writeAnswers(file: string, answers: Answers): Promise<boolean> {
-  const partial = `${file}.${process.pid}.partial`;
-  try {
-    await mkdir(path.dirname(file), {recursive: true, mode: 0o700});
-    await writeFile(partial, JSON.stringify([...answers]), {mode: 0o600});
-    await rename(partial, file);
-    return true;
-  } catch {
-    // Where nothing could be written, there may be nothing to remove either.
-    await rm(partial, {force: true}).catch(() => undefined);
-    return false;
-  }
+export function writeAnswers(file: string, answers: Answers): boolean {
+  return replaceFile(file, JSON.stringify([...answers])) === undefined;
 }
 
 /** The same questions, with the answers that there are as defaults. Every new answer is added to them. */

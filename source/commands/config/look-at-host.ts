@@ -8,7 +8,6 @@ import type {HostSettings} from '../../ssh/host-settings.ts';
 import type {ConnectionEdges} from './connection-edges.ts';
 import type {ContainerRole} from './container-role.ts';
 import type {FoundContainer, FoundHost} from './found-host.ts';
-import {candidateContainers, likelyRole} from './propose-containers.ts';
 import type {Questions} from './questions.ts';
 import {sayProblem} from './reach-host.ts';
 
@@ -107,4 +106,19 @@ async function nodesOfMonitor(container: string, port: number, {connection, sett
   const host = {name: settings.name, ssh: settings, docker: [...docker], monitor};
   const answer = await edges.monitor(connection, host, 'default');
   return answer.ok ? answer.value.reading.nodes : [];
+}
+
+/** Those containers of a host that look like pg_auto_failover's, by their image or their name; running ones first. */
+export function candidateContainers(containers: readonly Container[]): Container[] {
+  const candidates = containers.filter(
+    ({name, image}) => /pg_?auto_?failover|^pgaf-postgres:/i.test(image) || /pg[_-]?(node|monitor|auto|\d)/i.test(name),
+  );
+  return candidates.toSorted(
+    (a, b) => Number(b.state === 'running') - Number(a.state === 'running') || (a.name < b.name ? -1 : 1),
+  );
+}
+
+/** What a container of this name is most likely for, when pg_autoctl in it does not say. */
+export function likelyRole(name: string): 'node' | 'monitor' {
+  return /monitor/i.test(name) ? 'monitor' : 'node';
 }

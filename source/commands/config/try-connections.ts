@@ -1,17 +1,10 @@
-import {bad, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {bad, type Outcome} from '../../cluster/problem.ts';
 import type {Container, HostLink, MonitorReading} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
 import type {ConnectionEdges} from './connection-edges.ts';
-import {type FoundIdentity, identityTrials} from './try-identities.ts';
-
-/** One thing that was tried: on which host, what, and how it went. `skipped`: what it needs had failed already. */
-export type Trial = {host: string; what: string} & (
-  | {result: 'ok'; remark: string}
-  | {result: 'failed'; problem: Problem}
-  | {result: 'skipped'; because: string}
-);
+import {type FoundIdentity, identityTrials, type Trial} from './try-identities.ts';
 
 /**
  * Tries everything that the configuration of a cluster names, all hosts at once: SSH, Docker, each container, psql in the node, the monitor's

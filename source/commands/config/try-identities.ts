@@ -1,7 +1,13 @@
 import {isNode} from '../../cluster/analysis/match-nodes.ts';
-import {bad, type Outcome} from '../../cluster/problem.ts';
+import {bad, type Outcome, type Problem} from '../../cluster/problem.ts';
 import type {MonitorNode, MonitorReading, NodeIdentity} from '../../cluster/snapshot.ts';
-import type {Trial} from './try-connections.ts';
+
+/** One thing that was tried: on which host, what, and how it went. `skipped`: what it needs had failed already. */
+export type Trial = {host: string; what: string} & (
+  | {result: 'ok'; remark: string}
+  | {result: 'failed'; problem: Problem}
+  | {result: 'skipped'; because: string}
+);
 
 /** What the container of a configured node says of itself. */
 export type FoundIdentity = {host: string; container: string; identity: Outcome<NodeIdentity>};

@@ -3,7 +3,7 @@ import path from 'node:path';
 import {problemOf, type Sample} from '../../cluster/sample.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
-import {stateFolder} from '../../config/state-folder.ts';
+import {stateFolder} from '../../config/own-files.ts';
 import type {StateChanges} from '../../console/store.ts';
 
 /** The console's own log: JSON lines in a file, because the screen belongs to the console. */

@@ -7,8 +7,11 @@ import {commands as faultCommands} from '../../simulator/model/command.ts';
 import {scenarios} from '../../simulator/scenarios/scenarios.ts';
 import {mostSpeed} from '../command-line/arguments.ts';
 import {demoConfigCommand} from '../config/config-command.ts';
-import type {OpenedCluster} from './demo.ts';
+import type {DemoAccess} from './demo-access.ts';
 import {findScenario, scenarioList} from './find-scenario.ts';
+
+/** A simulated cluster, and how a second terminal reaches it. */
+export type OpenedCluster = EmbeddedThread & {access: DemoAccess};
 
 /** The commands that the prompt of a demo has in addition to the console's own. */
 export function demoCommands({ask, configuration, access}: OpenedCluster): readonly PromptCommand[] {

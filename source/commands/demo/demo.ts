@@ -7,7 +7,7 @@ import type {Arguments} from '../command-line/arguments.ts';
 import {failedStatus} from '../command-line/exit-status.ts';
 import {type ConsoleOptions, consoleCommand} from '../console/console.ts';
 import {type DemoAccess, keptBeside, writeAccess} from './demo-access.ts';
-import {demoCommands} from './demo-commands.ts';
+import {demoCommands, type OpenedCluster} from './demo-commands.ts';
 import {findScenario} from './find-scenario.ts';
 
 /** What the command line says of an embedded cluster. */
@@ -15,9 +15,6 @@ export type DemoOptions = Pick<
   Arguments['flags'],
   'scenario' | 'speed' | 'seed' | 'nodes' | 'groups' | 'step' | 'readOnly' | 'color' | 'logFile'
 >;
-
-/** A simulated cluster, and how a second terminal reaches it. */
-export type OpenedCluster = EmbeddedThread & {access: DemoAccess};
 
 /** `pgaf demo`: opens the console on the embedded cluster; resolves with the exit status when the person has left it. `program` is the file that its thread runs. */
 export async function demo(options: DemoOptions, program: URL): Promise<Outcome<number>> {

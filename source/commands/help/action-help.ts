@@ -1,4 +1,5 @@
-import type {Example} from '../command-line/command-list.ts';
+/** A command line, and what it does where that is not plain. */
+export type Example = readonly [line: string, effect?: string];
 
 /** What help says of an action beside its record in the registry. */
 type ActionHelp = {

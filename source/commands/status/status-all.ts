@@ -5,12 +5,11 @@ import type {Snapshot} from '../../cluster/snapshot.ts';
 import {statusDocument} from '../../cluster/status-document.ts';
 import type {OpenedCluster} from '../../config/load-configuration.ts';
 import {localDay, localTimeOfDay} from '../../console/local-time.ts';
+import {connectionSlots, Slots} from '../../scheduling/slots.ts';
 import {clusterTable} from '../../screens/overview-screen.ts';
 import {rowText} from '../../screens/row.ts';
 import {createStyle} from '../../terminal/style.ts';
 import {type ListedCluster, snapshotOfMonitor, worstFirst} from '../../watch/cluster-summary.ts';
-import {connectionTurns} from '../../watch/connection-turns.ts';
-import {inTurns} from '../../watch/in-turns.ts';
 import {lookOnce} from '../../watch/poll-cluster.ts';
 import {exitStatus, unreachableStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
@@ -26,12 +25,12 @@ export async function statusOfAll(
   {json, timeout}: {json: boolean; timeout: number},
   io: CommandIo,
 ): Promise<number> {
-  const environment = {now: Date.now, random: Math.random, ask: io.ask, turns: connectionTurns()};
-  const resolving = inTurns(resolvedAtOnce);
+  const environment = {now: Date.now, random: Math.random, ask: io.ask, turns: connectionSlots()};
+  const resolving = new Slots(resolvedAtOnce);
   const looked = await Promise.all(
     clusters.map(async (configured): Promise<Looked> => {
       const {configuration, withHosts} = withPresentContainers(configured, io.ask);
-      const cluster = await resolving(() => withHosts('all'));
+      const cluster = await resolving.run(() => withHosts('all'));
       const now = Date.now();
       const {snapshot, at} = cluster.ok
         ? await lookOnce(cluster.value, environment, timeout * 1000, io.signal)

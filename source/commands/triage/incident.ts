@@ -1,14 +1,13 @@
+import {readAuditLog} from '../../audit/audit-end.ts';
 import {assess} from '../../cluster/assess.ts';
 import type {Assessment} from '../../cluster/assessment.ts';
 import {good, type Outcome} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
-import type {ClusterConfiguration} from '../../config/configuration.ts';
-import {dockerByHost} from '../../config/docker-by-host.ts';
-import {stateFolder} from '../../config/state-folder.ts';
+import {type ClusterConfiguration, dockerByHost} from '../../config/configuration.ts';
+import {stateFolder} from '../../config/own-files.ts';
 import {secondsSince} from '../../logs/since.ts';
 import {recordedSince, recordingFolder} from '../../triage/recording/recording-files.ts';
-import {readAuditLog} from '../../triage/sources/read-audit-log.ts';
 import {type Past, readPast} from '../../triage/sources/read-past.ts';
 import {collect} from '../../watch/collect.ts';
 import type {Collector} from '../../watch/collector.ts';

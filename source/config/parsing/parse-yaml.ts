@@ -1,8 +1,7 @@
-import {type Document, isScalar, LineCounter, type ParsedNode, parseDocument} from 'yaml';
+import {type Document, isScalar, LineCounter, type ParsedNode, parseDocument, visit} from 'yaml';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {byPosition, type Mistake, mistakeLine, mostMistakes} from './mistake.ts';
 import {codeFence, pastedInValues, pastedNear} from './pasted-characters.ts';
-import {repeatedKeys} from './repeated-keys.ts';
 
 /** A text that is valid YAML and means what it looks like: its value, and where its nodes stand. */
 type ParsedYaml = {
@@ -88,4 +87,23 @@ function yamlSentence(code: string, message: string): string {
     default:
       return message.split('\n')[0] ?? message;
   }
+}
+
+/**
+ * Where a key stands that its mapping already has. The YAML library would compare each key with all others, which takes minutes in a file
+ * that is large by mistake.
+ */
+export function repeatedKeys(document: Document): number[] {
+  const offsets: number[] = [];
+  visit(document, {
+    Map(_, {items}) {
+      const seen = new Set<unknown>();
+      for (const {key} of items) {
+        if (!isScalar(key)) continue;
+        if (seen.has(key.value)) offsets.push(key.range?.[0] ?? 0);
+        seen.add(key.value);
+      }
+    },
+  });
+  return offsets;
 }

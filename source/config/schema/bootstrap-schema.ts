@@ -1,7 +1,6 @@
 import * as z from 'zod';
 import {defaultBootstrap} from '../configuration.ts';
 import {isHbaLine} from './hba-line.ts';
-import {isPlainName} from './plain-name.ts';
 import {parameterMistake, parameterText} from './server-parameters.ts';
 
 /** The `bootstrap` section of a cluster as a person writes it. */
@@ -140,4 +139,10 @@ function database() {
         'Addresses from which it connects, as in pg_hba.conf: 10.0.0.0/8. Default: the network of the VMs. Required with bridge.',
       ),
   });
+}
+
+/** Whether a database and a user may have this name: one that needs no quotes, and is nobody else's. */
+export function isPlainName(name: string): boolean {
+  const taken = ['postgres', 'template0', 'template1', 'replication', 'all', 'docker', 'pg_auto_failover'];
+  return /^[a-z_][a-z0-9_]{0,62}$/.test(name) && !/^(pg_|pgautofailover|autoctl)/.test(name) && !taken.includes(name);
 }

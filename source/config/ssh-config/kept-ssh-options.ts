@@ -1,8 +1,9 @@
-import {createHash} from 'node:crypto';
 import {statSync} from 'node:fs';
-import {mkdir, open, rename, writeFile} from 'node:fs/promises';
+import {open} from 'node:fs/promises';
 import path from 'node:path';
 import {good} from '../../cluster/problem.ts';
+import {digest} from '../kept-configuration.ts';
+import {replaceFile} from '../own-files.ts';
 import {type SshConfigFiles, sshConfigFileReader, sshConfigState} from './ssh-config-file.ts';
 import type {SshOptions, SshOptionsReader} from './ssh-options.ts';
 
@@ -46,7 +47,9 @@ export function keptSshOptions(folder: string, program: string, searchPath: stri
       isWriting = true;
       setTimeout(() => {
         isWriting = false;
-        void writeKept(file, stamp, answers);
+        const body = JSON.stringify([...answers]);
+        // If this fails, the next start is slower, and nothing else.
+        replaceFile(file, `${digest(stamp, body)}\n${body}\n`);
       }, writeMs);
       return answer;
     };
@@ -82,21 +85,4 @@ async function readOwnFile(file: string): Promise<string> {
   } finally {
     await handle.close();
   }
-}
-
-async function writeKept(file: string, stamp: string, answers: ReadonlyMap<string, SshOptions>): Promise<void> {
-  const body = JSON.stringify([...answers]);
-  const beside = `${file}.${process.pid}`;
-  try {
-    await mkdir(path.dirname(file), {recursive: true, mode: 0o700});
-    await writeFile(beside, `${digest(stamp, body)}\n${body}\n`, {mode: 0o600});
-    await rename(beside, file);
-  } catch {
-    // A folder that cannot be written costs time at the next start, and nothing else.
-    return;
-  }
-}
-
-function digest(...parts: readonly string[]): string {
-  return createHash('sha256').update(JSON.stringify(parts)).digest('hex');
 }

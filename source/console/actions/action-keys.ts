@@ -8,8 +8,7 @@ import {pastedCommand} from '../../ssh/quote.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import {executeStep} from '../../watch/execute-step.ts';
 import type {ConsoleContext} from '../console-context.ts';
-import {keyOf} from '../keys/key-of.ts';
-import {typeInto} from '../keys/typing.ts';
+import {keyOf, typeInto} from '../keys/typing.ts';
 
 /** How a person starts an action, confirms it and leaves its screen. */
 export type ActionKeys = {

@@ -5,8 +5,7 @@ import type {ClusterIdentity} from '../../cluster/snapshot.ts';
 import {isNothingCreated} from '../../cluster/verdict/nothing-created.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import type {ConsoleContext} from '../console-context.ts';
-import {keyOf} from '../keys/key-of.ts';
-import {typeInto} from '../keys/typing.ts';
+import {keyOf, typeInto} from '../keys/typing.ts';
 import {
   type BootstrapPage,
   type BootstrapProgress,

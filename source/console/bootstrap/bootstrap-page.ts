@@ -13,7 +13,7 @@ import {
   wrongLines,
 } from '../../bootstrap/plan/plan-text.ts';
 import type {HostSurvey} from '../../bootstrap/survey/host/facts.ts';
-import {fewNames} from '../../text/few-names.ts';
+import {fewNames} from '../../text/words.ts';
 import type {BootstrapPage} from './bootstrap-state.ts';
 
 /** What `pgaf bootstrap` has found and would do, for a person who has to decide. */

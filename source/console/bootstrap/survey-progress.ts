@@ -1,7 +1,7 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {duration} from '../../text/duration.ts';
-import {fewNames} from '../../text/few-names.ts';
+import {fewNames} from '../../text/words.ts';
 import type {BootstrapFollower} from './bootstrap-state.ts';
 
 type HostByName = (name: string) => HostConnection | undefined;

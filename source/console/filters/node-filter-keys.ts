@@ -1,7 +1,6 @@
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import type {ConsoleContext} from '../console-context.ts';
-import {keyOf} from '../keys/key-of.ts';
-import {typeInto} from '../keys/typing.ts';
+import {keyOf, typeInto} from '../keys/typing.ts';
 import {fittingNodes} from './node-filter.ts';
 
 /** How a person types which nodes the table shows. */

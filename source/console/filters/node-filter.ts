@@ -1,19 +1,16 @@
-import type {NodeAssessment} from '../../cluster/assessment.ts';
+import type {Assessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {parseFilter} from '../../logs/filter.ts';
-import type {ConsoleState} from '../store.ts';
 
 /** What is typed to see only some of the nodes. */
 export type NodeFilter = {text: string; editing: boolean};
+
+type FilteredNodes = {assessment: Assessment; nodeFilter: NodeFilter | undefined; selectedNode: string | undefined};
 
 /**
  * The nodes that the table shows: those of which a name, a place, a state or the trouble fits, as `vm7`, `catchingup`, `!secondary`. The
  * selected one stays when it does not fit any more, because the keys are about it; text that is no valid expression yet hides nothing.
  */
-export function shownNodes({
-  assessment,
-  nodeFilter,
-  selectedNode,
-}: Pick<ConsoleState, 'assessment' | 'nodeFilter' | 'selectedNode'>): readonly NodeAssessment[] {
+export function shownNodes({assessment, nodeFilter, selectedNode}: FilteredNodes): readonly NodeAssessment[] {
   if (nodeFilter === undefined) return assessment.nodes;
   const fitting = fittingNodes(assessment.nodes, nodeFilter.text);
   if (nodeFilter.editing || fitting.some(node => node.name === selectedNode)) return fitting;

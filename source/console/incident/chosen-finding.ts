@@ -1,5 +1,4 @@
-import type {Finding} from '../../cluster/assessment.ts';
-import type {ConsoleState} from '../store.ts';
+import type {Assessment, Finding} from '../../cluster/assessment.ts';
 
 /** The finding that the keys are about. Its words and its place in the list change from second to second. */
 export type ChosenFinding = {key: string; index: number};
@@ -16,10 +15,12 @@ export function findingKeys(findings: readonly Finding[]): readonly string[] {
 }
 
 /** The place of the chosen finding in the list, or of the one that has taken its place. undefined: the keys are about the nodes. */
-export function chosenIndex({
-  assessment: {findings},
-  chosenFinding,
-}: Pick<ConsoleState, 'assessment' | 'chosenFinding'>): number | undefined {
+export function chosenIndex(state: {
+  assessment: Assessment;
+  chosenFinding: ChosenFinding | undefined;
+}): number | undefined {
+  const {chosenFinding} = state;
+  const {findings} = state.assessment;
   if (chosenFinding === undefined || findings.length === 0) return undefined;
   const index = findingKeys(findings).indexOf(chosenFinding.key);
   return index >= 0 ? index : Math.min(chosenFinding.index, findings.length - 1);
@@ -27,7 +28,7 @@ export function chosenIndex({
 
 /** The finding of a screen as it is now; the last one that was seen when it no longer holds. */
 export function shownFinding(
-  {findings}: ConsoleState['assessment'],
+  {findings}: Assessment,
   {key, finding}: {key: string; finding: Finding},
 ): {finding: Finding; isOver: boolean} {
   const now = findings[findingKeys(findings).indexOf(key)];

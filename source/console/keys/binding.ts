@@ -1,5 +1,3 @@
-import type {Screen} from '../store.ts';
-
 /** A key and what it does on the screens where it works. Footer, help and dispatch use this table. */
 export type Binding = {
   id: Command;
@@ -11,7 +9,7 @@ export type Binding = {
   title: string;
   /** For the footer: one word or two. Empty: not in the footer. */
   short: string;
-  screens: readonly Screen['name'][];
+  screens: readonly ScreenName[];
   group: 'move' | 'look' | 'change' | 'general';
 };
 
@@ -56,15 +54,10 @@ export type Command =
   | `replay:${string}`
   | `action:${string}`;
 
-/** Every screen of a console. */
-export const everywhere: readonly Screen['name'][] = [
-  ...(['cluster', 'node', 'finding', 'log', 'action'] as const),
-  ...(['bootstrap', 'events', 'triage', 'help', 'page'] as const),
-];
-/** The screens that show something to move about in. */
-export const lists: readonly Screen['name'][] = [
-  ...(['cluster', 'node', 'finding', 'log'] as const),
-  ...(['events', 'triage', 'help', 'page'] as const),
-];
+/** The screens that show a list or a text to move in. */
+export const lists = ['cluster', 'node', 'finding', 'log', 'events', 'triage', 'help', 'page'] as const;
+/** Every screen of a console. A `Screen` of the store compiles only with a name from this list. */
+export const everywhere = [...lists, 'action', 'bootstrap'] as const;
+export type ScreenName = (typeof everywhere)[number];
 /** The screens on which a node is selected. */
-export const withNode: readonly Screen['name'][] = ['cluster', 'node'];
+export const withNode: readonly ScreenName[] = ['cluster', 'node'];

@@ -3,8 +3,7 @@ import {actionKinds} from '../../actions/registry.ts';
 import {incidentBindings} from '../incident/incident-bindings.ts';
 import {logBindings} from '../log/log-bindings.ts';
 import {replayBindings} from '../replay/replay-bindings.ts';
-import type {Screen} from '../store.ts';
-import {type Binding, type Command, everywhere, lists, withNode} from './binding.ts';
+import {type Binding, type Command, everywhere, lists, type ScreenName, withNode} from './binding.ts';
 
 /** Commands that are younger than configured actions: an action that had such a key before keeps it. */
 export const youngerCommands: readonly Command[] = [
@@ -214,13 +213,13 @@ export function bindingsOf(kinds: readonly ActionKind[]): readonly Binding[] {
 /** The binding of a key on a screen. */
 export function bindingFor(
   key: string,
-  screen: Screen['name'],
+  screen: ScreenName,
   kinds: readonly ActionKind[] = actionKinds,
 ): Binding | undefined {
   return bindingAmong(bindingsOf(kinds), key, screen);
 }
 
-export function bindingAmong(among: readonly Binding[], key: string, screen: Screen['name']): Binding | undefined {
+export function bindingAmong(among: readonly Binding[], key: string, screen: ScreenName): Binding | undefined {
   return among.find(binding => binding.screens.includes(screen) && binding.keys.includes(key));
 }
 

@@ -1,7 +1,6 @@
 import {bad, errorText} from '../../cluster/problem.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
-import {keyOf} from '../keys/key-of.ts';
-import {typeInto} from '../keys/typing.ts';
+import {keyOf, typeInto} from '../keys/typing.ts';
 import {lineOf, paletteFor} from './palette.ts';
 import {completeLine, type PromptAnswer, type PromptCommand, type PromptState, readLine} from './prompt.ts';
 

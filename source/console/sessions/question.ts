@@ -1,7 +1,6 @@
 import type {Ask} from '../../ssh/ask.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
-import {keyOf} from '../keys/key-of.ts';
-import {typeInto} from '../keys/typing.ts';
+import {keyOf, typeInto} from '../keys/typing.ts';
 
 /** Something only the person can answer: a host key to trust, a passphrase, a password. Shown above everything until it is answered. */
 export type Question = {

@@ -1,5 +1,9 @@
 import type {ProbeFailure} from '../../cluster/application/attempts.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
+import type {ProbeAnswer, ProbeOptions} from '../../postgres/write-probe.ts';
+
+/** Begins to commit in a container; see write-probe.ts. */
+export type OpenProbe = (options: ProbeOptions, listener: (answer: ProbeAnswer) => void) => {close(): void};
 
 /** Whether commits get through, as the console has tried it. Times are of this machine's clock. */
 export type ProbeState = {

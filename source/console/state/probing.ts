@@ -5,10 +5,7 @@ import {exactDuration} from '../../text/duration.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {PromptCommand} from '../prompt/prompt.ts';
 import type {ConsoleState} from '../store.ts';
-import {newProbe} from './probe-state.ts';
-
-/** Begins to commit in a container; see write-probe.ts. */
-export type OpenProbe = (options: ProbeOptions, listener: (answer: ProbeAnswer) => void) => {close(): void};
+import {newProbe, type OpenProbe} from './probe-state.ts';
 
 type ProbeContext = Pick<ConsoleContext, 'store' | 'set' | 'host' | 'docker' | 'clock' | 'notify'> & {
   /** Without it, nothing is ever committed. */

@@ -1,5 +1,7 @@
-import type {Urgency} from '../running-console.ts';
 import {type ConsoleState, type ConsoleStore, isSameScreen} from '../store.ts';
+
+/** When something should be drawn: at once, because a person pressed a key; soon, because something happened; or at the next calm moment. */
+export type Urgency = 'key' | 'soon' | 'calm';
 
 /** Changes of the state, on their way to whoever draws them. */
 export type Drawing = {

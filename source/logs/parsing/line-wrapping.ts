@@ -1,3 +1,4 @@
+import {isJsonObject} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {cutMark} from '../log-entry.ts';
 import {TimestampReader} from './timestamp.ts';
@@ -90,7 +91,7 @@ const openingBrace = 123;
 export function parseObject(text: string): Readonly<Record<string, unknown>> | undefined {
   try {
     const value: unknown = JSON.parse(text.endsWith(cutMark) ? closed(text) : text);
-    return isObject(value) ? value : undefined;
+    return isJsonObject(value) ? value : undefined;
   } catch {
     // A line that only begins like JSON, or was cut off, stays what it is.
     return undefined;
@@ -104,10 +105,6 @@ function closed(text: string): string {
   let end = lastEscape >= kept.length - 5 ? lastEscape : kept.length;
   while (kept[end - 1] === '\\') end--;
   return `${kept.slice(0, end)}${cutMark}"}`;
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Where the text of a line begins behind Compose's name, Docker's time, and the time, pid and severity of pg_autoctl. */

@@ -1,40 +1,10 @@
 import {bad, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
-import type {HostPort} from '../../docker/host-port.ts';
-import type {EdgeClock} from '../../scheduling/back-off.ts';
-import {withinMs} from '../../scheduling/within-ms.ts';
+import {withinMs} from '../../scheduling/timer.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
-import {type MonitorConnection, type Purpose, tryWay, type Way} from './attempt.ts';
-import type {SslMode} from './connection-string.ts';
-import {connectThroughOthers, type KeeperAnswers, type OtherHost, type ThroughOthers} from './other-hosts.ts';
-import {connectAsBefore, connectThroughOwnHost, plainWay} from './own-host.ts';
-import type {NodePlace} from './own-reports.ts';
-
-export type MonitorOptions = {
-  host: HostConnection;
-  /** The docker command of that host. */
-  docker: readonly string[];
-  /** The host's own address. */
-  address: string;
-  container: string;
-  port: number;
-  /** PGDATA, where the configuration has it. */
-  pgdata?: string | undefined;
-  formation: string;
-  /** What the container's own connection string would say, when the configuration says otherwise. */
-  user?: string;
-  database?: string;
-  sslMode?: SslMode;
-  password?: () => Promise<Outcome<string | undefined>>;
-  /** Hosts with data nodes: they reach the monitor, or there would be no cluster. */
-  others?: readonly OtherHost[];
-  /** Where the data nodes are, as the configuration has it. */
-  nodes?: readonly NodePlace[];
-  clock: EdgeClock;
-};
-
-/** Remembers the way that worked, so that a reconnection takes it at once, and the port that Docker has named last. */
-export type WayMemory = {way?: Way; answered?: KeeperAnswers; hostPort?: HostPort};
+import {type MonitorConnection, type Purpose, tryWay} from './attempt.ts';
+import {connectThroughOthers, type ThroughOthers} from './other-hosts.ts';
+import {connectAsBefore, connectThroughOwnHost, type MonitorOptions, plainWay, type WayMemory} from './own-host.ts';
 
 /** How long only the monitor's own host is tried. */
 const aloneMs = 1000;

@@ -1,10 +1,10 @@
 import {Duplex, type Readable} from 'node:stream';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {configuredData} from '../../docker/container-owner.ts';
+import {serverPlaceScript} from '../../docker/data-directory.ts';
 import {dockerExec} from '../../docker/docker.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
-import {serverPlaceScript} from '../../docker/server-place.ts';
-import {withinMs} from '../../scheduling/within-ms.ts';
+import {withinMs} from '../../scheduling/timer.ts';
 import type {HostConnection, Session} from '../../ssh/host-connection.ts';
 
 /** A container whose server is wanted. `port`: where the server does not say it itself. */

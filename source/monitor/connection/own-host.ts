@@ -1,13 +1,41 @@
 import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
 import {askHostPort, type HostPort} from '../../docker/host-port.ts';
-import {withinMs} from '../../scheduling/within-ms.ts';
+import type {EdgeClock} from '../../scheduling/back-off.ts';
+import {withinMs} from '../../scheduling/timer.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {type MonitorConnection, type Purpose, type Route, tryWay, type Way} from './attempt.ts';
-import type {MonitorOptions, WayMemory} from './connect.ts';
-import type {ConnectionTarget} from './connection-string.ts';
+import type {ConnectionTarget, SslMode} from './connection-string.ts';
 import {credentialsOfContainer, passwordInContainer, passwordOnHost} from './credentials.ts';
+import type {KeeperAnswers, OtherHost} from './other-hosts.ts';
+import type {NodePlace} from './own-reports.ts';
 import {portRoute, routeIntoContainer} from './routes.ts';
+
+/** Remembers the way that worked, so that a reconnection takes it at once, and the port that Docker has named last. */
+export type WayMemory = {way?: Way; answered?: KeeperAnswers; hostPort?: HostPort};
+
+export type MonitorOptions = {
+  host: HostConnection;
+  /** The docker command of that host. */
+  docker: readonly string[];
+  /** The host's own address. */
+  address: string;
+  container: string;
+  port: number;
+  /** PGDATA, where the configuration has it. */
+  pgdata?: string | undefined;
+  formation: string;
+  /** What the container's own connection string would say, when the configuration says otherwise. */
+  user?: string;
+  database?: string;
+  sslMode?: SslMode;
+  password?: () => Promise<Outcome<string | undefined>>;
+  /** Hosts with data nodes: they reach the monitor, or there would be no cluster. */
+  others?: readonly OtherHost[];
+  /** Where the data nodes are, as the configuration has it. */
+  nodes?: readonly NodePlace[];
+  clock: EdgeClock;
+};
 
 /** How long a new connection waits for Docker to confirm that it leads to the monitor. */
 const proofMs = 3000;

@@ -14,7 +14,7 @@ import {
 const attemptMs = 3000;
 
 /** The only statement that pgaf sends as the application. */
-export const loginStatement = `select pg_is_in_recovery() as standby, current_setting('transaction_read_only') = 'on' as read_only`;
+const loginStatement = `select pg_is_in_recovery() as standby, current_setting('transaction_read_only') = 'on' as read_only`;
 
 type Address = {target: ConnectionTarget; values: ReadonlyMap<string, string>};
 type Server = {host: string; port: number};

@@ -8,11 +8,11 @@ import {
   messageKinds,
   type Party,
 } from '../../cluster/application/clients-reading.ts';
-import {number, type Row, record, records, text, texts} from '../row.ts';
+import {type JsonObject, number, record, records, text, texts} from '../../text/json.ts';
 import {messagePatterns} from './clients-queries.ts';
 
 /** What the queries about the clients have answered. What is empty is left out: a recording keeps every reading. */
-export function parseClients(row: Row): ClientsReading {
+export function parseClients(row: JsonObject): ClientsReading {
   const sessions = records(row.sessions).map(each => ({
     role: text(each.role) ?? '',
     database: text(each.database) ?? '',
@@ -40,7 +40,7 @@ export function parseClients(row: Row): ClientsReading {
   };
 }
 
-function parseParty(row: Row): Party {
+function parseParty(row: JsonObject): Party {
   const [role, database, address] = [row.role, row.database, row.address].map(text);
   return {
     ...(role === undefined ? {} : {role}),
@@ -49,12 +49,12 @@ function parseParty(row: Row): Party {
   };
 }
 
-function parseBarrier(row: Row): readonly Barrier[] {
+function parseBarrier(row: JsonObject): readonly Barrier[] {
   const kind = barrierKinds.find(each => each === row.kind);
   return kind === undefined ? [] : [{kind, ...parseParty(row)}];
 }
 
-function parseBlocker(row: Row): Blocker | undefined {
+function parseBlocker(row: JsonObject): Blocker | undefined {
   const [pid, began] = [number(row.pid), number(row.began)];
   if (pid === 0) return {kind: 'prepared'};
   if (pid === undefined || began === undefined) return undefined;
@@ -72,7 +72,7 @@ function marginOf(kind: Counter['kind'], version: number): number {
   return kind === 'transaction' ? 1_000_000 : 100;
 }
 
-function parseCounter(row: Row): Counter {
+function parseCounter(row: JsonObject): Counter {
   const kind = row.kind === 'multixact' ? 'multixact' : 'transaction';
   const [age, holder] = [number(row.age) ?? 0, record(row.holder)];
   const holderKind = (['session', 'prepared', 'slot'] as const).find(each => each === holder.kind);
@@ -98,7 +98,7 @@ function parseCounter(row: Row): Counter {
   };
 }
 
-function parseMessages(log: Row): readonly LoggedMessage[] {
+function parseMessages(log: JsonObject): readonly LoggedMessage[] {
   // All are in the zone of the log, whichever that is.
   const secondsOf = (time: unknown) => Date.parse(`${text(time)?.replace(' ', 'T')}Z`) / 1000;
   return records(log.messages).flatMap(row => {

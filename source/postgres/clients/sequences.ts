@@ -1,7 +1,7 @@
 import type {Sequence} from '../../cluster/readings/sequence.ts';
 import {latest, type Sample} from '../../cluster/sample.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
-import {number, parseRow, text} from '../row.ts';
+import {number, parseJsonObject, text} from '../../text/json.ts';
 
 /** Those that can run out: by their own limit, or by the type of their column. */
 const narrow = `
@@ -36,7 +36,7 @@ const mostKept = 5;
 /** The fullest of those that the statement has printed. */
 export function parseSequences(lines: readonly string[]): readonly Sequence[] {
   const all = lines.flatMap((line): readonly Sequence[] => {
-    const row = parseRow(line) ?? {};
+    const row = parseJsonObject(line) ?? {};
     const [first, last, value] = [row.first, row.last, row.value].map(number);
     const [table, column] = [text(row.table), text(row.column)];
     if (first === undefined || last === undefined || value === undefined) return [];

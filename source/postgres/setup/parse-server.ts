@@ -2,11 +2,11 @@ import type {AccessRule} from '../../cluster/setup/access-rules.ts';
 import {comparedParameters, targetParameters} from '../../cluster/setup/compared-parameters.ts';
 import {parseNetwork} from '../../cluster/setup/network.ts';
 import type {Client, Mistake, Parameter, ServerSetup} from '../../cluster/setup/setup-reading.ts';
-import {number, type Row, records, text, texts} from '../row.ts';
+import {type JsonObject, number, records, text, texts} from '../../text/json.ts';
 import {parameterValue} from './parameter-value.ts';
 
 /** What the statements about the setup have answered; undefined when the server has not answered them. `wanted`: more parameters to keep. */
-export function parseServer(row: Row, wanted: readonly string[]): ServerSetup | undefined {
+export function parseServer(row: JsonObject, wanted: readonly string[]): ServerSetup | undefined {
   const startedAt = number(row.started_at);
   if (startedAt === undefined || !('parameters' in row && 'mistakes' in row)) return undefined;
   const accessFile = text(row.access_file) ?? 'pg_hba.conf';
@@ -33,11 +33,11 @@ export function parseServer(row: Row, wanted: readonly string[]): ServerSetup | 
 }
 
 /** pg_autoctl passes the port and the addresses there, so what the files say about them does not count. */
-function fromCommandLine({parameters}: Row, name: string): boolean {
+function fromCommandLine({parameters}: JsonObject, name: string): boolean {
   return records(parameters).some(each => each.name === name && each.source === 'command line');
 }
 
-function parseParameter(row: Row): Parameter {
+function parseParameter(row: JsonObject): Parameter {
   const value = (given: unknown) => parameterValue(text(given) ?? '', text(row.type), text(row.unit));
   const now = value(row.now);
   if (row.source === 'command line') return {now, next: now};
@@ -60,7 +60,7 @@ function parseParameter(row: Row): Parameter {
   };
 }
 
-function parseMistake(row: Row): Mistake {
+function parseMistake(row: JsonObject): Mistake {
   const parameter = text(row.name);
   return {
     file: text(row.file) ?? '',
@@ -70,7 +70,7 @@ function parseMistake(row: Row): Mistake {
   };
 }
 
-function parseRule(row: Row, accessFile: string): AccessRule {
+function parseRule(row: JsonObject, accessFile: string): AccessRule {
   const [type = '', address = 'local', error] = [text(row.type), text(row.address), text(row.error)];
   const mask = parseNetwork(text(row.netmask) ?? '');
   return {
@@ -86,7 +86,7 @@ function parseRule(row: Row, accessFile: string): AccessRule {
   };
 }
 
-function parseClient(row: Row): Client {
+function parseClient(row: JsonObject): Client {
   const standby = number(row.standby);
   return {
     user: text(row.user) ?? '',

@@ -1,8 +1,8 @@
 import {createPublicKey, X509Certificate} from 'node:crypto';
 import {maskLine} from '../../cluster/secrets/mask-passwords.ts';
 import {type BadFile, fileFaults, type SetupReading} from '../../cluster/setup/setup-reading.ts';
+import {parseJsonObject} from '../../text/json.ts';
 import {parseSequences} from '../clients/sequences.ts';
-import {parseRow} from '../row.ts';
 import {parseServer} from './parse-server.ts';
 import {setupMark} from './setup-queries.ts';
 
@@ -22,7 +22,7 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
   const badFiles = [...said('bad').flatMap(parseBadFile), ...ofCertificate];
   const replicationRefusal = refusalOfPrimary(said('replication'));
   const server = parseServer(
-    Object.assign({}, ...said('server').map(parseRow)),
+    Object.assign({}, ...said('server').map(parseJsonObject)),
     badFiles.map(({need}) => need),
   );
   const [libraries] = said('libraries');

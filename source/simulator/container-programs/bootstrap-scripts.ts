@@ -8,8 +8,8 @@ import {makeFolders, parentOf} from '../model/machines/files.ts';
 import {dataDirectory} from '../model/machines/places.ts';
 import type {ContainerPlace, SimulatedProcess} from '../model/machines/program.ts';
 import type {World} from '../model/world.ts';
+import {readAll} from '../shell/input.ts';
 import {outputOf} from '../shell/output.ts';
-import {readAll} from '../shell/read-all.ts';
 
 /** The scripts that `pgaf bootstrap` runs in a container. undefined: it is another one. */
 export async function runBootstrapScript(

@@ -14,19 +14,18 @@ import {endScript} from '../../session/end-remains.ts';
 import {reachScript} from '../../triage/sources/reach-script.ts';
 import {settingsScript} from '../../triage/sources/settings-script.ts';
 import {identityLine, identityOf} from '../model/identity.ts';
+import {autoctlFiles, containerFiles} from '../model/machines/container-files.ts';
 import {checksText, spaceText} from '../model/machines/disk-reading.ts';
 import {dataDirectory, userId} from '../model/machines/places.ts';
-import type {ContainerPrograms} from '../model/machines/program.ts';
+import type {ContainerPlace, ContainerPrograms} from '../model/machines/program.ts';
 import {setupText} from '../model/setup-text.ts';
 import {afterFirstLine, takeLines} from '../shell/input.ts';
 import {outputOf} from '../shell/output.ts';
 import {createShell, type ScriptRunner, type ShellPrompt} from '../shell/shell.ts';
-import {containerPrompt} from './container-prompt.ts';
 import {probeCommits} from './probe.ts';
+import {containerPrompt, roleWord} from './prompts.ts';
 import {tryToReach} from './reach.ts';
-import {roleWord} from './role-word.ts';
 import {streamToServer} from './server-stream.ts';
-import {settingsText} from './settings-text.ts';
 
 /** Runs the scripts that the console sends into containers. The simulated shell understands simple commands only. */
 export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
@@ -104,4 +103,14 @@ export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
     return runBootstrapScript(process, place, script);
   };
   return run;
+}
+
+/** What the script of a report prints: the files with the settings of PostgreSQL and pg_autoctl. */
+export function settingsText(place: ContainerPlace): string {
+  const isSetting = (path: string) =>
+    path === autoctlFiles.config || /^[^/]+\.conf$/.test(path.slice(dataDirectory.length + 1));
+  return [...containerFiles(place)]
+    .filter(([path]) => isSetting(path))
+    .map(([path, text]) => `== ${path}\n${text}`)
+    .join('');
 }

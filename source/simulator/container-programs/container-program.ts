@@ -3,8 +3,8 @@ import {interruptible} from '../shell/interruptible.ts';
 import {createShell} from '../shell/shell.ts';
 import {interruptibleTools, tools} from '../shell/tools.ts';
 import {consoleScripts} from './console-scripts.ts';
-import {containerPrompt} from './container-prompt.ts';
 import {pgAutoctl} from './pg-autoctl/pg-autoctl.ts';
+import {containerPrompt} from './prompts.ts';
 import {psql} from './psql.ts';
 import {containerTools} from './tools.ts';
 

@@ -6,7 +6,7 @@ import {AdvisoryLocks} from '../sql/advisory-locks.ts';
 import {type Catalog, evaluateSelect, type FunctionResult} from '../sql/evaluate.ts';
 import {parseSelect} from '../sql/select.ts';
 import {serverFunction} from '../sql/server-functions.ts';
-import {serverVersion, serverVersionNumber} from '../sql/server-version.ts';
+import {serverVersion, serverVersionNumber} from '../sql/server-settings.ts';
 import {failure, notKnown, type StatementResult} from '../sql/table.ts';
 import {normalized, type Token, tokensOf} from '../sql/tokens.ts';
 import {changeCatalog} from './create-by-query.ts';

@@ -1,5 +1,16 @@
-import type {PsqlSession} from './psql.ts';
-import {formatTable} from './psql-format.ts';
+import type {Output} from '../shell/output.ts';
+import {formatTable, type RowFormat} from './psql-format.ts';
+import type {SqlServer} from './sql-server.ts';
+
+/** What psql works with: a server, where it prints, and how. */
+export type PsqlSession = {
+  server: SqlServer;
+  output: Output;
+  format: RowFormat;
+  quiet: boolean;
+  /** Waits until the server answers; false when psql was ended before. */
+  answers(): Promise<boolean>;
+};
 
 /** Runs one of psql's backslash commands, of those that the embedded cluster has. */
 export async function metaCommand(session: PsqlSession, line: string): Promise<void> {

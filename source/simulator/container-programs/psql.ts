@@ -4,15 +4,14 @@ import type {ContainerPlace, SimulatedProcess} from '../model/machines/program.t
 import {createLineReader} from '../shell/input.ts';
 import {type Output, outputOf} from '../shell/output.ts';
 import {waitFor} from '../shell/wait.ts';
-import {serverVersion} from '../sql/server-version.ts';
-import {startupOptions} from '../sql/startup-options.ts';
+import {serverVersion, startupOptions} from '../sql/server-settings.ts';
 import {insideQuote, splitStatements} from '../sql/tokens.ts';
 import {statementsOf} from './create-by-query.ts';
 import {openServer} from './find-server.ts';
+import {roleWord} from './prompts.ts';
 import {errorText, formatTable, noticeText, type RowFormat} from './psql-format.ts';
-import {metaCommand} from './psql-meta.ts';
+import {metaCommand, type PsqlSession} from './psql-meta.ts';
 import {type PsqlOptions, parsePsqlOptions} from './psql-options.ts';
-import {roleWord} from './role-word.ts';
 import {noAnswer, type SqlServer} from './sql-server.ts';
 
 /** How long TCP tries where nothing answers. */
@@ -68,16 +67,6 @@ export async function psql(process: SimulatedProcess, place: ContainerPlace): Pr
     server.end();
   }
 }
-
-/** What psql works with: a server, where it prints, and how. */
-export type PsqlSession = {
-  server: SqlServer;
-  output: Output;
-  format: RowFormat;
-  quiet: boolean;
-  /** Waits until the server answers; false when psql was ended before. */
-  answers(): Promise<boolean>;
-};
 
 const helpText = `psql is the PostgreSQL interactive terminal.
 

@@ -1,5 +1,4 @@
-/** What the clock needs of the machine: milliseconds that only go forward, and a call later. `after` returns what cancels it. */
-export type Timer = {now(): number; after(milliseconds: number, run: () => void): () => void};
+import type {Timer} from '../../scheduling/timer.ts';
 
 /** Drives a world through time. */
 type Clock = {

@@ -1,4 +1,6 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import type {Timer} from '../../scheduling/timer.ts';
+import {duration} from '../../text/duration.ts';
 import {bestPath} from '../drill/best-path.ts';
 import {harmfulMoves} from '../drill/compare-moves.ts';
 import {type RunningDrill, recordDrill} from '../drill/record-drill.ts';
@@ -7,13 +9,13 @@ import {scoreLines} from '../drill/score-text.ts';
 import {watchMoves} from '../drill/watch-moves.ts';
 import {runCommand} from '../model/command.ts';
 import {createWorld} from '../model/create-world.ts';
+import type {Truth} from '../model/truth.ts';
 import type {World} from '../model/world.ts';
 import {playScenario} from '../scenarios/play-scenario.ts';
 import type {Scenario} from '../scenarios/scenario.ts';
-import {startClock, type Timer} from './clock.ts';
+import {startClock} from './clock.ts';
 import type {FromThread, Reply, Request, Setup} from './message.ts';
 import {replaceableWorld} from './replaceable-world.ts';
-import {truthLines} from './truth-lines.ts';
 
 /** A world with its clock, the scenario that plays in it, and the drill if it is one; without wires. */
 type Stage = {
@@ -170,4 +172,24 @@ export function setStage(setup: Setup, timer: Timer, say: (message: FromThread) 
 
 function reply(text: string, lines: readonly string[] = []): Outcome<Reply> {
   return good({text, lines});
+}
+
+/** The real state of the simulated cluster, for a person. */
+export function truthLines(truth: Truth): readonly string[] {
+  const names = (nodes: readonly string[]) => (nodes.length === 0 ? 'none' : nodes.join(', '));
+  return [
+    `at ${new Date(truth.at).toISOString().slice(11, 19)} UTC of the simulated clock; type :truth again for a new look`,
+    '',
+    ...(truth.groups.length === 0 ? ['there is no cluster yet: :config shows how to create one'] : []),
+    ...truth.groups.flatMap(group => [
+      `formation ${group.formation}, group ${group.group}`,
+      `  accepts writes      ${group.writesPossible ? 'yes' : 'no'}, for ${duration((truth.at - group.since) / 1000)}`,
+      `  survives a loss     ${group.redundant ? 'yes' : 'no'}`,
+      `  writable nodes      ${names(group.open)}`,
+      `  commits work on     ${names(group.acknowledging)}`,
+      `  commits             ${group.acknowledgedWrites} acknowledged, ${group.lostWrites} of them lost`,
+      `  no writes for       ${duration(group.secondsWithoutWrites)} in total`,
+    ]),
+    `faults in place       ${truth.faults.length === 0 ? 'none' : truth.faults.join('; ')}`,
+  ];
 }

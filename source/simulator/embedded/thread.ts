@@ -1,6 +1,6 @@
 import {isMainThread, parentPort, workerData} from 'node:worker_threads';
 import {good} from '../../cluster/problem.ts';
-import {machineTimer} from './machine-timer.ts';
+import {machineTimer} from '../../scheduling/timer.ts';
 import {type FromThread, isSetup, isToThread} from './message.ts';
 import {serveCluster} from './serve-cluster.ts';
 import {setStage} from './stage.ts';

@@ -2,13 +2,13 @@ import type {Happening} from './happening.ts';
 import {createRandom, type Random} from './random.ts';
 
 /** Something due at a moment of simulated time; cancelled ones are passed over. */
-export type Timer = {readonly at: number; readonly order: number; cancelled: boolean; readonly run: () => void};
+export type ScheduledCall = {readonly at: number; readonly order: number; cancelled: boolean; readonly run: () => void};
 
 /** Simulated time: what is due happens in order of time, and of arrival where the time is the same. */
 export type Engine = {
   now(): number;
   random: Random;
-  after(milliseconds: number, run: () => void): Timer;
+  after(milliseconds: number, run: () => void): ScheduledCall;
   emit(happening: Happening): void;
   listen(listener: (happening: Happening) => void): () => void;
   advance(milliseconds: number): void;
@@ -18,7 +18,7 @@ export type Engine = {
 export function createEngine(options: {seed: number; startAt: number; afterEach: () => void}): Engine {
   let now = options.startAt;
   let order = 0;
-  const due: Timer[] = [];
+  const due: ScheduledCall[] = [];
   const listeners = new Set<(happening: Happening) => void>();
   return {
     now: () => now,
@@ -51,7 +51,7 @@ export function createEngine(options: {seed: number; startAt: number; afterEach:
 }
 
 /** A binary heap: the earliest first. */
-function push(heap: Timer[], timer: Timer): void {
+function push(heap: ScheduledCall[], timer: ScheduledCall): void {
   let index = heap.length;
   heap.push(timer);
   while (index > 0) {
@@ -64,7 +64,7 @@ function push(heap: Timer[], timer: Timer): void {
   heap[index] = timer;
 }
 
-function pop(heap: Timer[]): void {
+function pop(heap: ScheduledCall[]): void {
   const last = heap.pop();
   if (last === undefined || heap.length === 0) return;
   let index = 0;
@@ -84,6 +84,6 @@ function pop(heap: Timer[]): void {
   heap[index] = last;
 }
 
-function isBefore(left: Timer, right: Timer): boolean {
+function isBefore(left: ScheduledCall, right: ScheduledCall): boolean {
   return left.at < right.at || (left.at === right.at && left.order < right.order);
 }

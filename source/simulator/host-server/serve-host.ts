@@ -1,5 +1,6 @@
 import type {Socket} from 'node:net';
 import ssh2, {type AuthContext, type ParsedKey} from 'ssh2';
+import {withinMs} from '../../scheduling/timer.ts';
 import {createHost} from '../host-shell/host.ts';
 import type {ContainerPrograms} from '../model/machines/program.ts';
 import type {World} from '../model/world.ts';
@@ -148,13 +149,6 @@ function authenticate(context: AuthContext, key: ParsedKey): void {
   const proved = signature === undefined || (blob !== undefined && key.verify(blob, signature, hashAlgo) === true);
   if (proved) context.accept();
   else context.reject(['publickey']);
-}
-
-async function withinMs(done: Promise<unknown>, milliseconds: number): Promise<void> {
-  const limit = Promise.withResolvers<void>();
-  const timer = setTimeout(limit.resolve, milliseconds);
-  await Promise.race([done, limit.promise]);
-  clearTimeout(timer);
 }
 
 /** A broken connection is told by its close. */

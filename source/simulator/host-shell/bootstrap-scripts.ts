@@ -6,8 +6,8 @@ import {readScript} from '../../bootstrap/survey/host/read-host-file.ts';
 import {defaultBootstrap} from '../../config/configuration.ts';
 import {makeFolders} from '../model/machines/files.ts';
 import type {SimulatedProcess} from '../model/machines/program.ts';
+import {readAll} from '../shell/input.ts';
 import {outputOf} from '../shell/output.ts';
-import {readAll} from '../shell/read-all.ts';
 import type {HostPlace} from './host-place.ts';
 
 const writeScript = writeCommand('/', '', '022')[2];

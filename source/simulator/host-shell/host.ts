@@ -1,12 +1,11 @@
 import {playLoginShell} from '../../ssh/channels/login-shell.ts';
 import type {Files} from '../model/machines/files.ts';
 import type {ContainerPlace, ContainerProgram, ContainerPrograms, SimulatedProcess} from '../model/machines/program.ts';
-import {outputOf} from '../shell/output.ts';
+import {outputOf, print} from '../shell/output.ts';
 import {createShell, type ShellPrompt} from '../shell/shell.ts';
 import {tools} from '../shell/tools.ts';
 import {docker} from './docker/docker.ts';
 import type {HostPlace} from './host-place.ts';
-import {hostTools} from './host-tools.ts';
 import {runIdentityScript} from './identity-scripts.ts';
 import {lifelineCall, withinLifeline} from './lifeline-call.ts';
 import {sudo} from './sudo.ts';
@@ -91,4 +90,19 @@ async function start(process: SimulatedProcess, programs: ContainerPrograms, whe
   if (program !== undefined) return program(process, where);
   await outputOf(process).error(`sh: 1: ${name}: not found\n`);
   return 127;
+}
+
+/** The small programs that a host has in its own way: its users are not those of a container. */
+export const hostTools: Readonly<Record<string, ContainerProgram>> = {
+  whoami: print(process => `${userOf(process)}\n`),
+  id: print(process => {
+    const user = userOf(process);
+    const number = user === 'root' ? 0 : 1000;
+    if (process.argv.includes('-u')) return process.argv.includes('-n') ? `${user}\n` : `${number}\n`;
+    return `uid=${number}(${user}) gid=${number}(${user}) groups=${number}(${user}),998(docker)\n`;
+  }),
+};
+
+function userOf({environment}: SimulatedProcess): string {
+  return environment.USER || 'root';
 }

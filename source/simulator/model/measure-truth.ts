@@ -1,10 +1,9 @@
 import {isCurrent, isInMaintenance, isInPrimaryState} from '../monitor-functions/node-predicates.ts';
 import type {NodeRow} from '../monitor-functions/tables.ts';
-import {isDiskFull} from './machines/disk.ts';
 import {routeBetween} from './machines/network.ts';
 import {lostWrites} from './postgres/history.ts';
 import {acknowledges, isOpen, liveSynchronous, settle} from './postgres/wal.ts';
-import type {DataNode, ReplicationGroup, Simulation} from './simulation.ts';
+import {type DataNode, isDiskFull, type ReplicationGroup, type Simulation} from './simulation.ts';
 import type {GroupTruth} from './truth.ts';
 
 /** Whether an application outside can write now, and its commit is acknowledged. */

@@ -1,6 +1,6 @@
 import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {Container} from '../../cluster/snapshot.ts';
-import type {Engine, Timer} from '../engine/engine.ts';
+import type {Engine, ScheduledCall} from '../engine/engine.ts';
 import type {Database} from '../monitor-functions/database.ts';
 import type {Files} from './machines/files.ts';
 
@@ -26,7 +26,7 @@ export type Host = {
   /** It runs; false while it boots as well. */
   powered: boolean;
   bootedAt: number;
-  booting: Timer | undefined;
+  booting: ScheduledCall | undefined;
   frozen: {sshd: boolean; dockerd: boolean};
   delay: number;
   clockSkew: number;
@@ -83,9 +83,9 @@ export type Monitor = {
   /** Changes whenever its Postgres starts or crashes: sessions and health checks of an earlier life are over. */
   life: number;
   /** When the host or the container was last seen to end: what it had begun is void. */
-  round: Timer | undefined;
+  round: ScheduledCall | undefined;
   /** Its health checks fail and succeed in turn. */
-  flapping: {verdictsPerSecond: number; next: Timer} | undefined;
+  flapping: {verdictsPerSecond: number; next: ScheduledCall} | undefined;
 };
 
 export type DataNode = {
@@ -116,7 +116,7 @@ type Keeper = {
   running: boolean;
   pid: number;
   /** The next round of its loop. */
-  next: Timer | undefined;
+  next: ScheduledCall | undefined;
   /** In the middle of a transition it does not report. */
   busy: boolean;
   firstRound: boolean;
@@ -164,7 +164,7 @@ export type Postgres = {
   stream: Stream | undefined;
   /** A connection whose standby is gone, which its upstream still shows. */
   ghost: Stream | undefined;
-  retry: Timer | undefined;
+  retry: ScheduledCall | undefined;
   /** When it last lost its connection. */
   lostStreamAt: number;
   /** Ended without a shutdown checkpoint. */
@@ -215,3 +215,19 @@ export type ReplicationGroup = {
   millisecondsWithoutWrites: number;
   countedAt: number;
 };
+
+/** A process number that was not given before. */
+export function nextPid(simulation: Simulation): number {
+  simulation.lastPid += 1;
+  return simulation.lastPid;
+}
+
+/** Bytes in use on a host's disk now: what was put there, and what grows. */
+export function diskUsed(simulation: Simulation, host: Host): number {
+  const {usedBytes, growth, at, totalBytes} = host.disk;
+  return Math.min(totalBytes, usedBytes + ((simulation.engine.now() - at) / 1000) * growth);
+}
+
+export function isDiskFull(simulation: Simulation, host: Host): boolean {
+  return diskUsed(simulation, host) >= host.disk.totalBytes;
+}

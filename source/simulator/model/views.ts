@@ -1,10 +1,9 @@
 import {gatePath} from '../../docker/container-inspection.ts';
 import {callFunction} from '../monitor-functions/functions.ts';
 import {autoctlFiles} from './machines/container-files.ts';
-import {diskUsed} from './machines/disk.ts';
 import {homeDirectory} from './machines/places.ts';
 import {askStandbyNames} from './monitor.ts';
-import type {ContainerState, DataNode, Host, Monitor, Simulation} from './simulation.ts';
+import {type ContainerState, type DataNode, diskUsed, type Host, type Monitor, type Simulation} from './simulation.ts';
 import type {ContainerView, HostView, KeeperView, World} from './world.ts';
 
 /** The version that the simulated monitor is. */

@@ -5,13 +5,12 @@ import {takePidfile} from './keeper/pidfile.ts';
 import {writeLine} from './log-lines.ts';
 import {exitContainer, killContainer, nodeOf, startContainer, stopContainer} from './machines/container.ts';
 import {overlayPath} from './machines/container-files.ts';
-import {diskUsed, isDiskFull} from './machines/disk.ts';
 import {writeComposeFile} from './machines/host-files.ts';
 import {announce, powerOff, powerOn, settleAll} from './machines/host-power.ts';
 import {pairOf} from './machines/network.ts';
 import {crashPostgres} from './postgres/postgres.ts';
 import {reviewStreams} from './postgres/streaming.ts';
-import type {ContainerState, DataNode, Host, Simulation} from './simulation.ts';
+import {type ContainerState, type DataNode, diskUsed, type Host, isDiskFull, type Simulation} from './simulation.ts';
 import type {Faults} from './world.ts';
 
 /** The part of a disk that is in use when nothing is wrong. */

@@ -28,3 +28,18 @@ export const sqlState = {
   undefinedObject: '42704',
   internal: 'XX000',
 } as const;
+
+/** What a function came to: its value, or an error that undoes all of it. Notices are sent as they arise. */
+export type Result = {value: boolean | null} | {error: DatabaseError};
+
+/** Says a NOTICE or WARNING to the caller. */
+export type Notify = (notice: Notice) => void;
+
+/** An error with the SQLSTATE of a bare `ereport(ERROR)` unless given. */
+export function refusal(message: string, more: {code?: string; detail?: string; hint?: string} = {}): Result {
+  return {error: {code: more.code ?? sqlState.internal, message, ...without(more)}};
+}
+
+function without({detail, hint}: {detail?: string; hint?: string}): {detail?: string; hint?: string} {
+  return {...(detail === undefined ? {} : {detail}), ...(hint === undefined ? {} : {hint})};
+}

@@ -1,8 +1,7 @@
-import {sqlState} from './answer.ts';
+import {type Notify, type Result, refusal, sqlState} from './answer.ts';
 import type {Database} from './database.ts';
 import {priorityIncrement, said} from './election.ts';
 import {othersOf} from './find-nodes.ts';
-import {type Notify, type Result, refusal} from './functions.ts';
 import {canInitiateFailover, isCurrent} from './node-predicates.ts';
 import {proceedGroup} from './rules.ts';
 import {lsnText, type NodeRow, nodeText} from './tables.ts';

@@ -1,4 +1,4 @@
-import {type Answer, type DatabaseError, type MonitorCall, type Notice, sqlState} from './answer.ts';
+import {type Answer, type MonitorCall, type Notice, type Notify, type Result, refusal, sqlState} from './answer.ts';
 import type {Database} from './database.ts';
 import {said} from './election.ts';
 import {failOver, promoteNode} from './failover-functions.ts';
@@ -9,12 +9,6 @@ import {proceedGroup, removeRow} from './rules.ts';
 import {setNumberSyncStandbys, setPriority, setQuorum} from './settings-functions.ts';
 import {nodeText} from './tables.ts';
 
-/** What a function came to: its value, or an error that undoes all of it. Notices are sent as they arise. */
-export type Result = {value: boolean | null} | {error: DatabaseError};
-
-/** Says a NOTICE or WARNING to the caller. */
-export type Notify = (notice: Notice) => void;
-
 /** Calls one of the functions that the monitor offers (node_active_protocol.c), in a transaction of its own. */
 export function callFunction(database: Database, call: MonitorCall, rollBack: boolean): Answer {
   const notices: Notice[] = [];
@@ -23,15 +17,6 @@ export function callFunction(database: Database, call: MonitorCall, rollBack: bo
   if ('error' in result || rollBack) undo();
   database.commit();
   return 'error' in result ? {ok: false, error: result.error, notices} : {ok: true, value: result.value, notices};
-}
-
-/** An error with the SQLSTATE of a bare `ereport(ERROR)` unless given. */
-export function refusal(message: string, more: {code?: string; detail?: string; hint?: string} = {}): Result {
-  return {error: {code: more.code ?? sqlState.internal, message, ...without(more)}};
-}
-
-function without({detail, hint}: {detail?: string; hint?: string}): {detail?: string; hint?: string} {
-  return {...(detail === undefined ? {} : {detail}), ...(hint === undefined ? {} : {hint})};
 }
 
 function dispatch(database: Database, call: MonitorCall, notify: Notify): Result {

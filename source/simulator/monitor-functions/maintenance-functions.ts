@@ -1,8 +1,7 @@
-import {sqlState} from './answer.ts';
+import {type Notify, type Result, refusal, sqlState} from './answer.ts';
 import type {Database} from './database.ts';
 import {said} from './election.ts';
 import {isFailoverInProgress, othersOf, primaryOf, primaryOrDemotedOf} from './find-nodes.ts';
-import {type Notify, type Result, refusal} from './functions.ts';
 import {countHealthyCandidates, isHealthySyncStandby} from './healthy.ts';
 import {isCurrent} from './node-predicates.ts';
 import {proceedGroup} from './rules.ts';

@@ -1,8 +1,7 @@
-import {sqlState} from './answer.ts';
+import {type Notify, type Result, refusal, sqlState} from './answer.ts';
 import type {Database} from './database.ts';
 import {highestPriority, said} from './election.ts';
 import {othersOf, primaryOf} from './find-nodes.ts';
-import {type Notify, type Result, refusal} from './functions.ts';
 import {isCurrent} from './node-predicates.ts';
 import {type NodeRow, nodeText} from './tables.ts';
 

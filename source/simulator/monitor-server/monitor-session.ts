@@ -1,12 +1,12 @@
-import {lockHolderQuery} from '../../monitor/lock-holder-query.ts';
 import {readingQuery} from '../../monitor/reading-query.ts';
+import {lockHolderQuery} from '../../monitor/statements.ts';
 import type {World} from '../model/world.ts';
 import type {MonitorCall, Notice} from '../monitor-functions/answer.ts';
 import {AdvisoryLocks, type LockOwner} from '../sql/advisory-locks.ts';
 import {type Catalog, evaluateSelect, type FunctionResult, type Given} from '../sql/evaluate.ts';
 import {parseSelect} from '../sql/select.ts';
 import {hash, serverFunction} from '../sql/server-functions.ts';
-import {serverVersion, serverVersionNumber} from '../sql/server-version.ts';
+import {serverVersion, serverVersionNumber} from '../sql/server-settings.ts';
 import {columnsOf, type Failure, failure, notKnown, type SqlValue, type StatementResult} from '../sql/table.ts';
 import {normalized, type Token, tokensOf} from '../sql/tokens.ts';
 import {monitorCall} from './monitor-calls.ts';

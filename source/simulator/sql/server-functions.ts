@@ -2,7 +2,7 @@ import {hostTime} from '../model/machines/host-clock.ts';
 import type {World} from '../model/world.ts';
 import type {AdvisoryLocks, LockOwner} from './advisory-locks.ts';
 import type {FunctionResult, Given} from './evaluate.ts';
-import {serverVersion} from './server-version.ts';
+import {serverVersion} from './server-settings.ts';
 import type {SqlType, SqlValue} from './table.ts';
 
 /** The session that a function is called in. */

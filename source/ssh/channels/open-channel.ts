@@ -3,9 +3,9 @@ import {bad, errorText, good, type Outcome, type Problem} from '../../cluster/pr
 import {exactDuration} from '../../text/duration.ts';
 import {safeMessage} from '../../text/safe-line.ts';
 import type {RemoteProcess, Session} from '../host-connection.ts';
-import {hostLabel} from '../host-label.ts';
-import type {SshConnection} from '../transport/connect.ts';
+import {hostLabel} from '../host-settings.ts';
 import {lostProblem} from '../transport/connect-problem.ts';
+import type {SshConnection} from '../transport/connection.ts';
 import {whenClosed} from '../transport/when-closed.ts';
 import type {TunnelChannel} from './channels.ts';
 import {lineForLoginShell} from './login-shell.ts';

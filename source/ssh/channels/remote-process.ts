@@ -1,7 +1,7 @@
 import {type Readable, Writable} from 'node:stream';
 import type {Problem} from '../../cluster/problem.ts';
 import type {ProcessEnd, RemoteProcess, Session} from '../host-connection.ts';
-import type {SshConnection} from '../transport/connect.ts';
+import type {SshConnection} from '../transport/connection.ts';
 import {whenClosed} from '../transport/when-closed.ts';
 import type {ProgramChannel} from './channels.ts';
 import {OwnOutput} from './own-output.ts';

@@ -1,7 +1,7 @@
 import type {PseudoTtyOptions} from 'ssh2';
 import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import type {RemoteProcess, Session} from '../host-connection.ts';
-import type {SshConnection} from '../transport/connect.ts';
+import type {SshConnection} from '../transport/connection.ts';
 import {execute, sessionLimit} from './open-channel.ts';
 
 /** sshd allows ten sessions a connection (MaxSessions); two are left to the person's own use of the same limit and to races. */

@@ -7,7 +7,7 @@ const turnMs = 8;
  * Lets keys and the screen have their turn while a host sends a lot: Node would hand over everything that has arrived in one go, which can be
  * megabytes and take a third of a second.
  */
-export function readInTurns(socket: Duplex): void {
+export function throttleReads(socket: Duplex): void {
   let beganAt: number | undefined;
   /** By this function: what others have paused stays so. */
   let isPaused = false;

@@ -1,6 +1,5 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
-import {hostLabel} from '../host-label.ts';
-import type {HostSettings} from '../host-settings.ts';
+import {type HostSettings, hostLabel} from '../host-settings.ts';
 import {type Questions, whenAlone} from '../login/questions.ts';
 import {shownCommand} from '../quote.ts';
 import {

@@ -10,8 +10,7 @@ import ssh2, {
 import {bad, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {safeMessage} from '../../text/safe-line.ts';
 import {fingerprint} from '../host-keys/known-hosts.ts';
-import {hostLabel} from '../host-label.ts';
-import type {HostSettings} from '../host-settings.ts';
+import {type HostSettings, hostLabel} from '../host-settings.ts';
 import {findIdentities, type Identity, type SignatureHash} from './identities.ts';
 import {keyWarning} from './key-permissions.ts';
 import {forgetPassword, type Questions, rememberedPassword, rememberPassword, whenAlone} from './questions.ts';

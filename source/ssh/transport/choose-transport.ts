@@ -1,9 +1,8 @@
 import type {Duplex} from 'node:stream';
 import type {Outcome, Problem} from '../../cluster/problem.ts';
-import {commandOf} from '../command-of.ts';
-import type {HostSettings} from '../host-settings.ts';
+import {commandOf, type HostSettings} from '../host-settings.ts';
 import {passedOverKeys} from '../login/unsupported-keys.ts';
-import type {SshConnection} from './connect.ts';
+import type {SshConnection} from './connection.ts';
 import {connectBySystem, type OpenWay} from './system-ssh.ts';
 
 /** One host of the way to another. */

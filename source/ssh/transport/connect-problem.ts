@@ -1,9 +1,7 @@
 import {bad, errorText, type Problem} from '../../cluster/problem.ts';
 import {exactDuration} from '../../text/duration.ts';
 import {safeMessage} from '../../text/safe-line.ts';
-import {commandOf} from '../command-of.ts';
-import {hostLabel} from '../host-label.ts';
-import type {HostSettings} from '../host-settings.ts';
+import {commandOf, type HostSettings, hostLabel} from '../host-settings.ts';
 
 /** The step of a connection that was under way when it failed. */
 export type ConnectStep = 'connect' | 'handshake' | 'authenticate' | 'session';

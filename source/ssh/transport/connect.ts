@@ -3,8 +3,7 @@ import ssh2, {type Client, type NextAuthHandler} from 'ssh2';
 import {bad, errorText, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {exactDuration} from '../../text/duration.ts';
 import {safeMessage} from '../../text/safe-line.ts';
-import type {Channels} from '../channels/channels.ts';
-import {readInTurns} from '../channels/throttle-reads.ts';
+import {throttleReads} from '../channels/throttle-reads.ts';
 import {preferredAlgorithms, verifyHostKey} from '../host-keys/host-key.ts';
 import {type ConnectionTiming, defaultTiming, type HostSettings} from '../host-settings.ts';
 import {Authentication} from '../login/authenticate.ts';
@@ -18,29 +17,12 @@ import {
   refusalProblem,
   timeoutProblem,
 } from './connect-problem.ts';
+import type {SshConnection} from './connection.ts';
 import {watchLife} from './keepalive.ts';
 import {openSocket} from './open-socket.ts';
 import {openProxy, proxyDeadlineMs} from './proxy-command.ts';
 import {acknowledgePromptly} from './quick-ack.ts';
 import {StepDeadline} from './step-deadline.ts';
-
-/** A connection that is up: authenticated, its host key verified, watched by keepalives. */
-export type SshConnection = {
-  client: Channels;
-  settings: HostSettings;
-  /** What a person should know of this connection, a sentence each. */
-  remarks: readonly string[];
-  /** Resolves once, with the reason why it is down. Never rejects. */
-  closed: Promise<Problem>;
-  /** The same reason, as soon as it is known. */
-  lost(): Problem | undefined;
-  /** Milliseconds of the last round trip; undefined until the first answer. */
-  roundTripMs(): number | undefined;
-  onRoundTrip(listener: () => void): void;
-  /** Asks for a sign of life now, as after a command that did not answer. */
-  probe(): void;
-  close(): Promise<void>;
-};
 
 /** How long the other side may take to say goodbye before the socket is torn down. */
 const politeMs = 300;
@@ -226,7 +208,7 @@ function startSession(
       step = 'session';
       deadline.cancel();
       socket.removeListener('data', heard);
-      readInTurns(socket);
+      throttleReads(socket);
       acknowledgePromptly(client, socket);
       signal.removeEventListener('abort', abort);
       const remarks = authentication.remarks();

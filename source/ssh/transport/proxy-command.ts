@@ -3,8 +3,7 @@ import type {Duplex} from 'node:stream';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {exactDuration} from '../../text/duration.ts';
 import {safeMessage, safeMessageLines} from '../../text/safe-line.ts';
-import {commandOf} from '../command-of.ts';
-import type {HostSettings} from '../host-settings.ts';
+import {commandOf, type HostSettings} from '../host-settings.ts';
 import {ChildStream, errorWords} from './child-stream.ts';
 
 /** Tunnels of cloud providers sign in before they connect. ssh itself sets no limit. */

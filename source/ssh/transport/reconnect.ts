@@ -5,10 +5,9 @@ import type {HostLink} from '../../cluster/snapshot.ts';
 import {backOffMs} from '../../scheduling/back-off.ts';
 import {SessionPool} from '../channels/session-pool.ts';
 import type {HostEnvironment} from '../host-connection.ts';
-import {hostLabel} from '../host-label.ts';
-import type {HostSettings} from '../host-settings.ts';
+import {type HostSettings, hostLabel} from '../host-settings.ts';
 import {Questions} from '../login/questions.ts';
-import type {SshConnection} from './connect.ts';
+import type {SshConnection} from './connection.ts';
 
 /** A connection that is up, with its sessions. */
 type Up = {connection: SshConnection; sessions: SessionPool};

@@ -1,4 +1,5 @@
 import type {Outcome} from '../../cluster/problem.ts';
+import {withinMs} from '../../scheduling/timer.ts';
 
 /** A name server that answers at all has done so by then. */
 const patienceMs = 2000;
@@ -12,10 +13,7 @@ export async function withoutSilentDns<T>(
   milliseconds: number = patienceMs,
 ): Promise<Outcome<T>> {
   const first = ask([]);
-  const silence = Promise.withResolvers<undefined>();
-  const timer = setTimeout(() => silence.resolve(undefined), milliseconds);
-  const early = await Promise.race([first, silence.promise]);
-  clearTimeout(timer);
+  const early = await withinMs(first, milliseconds);
   if (early?.ok === true) return early;
   const second = await ask(['-o', 'CanonicalizeHostname=no']);
   return second.ok ? second : first;

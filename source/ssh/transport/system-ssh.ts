@@ -8,12 +8,11 @@ import {bad, errorText, good, type Outcome, type Problem} from '../../cluster/pr
 import {exactDuration} from '../../text/duration.ts';
 import {safeMessage, safeMessageLines} from '../../text/safe-line.ts';
 import {lineForLoginShell, outputMark} from '../channels/login-shell.ts';
-import {commandOf} from '../command-of.ts';
-import {type ConnectionTiming, defaultTiming, type HostSettings} from '../host-settings.ts';
+import {type ConnectionTiming, commandOf, defaultTiming, type HostSettings} from '../host-settings.ts';
 import {pastedCommand} from '../quote.ts';
 import {errorWords} from './child-stream.ts';
-import type {SshConnection} from './connect.ts';
 import {lostProblem} from './connect-problem.ts';
+import type {SshConnection} from './connection.ts';
 import {proxyDeadlineMs} from './proxy-command.ts';
 import {systemChannels} from './system-channels.ts';
 

@@ -1,5 +1,5 @@
 import type {Problem} from '../../cluster/problem.ts';
-import type {SshConnection} from './connect.ts';
+import type {SshConnection} from './connection.ts';
 
 type Listener = (problem: Problem) => void;
 

@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {lostNodeChecks} from '../../../source/bootstrap/checks/lost-node-checks.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
-import {lostNodes} from '../../../source/bootstrap/survey/lost-nodes.ts';
+import {lostNodes} from '../../../source/bootstrap/survey/membership.ts';
 import {monitorNode, monitorReading} from '../../snapshots/snapshot.ts';
 import {bareHost, hosts, madeHost, orders} from '../fixtures.ts';
 

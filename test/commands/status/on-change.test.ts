@@ -4,8 +4,7 @@ import {join} from 'node:path';
 import {text} from 'node:stream/consumers';
 import {expect, onTestFinished, test, vi} from 'vitest';
 import type {Problem} from '../../../source/cluster/problem.ts';
-import {changeHook} from '../../../source/commands/status/on-change.ts';
-import {postJson} from '../../../source/commands/status/post-json.ts';
+import {changeHook, postJson} from '../../../source/commands/status/on-change.ts';
 import {play} from '../../cluster/play.ts';
 import {temporaryFolder} from '../../robot/driver/console-program.ts';
 

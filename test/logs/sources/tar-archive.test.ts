@@ -4,7 +4,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {filesInArchive} from '../../../source/logs/sources/tar-archive.ts';
-import {tarArchive} from '../../../source/simulator/host-shell/docker/tar.ts';
+import {tarArchive} from '../../../source/simulator/host-shell/docker/copy.ts';
 
 const contents = {'a.log': 'one\n'.repeat(400), 'b.log': '', 'c.log': 'a word: ustar ➜\n'};
 

@@ -1,6 +1,5 @@
 import {describe, expect, test} from 'vitest';
-import {type RunningDrill, recordDrill} from '../../../source/simulator/drill/record-drill.ts';
-import {startsOf} from '../../../source/simulator/drill/what-is-wrong.ts';
+import {type RunningDrill, recordDrill, startsOf} from '../../../source/simulator/drill/record-drill.ts';
 import {runCommand} from '../../../source/simulator/model/command.ts';
 import type {World} from '../../../source/simulator/model/world.ts';
 import type {Scenario} from '../../../source/simulator/scenarios/scenario.ts';

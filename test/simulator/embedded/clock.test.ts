@@ -1,5 +1,6 @@
 import {describe, expect, test} from 'vitest';
-import {startClock, type Timer} from '../../../source/simulator/embedded/clock.ts';
+import type {Timer} from '../../../source/scheduling/timer.ts';
+import {startClock} from '../../../source/simulator/embedded/clock.ts';
 
 /** A machine whose time the test moves. */
 function machine() {

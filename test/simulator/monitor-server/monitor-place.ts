@@ -1,7 +1,7 @@
 import {Duplex} from 'node:stream';
 import {Client, type ClientConfig} from 'pg';
 import {bad, good} from '../../../source/cluster/problem.ts';
-import type {MonitorOptions} from '../../../source/monitor/connection/connect.ts';
+import type {MonitorOptions} from '../../../source/monitor/connection/own-host.ts';
 import {TunnelSocket} from '../../../source/monitor/connection/tunnel-socket.ts';
 import {outside, type World} from '../../../source/simulator/model/world.ts';
 import {serveMonitor} from '../../../source/simulator/monitor-server/serve-monitor.ts';

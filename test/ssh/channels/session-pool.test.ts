@@ -10,7 +10,8 @@ import {outputMark} from '../../../source/ssh/channels/login-shell.ts';
 import {SessionPool} from '../../../source/ssh/channels/session-pool.ts';
 import {Questions} from '../../../source/ssh/login/questions.ts';
 import {collectOutput} from '../../../source/ssh/run-command.ts';
-import {connect, type SshConnection} from '../../../source/ssh/transport/connect.ts';
+import {connect} from '../../../source/ssh/transport/connect.ts';
+import type {SshConnection} from '../../../source/ssh/transport/connection.ts';
 import {closeAfterTest} from '../hosts.ts';
 import {startServer} from '../ssh-server.ts';
 

@@ -1,7 +1,7 @@
 import {once} from 'node:events';
 import {PassThrough} from 'node:stream';
 import {expect, test} from 'vitest';
-import {readInTurns} from '../../../source/ssh/channels/throttle-reads.ts';
+import {throttleReads} from '../../../source/ssh/channels/throttle-reads.ts';
 
 /** Takes as long as the work that a chunk of a connection brings. */
 function work(milliseconds: number): void {
@@ -23,7 +23,7 @@ test('a burst leaves others their turns, and all of it arrives, up to its end', 
     got.push(...chunk);
     work(3);
   });
-  readInTurns(socket);
+  throttleReads(socket);
   setImmediate(others);
   await once(socket, 'end');
   expect(got).toEqual(Array.from({length: 40}, (_, index) => index));
@@ -37,7 +37,7 @@ test('what somebody else has paused stays paused', async () => {
     socket.pause();
     paused.resolve();
   });
-  readInTurns(socket);
+  throttleReads(socket);
   socket.write('one');
   await paused.promise;
   for (let turn = 0; turn < 3; turn++) await new Promise(setImmediate);

@@ -1,3 +1,4 @@
+import {text as textOf} from '../../../text/json.ts';
 import type {NewContainer} from '../../model/world.ts';
 import {DockerFailure} from './daemon.ts';
 
@@ -167,8 +168,4 @@ function environmentOf(value: unknown): Map<string, string> {
 
 function record(value: unknown): Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? {...value} : {};
-}
-
-function textOf(value: unknown): string | undefined {
-  return typeof value === 'string' && value !== '' ? value : undefined;
 }

@@ -1,3 +1,4 @@
+import {tar} from '../../../install/tar.ts';
 import {containerFiles, filesOf, overlayPath} from '../../model/machines/container-files.ts';
 import {absolutePath, baseName, makeFolders, parentOf} from '../../model/machines/files.ts';
 import type {SimulatedProcess} from '../../model/machines/program.ts';
@@ -5,7 +6,6 @@ import {outputOf} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';
 import type {Options, OptionTable} from '../options.ts';
 import {containerOf, DockerFailure} from './daemon.ts';
-import {tarArchive} from './tar.ts';
 
 export const copyOptions: OptionTable = {
   flags: ['archive', 'follow-link', 'quiet'],
@@ -84,4 +84,9 @@ function copyIn(process: SimulatedProcess, place: HostPlace, from: string, {cont
   makeFolders(files, parentOf(overlay), {owner: 'root', mode: 0o710});
   files.write(overlay, entry.content, {owner: 'root', mode: entry.mode});
   return 0;
+}
+
+/** Files as `docker cp CONTAINER:PATH -` sends them. */
+export function tarArchive(files: readonly (readonly [name: string, content: string])[]): string {
+  return tar(files.map(([path, content]) => ({path, isProgram: false, content: Buffer.from(content)}))).toString();
 }

@@ -1,11 +1,10 @@
 import {canTakeWrites, type ReplicationState} from '../../../cluster/replication-state.ts';
 import {nodeActive} from '../../monitor-functions/node-active.ts';
 import {roundTrip, routeBetween} from '../machines/network.ts';
-import {nextPid} from '../machines/next-pid.ts';
 import {whenThawed} from '../machines/pause.ts';
 import {bestSyncState, startPostgres, stopPostgres} from '../postgres/postgres.ts';
 import {settle, streamsOf} from '../postgres/wal.ts';
-import type {DataNode, KeeperFile, Simulation} from '../simulation.ts';
+import {type DataNode, type KeeperFile, nextPid, type Simulation} from '../simulation.ts';
 import {type KeeperEdge, keeperEdge} from './keeper-edges.ts';
 import {complain, say, write} from './keeper-log.ts';
 import {otherNodesLines, runningLines, servingLines} from './service-lines.ts';

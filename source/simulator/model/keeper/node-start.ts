@@ -1,10 +1,10 @@
 import {registerNode} from '../../monitor-functions/register.ts';
-import {type LogLevel, log} from '../log-lines.ts';
+import {log} from '../log-lines.ts';
 import {routeBetween} from '../machines/network.ts';
-import {nextPid} from '../machines/next-pid.ts';
 import {stopPostgres} from '../postgres/postgres.ts';
-import type {DataNode, Simulation} from '../simulation.ts';
+import {type DataNode, nextPid, type Simulation} from '../simulation.ts';
 import {beginLoop, endLoop} from './keeper.ts';
+import {say} from './keeper-log.ts';
 import {insidePids, startLines} from './service-lines.ts';
 
 /** How often pg_autoctl starts its keeper before it gives up (supervisor.c), and with what it then ends. */
@@ -152,8 +152,4 @@ function join(simulation: Simulation, node: DataNode, exit: (code: number) => vo
   };
   say(simulation, node, 'INFO', `Registered node ${row.nodeid} "${node.name}" (${node.host.address}:${node.port})`);
   beginLoop(simulation, node, () => exit(0));
-}
-
-function say(simulation: Simulation, node: DataNode, level: LogLevel, message: string): void {
-  log(simulation, node.container, node.keeper.pid, level, message);
 }

@@ -1,8 +1,7 @@
 import {type LogLevel, log} from '../log-lines.ts';
 import {nodeOf} from '../machines/container.ts';
-import {nextPid} from '../machines/next-pid.ts';
 import {startPostgres, stopPostgres} from '../postgres/postgres.ts';
-import type {DataNode, Simulation} from '../simulation.ts';
+import {type DataNode, nextPid, type Simulation} from '../simulation.ts';
 import type {Supervisor} from '../world.ts';
 import {hostNamed} from '../world-faults.ts';
 

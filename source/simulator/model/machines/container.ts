@@ -6,8 +6,7 @@ import {insidePids, terminationLines} from '../keeper/service-lines.ts';
 import {log} from '../log-lines.ts';
 import {startMonitor, stopMonitor} from '../monitor.ts';
 import {crashPostgres, stopPostgres} from '../postgres/postgres.ts';
-import type {ContainerState, DataNode, Simulation} from '../simulation.ts';
-import {nextPid} from './next-pid.ts';
+import {type ContainerState, type DataNode, nextPid, type Simulation} from '../simulation.ts';
 
 /** Docker starts a container anew after it ended by itself: at first after this time, then after twice as long, up to a minute. */
 const firstBackOff = 100;

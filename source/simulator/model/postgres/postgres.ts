@@ -1,6 +1,5 @@
 import {parseSynchronousStandbyNames} from '../../../cluster/analysis/synchronous.ts';
-import {isDiskFull} from '../machines/disk.ts';
-import type {Branch, DataNode, Postgres, Simulation} from '../simulation.ts';
+import {type Branch, type DataNode, isDiskFull, type Postgres, type Simulation} from '../simulation.ts';
 import {canFollow, forkHistory} from './history.ts';
 import {connectStream, endDownstream, leaveStream} from './streaming.ts';
 import {liveSynchronous, settle, streamsOf, writeGap} from './wal.ts';

@@ -1,4 +1,10 @@
+import {machineName} from '../model/machines/container-files.ts';
 import type {ContainerPlace} from '../model/machines/program.ts';
+import type {ShellPrompt} from '../shell/shell.ts';
+
+/** The prompt of bash in a container. */
+export const containerPrompt: ShellPrompt = (_process, place, directory) =>
+  `postgres@${machineName(place)}:${directory}$ `;
 
 /** What a container's PostgreSQL is, as the files of its PGDATA tell. */
 export function roleWord({world, host, container}: ContainerPlace): string {

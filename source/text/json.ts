@@ -1,25 +1,25 @@
-/** A JSON object that PostgreSQL has printed. Nothing in it is trusted to have the expected type. */
-export type Row = Record<string, unknown>;
+/** A JSON object that another program has printed. Nothing in it is trusted to have the expected type. */
+export type JsonObject = Record<string, unknown>;
 
-export function parseRow(source: string): Row | undefined {
+export function parseJsonObject(source: string): JsonObject | undefined {
   try {
     const value: unknown = JSON.parse(source);
-    return isRow(value) ? value : undefined;
+    return isJsonObject(value) ? value : undefined;
   } catch {
     // Half an answer, or not ours.
     return undefined;
   }
 }
 
-function isRow(value: unknown): value is Row {
+export function isJsonObject(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-export function record(value: unknown): Row {
-  return isRow(value) ? value : {};
+export function record(value: unknown): JsonObject {
+  return isJsonObject(value) ? value : {};
 }
 
-export function records(value: unknown): readonly Row[] {
+export function records(value: unknown): readonly JsonObject[] {
   return Array.isArray(value) ? value.map(record) : [];
 }
 

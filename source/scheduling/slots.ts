@@ -1,23 +1,20 @@
 /** A slot that is held. `end` releases it, `last` extends it. */
-export type Turn = {end(): void; last(milliseconds: number): void};
+export type Slot = {end(): void; last(milliseconds: number): void};
 
-/**
- * Limits how many connections are opened at once, first come, first served. A hundred handshakes together would all miss their deadlines, and a
- * jump host refuses most of them. A slow host gives up its slot but keeps trying, so hosts that are down do not hold up the others.
- */
-export class Turns {
+/** Limits how many tasks run at once, first come, first served. After `longestMs`, a task loses its slot and continues without it. */
+export class Slots {
   readonly #most: number;
-  readonly #longestMs: number;
+  readonly #longestMs: number | undefined;
   readonly #waiting = new Set<() => void>();
   #taken = 0;
 
-  constructor(most: number, longestMs: number) {
+  constructor(most: number, longestMs?: number) {
     this.#most = most;
     this.#longestMs = longestMs;
   }
 
   /** Resolves when a slot is free, or when the signal aborts. */
-  async take(signal: AbortSignal): Promise<Turn> {
+  async take(signal: AbortSignal): Promise<Slot> {
     if (this.#taken >= this.#most && !signal.aborted) await this.#wait(signal);
     this.#taken += 1;
     let ended = false;
@@ -29,7 +26,7 @@ export class Turns {
       const [next] = this.#waiting;
       next?.();
     };
-    let timer = setTimeout(end, this.#longestMs);
+    let timer = this.#longestMs === undefined ? undefined : setTimeout(end, this.#longestMs);
     return {
       end,
       last(milliseconds) {
@@ -38,6 +35,12 @@ export class Turns {
         timer = setTimeout(end, milliseconds);
       },
     };
+  }
+
+  /** Runs `work` in a slot. */
+  async run<T>(work: () => Promise<T>): Promise<T> {
+    const slot = await this.take(new AbortController().signal);
+    return work().finally(slot.end);
   }
 
   #wait(signal: AbortSignal): Promise<void> {
@@ -51,4 +54,12 @@ export class Turns {
       signal.addEventListener('abort', go);
     });
   }
+}
+
+/**
+ * Slots for 12 SSH handshakes. A hundred at once would all miss their deadlines, and a jump host would refuse most of them. A host that is
+ * down holds its slot for half a second only.
+ */
+export function connectionSlots(): Slots {
+  return new Slots(12, 500);
 }

@@ -1,0 +1,43 @@
+import {mkdirSync, renameSync, rmSync, writeFileSync} from 'node:fs';
+import {homedir} from 'node:os';
+import {dirname, isAbsolute, join} from 'node:path';
+import {errorText} from '../cluster/problem.ts';
+
+type Variables = Readonly<Record<string, string | undefined>>;
+
+/** The folder for caches: `$XDG_CACHE_HOME/pgaf`, by default in ~/.cache. Every file in it may be deleted. */
+export function cacheFolder(environment: Variables): string {
+  return ownFolder(environment.XDG_CACHE_HOME, '.cache');
+}
+
+/** The folder for the audit log and the recordings: `$XDG_STATE_HOME/pgaf`, by default in ~/.local/state. */
+export function stateFolder(environment: Variables): string {
+  return ownFolder(environment.XDG_STATE_HOME, '.local/state');
+}
+
+/** The XDG specification says to ignore a relative path. */
+function ownFolder(given: string | undefined, inHome: string): string {
+  return join(given !== undefined && isAbsolute(given) ? given : join(homedir(), inHome), 'pgaf');
+}
+
+/**
+ * Writes a small file that only its owner can read. It renames a temporary file, so that an interruption leaves no half file.
+ * Returns the reason if it fails.
+ */
+export function replaceFile(file: string, text: string): string | undefined {
+  const partial = `${file}.${process.pid}.partial`;
+  try {
+    mkdirSync(dirname(file), {recursive: true, mode: 0o700});
+    // `wx` follows no link that somebody has put there.
+    writeFileSync(partial, text, {mode: 0o600, flag: 'wx'});
+    renameSync(partial, file);
+    return undefined;
+  } catch (error) {
+    try {
+      rmSync(partial);
+    } catch {
+      // It was not created.
+    }
+    return errorText(error);
+  }
+}

@@ -1,0 +1,20 @@
+/** A monotonic clock in milliseconds, and a call after a delay. `after` returns the function that cancels the call. */
+export type Timer = {now(): number; after(milliseconds: number, run: () => void): () => void};
+
+/** The timer of this machine. Tests pass their own. */
+export const machineTimer: Timer = {
+  now: () => performance.now(),
+  after(milliseconds, run) {
+    const timer = setTimeout(run, milliseconds);
+    return () => clearTimeout(timer);
+  },
+};
+
+/** The answer, or undefined when it takes longer. */
+export async function withinMs<T>(answer: Promise<T>, milliseconds: number): Promise<T | undefined> {
+  const limit = Promise.withResolvers<undefined>();
+  const timer = setTimeout(() => limit.resolve(undefined), milliseconds);
+  const first = await Promise.race([answer, limit.promise]);
+  clearTimeout(timer);
+  return first;
+}

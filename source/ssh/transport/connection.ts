@@ -1,0 +1,21 @@
+import type {Problem} from '../../cluster/problem.ts';
+import type {Channels} from '../channels/channels.ts';
+import type {HostSettings} from '../host-settings.ts';
+
+/** A connection that is up: authenticated, its host key verified, watched by keepalives. */
+export type SshConnection = {
+  client: Channels;
+  settings: HostSettings;
+  /** What a person should know of this connection, a sentence each. */
+  remarks: readonly string[];
+  /** Resolves once, with the reason why it is down. Never rejects. */
+  closed: Promise<Problem>;
+  /** The same reason, as soon as it is known. */
+  lost(): Problem | undefined;
+  /** Milliseconds of the last round trip; undefined until the first answer. */
+  roundTripMs(): number | undefined;
+  onRoundTrip(listener: () => void): void;
+  /** Asks for a sign of life now, as after a command that did not answer. */
+  probe(): void;
+  close(): Promise<void>;
+};
