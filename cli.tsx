@@ -7,5 +7,6 @@ if (isMainThread) {
   process.exitCode = await main(process.argv.slice(2), new URL(import.meta.url));
 } else {
   // The thread of `pgaf demo`.
-  await import('./source/simulator/embedded/thread.ts');
+  const {runEmbeddedThread} = await import('./source/simulator/simulator.ts');
+  await runEmbeddedThread();
 }

@@ -5,7 +5,7 @@ import {onTestFinished} from 'vitest';
 import {stringify} from 'yaml';
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';
 import type {Setup} from '../../source/simulator/embedded/message.ts';
-import type {EmbeddedThread} from '../../source/simulator/embedded/start-thread.ts';
+import type {EmbeddedThread} from '../../source/simulator/simulator.ts';
 import {startEmbedded} from '../simulator/embedded/start-embedded.ts';
 
 /** An embedded cluster, a folder for the one who uses it, and in it a configuration file by which the built program finds it. */

@@ -21,7 +21,7 @@ export async function completionLines(words: readonly string[]): Promise<readonl
   const joined = withoutLoneEquals(words);
   const kept = keptConfiguration(path.join(cacheFolder(process.env), 'configurations'), import.meta.url);
   const names = await configuredNames({...ownPlaces(given('--config', joined)), kept}, given('--cluster', joined));
-  const {scenarios} = await import('../../simulator/scenarios/scenarios.ts');
+  const {scenarios} = await import('../../simulator/simulator.ts');
   const found = complete(joined, [...commandList, ...names.actions.map(commandOfTeam)], {
     ...names,
     scenarios: scenarios.map(({name}) => name),

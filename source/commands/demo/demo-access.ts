@@ -3,7 +3,7 @@ import {basename, dirname, join, resolve} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {bad, type Problem} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
-import {hasEnded, isKeyFolder} from '../../simulator/embedded/key-folder.ts';
+import {hasEnded, isKeyFolder} from '../../config/demo-folder.ts';
 import {pastedCommand} from '../../ssh/quote.ts';
 
 /** How a second terminal reaches a simulated cluster. */

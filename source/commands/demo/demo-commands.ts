@@ -1,10 +1,7 @@
 import {bad, good} from '../../cluster/problem.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import type {PromptAnswer, PromptCommand} from '../../console/prompt/prompt.ts';
-import type {Request} from '../../simulator/embedded/message.ts';
-import type {EmbeddedThread} from '../../simulator/embedded/start-thread.ts';
-import {commands as faultCommands} from '../../simulator/model/command.ts';
-import {scenarios} from '../../simulator/scenarios/scenarios.ts';
+import {type EmbeddedThread, faultCommands, scenarios, type ThreadRequest} from '../../simulator/simulator.ts';
 import {mostSpeed} from '../command-line/arguments.ts';
 import {demoConfigCommand} from '../config/config-command.ts';
 import type {DemoAccess} from './demo-access.ts';
@@ -146,7 +143,7 @@ function truthCommand(ask: EmbeddedThread['ask']): PromptCommand {
   };
 }
 
-async function answerOf(ask: EmbeddedThread['ask'], request: Request): Promise<PromptAnswer> {
+async function answerOf(ask: EmbeddedThread['ask'], request: ThreadRequest): Promise<PromptAnswer> {
   const answer = await ask(request);
   return answer.ok ? good({text: answer.value.text}) : answer;
 }

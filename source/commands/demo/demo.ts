@@ -1,6 +1,5 @@
 import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
-import {type EmbeddedThread, startEmbeddedThread} from '../../simulator/embedded/start-thread.ts';
-import type {Scenario} from '../../simulator/scenarios/scenario.ts';
+import {type EmbeddedThread, type Scenario, startEmbeddedThread} from '../../simulator/simulator.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {auditEdge} from '../audit/audit-writer.ts';
 import type {Arguments} from '../command-line/arguments.ts';

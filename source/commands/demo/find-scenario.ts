@@ -1,8 +1,7 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
 import {readTextFile} from '../../config/read-text-file.ts';
-import type {Scenario} from '../../simulator/scenarios/scenario.ts';
-import {scenarioNamed, scenarios} from '../../simulator/scenarios/scenarios.ts';
+import {parseScenarioFile, type Scenario, scenarioNamed, scenarios} from '../../simulator/simulator.ts';
 
 /** A scenario by its name, or from a YAML file that a team has written: a file has a dot or a slash in its name. */
 export async function findScenario(name: string): Promise<Outcome<Scenario>> {
@@ -28,7 +27,5 @@ export function scenarioList(): readonly string[] {
 async function readScenario(file: string): Promise<Outcome<Scenario>> {
   const text = await readTextFile(file, file);
   if (!text.ok) return text;
-  // Only who writes scenarios pays for reading them.
-  const {parseScenario} = await import('../../simulator/scenarios/scenario.ts');
-  return parseScenario(text.value, file);
+  return parseScenarioFile(text.value, file);
 }

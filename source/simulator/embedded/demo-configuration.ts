@@ -1,7 +1,6 @@
-import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
-import {defaultBootstrap} from '../../config/configuration.ts';
+import {type ClusterConfiguration, defaultBootstrap, type HostConfiguration} from '../../config/configuration.ts';
+import type {KeyFolder} from '../../config/demo-folder.ts';
 import type {Scenario} from '../scenarios/scenario.ts';
-import type {KeyFolder} from './key-folder.ts';
 import type {ServedHost} from './serve-cluster.ts';
 
 /** What the console needs to find an embedded cluster; neither the ssh agent nor anything in ~/.ssh has a part in it. */

@@ -20,7 +20,7 @@ export type Setup = {
 const setupKind = 'pgaf embedded cluster';
 
 /** What the program asks of that thread. */
-export type Request =
+export type ThreadRequest =
   | {ask: 'scenario'; scenario: Scenario}
   /** A line such as `poweroff vm1`. */
   | {ask: 'command'; line: string}
@@ -34,7 +34,7 @@ export type Request =
 /** `text` is a line for a person, `lines` are for a page. */
 export type Reply = {text: string; lines: readonly string[]; truth?: Truth};
 
-export type ToThread = {id: number; request: Request | {ask: 'close'}};
+export type ToThread = {id: number; request: ThreadRequest | {ask: 'close'}};
 
 export type FromThread =
   | {say: 'ready'; hosts: readonly ServedHost[]; userKey: string}

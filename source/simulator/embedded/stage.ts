@@ -14,14 +14,14 @@ import type {World} from '../model/world.ts';
 import {playScenario} from '../scenarios/play-scenario.ts';
 import type {Scenario} from '../scenarios/scenario.ts';
 import {startClock} from './clock.ts';
-import type {FromThread, Reply, Request, Setup} from './message.ts';
+import type {FromThread, Reply, Setup, ThreadRequest} from './message.ts';
 import {replaceableWorld} from './replaceable-world.ts';
 
 /** A world with its clock, the scenario that plays in it, and the drill if it is one; without wires. */
 type Stage = {
   /** The world for those who serve it. */
   world: World;
-  answer(request: Request): Outcome<Reply>;
+  answer(request: ThreadRequest): Outcome<Reply>;
   close(): void;
 };
 

@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
+import {writeKeys} from '../../../source/config/demo-folder.ts';
 import {demoConfiguration} from '../../../source/simulator/embedded/demo-configuration.ts';
-import {writeKeys} from '../../../source/simulator/embedded/key-folder.ts';
 import {serveCluster} from '../../../source/simulator/embedded/serve-cluster.ts';
 import {askNobody} from '../../../source/ssh/ask.ts';
 import {collect} from '../../../source/watch/collect.ts';

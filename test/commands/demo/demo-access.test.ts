@@ -3,9 +3,9 @@ import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {enterDemo, writeAccess} from '../../../source/commands/demo/demo-access.ts';
+import {hasEnded, writeKeys} from '../../../source/config/demo-folder.ts';
 import {loadConfiguration, ownPlaces} from '../../../source/config/load-configuration.ts';
 import {demoConfiguration} from '../../../source/simulator/embedded/demo-configuration.ts';
-import {hasEnded, writeKeys} from '../../../source/simulator/embedded/key-folder.ts';
 
 const hosts = [
   {

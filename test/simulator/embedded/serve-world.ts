@@ -1,8 +1,8 @@
 import type {ClusterConfiguration} from '../../../source/config/configuration.ts';
+import {writeKeys} from '../../../source/config/demo-folder.ts';
 import {machineTimer} from '../../../source/scheduling/timer.ts';
 import {startClock} from '../../../source/simulator/embedded/clock.ts';
 import {demoConfiguration} from '../../../source/simulator/embedded/demo-configuration.ts';
-import {writeKeys} from '../../../source/simulator/embedded/key-folder.ts';
 import {serveCluster} from '../../../source/simulator/embedded/serve-cluster.ts';
 import type {World} from '../../../source/simulator/model/world.ts';
 

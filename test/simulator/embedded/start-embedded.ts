@@ -1,5 +1,5 @@
 import type {Setup} from '../../../source/simulator/embedded/message.ts';
-import {type EmbeddedThread, startEmbeddedThread} from '../../../source/simulator/embedded/start-thread.ts';
+import {type EmbeddedThread, startEmbeddedThread} from '../../../source/simulator/simulator.ts';
 
 const program = new URL('../../../source/simulator/embedded/thread.ts', import.meta.url);
 

@@ -1,31 +1,44 @@
+// The entry of the simulator. The rest of pgaf imports no other file of this folder.
 import {Worker} from 'node:worker_threads';
-import type {ClusterTime} from '../../cluster/cluster-clock.ts';
-import {bad, errorText, type Outcome} from '../../cluster/problem.ts';
-import type {ClusterConfiguration} from '../../config/configuration.ts';
-import {demoConfiguration} from './demo-configuration.ts';
-import {clearAbandonedKeys, writeKeys} from './key-folder.ts';
-import {type FromThread, isFromThread, type Reply, type Request, type Setup, type ToThread} from './message.ts';
+import type {ClusterTime} from '../cluster/cluster-clock.ts';
+import {bad, errorText, type Outcome} from '../cluster/problem.ts';
+import type {ClusterConfiguration} from '../config/configuration.ts';
+import {clearAbandonedKeys, writeKeys} from '../config/demo-folder.ts';
+import {demoConfiguration} from './embedded/demo-configuration.ts';
+import {
+  type FromThread,
+  isFromThread,
+  type Reply,
+  type Setup,
+  type ThreadRequest,
+  type ToThread,
+} from './embedded/message.ts';
+import type {Scenario} from './scenarios/scenario.ts';
 
-/** An embedded cluster in a thread of its own. */
+export {commands as faultCommands} from './model/command.ts';
+export {scenarioNamed, scenarios} from './scenarios/scenarios.ts';
+export type {Scenario, ThreadRequest};
+
+/** A simulated cluster in a thread of its own. */
 export type EmbeddedThread = {
   /** What the console needs to find it. */
   configuration: ClusterConfiguration;
   /** Where its keys are. Nobody else can read there, and the folder is removed with the cluster. */
   folder: string;
-  ask(request: Request): Promise<Outcome<Reply>>;
+  ask(request: ThreadRequest): Promise<Outcome<Reply>>;
   /** Notices, and the end of a drill; the first listener also hears what was said before it. Returns the unsubscriber. */
   listen(listener: (message: FromThread) => void): () => void;
-  /** Its own time; undefined before it has told it. */
+  /** The simulated time; undefined until the thread has reported it. */
   time(): ClusterTime | undefined;
-  /** Resolves with what it died of, if it does. */
+  /** Resolves with the error if the thread crashes. */
   died: Promise<unknown>;
-  /** Ends every server and takes the keys away. */
+  /** Stops every server and deletes the keys. */
   close(): Promise<void>;
 };
 
-/** A thread that does not end by itself is ended after this. */
+/** A thread that has not ended after this time is terminated. */
 const politeMs = 2000;
-/** An hour at once with 300 nodes takes some seconds: after this nothing is to be hoped for. */
+/** The deadline for an answer of the thread. Skipping an hour with 300 nodes takes several seconds. */
 const patienceMs = 180_000;
 
 /** Room for new objects: V8 would take four times as much for the short-lived ones of many nodes, and never give it back. */
@@ -139,4 +152,15 @@ function timeAfter(
 
 function gone(why: string): Outcome<Reply> {
   return bad('internal', `the simulated cluster ended: ${why}`);
+}
+
+/** The program of that thread. */
+export async function runEmbeddedThread(): Promise<void> {
+  await import('./embedded/thread.ts');
+}
+
+/** Reads a scenario from the text of a YAML file. The parser is loaded only when it is needed. */
+export async function parseScenarioFile(text: string, file: string): Promise<Outcome<Scenario>> {
+  const {parseScenario} = await import('./scenarios/scenario.ts');
+  return parseScenario(text, file);
 }

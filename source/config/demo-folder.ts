@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import {hostname, tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {errorText} from '../../cluster/problem.ts';
+import {errorText} from '../cluster/problem.ts';
 
 /** The files by which ssh reaches an embedded cluster, in a folder that only this user may look into. */
 export type KeyFolder = {
