@@ -11,7 +11,7 @@ import {connectedArgv, lastWords, type NodePlace, openConnected} from './node-se
 import {segmentCount, segmentName, type WalRange, walRangeIn} from './wal-range.ts';
 import {type WrittenFile, writeStream} from './write-stream.ts';
 
-type BackupEdges = {
+type BackupAdapters = {
   host(name: string): HostConnection | undefined;
   docker(host: string): readonly string[];
   /** This machine's clock. */
@@ -42,12 +42,12 @@ const receiveSeconds = 30;
  * Copies PGDATA with its WAL into a folder of this machine: a base backup by pg_basebackup, then the WAL that was written until its end, so that every
  * commit that was acknowledged until then is in it. Nothing is written on the host, and nothing stays there.
  */
-export async function takeBackup(order: BackupOrder, edges: BackupEdges): Promise<Outcome<BackupDescription>> {
-  const startedAt = edges.now();
+export async function takeBackup(order: BackupOrder, adapters: BackupAdapters): Promise<Outcome<BackupDescription>> {
+  const startedAt = adapters.now();
   const {from, primary} = order.source;
-  const place = await placeOf(from, edges);
+  const place = await placeOf(from, adapters);
   if (!place.ok) return place;
-  const held = await holdWal(place.value, edges.mark, edges.signal);
+  const held = await holdWal(place.value, adapters.mark, adapters.signal);
   if (!held.ok) return held;
   try {
     const {facts} = held.value;
@@ -55,17 +55,17 @@ export async function takeBackup(order: BackupOrder, edges: BackupEdges): Promis
     const checked = possible.ok ? await order.check(facts) : possible;
     if (!checked.ok) return checked;
     const total = backupTotal(held.value);
-    const base = await copyBase(place.value, order, total, edges);
+    const base = await copyBase(place.value, order, total, adapters);
     if (!base.ok) return base;
     await total.settled();
     const range = walRangeIn(base.value.tail);
     if (range === undefined)
       return bad('command-failed', 'the primary changed during the backup', {remedy: 'run `pgaf backup` again'});
-    const end = await endOfCommits(held.value, place.value, primary, range, edges);
+    const end = await endOfCommits(held.value, place.value, primary, range, adapters);
     if (!end.ok) return end;
     const copied = base.value.bytes;
     const progress = (bytes: number, walBytes: number) => order.progress(copied + bytes, copied + walBytes);
-    const wal = await copyWal(place.value, {...order, progress}, range, end.value.lsn, facts.segmentBytes, edges);
+    const wal = await copyWal(place.value, {...order, progress}, range, end.value.lsn, facts.segmentBytes, adapters);
     if (!wal.ok) return wal;
     progress(wal.value.bytes, wal.value.bytes);
     const {cluster, formation} = order;
@@ -74,7 +74,7 @@ export async function takeBackup(order: BackupOrder, edges: BackupEdges): Promis
       ...{cluster, formation, systemIdentifier: facts.systemIdentifier, version: facts.version},
       takenFrom: {node: from.node, host: from.host, role: from.role},
       startedAt: startedAt.toISOString(),
-      endedAt: edges.now().toISOString(),
+      endedAt: adapters.now().toISOString(),
       completeUntil: end.value.askedAt?.toISOString() ?? null,
       wal: {timeline: range.timeline, start: formatLsn(range.start), end: formatLsn(end.value.lsn)},
       files: [
@@ -88,10 +88,10 @@ export async function takeBackup(order: BackupOrder, edges: BackupEdges): Promis
   }
 }
 
-async function placeOf(node: BackupNode, edges: BackupEdges): Promise<Outcome<NodePlace>> {
-  const host = edges.host(node.host);
+async function placeOf(node: BackupNode, adapters: BackupAdapters): Promise<Outcome<NodePlace>> {
+  const host = adapters.host(node.host);
   if (host === undefined) return bad('configuration', `host ${node.host} is not in the configuration`);
-  const docker = edges.docker(node.host);
+  const docker = adapters.docker(node.host);
   const owner = await containerOwner(host, docker, node.container, {deadlineMs: shortDeadlineMs});
   return owner.ok ? good({node, host, docker, owner: owner.value}) : owner;
 }
@@ -107,7 +107,7 @@ async function copyBase(
   place: NodePlace,
   {folder, rate, progress}: BackupOrder,
   total: BackupTotal,
-  {mark, signal}: BackupEdges,
+  {mark, signal}: BackupAdapters,
 ): Promise<Outcome<WrittenFile>> {
   // A checkpoint at once costs a standby some writes; a primary is given the time that its own checkpoints take.
   const checkpoint = place.node.role === 'standby' ? 'fast' : 'spread';
@@ -142,7 +142,7 @@ function copyWal(
   range: WalRange,
   end: Lsn,
   segmentBytes: number,
-  {mark, signal}: BackupEdges,
+  {mark, signal}: BackupAdapters,
 ): Promise<Outcome<WrittenFile>> {
   const names = [range.end - 1n, end].map(lsn => segmentName(lsn, segmentBytes));
   const argv = ['sh', '-c', walScript, 'wal', ...names];
@@ -186,10 +186,10 @@ async function endOfCommits(
   place: NodePlace,
   primary: BackupNode | undefined,
   range: WalRange,
-  edges: BackupEdges,
+  adapters: BackupAdapters,
 ): Promise<Outcome<EndOfCommits>> {
-  const askedAt = edges.now();
-  const written = primary === undefined ? undefined : await writtenOn(primary, edges);
+  const askedAt = adapters.now();
+  const written = primary === undefined ? undefined : await writtenOn(primary, adapters);
   if (place.node.role === 'primary') return good({lsn: written ?? range.end, askedAt: written && askedAt});
   const wanted = written ?? range.end;
   const answer = await held.ask(waitStatement(wanted));
@@ -205,13 +205,13 @@ function waitStatement(lsn: Lsn): string {
   );
 }
 
-async function writtenOn(primary: BackupNode, edges: BackupEdges): Promise<Lsn | undefined> {
-  const place = await placeOf(primary, edges);
+async function writtenOn(primary: BackupNode, adapters: BackupAdapters): Promise<Lsn | undefined> {
+  const place = await placeOf(primary, adapters);
   if (!place.ok) return undefined;
   const psql = ['psql', '-X', '-q', '-A', '-t', '-c', 'select pg_current_wal_flush_lsn()'];
   const answer = await place.value.host.run(connectedArgv(place.value, psql), {
     deadlineMs: shortDeadlineMs,
-    signal: edges.signal,
+    signal: adapters.signal,
   });
   return answer.ok && answer.value.exitCode === 0 ? parseLsn(answer.value.stdout.trim()) : undefined;
 }

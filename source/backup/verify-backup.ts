@@ -6,7 +6,7 @@ import type {BackupNode} from './choose-source.ts';
 import {type BackupDescription, bytesOf, dataFile} from './description.ts';
 import {sendBackup, unpackFunction} from './send-backup.ts';
 
-type VerifyEdges = {
+type VerifyAdapters = {
   host(name: string): HostConnection | undefined;
   docker(host: string): readonly string[];
   mark: string;
@@ -38,27 +38,27 @@ export async function verifyBackup(
   folder: string,
   description: BackupDescription,
   candidates: readonly BackupNode[],
-  edges: VerifyEdges,
+  adapters: VerifyAdapters,
 ): Promise<Verification> {
   const missing: string[] = [];
   for (const node of candidates) {
-    const host = edges.host(node.host);
+    const host = adapters.host(node.host);
     if (host === undefined) continue;
-    const docker = edges.docker(node.host);
-    const image = await imageWithRoom(host, docker, node, bytesOf(description), edges.signal);
+    const docker = adapters.docker(node.host);
+    const image = await imageWithRoom(host, docker, node, bytesOf(description), adapters.signal);
     if (!image.ok) {
       missing.push(image.problem.message);
-      if (edges.signal.aborted) break;
+      if (adapters.signal.aborted) break;
       continue;
     }
-    const name = `pgaf-verify-${edges.mark}`;
+    const name = `pgaf-verify-${adapters.mark}`;
     const base = description.files.find(file => file.name === dataFile)?.bytes ?? 0;
     const argv = [
       ...[...docker, 'run', '--rm', '-i', '--network', 'none', '--name', name, '--entrypoint', 'sh', image.value],
       ...['-c', verifyScript, 'verify', String(base)],
     ];
     const receiver = {host, argv, afterLoss: [...docker, 'rm', '--force', name]};
-    const received = await sendBackup(folder, description, receiver, edges);
+    const received = await sendBackup(folder, description, receiver, adapters);
     if (!received.ok) return {kind: received.isDamaged ? 'damaged' : 'not run', problem: received.problem};
     const {exitCode, stderr} = received.value;
     if (exitCode === 0) return {kind: 'sound', host: node.host};

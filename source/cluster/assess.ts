@@ -1,7 +1,7 @@
 import {resultOf, type Steps} from '../scheduling/steps.ts';
 import {gatherEvidence, type NodeEvidence} from './analysis/evidence.ts';
 import {replicationLag, replicationRow, timelineOf} from './analysis/lag.ts';
-import {type Situation, situationsOf} from './analysis/situation.ts';
+import {type GroupSituation, situationsOf} from './analysis/situation.ts';
 import {writeProof} from './analysis/writable.ts';
 import type {Assessment, Finding, Found, NodeAssessment, Verdict} from './assessment.ts';
 import {unexplainedFindings} from './causes/unexplained-findings.ts';
@@ -47,7 +47,7 @@ export function* assessInSteps(snapshot: Snapshot, now: number): Steps<Assessmen
 }
 
 /** In a formation of several groups the nodes of one stand together; else they stay as they are, as those in the configuration do. */
-function byGroup(nodes: readonly NodeEvidence[], situations: readonly Situation[]): readonly NodeEvidence[] {
+function byGroup(nodes: readonly NodeEvidence[], situations: readonly GroupSituation[]): readonly NodeEvidence[] {
   const last = Number.POSITIVE_INFINITY;
   return situations.length < 2
     ? nodes
@@ -62,7 +62,7 @@ function withMonitorBehindItsHost(snapshot: Snapshot): Snapshot {
   return {...snapshot, monitor: {error, at: link.at, source: link.source}};
 }
 
-function assessNode(situation: Situation | undefined, evidence: NodeEvidence): NodeAssessment {
+function assessNode(situation: GroupSituation | undefined, evidence: NodeEvidence): NodeAssessment {
   const primary = situation?.group.primary?.name === evidence.name ? undefined : situation?.group.primary;
   const node = situation?.group.nodes.find(({name}) => name === evidence.name) ?? {
     ...evidence,

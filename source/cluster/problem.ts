@@ -1,6 +1,6 @@
 /**
- * What went wrong, in the words of the person who has to act. Every edge (ssh, docker, monitor, postgres, configuration) turns its
- * errors into one of these; nothing past an edge throws.
+ * What went wrong, in the words of the person who has to act. Every adapter (ssh, docker, monitor, postgres, configuration) turns its
+ * errors into one of these; nothing past an adapter throws.
  */
 export type Problem = {
   kind: ProblemKind;

@@ -9,7 +9,7 @@ import {readTextFile} from '../config/read-text-file.ts';
 import {parseHop} from '../config/ssh-config/jump-chain.ts';
 import {resolveHost} from '../config/ssh-config/resolve-host.ts';
 import {bringConfiguration, portableConfiguration} from '../install/bring-configuration.ts';
-import {archiveName, type HostSurvey, installArchive, surveyForInstallation} from '../install/install-on-host.ts';
+import {archiveName, type InstallTarget, installArchive, surveyForInstallation} from '../install/install-on-host.ts';
 import {programArchive} from '../install/program-archive.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
@@ -137,7 +137,7 @@ async function settingsOf({host, cluster, load}: InstallOn): Promise<Outcome<Hos
 const processors: Readonly<Record<string, string>> = {x86_64: 'x64', aarch64: 'arm64', arm64: 'arm64'};
 
 async function archiveFor(
-  {system, machine}: HostSurvey,
+  {system, machine}: InstallTarget,
   {host, archive, program}: InstallOn,
 ): Promise<Outcome<Buffer>> {
   const processor = processors[machine];
@@ -185,7 +185,7 @@ async function licenceOfNode(): Promise<string> {
 }
 
 function refusalOf(
-  {foreignCommand, freeKilobytes, prefix}: HostSurvey,
+  {foreignCommand, freeKilobytes, prefix}: InstallTarget,
   archive: Buffer,
   host: string,
 ): Problem | undefined {

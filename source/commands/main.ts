@@ -73,8 +73,8 @@ export async function main(argv: readonly string[], program: URL): Promise<numbe
     case 'bootstrap':
       return withCluster(flags, async cluster => {
         const {bootstrap} = await import('./bootstrap/bootstrap.ts');
-        const {auditEdge} = await import('./audit/audit-writer.ts');
-        return bootstrap(cluster, flags, processIo(), auditEdge(cluster, process.env));
+        const {auditWriter} = await import('./audit/audit-writer.ts');
+        return bootstrap(cluster, flags, processIo(), auditWriter(cluster, process.env));
       });
     default:
       return words[0] === 'completion' ? completion(words[1] ?? '') : configuration(command, flags);
@@ -209,8 +209,8 @@ async function act({words, flags, actionOptions}: Arguments): Promise<number> {
     return complain(unknownCommand(words), usageStatus);
   const asked = own.ok ? own : actKindOf(words, actionOptions, kinds.value);
   if (!asked.ok) return complain(asked.problem, usageStatus);
-  const {auditEdge} = await import('./audit/audit-writer.ts');
-  return run(cluster.value, asked.value, flags, processIo(), auditEdge(cluster.value, process.env));
+  const {auditWriter} = await import('./audit/audit-writer.ts');
+  return run(cluster.value, asked.value, flags, processIo(), auditWriter(cluster.value, process.env));
 }
 
 /** Whether the cluster has an action of this name that is older than the command. */
@@ -303,9 +303,9 @@ async function printLogs({words, flags, actionOptions}: Arguments): Promise<numb
 async function openSession({words, argv, flags}: Arguments): Promise<number> {
   return withCluster(flags, async cluster => {
     const {sessionCommand} = await import('./session.ts');
-    const {auditEdge} = await import('./audit/audit-writer.ts');
+    const {auditWriter} = await import('./audit/audit-writer.ts');
     const given = {words, argv, write: flags.write, terminal: flags.tty, timeoutMs: flags.timeout * 1000};
-    const {status, problem} = await sessionCommand(cluster, given, auditEdge(cluster, process.env).recordSession);
+    const {status, problem} = await sessionCommand(cluster, given, auditWriter(cluster, process.env).recordSession);
     return problem === undefined ? status : complain(problem, status);
   });
 }

@@ -1,6 +1,6 @@
 import type {ActionKind, Situation} from '../actions/action.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
-import type {EdgeClock} from '../scheduling/back-off.ts';
+import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import type {Collector} from '../watch/collector.ts';
 import type {Binding} from './keys/binding.ts';
@@ -27,7 +27,7 @@ export type ConsoleContext = Navigation &
     host(name: string): HostConnection | undefined;
     /** The argv that stands for `docker`, by host. */
     docker: ReadonlyMap<string, readonly string[]>;
-    clock: EdgeClock;
+    clock: AdapterClock;
     now(): number;
     /** Puts a text into the clipboard of the person's terminal. */
     copy(text: string): void;

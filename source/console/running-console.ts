@@ -4,7 +4,7 @@ import type {KnownBackup} from '../application/last-backup.ts';
 import type {Operator} from '../audit/operator.ts';
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
 import type {Outcome} from '../cluster/problem.ts';
-import type {EdgeClock} from '../scheduling/back-off.ts';
+import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {RecordSession} from '../session/session-record.ts';
 import type {KeyEvent} from '../terminal/key-decoder.ts';
 import type {ReadAudit, ReadRecorded} from '../triage/sources/read-past.ts';
@@ -15,7 +15,7 @@ import type {LogPane} from './log/log-pane.ts';
 import type {LogPiece} from './log/log-texts.ts';
 import type {SavedLogs} from './log/saved-logs.ts';
 import type {PromptCommand} from './prompt/prompt.ts';
-import type {Loan} from './sessions/terminal-handover.ts';
+import type {TerminalHandover} from './sessions/terminal-handover.ts';
 import type {OpenProbe} from './state/probe-state.ts';
 import type {Urgency} from './state/state-changes.ts';
 import type {ConsoleStore, Notice} from './store.ts';
@@ -53,7 +53,7 @@ export type OtherClusters = {
   previous(): void;
 };
 
-export type ConsoleEnvironment = EdgeClock & {
+export type ConsoleEnvironment = AdapterClock & {
   /** Nothing can be changed, and the person cannot lift that. */
   readOnly: boolean;
   /** The actions that can be started; pgaf's own when not given. */
@@ -85,7 +85,7 @@ export type ConsoleEnvironment = EdgeClock & {
   /** Commits on the primary, to see whether writes get through; without it nobody does. */
   probe?: OpenProbe;
   /** Hands the terminal to programs in containers; without it there are none. */
-  loan?: Loan;
+  handover?: TerminalHandover;
   /** Shows a text in the person's own pager. */
   page?(pieces: Iterable<LogPiece>): Promise<Outcome<void>>;
   /** These logs are all there is to see: there is no cluster. */

@@ -2,7 +2,7 @@ import {bad, good, type Outcome, type Problem} from '../cluster/problem.ts';
 import {isFilling, withTrend} from '../cluster/readings/disk-trend.ts';
 import {current, failed, type Sample} from '../cluster/sample.ts';
 import type {DiskReading, Filesystem} from '../cluster/snapshot.ts';
-import {backOffMs, type EdgeClock} from '../scheduling/back-off.ts';
+import {type AdapterClock, backOffMs} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {checksScript, parseChecks} from './container-checks.ts';
 import {configuredData} from './container-owner.ts';
@@ -57,7 +57,7 @@ export function watchDisk(
     container: string;
     /** As the configuration has it. */
     pgdata?: string | undefined;
-    clock: EdgeClock;
+    clock: AdapterClock;
   },
   listener: (sample: Sample<DiskReading>) => void,
 ): DiskWatch {

@@ -1,7 +1,7 @@
 import {good, type Outcome} from '../cluster/problem.ts';
 import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {Container} from '../cluster/snapshot.ts';
-import {backOffMs, type EdgeClock} from '../scheduling/back-off.ts';
+import {type AdapterClock, backOffMs} from '../scheduling/back-off.ts';
 import type {CommandResult, HostConnection} from '../ssh/host-connection.ts';
 import {byName, inspectionFormat, parseInspection} from './container-inspection.ts';
 import {dockerProblem, dockerSilent} from './docker-problem.ts';
@@ -123,7 +123,7 @@ export function watchContainers(
   host: HostConnection,
   docker: readonly string[],
   listener: (sample: Sample<readonly Container[]>) => void,
-  clock: EdgeClock,
+  clock: AdapterClock,
   owners: (containers: readonly Container[]) => Promise<readonly Container[]> = each => Promise.resolve(each),
   once = false,
 ): {close(): void; refresh(): void} {

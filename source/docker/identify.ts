@@ -1,6 +1,6 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {Container, NodeIdentity} from '../cluster/snapshot.ts';
-import type {EdgeClock} from '../scheduling/back-off.ts';
+import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {asOwner} from './container-owner.ts';
 import {dockerExec} from './docker.ts';
@@ -35,7 +35,7 @@ const againMs = [1000, 3000, 10_000];
  */
 export function identify(
   {host, docker, container}: IdentifiedContainer,
-  clock: EdgeClock,
+  clock: AdapterClock,
   listener: (identity: NodeIdentity) => void,
 ): {see(containers: readonly Container[]): void; heard(): void; again(): void; close(): void} {
   const abort = new AbortController();

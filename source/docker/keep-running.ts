@@ -1,10 +1,10 @@
 import type {Outcome, Problem} from '../cluster/problem.ts';
 import {current} from '../cluster/sample.ts';
-import {backOffMs, type EdgeClock} from '../scheduling/back-off.ts';
+import {type AdapterClock, backOffMs} from '../scheduling/back-off.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
 
 /** Why a long-lived process is gone: it ended, or could not be started (`problem`). */
-export type ProcessEnd = {
+export type LastExit = {
   exitCode: number | null;
   problem: Problem | undefined;
   /** The last few kilobytes of its standard error, when it was not read by `stderr`. */
@@ -15,7 +15,7 @@ export type ProcessEnd = {
 
 type KeepRunningOptions = {
   host: HostConnection;
-  clock: EdgeClock;
+  clock: AdapterClock;
   /** The command line of the next start; may look things up first. */
   argv: () => Promise<Outcome<readonly string[]>>;
   /** How long a start may take. */
@@ -28,7 +28,7 @@ type KeepRunningOptions = {
   settledAfterMs: number;
   /** Every start. The standard output must be read from here on; nothing comes after `ended`. */
   started: (process: RemoteProcess) => void;
-  ended: (end: ProcessEnd) => void;
+  ended: (end: LastExit) => void;
   /** Reads the standard error instead of keeping its tail. */
   stderr?: (chunk: Buffer) => void;
 };
@@ -68,7 +68,7 @@ export function keepRunning(options: KeepRunningOptions): KeptProcess {
     options.ended(end);
   };
 
-  const runOnce = async (): Promise<ProcessEnd> => {
+  const runOnce = async (): Promise<LastExit> => {
     const argv = await options.argv();
     if (!argv.ok) return neverStarted(argv.problem);
     const stream = await host.stream(argv.value, {
@@ -125,7 +125,7 @@ export function keepRunning(options: KeepRunningOptions): KeptProcess {
   };
 }
 
-function neverStarted(problem: Problem | undefined): ProcessEnd {
+function neverStarted(problem: Problem | undefined): LastExit {
   return {exitCode: null, problem, stderr: '', livedMs: 0};
 }
 

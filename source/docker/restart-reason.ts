@@ -1,4 +1,4 @@
-import {complaintsIn} from '../cluster/readings/log-errors.ts';
+import {logErrorsIn} from '../cluster/readings/log-errors.ts';
 import type {Container} from '../cluster/snapshot.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {isInLoop} from './restart-loop.ts';
@@ -45,7 +45,7 @@ export function searchReasons(
         at: now(),
         finishedAt: container.finishedAt,
         stalePidfile: pidfileIn(words, container.making?.dataDirectory),
-        lastWords: complaintsIn(words),
+        lastWords: logErrorsIn(words),
       });
     }
     return containers.map(container => {

@@ -5,7 +5,7 @@ import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
 /** What a host says of itself before anything is copied. */
-export type HostSurvey = {
+export type InstallTarget = {
   /** As `uname` has them: Linux, x86_64. */
   system: string;
   machine: string;
@@ -29,7 +29,10 @@ const unpackDeadlineMs = 5 * 60_000;
 const copyDeadlineMs = 30 * 60_000;
 
 /** Looks at a host; changes nothing. */
-export async function surveyForInstallation(host: HostConnection, signal: AbortSignal): Promise<Outcome<HostSurvey>> {
+export async function surveyForInstallation(
+  host: HostConnection,
+  signal: AbortSignal,
+): Promise<Outcome<InstallTarget>> {
   const answer = await shell(host, surveyScript, [], {deadlineMs, signal});
   if (!answer.ok) return answer;
   const [system = '', machine = '', prefix = '', free = '', name = '', version = '', foreign = ''] =
@@ -47,7 +50,7 @@ export async function surveyForInstallation(host: HostConnection, signal: AbortS
  */
 export async function installArchive(
   host: HostConnection,
-  {prefix}: HostSurvey,
+  {prefix}: InstallTarget,
   archive: Buffer,
   copied: (bytes: number) => void,
   signal: AbortSignal,
@@ -133,7 +136,7 @@ function failed(host: HostConnection, complaint: string): Outcome<never> {
   });
 }
 
-/** A line for each field of HostSurvey; an empty one where there is nothing. */
+/** A line for each field of InstallTarget; an empty one where there is nothing. */
 const surveyScript = `
 uname -s
 uname -m

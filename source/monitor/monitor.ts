@@ -3,7 +3,7 @@ import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {ClusterEvent, MonitorMessage, MonitorReading} from '../cluster/snapshot.ts';
 import {containerRuns} from '../docker/docker.ts';
 import {backOffMs} from '../scheduling/back-off.ts';
-import {type Beat, untilBeat} from '../scheduling/poll-schedule.ts';
+import {type PollSchedule, untilNextPoll} from '../scheduling/poll-schedule.ts';
 import {WakeUp} from '../scheduling/wake-up.ts';
 import type {MonitorConnection} from './connection/attempt.ts';
 import {connectUnproven} from './connection/connect.ts';
@@ -26,7 +26,7 @@ export type MonitorUpdate = {
   isAnother: boolean;
 };
 
-type WatchOptions = MonitorOptions & {beat?: Beat};
+type WatchOptions = MonitorOptions & {schedule?: PollSchedule};
 
 export type MonitorWatch = {
   close(): Promise<void>;
@@ -135,7 +135,7 @@ export function watchMonitor(
           fail(outcome.problem);
         }
         const tookMs = clock.now() - startedAt;
-        const rang = await wake.wait(untilBeat(options.beat, clock.now(), tookMs) ?? periodMs - tookMs);
+        const rang = await wake.wait(untilNextPoll(options.schedule, clock.now(), tookMs) ?? periodMs - tookMs);
         const rest = shortestGapMs({workMs, events: newEvents}) - (clock.now() - startedAt);
         newEvents = 0;
         if (rang && lostCause === undefined && rest > 0) await pause(rest);

@@ -3,7 +3,7 @@ import {current, type Sample} from '../cluster/sample.ts';
 import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
 import type {MonitorNode, MonitorReading, Refusal} from '../cluster/snapshot.ts';
 import {dockerExec} from '../docker/docker.ts';
-import type {EdgeClock} from '../scheduling/back-off.ts';
+import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {monitorStatements} from './statements.ts';
 
@@ -17,7 +17,7 @@ const mostNodes = 3;
  * Once a minute, and only as long as there is such a node.
  */
 export function watchRefusals(
-  monitor: {host: Pick<HostConnection, 'run'>; docker: readonly string[]; container: string; clock: EdgeClock},
+  monitor: {host: Pick<HostConnection, 'run'>; docker: readonly string[]; container: string; clock: AdapterClock},
   listener: (refusals: readonly Refusal[]) => void,
 ): {see(sample: Sample<MonitorReading>): void; close(): void} {
   const {host, docker, clock} = monitor;

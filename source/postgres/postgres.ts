@@ -1,18 +1,18 @@
 import {good, type Problem} from '../cluster/problem.ts';
 import type {SeldomReading} from '../cluster/readings/catalog-reading.ts';
 import {withCommitStall} from '../cluster/readings/commit-stall.ts';
-import {withRhythm} from '../cluster/readings/poll-interval.ts';
+import {withPollInterval} from '../cluster/readings/poll-interval.ts';
 import {withSlotTrends} from '../cluster/readings/slot-trend.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
 import type {NodeIdentity, PostgresReading} from '../cluster/snapshot.ts';
 import {asOwner, type ContainerOwner, configuredData} from '../docker/container-owner.ts';
 import {dockerExec} from '../docker/docker.ts';
 import {parseSpace, type Space, spaceLine} from '../docker/free-space.ts';
-import {keepRunning, type ProcessEnd} from '../docker/keep-running.ts';
+import {keepRunning, type LastExit} from '../docker/keep-running.ts';
 import {identityLines, parseIdentity} from '../docker/node-identity.ts';
 import {LineSplitter} from '../logs/encoding/line-splitter.ts';
-import type {EdgeClock} from '../scheduling/back-off.ts';
-import {type Beat, untilBeat} from '../scheduling/poll-schedule.ts';
+import type {AdapterClock} from '../scheduling/back-off.ts';
+import {type PollSchedule, untilNextPoll} from '../scheduling/poll-schedule.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
 import {asOwnerOnly, parseOwner} from './owner-only.ts';
 import {postgresProblem} from './postgres-problem.ts';
@@ -31,8 +31,8 @@ export type PostgresOptions = {
   database?: string;
   /** PGDATA, where the configuration has it. */
   pgdata?: string | undefined;
-  clock: EdgeClock;
-  beat?: Beat;
+  clock: AdapterClock;
+  schedule?: PollSchedule;
 };
 
 export type PostgresWatch = {
@@ -87,7 +87,7 @@ export function watchPostgres(
   let closed = false;
 
   const deliver = (next: Sample<PostgresReading>) => {
-    sample = withSlotTrends(sample, withRhythm(sample, withCommitStall(sample, next)));
+    sample = withSlotTrends(sample, withPollInterval(sample, withCommitStall(sample, next)));
     if (!closed) listener(sample);
   };
 
@@ -135,7 +135,7 @@ export function watchPostgres(
     asked = undefined;
     clearTimeout(timer);
     const at = clock.now();
-    timer = setTimeout(() => ask(answerMs), untilBeat(options.beat, at, at - askedAt) ?? periodMs);
+    timer = setTimeout(() => ask(answerMs), untilNextPoll(options.schedule, at, at - askedAt) ?? periodMs);
     deliver({value: answer.reading, at, source, tookMs: at - askedAt});
   };
 
@@ -174,7 +174,7 @@ export function watchPostgres(
     },
   });
 
-  const whyEnded = (end: ProcessEnd): Problem =>
+  const whyEnded = (end: LastExit): Problem =>
     end.problem ?? postgresProblem({...end, host: host.name, docker, container, port: options.port});
 
   return {

@@ -1,10 +1,10 @@
-import {complaintsIn} from '../cluster/readings/log-errors.ts';
+import {logErrorsIn} from '../cluster/readings/log-errors.ts';
 import {current, problemOf, type Sample} from '../cluster/sample.ts';
 import type {PostgresReading} from '../cluster/snapshot.ts';
 import {configuredData} from '../docker/container-owner.ts';
 import {dataScript} from '../docker/data-directory.ts';
 import {dockerExec} from '../docker/docker.ts';
-import type {EdgeClock} from '../scheduling/back-off.ts';
+import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
 /**
@@ -32,7 +32,7 @@ type LogPlace = {
   docker: readonly string[];
   container: string;
   pgdata?: string | undefined;
-  clock: EdgeClock;
+  clock: AdapterClock;
 };
 
 /** The last errors in the log of a server; undefined: it cannot be read. */
@@ -44,7 +44,7 @@ export async function readServerErrors(
   const outcome = await host.run(argv, {deadlineMs, signal});
   if (!outcome.ok) return undefined;
   const source = `log of PostgreSQL in ${container}@${host.name}`;
-  return {value: complaintsIn(outcome.value.stdout), at: clock.now(), source};
+  return {value: logErrorsIn(outcome.value.stdout), at: clock.now(), source};
 }
 
 /**

@@ -3,7 +3,7 @@ import {asOwner, type ContainerOwner} from '../docker/container-owner.ts';
 import {dockerExec} from '../docker/docker.ts';
 import {keepRunning} from '../docker/keep-running.ts';
 import {LineSplitter} from '../logs/encoding/line-splitter.ts';
-import type {EdgeClock} from '../scheduling/back-off.ts';
+import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
 import {postgresProblem} from './postgres-problem.ts';
 import {probeMark, probeScript, probeStatement, readOnlyAnswer} from './probe-script.ts';
@@ -18,7 +18,7 @@ export type ProbeOptions = {
   owner: ContainerOwner | undefined;
   /** The port of PostgreSQL as the container sees it. */
   port: number;
-  clock: EdgeClock;
+  clock: AdapterClock;
 };
 
 /** A commit that takes longer did not get through. Seconds. */

@@ -1,5 +1,5 @@
-/** The clock (milliseconds) and the randomness (0 to 1) that the edges use, so that tests can hold them. */
-export type EdgeClock = {now(): number; random(): number};
+/** The clock (milliseconds) and the randomness (0 to 1) that the adapters use, so that tests can hold them. */
+export type AdapterClock = {now(): number; random(): number};
 
 /** How long to wait before the next attempt after `failures` failures in a row (1 is the first): doubling, jittered by a quarter, bounded. */
 export function backOffMs(

@@ -1,27 +1,27 @@
 /**
- * When a source is read: this many milliseconds before each full second, at which the screen is drawn. Sources with the same beat are read
- * together. Their values are then of one moment, and the program wakes once for all of them.
+ * A source is polled this many milliseconds before each full second, at which the screen is drawn. Sources with the same schedule are polled
+ * together. Their values then belong to one moment, and the program wakes once for all of them.
  */
-export type Beat = {leadMs: number};
+export type PollSchedule = {leadMs: number};
 
 const periodMs = 1000;
 /** Time for an answer on a local network. */
 const shortestLeadMs = 20;
 /** The answers of more hosts at once would delay a key. */
 const hostsAtOnce = 6;
-const betweenBeatsMs = 19;
+const betweenPollsMs = 19;
 const shortestRestMs = 100;
 /** A source that takes longer for an answer may be overloaded. */
 const quickMs = 100;
 
-/** The beat of the host with this place in the configuration, from 0. */
-export function beatOf(place: number): Beat {
-  return {leadMs: shortestLeadMs + Math.floor(place / hostsAtOnce) * betweenBeatsMs};
+/** The schedule of the host with this place in the configuration, from 0. */
+export function pollScheduleOf(place: number): PollSchedule {
+  return {leadMs: shortestLeadMs + Math.floor(place / hostsAtOnce) * betweenPollsMs};
 }
 
-/** Milliseconds from an answer until the next beat. undefined: the source keeps its own pace, because it has no beat or is slow. */
-export function untilBeat(beat: Beat | undefined, now: number, tookMs: number): number | undefined {
-  if (beat === undefined || tookMs > quickMs) return undefined;
-  const wait = periodMs - ((now + beat.leadMs) % periodMs);
+/** Milliseconds from an answer until the next poll. undefined: the source keeps its own pace, because it has no schedule or is slow. */
+export function untilNextPoll(schedule: PollSchedule | undefined, now: number, tookMs: number): number | undefined {
+  if (schedule === undefined || tookMs > quickMs) return undefined;
+  const wait = periodMs - ((now + schedule.leadMs) % periodMs);
   return wait < shortestRestMs ? wait + periodMs : wait;
 }

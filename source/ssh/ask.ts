@@ -1,5 +1,5 @@
 /**
- * How the ssh edge asks a person. Every answer may be undefined: not answered; the connection then fails with a typed problem instead of waiting.
+ * How the ssh adapter asks a person. Every answer may be undefined: not answered; the connection then fails with a typed problem instead of waiting.
  * Only one question is asked at a time, over all hosts. Texts that come from a server are free of control sequences.
  */
 export type Ask = {

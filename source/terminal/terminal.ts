@@ -75,7 +75,7 @@ export function openTerminal(options: TerminalOptions): Terminal | undefined {
     screen.recolour();
   };
   let stopKeys: ReturnType<typeof readKeys> | undefined;
-  let endLoan: (() => boolean) | undefined;
+  let endHandover: (() => boolean) | undefined;
   let closed = false;
   let letThrough: (() => void) | undefined;
 
@@ -90,7 +90,7 @@ export function openTerminal(options: TerminalOptions): Terminal | undefined {
     screen.enter();
   };
   const giveBack = () => {
-    const tidied = endLoan?.() ?? true;
+    const tidied = endHandover?.() ?? true;
     const heard = screen.leave() && tidied;
     const stop = stopKeys;
     stopKeys = undefined;
@@ -113,12 +113,12 @@ export function openTerminal(options: TerminalOptions): Terminal | undefined {
     stopKeys?.(true);
     stopKeys = undefined;
     const {lent, end} = lendTerminal({stdin, stdout}, sink);
-    endLoan = end;
+    endHandover = end;
     try {
       return await use(lent);
     } finally {
       end();
-      endLoan = undefined;
+      endHandover = undefined;
       if (!closed) take();
     }
   };

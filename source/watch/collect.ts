@@ -7,7 +7,7 @@ import {lockFormation} from '../monitor/formation-lock.ts';
 import {keepLock} from '../monitor/kept-lock.ts';
 import {watchMonitor} from '../monitor/monitor.ts';
 import {watchRefusals} from '../monitor/refusals.ts';
-import {beatOf} from '../scheduling/poll-schedule.ts';
+import {pollScheduleOf} from '../scheduling/poll-schedule.ts';
 import {connectionSlots} from '../scheduling/slots.ts';
 import type {Collector, CollectorEnvironment} from './collector.ts';
 import {firstSnapshot, withoutMonitor} from './first-snapshot.ts';
@@ -63,7 +63,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   if (environment.once === true) monitorFirst.monitorSpoke();
   const turns = environment.turns ?? connectionSlots();
   const hosts = cluster.hosts.map((configuration, place) =>
-    watchHost(configuration, {...environment, turns, beat: beatOf(place)}, monitorFirst, more =>
+    watchHost(configuration, {...environment, turns, schedule: pollScheduleOf(place)}, monitorFirst, more =>
       changeHost(place, more),
     ),
   );
@@ -72,25 +72,30 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   const refusals = options && watchRefusals(options, found => change({refusals: found}));
   const monitor =
     options &&
-    watchMonitor({...options, beat: beatOf(0)}, ({reading, newEvents, newMessages: messages, isAnother}) => {
-      monitorFirst.monitorSpoke();
-      refusals?.see(reading);
-      const {events, monitorMessages} = isAnother ? {events: [], monitorMessages: []} : snapshot;
-      if (namesOtherNodes(snapshot.monitor, reading)) for (const host of hosts) host.identifyAgain();
-      const urgent =
-        newEvents.length > 0 || messages.length > 0 || 'error' in reading !== 'error' in (snapshot.monitor ?? reading);
-      change(
-        {
-          monitor: reading,
-          events: newEvents.length === 0 ? events : [...events, ...newEvents].slice(-maximumEvents),
-          monitorMessages:
-            messages.length === 0 ? monitorMessages : [...monitorMessages, ...messages].slice(-maximumMessages),
-        },
-        urgent,
-      );
-      // News of the monitor does not wait for the other connections.
-      if (urgent) queueMicrotask(tell);
-    });
+    watchMonitor(
+      {...options, schedule: pollScheduleOf(0)},
+      ({reading, newEvents, newMessages: messages, isAnother}) => {
+        monitorFirst.monitorSpoke();
+        refusals?.see(reading);
+        const {events, monitorMessages} = isAnother ? {events: [], monitorMessages: []} : snapshot;
+        if (namesOtherNodes(snapshot.monitor, reading)) for (const host of hosts) host.identifyAgain();
+        const urgent =
+          newEvents.length > 0 ||
+          messages.length > 0 ||
+          'error' in reading !== 'error' in (snapshot.monitor ?? reading);
+        change(
+          {
+            monitor: reading,
+            events: newEvents.length === 0 ? events : [...events, ...newEvents].slice(-maximumEvents),
+            monitorMessages:
+              messages.length === 0 ? monitorMessages : [...monitorMessages, ...messages].slice(-maximumMessages),
+          },
+          urgent,
+        );
+        // News of the monitor does not wait for the other connections.
+        if (urgent) queueMicrotask(tell);
+      },
+    );
   if (monitorHost === undefined) {
     monitorFirst.monitorSpoke();
     change({monitor: withoutMonitor(environment.now())});

@@ -1,7 +1,7 @@
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {KeptLock} from '../monitor/kept-lock.ts';
-import type {EdgeClock} from '../scheduling/back-off.ts';
+import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {Slots} from '../scheduling/slots.ts';
 import type {Ask} from '../ssh/ask.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
@@ -38,7 +38,7 @@ export type Collector = {
   close(): Promise<void>;
 };
 
-export type CollectorEnvironment = EdgeClock & {
+export type CollectorEnvironment = AdapterClock & {
   ask: Ask;
   readOnly: boolean;
   /** The time of an embedded cluster. */

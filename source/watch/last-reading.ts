@@ -3,7 +3,7 @@ import {join} from 'node:path';
 import {current, type Sample} from '../cluster/sample.ts';
 import type {MonitorReading, Snapshot} from '../cluster/snapshot.ts';
 import {replaceFile} from '../config/own-files.ts';
-import {encodeSight, SightReader} from '../triage/recording/recording.ts';
+import {encodeObservation, ObservationReader} from '../triage/recording/recording.ts';
 
 /** Where the newest reading of the monitor is kept, in the folder with the recordings of the cluster. */
 const fileName = 'last.json';
@@ -13,7 +13,7 @@ const writeMs = 60_000;
 /** What the monitor said when a console was last open on this machine, with the time at which it said it. */
 export function readLastReading(folder: string): Sample<MonitorReading> | undefined {
   try {
-    const monitor = new SightReader().read(readFileSync(join(folder, fileName), 'utf8'))?.snapshot.monitor;
+    const monitor = new ObservationReader().read(readFileSync(join(folder, fileName), 'utf8'))?.snapshot.monitor;
     return current(monitor) === undefined ? undefined : monitor;
   } catch {
     // Nothing was kept yet.
@@ -33,7 +33,7 @@ export function keepLastReading(folder: string): {see(snapshot: Snapshot): void;
     dueAt = at + writeMs;
     const snapshot = {...last, hosts: [], events: [], monitorMessages: []};
     // If this fails, the next console opens without the last reading.
-    replaceFile(join(folder, fileName), encodeSight({at, snapshot}, undefined));
+    replaceFile(join(folder, fileName), encodeObservation({at, snapshot}, undefined));
   };
   return {
     see(snapshot) {

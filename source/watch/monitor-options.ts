@@ -1,7 +1,7 @@
 import type {ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
 import type {MonitorOptions} from '../monitor/connection/own-host.ts';
 import {monitorPassword} from '../monitor/connection/password.ts';
-import type {EdgeClock} from '../scheduling/back-off.ts';
+import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
 
@@ -12,7 +12,7 @@ export function monitorOptions(
   {configuration, connection}: ConnectedHost,
   hosts: readonly ConnectedHost[],
   {formation}: Pick<ClusterConfiguration, 'formation'>,
-  clock: EdgeClock,
+  clock: AdapterClock,
 ): MonitorOptions | undefined {
   const {monitor, docker, ssh} = configuration;
   if (monitor === undefined) return undefined;

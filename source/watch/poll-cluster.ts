@@ -6,7 +6,7 @@ import type {MonitorReading, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {OpenedCluster} from '../config/load-configuration.ts';
 import {watchMonitor} from '../monitor/monitor.ts';
-import type {EdgeClock} from '../scheduling/back-off.ts';
+import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {Slots} from '../scheduling/slots.ts';
 import type {Ask} from '../ssh/ask.ts';
 import {openHost} from '../ssh/keep-connected.ts';
@@ -17,7 +17,7 @@ import type {Collector} from './collector.ts';
 import {monitorOptions} from './monitor-options.ts';
 import {answerMs} from './settled.ts';
 
-export type LookEnvironment = EdgeClock & {
+export type PollEnvironment = AdapterClock & {
   ask: Ask;
   turns: Slots;
   /** Runs what asks ssh_config, a few at a time. */
@@ -46,7 +46,7 @@ const patience = 2;
  * Watches a cluster through its monitor alone: one connection, one read every few seconds and one at each notification. While the monitor does not
  * answer, all hosts of the cluster are connected to, because only they know whether the application can write.
  */
-export function lookLightly(cluster: OpenedCluster, environment: LookEnvironment, see: See): LightLook {
+export function pollCluster(cluster: OpenedCluster, environment: PollEnvironment, see: See): LightLook {
   let look: LightLook | undefined;
   let closed = false;
   const begun = environment.resolving
@@ -79,7 +79,7 @@ function seenByMonitor(cluster: ClusterConfiguration, monitor: Sample<MonitorRea
 function lookAtMonitor(
   cluster: OpenedCluster,
   configuration: ClusterConfiguration,
-  environment: LookEnvironment,
+  environment: PollEnvironment,
   see: See,
 ): LightLook {
   const [monitorHost] = configuration.hosts;
@@ -126,7 +126,7 @@ function lookAtMonitor(
   };
 }
 
-function lookAtHosts(cluster: OpenedCluster, environment: LookEnvironment, see: See): LightLook {
+function lookAtHosts(cluster: OpenedCluster, environment: PollEnvironment, see: See): LightLook {
   let collector: Collector | undefined;
   let closed = false;
   const look = createSchedule(
@@ -170,7 +170,7 @@ const identityMs = 5000;
 /** One look at all hosts of a cluster, as `pgaf status` has. The signal ends it early. */
 export async function lookOnce(
   cluster: ClusterConfiguration,
-  environment: Omit<LookEnvironment, 'resolving'>,
+  environment: Omit<PollEnvironment, 'resolving'>,
   deadlineMs: number,
   signal: AbortSignal,
 ): Promise<{snapshot: Snapshot; at: number}> {

@@ -5,7 +5,7 @@ import {type ClusterConfiguration, dockerByHost} from '../config/configuration.t
 import type {Collector} from './collector.ts';
 
 /** What actions see of a cluster that is being watched, judged at each call. */
-export function situationsOf(
+export function currentSituation(
   configuration: Pick<ClusterConfiguration, 'hosts'>,
   {snapshot}: Pick<Collector, 'snapshot'>,
 ): () => Situation {

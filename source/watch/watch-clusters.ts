@@ -16,7 +16,7 @@ import {
   worstFirst,
 } from './cluster-summary.ts';
 import {needsAnswer} from './collect.ts';
-import {type LightLook, type LookEnvironment, lookLightly, lookOnce} from './poll-cluster.ts';
+import {type LightLook, lookOnce, type PollEnvironment, pollCluster} from './poll-cluster.ts';
 import {answerMs, isSettled} from './settled.ts';
 
 /** All clusters of a configuration, each watched lightly while no console is open on it. */
@@ -52,13 +52,13 @@ const soonMs = 30_000;
  */
 export function watchClusters(
   configured: readonly OpenedCluster[],
-  edges: Omit<LookEnvironment, 'turns' | 'resolving'>,
+  adapters: Omit<PollEnvironment, 'turns' | 'resolving'>,
   hearing: (cluster: ClusterConfiguration) => HearLook | undefined = () => undefined,
 ): ClusterWatch {
-  const environment = {...edges, turns: connectionSlots(), resolving: new Slots(resolvedAtOnce)};
+  const environment = {...adapters, turns: connectionSlots(), resolving: new Slots(resolvedAtOnce)};
   // Nobody waits for these looks: no host key is shown for them, and no one-time code is asked for.
   const {trustHostKey, keyboardInteractive} = askNobody;
-  const askLittle = {...edges.ask, trustHostKey, keyboardInteractive};
+  const askLittle = {...adapters.ask, trustHostKey, keyboardInteractive};
   const sights = new Map<string, ClusterSight>();
   const looks = new Map<string, LightLook>();
   const lookedAt = new Map<string, number>();
@@ -78,7 +78,7 @@ export function watchClusters(
   function watch(cluster: OpenedCluster): void {
     const {name} = cluster.configuration;
     const hear = hearing(cluster.configuration);
-    const look = lookLightly(cluster, environment, ({snapshot, ...seen}) => {
+    const look = pollCluster(cluster, environment, ({snapshot, ...seen}) => {
       if (looks.get(name) !== look || over.signal.aborted) return;
       note(name, {...seen, hidden: sights.get(name)?.hidden});
       // While the monitor does not answer, the hosts are asked before anything is said.

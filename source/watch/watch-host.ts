@@ -9,7 +9,7 @@ import {lookIntoNode} from '../postgres/node-look.ts';
 import {watchPostgres} from '../postgres/postgres.ts';
 import {watchServerErrors} from '../postgres/server-errors.ts';
 import {type SetupWatch, watchSetup} from '../postgres/setup/watch-setup.ts';
-import type {Beat} from '../scheduling/poll-schedule.ts';
+import type {PollSchedule} from '../scheduling/poll-schedule.ts';
 import type {Slots} from '../scheduling/slots.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {openHost} from '../ssh/keep-connected.ts';
@@ -32,7 +32,7 @@ type WatchedHost = {
 /** Connects to a host and watches its containers and its node, as soon as the monitor has had its head start. */
 export function watchHost(
   configuration: HostConfiguration,
-  environment: CollectorEnvironment & {turns: Slots; beat: Beat},
+  environment: CollectorEnvironment & {turns: Slots; schedule: PollSchedule},
   monitorFirst: HeadStart,
   change: (more: Partial<HostSnapshot>) => void,
 ): WatchedHost {
@@ -147,7 +147,7 @@ export function watchHost(
       watches.push(setup);
       watchMonitorContainer();
     };
-    const postgres = watchPostgres({...options, beat: environment.beat}, onPostgres, {
+    const postgres = watchPostgres({...options, schedule: environment.schedule}, onPostgres, {
       identity: onOwnIdentity,
       space: space => nodeDisk?.see(space),
       seldom: sample => {

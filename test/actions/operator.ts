@@ -2,13 +2,13 @@ import type {ActionKind, Request, Situation} from '../../source/actions/action.t
 import {checkWithRemedy} from '../../source/actions/checks/check.ts';
 import {monitorOf} from '../../source/actions/checks/cluster-facts.ts';
 import {type ActionRun, openAction} from '../../source/actions/run/action-run.ts';
-import {type ActionEdges, runAction} from '../../source/actions/run/run-action.ts';
+import {type ActionAdapters, runAction} from '../../source/actions/run/run-action.ts';
 import {good} from '../../source/cluster/problem.ts';
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {collect} from '../../source/watch/collect.ts';
 import {executeStep} from '../../source/watch/execute-step.ts';
-import {situationsOf} from '../../source/watch/situation.ts';
+import {currentSituation} from '../../source/watch/situation.ts';
 
 /** Someone at a console of a cluster, without its screens: sees what it sees, and acts through the same SSH. */
 export type Operator = {
@@ -34,7 +34,7 @@ export async function openOperator(
   {readMs}: {readMs?: number} = {},
 ): Promise<Operator> {
   const collector = collect(configuration, {now: Date.now, random: Math.random, ask: askNobody, readOnly: false});
-  const situation = situationsOf(configuration, collector);
+  const situation = currentSituation(configuration, collector);
   const subscribe = (listener: () => void) => {
     const timer = setInterval(listener, lookMs);
     const reading = readMs === undefined ? undefined : setInterval(collector.refresh, readMs);
@@ -46,7 +46,7 @@ export async function openOperator(
     };
   };
   const readSetup = async () => collector.readSetup?.();
-  const edges: ActionEdges = {
+  const adapters: ActionAdapters = {
     execute: (step, onLine, proof) => executeStep(collector.host(step.host), step, onLine, proof),
     lock: () => collector.lock('the tests'),
     record: () => good(undefined),
@@ -80,7 +80,7 @@ export async function openOperator(
       const available = action.available(situation());
       if (!available.available) throw new Error(`${action.title} is not possible: ${available.reason}`);
       const leave = AbortSignal.timeout(leaveAfterMs);
-      return runAction(openAction(action, situation(), force), action.identity(situation()), edges, {leave});
+      return runAction(openAction(action, situation(), force), action.identity(situation()), adapters, {leave});
     },
     close: () => collector.close(),
   };

@@ -3,7 +3,7 @@ import {connect} from '../../source/commands/connect.ts';
 import {connectPage, uriCommand} from '../../source/console/prompt/uri-command.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {collect} from '../../source/watch/collect.ts';
-import {situationsOf} from '../../source/watch/situation.ts';
+import {currentSituation} from '../../source/watch/situation.ts';
 import {startEmbedded} from '../simulator/embedded/start-embedded.ts';
 
 test('`pgaf connect`, `:connect` and `:uri` give the same URLs of a cluster that pgaf did not create', async () => {
@@ -34,7 +34,7 @@ test('`pgaf connect`, `:connect` and `:uri` give the same URLs of a cluster that
   const backup = {at: Date.now() - 7_200_000, place: '/backups/demo/yesterday'};
   const context = {
     ...{cluster: configuration, host: collector.host, now: Date.now},
-    situation: situationsOf(configuration, collector),
+    situation: currentSituation(configuration, collector),
     environment: {lastBackup: () => Promise.resolve(backup)},
     copy: (text: string) => void copied.push(text),
   };

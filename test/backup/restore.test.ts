@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest';
+import {noChoices} from '../../source/bootstrap/files/choices.ts';
 import type {DesiredCluster} from '../../source/bootstrap/files/desired-cluster.ts';
-import {noWishes} from '../../source/bootstrap/files/wishes.ts';
 import {checksAndPlan} from '../../source/bootstrap/plan/look.ts';
 import {backupId, withRestore} from '../../source/bootstrap/plan/restore.ts';
 import {withoutSecrets} from '../../source/bootstrap/plan/shown-step.ts';
@@ -28,7 +28,7 @@ function look(
   more: {restoredFrom?: string; monitor?: MonitorReading; cluster?: DesiredCluster; keepPassword?: boolean} = {},
 ) {
   const {cluster = orders, monitor, restoredFrom, keepPassword} = more;
-  const found = checksAndPlan(cluster, {surveys, monitor, hosts: []}, noWishes, docker, fresh);
+  const found = checksAndPlan(cluster, {surveys, monitor, hosts: []}, noChoices, docker, fresh);
   const {checks, plan} = withRestore(found, cluster, backup, {surveys, monitor, docker, restoredFrom, keepPassword});
   return {
     faults: checks.filter(({result}) => result === 'fail').map(({evidence}) => evidence),
@@ -96,7 +96,7 @@ describe('a cluster of a backup', () => {
       [],
       expect.arrayContaining([expect.stringContaining('restore the')]),
     ]);
-    const {checks} = checksAndPlan(orders, {surveys, monitor: undefined, hosts: []}, noWishes, docker, fresh);
+    const {checks} = checksAndPlan(orders, {surveys, monitor: undefined, hosts: []}, noChoices, docker, fresh);
     expect(checks.filter(({result}) => result === 'fail')).toMatchObject([
       {evidence: expect.stringContaining('half restored')},
     ]);

@@ -45,7 +45,7 @@ function stage(answer: typeof healthyAnswer = healthyAnswer) {
   const folder = mkdtempSync(join(tmpdir(), 'pgaf-backup-'));
   onTestFinished(() => rmSync(folder, {recursive: true}));
   const hosts = new Map([1, 2].map(id => [`vm${id}`, mockHost(`vm${id}`, answer)]));
-  const edges = {
+  const adapters = {
     host: (name: string) => hosts.get(name)?.connection,
     docker: () => ['docker'],
     now: () => new Date('2026-01-15T03:12:47Z'),
@@ -60,13 +60,13 @@ function stage(answer: typeof healthyAnswer = healthyAnswer) {
   };
   const commandsOn = (host: string) => hosts.get(host)?.commands ?? [];
   const openSessions = () => [...hosts.values()].reduce((sum, host) => sum + host.open(), 0);
-  return {folder, hosts, edges, order, commandsOn, openSessions};
+  return {folder, hosts, adapters, order, commandsOn, openSessions};
 }
 
 describe('taking a backup', () => {
   test('stores the data and the WAL up to the last acknowledged commit, and releases the WAL', async () => {
-    const {folder, edges, order, openSessions} = stage();
-    const taken = await takeBackup(order, edges);
+    const {folder, adapters, order, openSessions} = stage();
+    const taken = await takeBackup(order, adapters);
     expect(taken).toMatchObject({
       ok: true,
       value: {
@@ -92,59 +92,59 @@ describe('taking a backup', () => {
     await total.settled();
     expect(total.bytes()).toBe(5000 * 1024 + 4 * facts.segmentBytes);
 
-    const {edges, order} = stage();
+    const {adapters, order} = stage();
     const told: number[][] = [];
-    const taken = await takeBackup({...order, progress: (...both) => told.push(both)}, edges);
+    const taken = await takeBackup({...order, progress: (...both) => told.push(both)}, adapters);
     const stored = taken.ok ? bytesOf(taken.value) : 0;
     expect(told.at(-1)).toEqual([stored, stored]);
   });
 
   test('copies the WAL files from the end of the base backup on', async () => {
-    const {edges, order, commandsOn} = stage();
-    await takeBackup(order, edges);
+    const {adapters, order, commandsOn} = stage();
+    await takeBackup(order, adapters);
     expect(commandsOn('vm2').find(each => each.includes('tar -cf'))).toMatch(/wal 0000000000000003 0000000000000005$/);
   });
 
   test('copies a WAL file also when the base backup ends where the next one begins, which is not there yet', async () => {
     const full = manifest.replace('0/3000060', '0/3000000');
-    const {edges, order, commandsOn} = stage((command, statement) =>
+    const {adapters, order, commandsOn} = stage((command, statement) =>
       command.includes('pg_basebackup') ? {stdout: full} : healthyAnswer(command, statement),
     );
-    await takeBackup(order, edges);
+    await takeBackup(order, adapters);
     expect(commandsOn('vm2').find(each => each.includes('tar -cf'))).toMatch(/wal 0000000000000002 0000000000000005$/);
   });
 
   test('ends when PostgreSQL does not answer', async () => {
     vi.useFakeTimers({toFake: ['setTimeout', 'clearTimeout']});
     onTestFinished(() => void vi.useRealTimers());
-    const {edges, order, openSessions} = stage((command, statement) =>
+    const {adapters, order, openSessions} = stage((command, statement) =>
       statement?.includes('pg_create_physical') === true ? {stdout: ''} : healthyAnswer(command, statement),
     );
-    const taking = takeBackup(order, edges);
+    const taking = takeBackup(order, adapters);
     await vi.advanceTimersByTimeAsync(600_000);
     expect(await taking).toMatchObject({ok: false, problem: {message: expect.stringContaining('pg_node2')}});
     expect(openSessions()).toBe(0);
   });
 
   test('says that it does not know the newest commits when the primary does not answer', async () => {
-    const {edges, order} = stage((command, statement) =>
+    const {adapters, order} = stage((command, statement) =>
       command.includes('pg_current_wal_flush_lsn') ? {stdout: '', exitCode: 2} : healthyAnswer(command, statement),
     );
-    expect(await takeBackup(order, edges)).toMatchObject({ok: true, value: {completeUntil: null}});
+    expect(await takeBackup(order, adapters)).toMatchObject({ok: true, value: {completeUntil: null}});
   });
 
   test.each([
     ['a tablespace', {...facts, tablespaces: 1}, /tablespaces/],
     ['too little room', {...facts, bytes: 1e12}, /no room/],
   ])('copies nothing with %s', async (_what, found, message) => {
-    const {edges, order, commandsOn, openSessions} = stage((command, statement) =>
+    const {adapters, order, commandsOn, openSessions} = stage((command, statement) =>
       statement?.includes('pg_create_physical') === true
         ? {stdout: `${JSON.stringify(found)}\n`}
         : healthyAnswer(command, statement),
     );
     const check: BackupOrder['check'] = async ({bytes}) =>
       bytes > 1e9 ? bad('configuration', 'no room') : good(undefined);
-    expect(await takeBackup({...order, check}, edges)).toMatchObject({
+    expect(await takeBackup({...order, check}, adapters)).toMatchObject({
       ok: false,
       problem: {message: expect.stringMatching(message)},
     });
@@ -161,10 +161,10 @@ describe('taking a backup', () => {
     ['a lost connection', {stdout: 'half', lost: {kind: 'closed', message: 'vm2 is gone'}}, /vm2 is gone/],
     ['a change of the primary', {stdout: 'no range'}, /the primary changed/],
   ])('fails with %s', async (_what, answer, message) => {
-    const {edges, order, openSessions} = stage((command, statement) =>
+    const {adapters, order, openSessions} = stage((command, statement) =>
       command.includes('pg_basebackup') ? answer : healthyAnswer(command, statement),
     );
-    expect(await takeBackup(order, edges)).toMatchObject({
+    expect(await takeBackup(order, adapters)).toMatchObject({
       ok: false,
       problem: {message: expect.stringMatching(message)},
     });
@@ -174,10 +174,10 @@ describe('taking a backup', () => {
 
 describe('checking a backup', () => {
   async function verified(answer: typeof healthyAnswer) {
-    const {folder, edges, order, hosts} = stage(answer);
-    const taken = await takeBackup(order, edges);
+    const {folder, adapters, order, hosts} = stage(answer);
+    const taken = await takeBackup(order, adapters);
     if (!taken.ok) throw new Error(taken.problem.message);
-    const more = {...edges, bytesPerSecond: undefined, progress: () => undefined};
+    const more = {...adapters, bytesPerSecond: undefined, progress: () => undefined};
     return {verification: await verifyBackup(folder, taken.value, [standby, primary], more), hosts};
   }
 
@@ -225,7 +225,7 @@ describe('checking a backup', () => {
   });
 
   test('ends when it is interrupted, also while a host does not answer', async () => {
-    const {folder, edges, hosts} = stage();
+    const {folder, adapters, hosts} = stage();
     const ending = new AbortController();
     const run: HostConnection['run'] = (_argv, {signal}) =>
       new Promise(resolve => {
@@ -236,7 +236,7 @@ describe('checking a backup', () => {
       return connection && {...connection, run};
     };
     const more = {host, signal: ending.signal, bytesPerSecond: undefined, progress: () => undefined};
-    const checking = verifyBackup(folder, description, [standby, primary], {...edges, ...more});
+    const checking = verifyBackup(folder, description, [standby, primary], {...adapters, ...more});
     ending.abort();
     expect(await checking).toMatchObject({kind: 'not run', problem: {message: 'interrupted'}});
   });

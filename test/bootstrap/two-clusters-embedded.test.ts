@@ -2,19 +2,19 @@ import {randomBytes} from 'node:crypto';
 import {expect, test} from 'vitest';
 import {coldStop} from '../../source/actions/procedures/cold-stop.ts';
 import {openAction} from '../../source/actions/run/action-run.ts';
-import {type Found, look} from '../../source/bootstrap/apply/run.ts';
+import {type Inspection, look} from '../../source/bootstrap/apply/run.ts';
 import {rotation} from '../../source/bootstrap/changes/rotation.ts';
 import {teardown} from '../../source/bootstrap/changes/teardown.ts';
+import {noChoices} from '../../source/bootstrap/files/choices.ts';
 import {desiredCluster} from '../../source/bootstrap/files/desired-cluster.ts';
 import {makeSecrets} from '../../source/bootstrap/files/secrets.ts';
-import {noWishes} from '../../source/bootstrap/files/wishes.ts';
 import {withoutSecrets} from '../../source/bootstrap/plan/shown-step.ts';
 import {remainsOn} from '../../source/bootstrap/survey/host/remains.ts';
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';
 import type {World} from '../../source/simulator/model/world.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {collect} from '../../source/watch/collect.ts';
-import {situationsOf} from '../../source/watch/situation.ts';
+import {currentSituation} from '../../source/watch/situation.ts';
 import {openOperator, outcomeOf} from '../actions/operator.ts';
 import {bootstrapProgram} from '../console/bootstrap/bootstrap-program.ts';
 import {serveWorld} from '../simulator/embedded/serve-world.ts';
@@ -58,9 +58,9 @@ async function bootstrapOf(configuration: ClusterConfiguration) {
   const {program} = bootstrapProgram(randomBytes);
   const fresh = makeSecrets(randomBytes);
   const {host, snapshot, subscribe} = collector;
-  const edges = {...program, host, snapshot, subscribe, now: Date.now, record: program.record};
-  const found: Found = await look({cluster: cluster.value, configuration, fresh, wishes: noWishes, edges});
-  return {found, fresh, cluster: cluster.value, collector, situation: situationsOf(configuration, collector)()};
+  const adapters = {...program, host, snapshot, subscribe, now: Date.now, record: program.record};
+  const found: Inspection = await look({cluster: cluster.value, configuration, fresh, choices: noChoices, adapters});
+  return {found, fresh, cluster: cluster.value, collector, situation: currentSituation(configuration, collector)()};
 }
 
 const running = (world: World) =>

@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
 import {startFailureIn} from '../../source/cluster/causes/start-failure.ts';
-import {complaintsIn} from '../../source/cluster/readings/log-errors.ts';
+import {logErrorsIn} from '../../source/cluster/readings/log-errors.ts';
 import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import {
   cluster,
@@ -20,7 +20,7 @@ const logged = (...entries: readonly string[]) =>
   entries.map(entry => `2026-01-15 08:00:01.123 UTC [12] ${entry}`).join('\n');
 const firstOf = (snapshot: Snapshot) => assess(snapshot, now).findings[0];
 const down = (id: number, log = ''): HostSnapshot =>
-  host(id, {postgres: failedSample('postgres-down', 'it does not run'), serverErrors: sample(complaintsIn(log))});
+  host(id, {postgres: failedSample('postgres-down', 'it does not run'), serverErrors: sample(logErrorsIn(log))});
 
 describe('when PostgreSQL does not start', () => {
   const unknown = logged('FATAL:  a message of a later version', 'DETAIL:  It has a detail.', 'HINT:  Try this.');
@@ -51,7 +51,7 @@ describe('when PostgreSQL does not start', () => {
     const log = [...unknown.split('\n'), 'Failed to get Postgres pid']
       .map(line => `08:00:09 26 ERROR ${line}`)
       .join('\n');
-    const looping = container('pg_node2', {state: 'restarting', exitCode: 12, lastWords: complaintsIn(log)});
+    const looping = container('pg_node2', {state: 'restarting', exitCode: 12, lastWords: logErrorsIn(log)});
     const second = host(2, {
       containers: sample([looping]),
       postgres: failedSample('container-not-running', 'restarts'),

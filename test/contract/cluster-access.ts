@@ -14,7 +14,7 @@ import type {Cluster} from './cluster.ts';
 /** A row of a table of the monitor, by the names of its columns. */
 export type Row = Readonly<Record<string, unknown>>;
 
-/** Reads and changes a cluster through the console's own edges. */
+/** Reads and changes a cluster through the console's own adapters. */
 export type ClusterAccess = {
   host(name: string): HostConnection;
   /** Runs a command on a host, to its end. */

@@ -4,7 +4,7 @@ import type {ClusterConfiguration} from '../../source/config/configuration.ts';
 export type Cluster = {
   /** What a real cluster says is recorded; an embedded one has to say the same. */
   kind: 'real' | 'embedded';
-  /** By which the console's own edges reach it. */
+  /** By which the console's own adapters reach it. */
   configuration: ClusterConfiguration;
   /** How much faster than the machine's time its own passes. */
   speed: number;

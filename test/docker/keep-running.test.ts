@@ -1,14 +1,14 @@
 import {PassThrough} from 'node:stream';
 import {afterEach, beforeEach, expect, test, vi} from 'vitest';
 import {bad, good, type Problem} from '../../source/cluster/problem.ts';
-import {type KeptProcess, keepRunning, type ProcessEnd} from '../../source/docker/keep-running.ts';
+import {type KeptProcess, keepRunning, type LastExit} from '../../source/docker/keep-running.ts';
 import {type LocalHost, openLocalHost} from './local-host.ts';
 
 const soon = {timeout: 10_000, interval: 10};
 
 let host: LocalHost;
 let kept: KeptProcess | undefined;
-let ends: ProcessEnd[] = [];
+let ends: LastExit[] = [];
 let starts = 0;
 let clockNow = 0;
 /** How long each process lives by the clock. */

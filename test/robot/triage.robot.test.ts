@@ -2,7 +2,7 @@ import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {gzipSync} from 'node:zlib';
 import {expect, test} from 'vitest';
-import {encodeSight} from '../../source/triage/recording/recording.ts';
+import {encodeObservation} from '../../source/triage/recording/recording.ts';
 import {recordedSince, recordingFolder} from '../../source/triage/recording/recording-files.ts';
 import {play} from '../cluster/play.ts';
 import {closeRobotsAfterEach} from './driver/close-robots.ts';
@@ -108,7 +108,9 @@ test(':probe commits on the primary, and says when commits do not get through', 
 test('pgaf replay shows a recording again, and goes to the moment when the primary was lost', async () => {
   const home = temporaryFolder();
   const file = join(home, 'night.jsonl.gz');
-  const lines = play(['20 kill pg_node1'], 60).map(({snapshot, now}) => encodeSight({snapshot, at: now}, undefined));
+  const lines = play(['20 kill pg_node1'], 60).map(({snapshot, now}) =>
+    encodeObservation({snapshot, at: now}, undefined),
+  );
   writeFileSync(file, gzipSync(lines.join('\n')));
   const robot = openRobot({
     command: consoleProgram.node,

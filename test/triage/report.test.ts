@@ -3,7 +3,7 @@ import {measureWrites} from '../../source/actions/run/state-changes.ts';
 import type {AuditEntry} from '../../source/audit/audit-entries.ts';
 import type {AuditLine} from '../../source/audit/audit-line.ts';
 import {good} from '../../source/cluster/problem.ts';
-import {encodeSight, isWorthRecording, type Recorded} from '../../source/triage/recording/recording.ts';
+import {encodeObservation, isWorthRecording, type Recorded} from '../../source/triage/recording/recording.ts';
 import {incidentReport} from '../../source/triage/report/incident-report.ts';
 import {readPast} from '../../source/triage/sources/read-past.ts';
 import {storyOf} from '../../source/triage/story/story.ts';
@@ -20,7 +20,7 @@ async function reportAfter(seconds: readonly Second[], {at, audit = [], isRecord
   const lines = seconds.flatMap(({now, snapshot, verdict: {level}}) => {
     if (!isWorthRecording(before, {at: now, level})) return [];
     before = {at: now, level, since: before?.level === level ? before.since : now};
-    return encodeSight({at: now, snapshot}, undefined, level);
+    return encodeObservation({at: now, snapshot}, undefined, level);
   });
   const past = await readPast({
     ...{snapshot: last.snapshot, assessment: last, docker: new Map(), host: () => undefined, deadlineMs: 1},

@@ -31,8 +31,8 @@ test('who wants to hear of a cluster hears of its failover, also when its monito
       verdicts.push(`${verdict.level} ${verdict.primary}`);
     };
   };
-  const edges = {now: Date.now, random: Math.random, ask: askNobody};
-  const watch = closeAfterTest(watchClusters([orders.cluster, billing.cluster], edges, hearing));
+  const adapters = {now: Date.now, random: Math.random, ask: askNobody};
+  const watch = closeAfterTest(watchClusters([orders.cluster, billing.cluster], adapters, hearing));
   const last = (name: string) => heard.get(name)?.at(-1);
   const see = (look: () => void) => vi.waitFor(look, {timeout: 100_000, interval: 50});
   await see(() => expect([last('orders'), last('billing')]).toEqual(['healthy pg_node1', 'healthy pg_node1']));

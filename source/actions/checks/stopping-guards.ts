@@ -1,4 +1,4 @@
-import {monitorSight} from '../../cluster/analysis/monitor-reachability.ts';
+import {monitorReachability} from '../../cluster/analysis/monitor-reachability.ts';
 import {current} from '../../cluster/sample.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import type {Check, Situation} from '../action.ts';
@@ -136,7 +136,7 @@ function commitsWaitForAWhile(reading: MonitorReading, node: MonitorNode, starts
 /** R59: pg_autoctl asks the monitor at its start whether the node was dropped, and gives up without an answer. */
 export function monitorIsThere(situation: Situation): Check {
   const there = monitorOf(situation) !== undefined;
-  const isUnseen = monitorSight(situation.snapshot).state === 'unseen';
+  const isUnseen = monitorReachability(situation.snapshot).state === 'unseen';
   const monitor = monitorHost(situation)?.monitor?.container ?? 'NAME';
   return check(
     'monitor',

@@ -19,7 +19,7 @@ import {withinGroupOfNode} from '../checks/one-group.ts';
 import {staysPrimaryAlone} from '../checks/sole-primary.ts';
 import {
   canBeStopped,
-  containerAt,
+  containerOfPlace,
   forgetSteps,
   groupHasPrimary,
   isSilent,
@@ -199,7 +199,7 @@ function unfinished(before: Situation, now: Situation, name: string): string | u
     each => each.group === node?.group && (each.reportedState !== each.assignedState || isApplying(each)),
   );
   if (moving !== undefined) return `${moving.name}: ${moving.reportedState} -> ${moving.assignedState}`;
-  const reachable = place !== undefined && isReachable(place) && containerAt(now, place) !== undefined;
+  const reachable = place !== undefined && isReachable(place) && containerOfPlace(now, place) !== undefined;
   return reachable && !isStopped(now, place) ? `${place.container} to stop` : undefined;
 }
 

@@ -18,7 +18,7 @@ import {describe} from '../checks/guards.ts';
 import {lastReport} from '../checks/node-fault.ts';
 import {statesOf} from '../checks/node-states.ts';
 import {docker, ownerIn} from '../commands.ts';
-import {containerAt, isSilent, isStopped, silentSeconds} from './leaving.ts';
+import {containerOfPlace, isSilent, isStopped, silentSeconds} from './leaving.ts';
 
 /** A standby that has been in one state for this long without streaming does not get out of it without help. */
 const stuckSeconds = 30;
@@ -37,7 +37,7 @@ export function joiningSteps(situation: Situation, place: Place): readonly Step[
   const restart: Step = {
     ...docker(situation, place, ['update', `--restart=${policy}`, place.container]),
     title: 'let docker start it again after a reboot',
-    holds: now => containerAt(now, place)?.restartPolicy === policy,
+    holds: now => containerOfPlace(now, place)?.restartPolicy === policy,
   };
   return place.inspected?.making?.command === 'run'
     ? [...createAgain(situation, place), restart, start]
@@ -105,7 +105,7 @@ export function joined(now: Situation, place: Place): Progress {
   const reading = monitorOf(now);
   if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
   const node = nodeIn(now, place);
-  const ended = isStopped(now, place) ? containerAt(now, place)?.exitCode : undefined;
+  const ended = isStopped(now, place) ? containerOfPlace(now, place)?.exitCode : undefined;
   if (ended !== undefined)
     return {state: 'unchanged', message: `${place.container} has exited with status ${ended}: its log (l) says why`};
   if (node === undefined) return {state: 'pending', waitingFor: `${place.container} to register with the monitor`};

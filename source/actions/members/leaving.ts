@@ -58,7 +58,7 @@ export function forgetSteps(situation: Situation, node: MonitorNode): readonly S
       ...step,
       ...provenRegistration(situation, node),
       title: `remove the registration of ${node.name}, which will not report again`,
-      holds: now => isGone(now, node.name),
+      holds: now => isUnregistered(now, node.name),
       preflight: now => {
         const row = nodeNamed(now, node.name);
         const primary = primaryWithout(now, node);
@@ -85,7 +85,7 @@ export function forgetSteps(situation: Situation, node: MonitorNode): readonly S
         return checks.map(each => ({...each, absolute: true as const}));
       },
       until: (_before, now) =>
-        isGone(now, node.name)
+        isUnregistered(now, node.name)
           ? {state: 'done', message: `${node.name} is no longer registered`}
           : {state: 'pending', waitingFor: `the monitor to remove ${node.name}`},
     },
@@ -93,7 +93,7 @@ export function forgetSteps(situation: Situation, node: MonitorNode): readonly S
 }
 
 /** True when the monitor answers and has no row of that name. */
-export function isGone(situation: Situation, name: string): boolean {
+export function isUnregistered(situation: Situation, name: string): boolean {
   return monitorOf(situation) !== undefined && nodeNamed(situation, name) === undefined;
 }
 
@@ -200,7 +200,7 @@ function keepDown(situation: Situation, place: Place): Step {
     ...docker(situation, place, ['update', '--restart=no', place.container]),
     title: 'keep docker from starting it again (R15)',
     proof: now => containerProof(situation, now, place),
-    holds: now => containerAt(now, place)?.restartPolicy === 'no',
+    holds: now => containerOfPlace(now, place)?.restartPolicy === 'no',
   };
 }
 
@@ -218,12 +218,12 @@ export function stopContainer(situation: Situation, place: Place): Step {
 
 /** True when docker says that it does not run; false as well when docker cannot be asked. */
 export function isStopped(situation: Situation, place: Place): boolean {
-  const state = containerAt(situation, place)?.state;
+  const state = containerOfPlace(situation, place)?.state;
   return state !== undefined && ['exited', 'created', 'dead'].includes(state);
 }
 
 /** The container as it is in this situation. */
-export function containerAt({snapshot}: Situation, {host, container}: Place): Container | undefined {
+export function containerOfPlace({snapshot}: Situation, {host, container}: Place): Container | undefined {
   const containers = current(snapshot.hosts.find(each => each.name === host.name)?.containers);
   return containers?.find(each => each.name === container);
 }
@@ -239,7 +239,7 @@ function dropStep(situation: Situation, node: MonitorNode): Step | undefined {
     ...step,
     ...provenRegistration(situation, node),
     title: `drop ${node.name}`,
-    holds: now => isGone(now, node.name) || nodeNamed(now, node.name)?.assignedState === 'dropped',
+    holds: now => isUnregistered(now, node.name) || nodeNamed(now, node.name)?.assignedState === 'dropped',
     until: (_before, now) => dropped(now, node),
   };
 }

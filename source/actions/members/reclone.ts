@@ -10,7 +10,7 @@ import {noStalePidfile} from '../checks/stale-pidfile.ts';
 import {literal, monitorFunction} from '../commands.ts';
 import {copyGuards} from '../setup/copy-guards.ts';
 import {hasPrimaryToFollow, joined, joiningGuards, joiningSteps, primarySettles} from './joining.ts';
-import {forgetSteps, isGone, isStopped, leavingGuards, leavingSteps, stopContainer} from './leaving.ts';
+import {forgetSteps, isStopped, isUnregistered, leavingGuards, leavingSteps, stopContainer} from './leaving.ts';
 import {checkFolders, clearData, deleteAside} from './old-data.ts';
 
 /**
@@ -131,7 +131,7 @@ function steps(situation: Situation, place: Place, deleteFirst: boolean): readon
 function mayBeCleared(now: Situation, place: Place, node: MonitorNode | undefined): readonly Check[] {
   return [
     hasPrimaryToFollow(now, node?.group),
-    check('gone', node === undefined || isGone(now, node.name), 'the monitor knows the node no more', '', {
+    check('gone', node === undefined || isUnregistered(now, node.name), 'the monitor knows the node no more', '', {
       fault: `${node?.name} is still registered`,
     }),
     check('stopped', isStopped(now, place), `${place.container} is stopped`, '', {

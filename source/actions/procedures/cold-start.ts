@@ -20,7 +20,7 @@ import {containersIdentity} from '../checks/identity.ts';
 import {aboutToBePrimary, becomesPrimary, statesOf} from '../checks/node-states.ts';
 import {checksOfGroups} from '../checks/one-group.ts';
 import {docker} from '../commands.ts';
-import {containerAt, isStopped, stopContainer} from '../members/leaving.ts';
+import {containerOfPlace, isStopped, stopContainer} from '../members/leaving.ts';
 import {memberPlaces} from '../members/member-places.ts';
 
 /**
@@ -223,7 +223,7 @@ function hasReported(before: Situation, now: Situation, place: Place): boolean {
 /** Its container runs and its keeper reports. */
 function serves(situation: Situation, place: Place): boolean {
   const node = nodeIn(situation, place);
-  return node !== undefined && reportsNow(situation, node) && containerAt(situation, place)?.state === 'running';
+  return node !== undefined && reportsNow(situation, node) && containerOfPlace(situation, place)?.state === 'running';
 }
 
 function isNoMember(situation: Situation, place: Place): boolean {

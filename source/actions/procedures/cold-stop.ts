@@ -29,7 +29,7 @@ import {whyAlone} from '../checks/missing-standby.ts';
 import {nodeFault} from '../checks/node-fault.ts';
 import {isAlone} from '../checks/node-states.ts';
 import {checksOfGroups} from '../checks/one-group.ts';
-import {containerAt, isStopped, stopContainer} from '../members/leaving.ts';
+import {containerOfPlace, isStopped, stopContainer} from '../members/leaving.ts';
 import {
   allMembers,
   memberPlaces,
@@ -225,6 +225,9 @@ function verify(_before: Situation, now: Situation): Progress {
       endsWrites: true,
     };
   return isReachable(first)
-    ? {state: 'unchanged', message: `${first.container} is ${containerAt(now, first)?.state ?? 'not known to docker'}`}
+    ? {
+        state: 'unchanged',
+        message: `${first.container} is ${containerOfPlace(now, first)?.state ?? 'not known to docker'}`,
+      }
     : {state: 'unchanged', message: `${first.container} cannot be reached: ${first.host.name} does not answer`};
 }

@@ -7,7 +7,7 @@ import {monitorOf, nodePlaces, placeOf} from '../checks/cluster-facts.ts';
 import {withMonitor} from '../checks/guards.ts';
 import {formationIdentity} from '../checks/identity.ts';
 import {docker} from '../commands.ts';
-import {containerAt} from '../members/leaving.ts';
+import {containerOfPlace} from '../members/leaving.ts';
 
 import {type Restart, rollingGuards, rollingProgress, rollingSteps} from './rolling.ts';
 
@@ -67,7 +67,7 @@ function restartsOf(situation: Situation, {since}: Request): readonly Restart[] 
       if (place === undefined) return [];
       const first = place.inspected?.startedAt;
       const isRestarted = (now: Situation) => {
-        const at = containerAt(now, place)?.startedAt;
+        const at = containerOfPlace(now, place)?.startedAt;
         return at !== undefined && (moment === undefined ? at !== first : at >= moment);
       };
       const command = docker(situation, place, ['restart', '-t', '60', place.container]);

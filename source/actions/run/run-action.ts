@@ -24,7 +24,7 @@ import {
 } from './why-ended.ts';
 
 /** What an action needs from the outside while it runs. */
-export type ActionEdges = {
+export type ActionAdapters = {
   /** Runs one step to its end, only where its host finds the proof to hold; calls `onLine` with each line of its output. */
   execute(
     step: Step,
@@ -71,20 +71,20 @@ const maximumOutputLines = 500;
 export async function runAction(
   opened: ActionRun,
   identityConfirmed: string,
-  edges: ActionEdges,
+  adapters: ActionAdapters,
   signals: RunSignals = {},
 ): Promise<ActionRun> {
   const {action} = opened;
-  const before = edges.situation();
+  const before = adapters.situation();
   // Whether a step can be skipped is decided when it is its turn: the steps before it may change that.
   const steps = opened.steps.map((step): StepRun => ({...step, state: 'waiting'}));
   let run: ActionRun = {...opened, steps, checks: checksOf(action, opened.plan, before), startedAt: clockOf(before)};
   const change = (more: Partial<ActionRun>) => {
     run = {...run, ...more};
-    edges.onChange(run);
+    adapters.onChange(run);
   };
   const end = (outcome: ActionOutcome) => {
-    const endedAt = clusterClock(edges.situation().snapshot, edges.now());
+    const endedAt = clusterClock(adapters.situation().snapshot, adapters.now());
     change({phase: 'ended', outcome, endedAt, waitingFor: undefined});
     return run;
   };
@@ -92,23 +92,23 @@ export async function runAction(
   const refuse = (reason: string) => {
     end({kind: 'refused', message: `${reason}; nothing was changed`});
     // If this cannot be recorded it does not matter, because nothing was changed.
-    edges.record(run);
+    adapters.record(run);
     return run;
   };
 
-  const readsAgain = restsOnSetup(run.checks) && !run.forced && edges.readSetup !== undefined;
+  const readsAgain = restsOnSetup(run.checks) && !run.forced && adapters.readSetup !== undefined;
   const final = readsAgain ? withoutSetup(run.checks) : run.checks;
   const refusal = refusedAtStart({...run, checks: final}, action.identity(before) === identityConfirmed);
   if (refusal !== undefined) return refuse(refusal);
   const moves = followStates(before);
   change({phase: 'running', transitions: moves([], before)});
-  const lock = await edges.lock();
+  const lock = await adapters.lock();
   if (lock.kind === 'taken' && !run.forced) return refuse(`another console is acting on this formation: ${lock.by}`);
   const release = () => (lock.kind === 'taken' ? undefined : lock.release());
   if (readsAgain) {
     change({waitingFor: 'the files of the servers to be read again'});
-    await edges.readSetup?.();
-    const now = edges.situation();
+    await adapters.readSetup?.();
+    const now = adapters.situation();
     change({checks: checksOf(action, opened.plan, now), waitingFor: undefined});
     const late = refusedAtStart(run, action.identity(now) === identityConfirmed);
     if (late !== undefined) {
@@ -120,7 +120,7 @@ export async function runAction(
     release();
     return refuse('stopped before the first step');
   }
-  const recorded = edges.record(run);
+  const recorded = adapters.record(run);
   if (!recorded.ok && !run.forced) {
     release();
     return refuse(`the audit log cannot be written: ${recorded.problem.message}`);
@@ -136,7 +136,7 @@ export async function runAction(
   const look = () => {
     // Another run may have begun since this one ended.
     if (run.phase === 'ended') return;
-    const situation = edges.situation();
+    const situation = adapters.situation();
     const last = run.steps.at(-1);
     // Do not accept an end state that was already true before the first step ran.
     const begun = last === undefined || last.state !== 'waiting';
@@ -152,7 +152,7 @@ export async function runAction(
     for (const each of [...lookers]) each();
     const settled =
       stepsEndedAt !== undefined &&
-      (edges.now() - stepsEndedAt >= settleMs || (progress.state !== 'done' && isRefused(run)));
+      (adapters.now() - stepsEndedAt >= settleMs || (progress.state !== 'done' && isRefused(run)));
     if (progress.state === 'done') doneAt ??= situation.now;
     // Before it is called done, give the command a moment to end and writes a moment to come back.
     const waited = doneAt !== undefined && situation.now - doneAt >= settleMs;
@@ -179,7 +179,7 @@ export async function runAction(
       change({outcome: {kind: 'unknown', message: unknownMessage(why, progress)}});
     }
   };
-  const unsubscribe = edges.subscribe(look);
+  const unsubscribe = adapters.subscribe(look);
   signals.stop?.addEventListener('abort', () => change({stopping: true}), {once: true});
   signals.leave?.addEventListener(
     'abort',
@@ -193,8 +193,8 @@ export async function runAction(
     if (run.phase === 'ended') return;
     change({steps: run.steps.map((step, each) => (each === index ? {...step, ...more} : step))});
   };
-  void runSteps(() => run, update, edges, lookers).then(() => {
-    stepsEndedAt = edges.now();
+  void runSteps(() => run, update, adapters, lookers).then(() => {
+    stepsEndedAt = adapters.now();
     look();
   });
   const progress = await finished.promise;
@@ -204,8 +204,8 @@ export async function runAction(
   // ssh may need longer to give up its connection than the run waits for the machine.
   if (progress.state === 'lost')
     change({steps: run.steps.map(step => (step.state === 'running' ? {...step, state: 'unknown'} : step))});
-  const ended = end(endOf(run, progress, outageWords(before, edges.situation())));
-  const noted = edges.record(ended);
+  const ended = end(endOf(run, progress, outageWords(before, adapters.situation())));
+  const noted = adapters.record(ended);
   return noted.ok
     ? ended
     : end({...outcomeOf(ended), message: `${outcomeOf(ended).message}; the audit log could not be written`});
@@ -219,16 +219,16 @@ function refusedAtStart(run: ActionRun, sameTarget: boolean): string | undefined
 async function runSteps(
   current: () => ActionRun,
   update: (index: number, more: Partial<StepRun>) => void,
-  edges: ActionEdges,
+  adapters: ActionAdapters,
   lookers: Set<() => void>,
 ): Promise<void> {
   for (const [index, step] of current().plan.steps.entries()) {
     const {ready} = step;
-    if (ready !== undefined) await untilSettled((_before, now) => ready(now), edges.situation(), edges, lookers);
+    if (ready !== undefined) await untilSettled((_before, now) => ready(now), adapters.situation(), adapters, lookers);
     const hasChanged = current().steps.some(({state}) => state === 'succeeded');
-    if (hasChanged && !current().forced) await readSetupFor(step, edges, lookers);
+    if (hasChanged && !current().forced) await readSetupFor(step, adapters, lookers);
     if (current().stopping || current().phase === 'ended') return;
-    const before = edges.situation();
+    const before = adapters.situation();
     if (step.holds?.(before) === true) {
       update(index, {state: 'skipped'});
       continue;
@@ -242,7 +242,7 @@ async function runSteps(
       return;
     }
     update(index, {state: 'running'});
-    const outcome = await edges.execute(step, add, step.proof?.(before));
+    const outcome = await adapters.execute(step, add, step.proof?.(before));
     if (!outcome.ok) {
       // The command may have reached the monitor before the connection was lost: only the monitor can tell.
       update(index, {state: 'unknown'});
@@ -259,7 +259,7 @@ async function runSteps(
       if (!succeeded) return;
     }
     if (step.until === undefined) continue;
-    const progress = await untilSettled(step.until, before, edges, lookers);
+    const progress = await untilSettled(step.until, before, adapters, lookers);
     update(index, {state: progress.state === 'done' ? 'succeeded' : 'failed'});
     if (progress.state !== 'done') {
       add(messageOf(progress));
@@ -269,29 +269,29 @@ async function runSteps(
 }
 
 /** The steps before have restarted servers, so their files are read again. A late health check may come during that, and is given time to pass. */
-async function readSetupFor({preflight}: Step, edges: ActionEdges, lookers: Set<() => void>): Promise<void> {
-  if (preflight === undefined || edges.readSetup === undefined) return;
+async function readSetupFor({preflight}: Step, adapters: ActionAdapters, lookers: Set<() => void>): Promise<void> {
+  if (preflight === undefined || adapters.readSetup === undefined) return;
   const passes = (situation: Situation) => forbidding(withoutSetup(preflight(situation)), false) === undefined;
-  if (!restsOnSetup(preflight(edges.situation())) || !passes(edges.situation())) return;
-  await edges.readSetup();
+  if (!restsOnSetup(preflight(adapters.situation())) || !passes(adapters.situation())) return;
+  await adapters.readSetup();
   const again = (before: Situation, now: Situation): Progress =>
     passes(now) || now.now - before.now > recoveryMs
       ? {state: 'done', message: 'its checks decide'}
       : {state: 'pending', waitingFor: 'its checks to pass again'};
-  await untilSettled(again, edges.situation(), edges, lookers);
+  await untilSettled(again, adapters.situation(), adapters, lookers);
 }
 
 /** Waits until what has to follow a step is seen, or until the monitor was read again and nothing has moved for a while. */
 function untilSettled(
   until: NonNullable<Step['until']>,
   before: Situation,
-  edges: ActionEdges,
+  adapters: ActionAdapters,
   lookers: Set<() => void>,
 ): Promise<Progress> {
   const {promise, resolve} = Promise.withResolvers<Progress>();
-  const since = edges.situation().now;
+  const since = adapters.situation().now;
   const look = () => {
-    const situation = edges.situation();
+    const situation = adapters.situation();
     const progress = until(before, situation);
     if (progress.state === 'pending' || (progress.state === 'unchanged' && !isHeard(since, situation))) return;
     lookers.delete(look);

@@ -19,7 +19,7 @@ import {nodeOf, notServing, serves} from '../survey/membership.ts';
 import {progressWords} from './base-backups.ts';
 import {buildImage} from './build-image.ts';
 import {containerTroubles} from './container-trouble.ts';
-import type {ApplyEdges} from './edges.ts';
+import type {ApplyAdapters} from './edges.ts';
 import {followCopies} from './follow-copies.ts';
 import {handImageOn, imageOn} from './hand-image-on.ts';
 import {resumes} from './how-to-resume.ts';
@@ -39,23 +39,23 @@ const settleDeadlineMs = 300_000;
 export async function applyPlan(
   cluster: DesiredCluster,
   plan: BootstrapPlan,
-  edges: ApplyEdges,
+  adapters: ApplyAdapters,
 ): Promise<Outcome<void>> {
-  const copies = followCopies(cluster, edges);
+  const copies = followCopies(cluster, adapters);
   try {
     for (const step of plan.steps) {
-      if (edges.signal.aborted) return interrupted();
-      edges.say(titleOf(step));
-      edges.note(step, 'running');
-      const outcome = await applyStep(cluster, step, edges);
-      edges.note(step, outcome.ok ? 'succeeded' : 'failed');
-      if (!outcome.ok) return {ok: false, problem: await causeOf(outcome.problem, step, cluster, edges)};
+      if (adapters.signal.aborted) return interrupted();
+      adapters.say(titleOf(step));
+      adapters.note(step, 'running');
+      const outcome = await applyStep(cluster, step, adapters);
+      adapters.note(step, outcome.ok ? 'succeeded' : 'failed');
+      if (!outcome.ok) return {ok: false, problem: await causeOf(outcome.problem, step, cluster, adapters)};
     }
     const what = 'there is one primary and every other node is its secondary';
     return await until(
       cluster,
       {what, deadlineMs: settleDeadlineMs, missing: reading => notServing(cluster, reading), copies},
-      edges,
+      adapters,
     );
   } finally {
     copies.stop();
@@ -67,38 +67,42 @@ async function causeOf(
   problem: Problem,
   step: BootstrapStep,
   {monitor, nodes}: DesiredCluster,
-  edges: ApplyEdges,
+  adapters: ApplyAdapters,
 ): Promise<Problem> {
-  const [lost] = lostHost(step.host, edges);
+  const [lost] = lostHost(step.host, adapters);
   if (lost !== undefined) return lost;
   const inside =
     'argv' in step && step.argv.includes('exec')
       ? [monitor, ...nodes].find(({container}) => step.argv.includes(container))
       : undefined;
-  const trouble = inside && (await containerTroubles(edges)(inside));
+  const trouble = inside && (await containerTroubles(adapters)(inside));
   const message = trouble === undefined ? problem.message : `${problem.message}; ${trouble.words}`;
   return {...problem, message, remedy: problem.remedy ?? resumes};
 }
 
-async function applyStep(cluster: DesiredCluster, step: BootstrapStep, edges: ApplyEdges): Promise<Outcome<void>> {
-  const host = edges.host(step.host);
+async function applyStep(
+  cluster: DesiredCluster,
+  step: BootstrapStep,
+  adapters: ApplyAdapters,
+): Promise<Outcome<void>> {
+  const host = adapters.host(step.host);
   if (host === undefined) return bad('configuration', `host ${step.host} is not in the configuration`);
-  if (step.kind === 'image') return takeImage(step, host, edges);
-  if (step.kind === 'own-image') return takeOwnImage(step, host, edges);
-  if (step.kind === 'pull') return pullImage(host, step, sayImage(step.image, edges), edges.signal);
-  if (step.kind === 'build') return buildImage(step, host, edges);
+  if (step.kind === 'image') return takeImage(step, host, adapters);
+  if (step.kind === 'own-image') return takeOwnImage(step, host, adapters);
+  if (step.kind === 'pull') return pullImage(host, step, sayImage(step.image, adapters), adapters.signal);
+  if (step.kind === 'build') return buildImage(step, host, adapters);
   if (step.kind === 'check-image') return checkImage(step, host);
-  if (step.kind === 'restore') return restoreBackup(step, host, edges);
-  const argv = argvOf(step, edges.docker);
+  if (step.kind === 'restore') return restoreBackup(step, host, adapters);
+  const argv = argvOf(step, adapters.docker);
   if (step.kind === 'file' || step.kind === 'application') return writeFile(host, step.path, argv, step.content);
   if (step.kind === 'secrets') return writeFile(host, step.path, argv, secretsFile(step.secrets));
   if (step.kind === 'password') {
-    const verifier = scramVerifier(step.password, edges.random(16));
+    const verifier = scramVerifier(step.password, adapters.random(16));
     return runOnHost(host, argv, settleDeadlineMs, `alter role ${step.role} password '${verifier}';\n`);
   }
   if (step.kind === 'pgpass') return runOnHost(host, argv, settleDeadlineMs, passwordFile(step.passwords));
   if (step.kind === 'database') {
-    const verifier = scramVerifier(step.password, edges.random(16));
+    const verifier = scramVerifier(step.password, adapters.random(16));
     return runOnHost(
       host,
       argv,
@@ -116,12 +120,13 @@ async function applyStep(cluster: DesiredCluster, step: BootstrapStep, edges: Ap
     proof,
   );
   if (!ran.ok) return ran;
-  if (step.kind === 'command') return step.serves === undefined ? ran : untilNode(cluster, step.serves, 'is up', edges);
+  if (step.kind === 'command')
+    return step.serves === undefined ? ran : untilNode(cluster, step.serves, 'is up', adapters);
   if (step.kind !== 'container' || step.waitsFor === 'nothing') return ran;
   if (step.waitsFor !== 'monitor')
-    return untilNode(cluster, step.container, step.waitsFor === 'primary' ? 'is up' : 'is registered', edges);
+    return untilNode(cluster, step.container, step.waitsFor === 'primary' ? 'is up' : 'is registered', adapters);
   const missing = (reading: MonitorReading | undefined) => (reading === undefined ? [cluster.monitor] : []);
-  return until(cluster, {what: 'the monitor answers', deadlineMs: monitorDeadlineMs, missing}, edges);
+  return until(cluster, {what: 'the monitor answers', deadlineMs: monitorDeadlineMs, missing}, adapters);
 }
 
 /** Behind a bridge the monitor may not be allowed to check a node's health yet: then it is enough that the node is registered. */
@@ -129,14 +134,14 @@ function untilNode(
   cluster: DesiredCluster,
   container: string,
   goal: 'is up' | 'is registered',
-  edges: ApplyEdges,
+  adapters: ApplyAdapters,
 ): Promise<Outcome<void>> {
   const missing = (reading: MonitorReading | undefined) => {
     const node = nodeOf(reading, container);
     const isThere = goal === 'is up' && cluster.settings.network === 'host' ? serves(node) : node !== undefined;
     return isThere ? [] : cluster.nodes.filter(each => each.container === container);
   };
-  return until(cluster, {what: `${container} ${goal}`, deadlineMs: nodeDeadlineMs, missing}, edges);
+  return until(cluster, {what: `${container} ${goal}`, deadlineMs: nodeDeadlineMs, missing}, adapters);
 }
 
 async function checkImage(
@@ -153,31 +158,31 @@ async function checkImage(
 function takeImage(
   {from, image}: BootstrapStep & {kind: 'image'},
   to: HostConnection,
-  edges: ApplyEdges,
+  adapters: ApplyAdapters,
 ): Promise<Outcome<void>> {
-  const source = edges.host(from);
+  const source = adapters.host(from);
   if (source === undefined) return Promise.resolve(bad('configuration', `host ${from} is not in the configuration`));
-  const way = {from: imageOn(source, edges.docker(from)), to: {host: to, docker: edges.docker(to.name)}, image};
-  return handImageOn(way, sayImage(image, edges), edges.signal);
+  const way = {from: imageOn(source, adapters.docker(from)), to: {host: to, docker: adapters.docker(to.name)}, image};
+  return handImageOn(way, sayImage(image, adapters), adapters.signal);
 }
 
 function takeOwnImage(
   {image}: BootstrapStep & {kind: 'own-image'},
   to: HostConnection,
-  edges: ApplyEdges,
+  adapters: ApplyAdapters,
 ): Promise<Outcome<void>> {
-  const save = (name: string, signal: AbortSignal) => Promise.resolve(good(edges.ownDocker.save(name, signal)));
-  const way = {from: {name: 'this machine', save}, to: {host: to, docker: edges.docker(to.name)}, image};
-  return handImageOn(way, sayImage(image, edges), edges.signal);
+  const save = (name: string, signal: AbortSignal) => Promise.resolve(good(adapters.ownDocker.save(name, signal)));
+  const way = {from: {name: 'this machine', save}, to: {host: to, docker: adapters.docker(to.name)}, image};
+  return handImageOn(way, sayImage(image, adapters), adapters.signal);
 }
 
 /** Says how much of an image has come. */
-function sayImage(what: string, edges: ApplyEdges): (bytes: number, totalBytes?: number) => void {
-  const began = edges.now();
+function sayImage(what: string, adapters: ApplyAdapters): (bytes: number, totalBytes?: number) => void {
+  const began = adapters.now();
   return (bytes, totalBytes) => {
-    const bytesPerSecond = (bytes * 1000) / Math.max(1, edges.now() - began);
+    const bytesPerSecond = (bytes * 1000) / Math.max(1, adapters.now() - began);
     const progress = {what, bytes, totalBytes, bytesPerSecond};
-    edges.say(`  ${progressWords(progress)}`, progress);
+    adapters.say(`  ${progressWords(progress)}`, progress);
   };
 }
 

@@ -2,7 +2,7 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {size} from '../../text/size.ts';
 
 /** How far something is that takes long: bytes that went, of how many, and how many a second lately. */
-export type Progress = {
+export type TransferProgress = {
   what: string;
   bytes: number;
   totalBytes: number | undefined;
@@ -13,7 +13,7 @@ export type Progress = {
 
 /**
  * Prints a line for each standby that is being copied from this node: its application name, bytes sent, bytes in all, and the phase (PostgreSQL
- * documentation, Base Backup Progress Reporting). PostgreSQL 13 and later.
+ * documentation, Base Backup TransferProgress Reporting). PostgreSQL 13 and later.
  */
 export const baseBackupQuery =
   "select application_name, backup_streamed, coalesce(backup_total::text, ''), phase from pg_stat_progress_basebackup join pg_stat_activity using (pid)";
@@ -22,9 +22,9 @@ export const baseBackupQuery =
 export function parseBaseBackups(
   output: string,
   reading: MonitorReading | undefined,
-  before: readonly Progress[],
+  before: readonly TransferProgress[],
   secondsSince: number,
-): readonly Progress[] {
+): readonly TransferProgress[] {
   return output.split('\n').flatMap(line => {
     const [, application = '', streamed = '', total = '', phase] =
       /^([^|]*)\|(\d+)\|(\d*)\|(.*)$/.exec(line.trim()) ?? [];
@@ -59,7 +59,7 @@ export function copiedFrom(reading: MonitorReading | undefined): string | undefi
 }
 
 /** `pg_node2 is copied: 120 MB of 340 MB, 24 MB/s`. */
-export function progressWords({what, bytes, totalBytes, bytesPerSecond, waitsForCheckpoint}: Progress): string {
+export function progressWords({what, bytes, totalBytes, bytesPerSecond, waitsForCheckpoint}: TransferProgress): string {
   if (waitsForCheckpoint === true)
     return `the copy of ${what} starts after a checkpoint, which takes at most checkpoint_timeout`;
   const all = totalBytes === undefined ? '' : ` of ${size(Math.max(totalBytes, bytes))}`;

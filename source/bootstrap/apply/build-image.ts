@@ -3,7 +3,7 @@ import {stripVTControlCharacters} from 'node:util';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {BootstrapStep} from '../plan/step.ts';
-import type {ApplyEdges} from './edges.ts';
+import type {ApplyAdapters} from './edges.ts';
 import {resumes} from './how-to-resume.ts';
 
 const startDeadlineMs = 30_000;
@@ -15,7 +15,7 @@ const sayEveryMs = 3000;
 export async function buildImage(
   {argv, input, image}: BootstrapStep & {kind: 'build'},
   host: HostConnection,
-  {say, signal}: Pick<ApplyEdges, 'say' | 'signal'>,
+  {say, signal}: Pick<ApplyAdapters, 'say' | 'signal'>,
 ): Promise<Outcome<void>> {
   const silence = new AbortController();
   const session = await host.session(argv, {

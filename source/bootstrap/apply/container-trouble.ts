@@ -1,6 +1,6 @@
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {DesiredContainer} from '../files/desired-cluster.ts';
-import type {ApplyEdges} from './edges.ts';
+import type {ApplyAdapters} from './edges.ts';
 
 /** Why a container that is waited for may not come up. `isFinal`: waiting does not help. */
 export type Trouble = {container: string; host: string; words: string; isFinal: boolean};
@@ -14,12 +14,12 @@ const ofSupervisor =
 
 /** Gives a function that asks Docker about a container, and compares that with its first answer. */
 export function containerTroubles(
-  edges: Pick<ApplyEdges, 'host' | 'docker'>,
+  adapters: Pick<ApplyAdapters, 'host' | 'docker'>,
 ): (container: DesiredContainer) => Promise<Trouble | undefined> {
   const first = new Map<string, {restarts: number; since: string}>();
   return async ({host, container}) => {
     const docker = async (...words: readonly string[]) => {
-      const answer = await edges.host(host)?.run([...edges.docker(host), ...words, container], {deadlineMs});
+      const answer = await adapters.host(host)?.run([...adapters.docker(host), ...words, container], {deadlineMs});
       return answer?.ok === true && answer.value.exitCode === 0
         ? `${answer.value.stdout}\n${answer.value.stderr}`
         : undefined;

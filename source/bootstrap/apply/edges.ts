@@ -2,10 +2,10 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 import type {OwnDocker} from '../../docker/own-docker.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {BootstrapStep} from '../plan/step.ts';
-import type {Progress} from './base-backups.ts';
+import type {TransferProgress} from './base-backups.ts';
 
 /** What applying a plan needs of the outside. */
-export type ApplyEdges = {
+export type ApplyAdapters = {
   host(name: string): HostConnection | undefined;
   /** The argv that stands for docker on a host. */
   docker(host: string): readonly string[];
@@ -14,7 +14,7 @@ export type ApplyEdges = {
   /** Calls the listener whenever that may have changed; returns the unsubscriber. */
   subscribe(listener: () => void): () => void;
   /** A step begins, waits for something, or is over; or how far it is. */
-  say(line: string, progress?: Progress | Pick<Progress, 'what'>): void;
+  say(line: string, progress?: TransferProgress | Pick<TransferProgress, 'what'>): void;
   /** A step has begun, or come to its end. */
   note(step: BootstrapStep, state: 'running' | 'succeeded' | 'failed'): void;
   /** Milliseconds, of a clock that nobody sets. */

@@ -8,7 +8,7 @@ import {restoredFromFile} from '../plan/restore-script.ts';
 import type {BootstrapStep} from '../plan/step.ts';
 import {lookInto} from '../survey/host/storage.ts';
 import {progressWords} from './base-backups.ts';
-import type {ApplyEdges} from './edges.ts';
+import type {ApplyAdapters} from './edges.ts';
 
 const deadlineMs = 60_000;
 const sayEveryMs = 5000;
@@ -37,7 +37,7 @@ export async function readRestoredFrom(
 export async function restoreBackup(
   {container, backup, docker, argv, applications}: BootstrapStep & {kind: 'restore'},
   host: HostConnection,
-  {say, now, random, signal}: ApplyEdges,
+  {say, now, random, signal}: ApplyAdapters,
 ): Promise<Outcome<void>> {
   const statements = applications
     .map(({user, password}) => applicationPasswordStatement(user, scramVerifier(password, random(16))))

@@ -5,9 +5,9 @@ import {type ClusterConfiguration, dockerByHost} from '../../config/configuratio
 import type {OwnDocker} from '../../docker/own-docker.ts';
 import type {KeptLock} from '../../monitor/kept-lock.ts';
 import {backupCheck, hasNoData} from '../checks/backup-check.ts';
+import {type BootstrapChoices, noChoices} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
-import {type BootstrapWishes, noWishes} from '../files/wishes.ts';
 import {checksAndPlan, type Look} from '../plan/look.ts';
 import type {BootstrapPlan} from '../plan/plan.ts';
 import type {BootstrapStep} from '../plan/step.ts';
@@ -16,7 +16,7 @@ import type {HostSurvey} from '../survey/host/facts.ts';
 import {hasNoContainers, withOwnImage} from '../survey/image/chosen-image.ts';
 import {applyPlan} from './apply.ts';
 import {type BootstrapRecord, recordSteps} from './bootstrap-record.ts';
-import type {ApplyEdges} from './edges.ts';
+import type {ApplyAdapters} from './edges.ts';
 import {resumes} from './how-to-resume.ts';
 
 /** What a bootstrap works with, whether a command or the console started it. */
@@ -26,11 +26,11 @@ export type BootstrapWork = {
   /** Passwords for a cluster that has none yet, or that gets new ones. */
   fresh: FreshSecrets;
   /** The options that count for every look at the hosts, also after the first plan. */
-  wishes: Pick<BootstrapWishes, 'changeAddresses' | 'rolling' | 'removeAccess'> & {isPullRefused?: boolean};
-  edges: WorkEdges;
+  choices: Pick<BootstrapChoices, 'changeAddresses' | 'rolling' | 'removeAccess'> & {isPullRefused?: boolean};
+  adapters: WorkAdapters;
 };
 
-export type WorkEdges = Pick<ApplyEdges, 'host' | 'subscribe' | 'random'> & {
+export type WorkAdapters = Pick<ApplyAdapters, 'host' | 'subscribe' | 'random'> & {
   snapshot(): Pick<Snapshot, 'monitor' | 'hosts'>;
   ownDocker: OwnDocker;
   /** The newest backup of the cluster on this machine. */
@@ -43,12 +43,12 @@ export type WorkEdges = Pick<ApplyEdges, 'host' | 'subscribe' | 'random'> & {
   record(record: BootstrapRecord): Outcome<void>;
 };
 
-export type Found = Look & {surveys: readonly HostSurvey[]};
+export type Inspection = Look & {surveys: readonly HostSurvey[]};
 
 /** How a bootstrap is followed and stopped. */
-export type Following = Pick<ApplyEdges, 'say' | 'signal'> & {
+export type Following = Pick<ApplyAdapters, 'say' | 'signal'> & {
   /** A step has begun, or ended. */
-  note?: ApplyEdges['note'];
+  note?: ApplyAdapters['note'];
   /** Whether the person agrees to changes that could only be seen later. */
   agrees(rest: BootstrapPlan): Promise<boolean>;
   /** Something is wrong that does not stop the bootstrap. */
@@ -60,19 +60,19 @@ type End = {kind: 'done'; left: BootstrapPlan} | {kind: 'failed' | 'refused'; pr
 
 /** What the hosts have now, and the plan that follows. */
 export async function look(
-  {cluster: configured, configuration, fresh, wishes: lasting, edges}: BootstrapWork,
-  options: BootstrapWishes = noWishes,
-): Promise<Found> {
-  const wishes = {...options, ...lasting};
-  const before = current(edges.snapshot().monitor);
-  const {cluster, surveys} = await surveyAll(configured, configuration, before, wishes, edges);
-  const {monitor, hosts} = edges.snapshot();
+  {cluster: configured, configuration, fresh, choices: lasting, adapters}: BootstrapWork,
+  options: BootstrapChoices = noChoices,
+): Promise<Inspection> {
+  const choices = {...options, ...lasting};
+  const before = current(adapters.snapshot().monitor);
+  const {cluster, surveys} = await surveyAll(configured, configuration, before, choices, adapters);
+  const {monitor, hosts} = adapters.snapshot();
   const facts = {surveys, monitor: current(monitor), hosts};
-  const found = {surveys, ...checksAndPlan(cluster, facts, wishes, dockerByHost(configuration), fresh)};
-  const backup = options.restore === undefined && hasNoData(surveys) ? await edges.lastBackup?.() : undefined;
+  const found = {surveys, ...checksAndPlan(cluster, facts, choices, dockerByHost(configuration), fresh)};
+  const backup = options.restore === undefined && hasNoData(surveys) ? await adapters.lastBackup?.() : undefined;
   return backup === undefined
     ? found
-    : {...found, checks: [backupCheck(cluster, backup, edges.now()), ...found.checks]};
+    : {...found, checks: [backupCheck(cluster, backup, adapters.now()), ...found.checks]};
 }
 
 /** Runs `make` while other consoles are kept from acting on the formation. If another one is acting, `refuse` is called instead. */
@@ -93,20 +93,20 @@ export async function whileLocked<T>(
 /** Carries out a plan, and records that in the audit log. */
 export async function carryOut(
   work: BootstrapWork,
-  found: Found,
+  found: Inspection,
   what: Pick<BootstrapRecord, 'options' | 'forced'>,
   following: Following,
 ): Promise<End> {
-  const {edges} = work;
+  const {adapters} = work;
   const {cluster, plan, checks, surveys} = found;
   let isPullRefused = false;
-  const audit = recordSteps({...what, checks, steps: plan.steps}, edges.record, edges.now);
+  const audit = recordSteps({...what, checks, steps: plan.steps}, adapters.record, adapters.now);
   const begun = audit.begin();
   if (!begun.ok && !what.forced) {
     const message = `the audit log cannot be written: ${begun.problem.message}; nothing was changed`;
     return {kind: 'refused', problem: {kind: 'internal', message, remedy: 'correct that, or use --force'}};
   }
-  const note: ApplyEdges['note'] = (step, state) => {
+  const note: ApplyAdapters['note'] = (step, state) => {
     isPullRefused =
       step.kind === 'pull' && state === 'failed' && surveys.every(({registry}) => registry?.kind !== 'has-it');
     audit.note(step, state);
@@ -130,7 +130,7 @@ export async function carryOut(
   )
     return failure;
   following.say(`  ${outcome.problem.message}`);
-  const withOwn = {...work, wishes: {...work.wishes, isPullRefused}};
+  const withOwn = {...work, choices: {...work.choices, isPullRefused}};
   const again = await look(withOwn);
   const isFit = again.cluster.inPlaceOf !== undefined && again.checks.every(({result}) => result !== 'fail');
   return isFit ? carryOut(withOwn, again, what, following) : failure;
@@ -139,20 +139,20 @@ export async function carryOut(
 /** Two passes: the settings of a node can be read only after it exists. Gives the plan that is left after them. */
 async function applyInTwo(
   work: BootstrapWork,
-  {cluster, plan}: Found,
-  {say, note, signal, agrees}: Following & Pick<ApplyEdges, 'note'>,
+  {cluster, plan}: Inspection,
+  {say, note, signal, agrees}: Following & Pick<ApplyAdapters, 'note'>,
 ): Promise<Outcome<BootstrapPlan>> {
-  const {configuration, edges} = work;
+  const {configuration, adapters} = work;
   const docker = dockerByHost(configuration);
-  const applying: ApplyEdges = {
+  const applying: ApplyAdapters = {
     ...{say, note, signal},
-    host: edges.host,
+    host: adapters.host,
     docker: host => docker.get(host) ?? ['docker'],
-    monitor: () => current(edges.snapshot().monitor),
-    subscribe: edges.subscribe,
-    random: edges.random,
-    ownDocker: edges.ownDocker,
-    now: edges.elapsed,
+    monitor: () => current(adapters.snapshot().monitor),
+    subscribe: adapters.subscribe,
+    random: adapters.random,
+    ownDocker: adapters.ownDocker,
+    now: adapters.elapsed,
   };
   const steps = plan.steps.filter(({kind}) => kind !== 'setting');
   const first = await applyPlan(cluster, {...plan, steps}, applying);

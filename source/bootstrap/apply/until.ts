@@ -5,7 +5,7 @@ import {duration} from '../../text/duration.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {nodeOf} from '../survey/membership.ts';
 import {containerTroubles, type Trouble} from './container-trouble.ts';
-import type {ApplyEdges} from './edges.ts';
+import type {ApplyAdapters} from './edges.ts';
 import type {Copies} from './follow-copies.ts';
 import {resumes} from './how-to-resume.ts';
 
@@ -31,7 +31,7 @@ type Wait = {
 export function until(
   cluster: DesiredCluster,
   {what, deadlineMs, missing, copies}: Wait,
-  edges: ApplyEdges,
+  adapters: ApplyAdapters,
 ): Promise<Outcome<void>> {
   const {promise, resolve} = Promise.withResolvers<Outcome<void>>();
   let said = '';
@@ -39,7 +39,7 @@ export function until(
   let troubles: readonly Trouble[] = [];
   let isOver = false;
   const look = () => {
-    const reading = edges.monitor();
+    const reading = adapters.monitor();
     const containers = missing(reading);
     if (containers.length === 0) return resolve(good(undefined));
     const causes = troubles.filter(
@@ -51,13 +51,13 @@ export function until(
       return resolve(bad('command-failed', `on ${final.host}, ${final.words}`, {remedy}));
     }
     const lost = [...new Set([...containers, cluster.monitor].map(({host}) => host))].flatMap(name =>
-      lostHost(name, edges),
+      lostHost(name, adapters),
     );
     const states = [...new Set(containers.map(({container}) => stateOf(reading, container)))].join(', ');
     const words = [states, ...causes.map(each => each.words), ...lost.map(({message}) => message)].join('; ');
     if (words !== said) {
       said = words;
-      edges.say(`  waiting until ${what}: ${words}`);
+      adapters.say(`  waiting until ${what}: ${words}`);
     }
     const [problem] = lost;
     if (problem === undefined) {
@@ -67,9 +67,9 @@ export function until(
       gone ??= setTimeout(() => resolve({ok: false, problem}), unreachableDeadlineMs);
     }
   };
-  const troubleOf = containerTroubles(edges);
+  const troubleOf = containerTroubles(adapters);
   const asking = setInterval(async () => {
-    const reading = edges.monitor();
+    const reading = adapters.monitor();
     const found = await Promise.all((reading === undefined ? [cluster.monitor] : missing(reading)).map(troubleOf));
     troubles = found.filter(each => each !== undefined);
     if (!isOver) look();
@@ -79,9 +79,9 @@ export function until(
     const message = `gave up after ${duration(deadlineMs / 1000)} of waiting until ${what} (${said})`;
     resolve(bad('timeout', message, {remedy: `\`docker logs\` of that container shows why; ${resumes}`}));
   }, deadlineMs);
-  const unsubscribe = edges.subscribe(look);
+  const unsubscribe = adapters.subscribe(look);
   const unsubscribeCopies = copies?.subscribe(() => timer.refresh());
-  edges.signal.addEventListener('abort', interrupt, {once: true});
+  adapters.signal.addEventListener('abort', interrupt, {once: true});
   look();
   return promise.finally(() => {
     isOver = true;
@@ -90,7 +90,7 @@ export function until(
     clearInterval(asking);
     unsubscribe();
     unsubscribeCopies?.();
-    edges.signal.removeEventListener('abort', interrupt);
+    adapters.signal.removeEventListener('abort', interrupt);
   });
 }
 
@@ -99,8 +99,8 @@ export function interrupted(): Outcome<never> {
 }
 
 /** What is wrong with the connection to a host, and that the same command resumes once it is repaired. */
-export function lostHost(name: string, edges: ApplyEdges): readonly Problem[] {
-  const problem = problemOf(edges.host(name)?.link());
+export function lostHost(name: string, adapters: ApplyAdapters): readonly Problem[] {
+  const problem = problemOf(adapters.host(name)?.link());
   if (problem === undefined) return [];
   const {message, remedy, ...more} = problem;
   return [{...more, message: `${name}: ${message}`, remedy: [remedy, resumes].filter(Boolean).join('; ')}];

@@ -7,7 +7,7 @@ import {withMonitor} from '../../actions/checks/guards.ts';
 import {formationIdentity} from '../../actions/checks/identity.ts';
 import {containerRestart} from '../../actions/containers/container-restart.ts';
 import {monitorIsBack} from '../../actions/containers/container-target.ts';
-import {containerAt} from '../../actions/members/leaving.ts';
+import {containerOfPlace} from '../../actions/members/leaving.ts';
 import {both} from '../../actions/procedures/procedure.ts';
 import {type Restart, rollingGuards, rollingProgress, rollingSteps} from '../../actions/procedures/rolling.ts';
 import {survivesRecreation} from '../../actions/setup/copy-guards.ts';
@@ -59,7 +59,7 @@ function partsOf(
     const compose = surveys.find(survey => survey.host === host)?.compose ?? ['docker', 'compose'];
     const argv = [...composeCommand(cluster, host, compose), 'up', '-d', '--no-deps', '--force-recreate', container];
     const isRestarted = (now: Situation) => {
-      const is = containerAt(now, place);
+      const is = containerOfPlace(now, place);
       return is !== undefined && is.id !== id && is.state === 'running';
     };
     const title = `recreate ${container}: ${reason}`;

@@ -1,6 +1,6 @@
+import type {BootstrapChoices} from '../files/choices.ts';
 import {composeFile} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
-import type {BootstrapWishes} from '../files/wishes.ts';
 import {encryptingLess, encryptionNow, sslOf, strengthOf} from '../survey/encryption.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {failed, type HostCheck, passed, warned} from './host-check.ts';
@@ -10,7 +10,7 @@ export function encryptionChecks(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
   survey: HostSurvey,
-  wishes: Pick<BootstrapWishes, 'ssl' | 'rolling'>,
+  choices: Pick<BootstrapChoices, 'ssl' | 'rolling'>,
 ): readonly HostCheck[] {
   const {host} = survey;
   const {ssl} = cluster.settings;
@@ -45,7 +45,7 @@ export function encryptionChecks(
       'write the old value in the configuration, create the container, then change `ssl`',
     );
   const bare = cluster.certificates.has(host) && known.some(each => !each.hasCertificates);
-  if (wishes.ssl && (wishes.rolling || !bare)) return [passed(host, 'ssl', title, `it becomes ${ssl}`)];
+  if (choices.ssl && (choices.rolling || !bare)) return [passed(host, 'ssl', title, `it becomes ${ssl}`)];
   return bare
     ? no(
         `${has}, and its containers have no certificates`,

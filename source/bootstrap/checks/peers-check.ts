@@ -1,6 +1,6 @@
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {isLoopback, type PeerSight} from '../survey/host/peers.ts';
+import {isLoopback, type PeerView} from '../survey/host/peers.ts';
 import {failed, type HostCheck, passed, warned} from './host-check.ts';
 
 const title = 'the VMs find each other by their addresses';
@@ -97,7 +97,7 @@ function seenAs(address: string | undefined, host: string, surveys: readonly Hos
   return new Set(sights.filter(sight => sight.address === address).flatMap(({resolved}) => resolved));
 }
 
-function isElsewhere(seen: ReadonlySet<string>): (sight: PeerSight) => boolean {
+function isElsewhere(seen: ReadonlySet<string>): (sight: PeerView) => boolean {
   return ({leavesFrom}) => leavesFrom !== undefined && !seen.has(leavesFrom);
 }
 

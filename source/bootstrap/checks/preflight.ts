@@ -1,11 +1,11 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
 import {certificateMistakes} from '../files/certificates.ts';
+import {type BootstrapChoices, noChoices} from '../files/choices.ts';
 import {clusterOfFile, composeFile, isFileOf, signature} from '../files/compose-file.ts';
 import {isOwn} from '../files/compose-project.ts';
 import {type DesiredCluster, type DesiredContainer, folderOn} from '../files/desired-cluster.ts';
 import {secretsFileName} from '../files/secrets.ts';
-import {type BootstrapWishes, noWishes} from '../files/wishes.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {containerChecks} from './container-checks.ts';
 import {diskCheck} from './disk-check.ts';
@@ -25,7 +25,7 @@ export function hostChecks(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
   monitor: MonitorReading | undefined,
-  wishes: Pick<BootstrapWishes, 'ssl' | 'rolling'> = noWishes,
+  choices: Pick<BootstrapChoices, 'ssl' | 'rolling'> = noChoices,
 ): readonly HostCheck[] {
   const architectures = new Set(surveys.flatMap(survey => survey.architecture ?? []));
   const lost = passwordsAreLost(cluster, surveys);
@@ -45,7 +45,7 @@ export function hostChecks(
           ...filesOfAnother(cluster, survey),
           ...hiddenFiles(survey),
           ...chosenOnce(cluster, survey),
-          ...encryptionChecks(cluster, surveys, survey, wishes),
+          ...encryptionChecks(cluster, surveys, survey, choices),
           ...(lost ? [lostPasswords(cluster, survey)] : []),
           ...checkable(survey, cluster).flatMap(container =>
             containerChecks(cluster, surveys, survey, container, monitor),

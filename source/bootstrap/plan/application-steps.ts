@@ -9,13 +9,18 @@ import {
 import {type DesiredCluster, type DesiredNode, databasesOf, folderOn, hostsOf} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {dockerOn, type Found, isToCome, type Part, serverOf} from './server-steps.ts';
+import {dockerOn, isToCome, type Part, type SurveyedServers, serverOf} from './server-steps.ts';
 import type {BootstrapStep} from './step.ts';
 
 type ApplicationFileStep = BootstrapStep & {kind: 'application'};
 
 /** The databases and users of the applications on the primary, and on every host the files by which they connect. */
-export function databaseSteps(cluster: DesiredCluster, primary: DesiredNode, found: Found, fresh: FreshSecrets): Part {
+export function databaseSteps(
+  cluster: DesiredCluster,
+  primary: DesiredNode,
+  found: SurveyedServers,
+  fresh: FreshSecrets,
+): Part {
   const exists: string[] = [];
   const steps: BootstrapStep[] = [];
   const server = serverOf(found, primary);

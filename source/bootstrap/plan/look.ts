@@ -7,9 +7,9 @@ import {memberChecks} from '../checks/member-checks.ts';
 import {ownAddressChecks} from '../checks/peers-check.ts';
 import {hostChecks} from '../checks/preflight.ts';
 import {rotationChecks} from '../checks/rotation-checks.ts';
+import type {BootstrapChoices} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
-import type {BootstrapWishes} from '../files/wishes.ts';
 import {withFoundAccess} from '../survey/found-access.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {neverStarted} from '../survey/never-started.ts';
@@ -44,13 +44,13 @@ const writesFile: readonly string[] = ['file', 'secrets', 'pgpass', 'application
 export function checksAndPlan(
   configured: DesiredCluster,
   {surveys, monitor, hosts}: Facts,
-  wishes: BootstrapWishes,
+  choices: BootstrapChoices,
   docker: ReadonlyMap<string, readonly string[]>,
   fresh: FreshSecrets,
 ): Look {
-  const {replace, rebuildMonitor} = wishes;
-  const {cluster: registered, others} = asRegistered(configured, {surveys, monitor}, wishes);
-  const cluster = withFoundAccess(registered, surveys, monitor, wishes);
+  const {replace, rebuildMonitor} = choices;
+  const {cluster: registered, others} = asRegistered(configured, {surveys, monitor}, choices);
+  const cluster = withFoundAccess(registered, surveys, monitor, choices);
   const foreign = foreignContainers(cluster, surveys, monitor);
   if (monitor !== undefined && foreign.length > 0)
     return {
@@ -67,13 +67,13 @@ export function checksAndPlan(
   const newAddresses = ({host, containers}: HostSurvey) =>
     [cluster.monitor, ...cluster.nodes]
       .filter(each => each.host === host && cluster.settings.network === 'host')
-      .filter(({container}) => wishes.changeAddresses || !containers.has(container) || stuck.includes(container))
+      .filter(({container}) => choices.changeAddresses || !containers.has(container) || stuck.includes(container))
       .slice(0, 1)
       .map(({address}) => address);
   return {
     ...{cluster, others, misfit: cluster.misfit},
     checks: [
-      ...hostChecks(cluster, surveys, monitor, wishes),
+      ...hostChecks(cluster, surveys, monitor, choices),
       ...surveys
         .filter(({docker}) => docker !== undefined && 'version' in docker)
         .flatMap(survey => [
@@ -84,7 +84,7 @@ export function checksAndPlan(
           ...newAddresses(survey).flatMap(address => ownAddressChecks(address, survey, surveys)),
         ]),
       ...memberChecks(cluster, hosts, monitor),
-      ...rotationChecks(cluster, surveys, wishes, withoutMonitor.length + down.length > 0),
+      ...rotationChecks(cluster, surveys, choices, withoutMonitor.length + down.length > 0),
       ...lostNodeChecks(cluster, surveys, monitor, replace),
       ...down,
       ...rebuildChecks(cluster, surveys, withoutMonitor, rebuildMonitor),

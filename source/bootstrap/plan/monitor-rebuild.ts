@@ -67,7 +67,7 @@ export function leavingSteps(
             proof: monitorProof(docker(former.host), container),
           },
         ]),
-    ...[...standbysOf(found), ...primaryOf(found)]
+    ...[...standbysAmong(found), ...primariesAmong(found)]
       .filter(({isOrphan, registration}) => isOrphan && registration.place !== 'disabled')
       .map(({node}) => ({
         kind: 'command' as const,
@@ -94,7 +94,7 @@ export function registeringSteps(
     ...{kind: 'command', host, title},
     argv: [...docker(host), 'exec', container, ...psql, sql],
   });
-  return [...primaryOf(found), ...standbysOf(found)].flatMap(({node, isOrphan}): readonly BootstrapStep[] => {
+  return [...primariesAmong(found), ...standbysAmong(found)].flatMap(({node, isOrphan}): readonly BootstrapStep[] => {
     if (!isOrphan) return [];
     const row = nodeOf(monitor, node.container);
     return [
@@ -126,11 +126,11 @@ const registeringScript = ['set -e', letMonitorIn, 'pg_autoctl enable monitor "p
   '\n',
 );
 
-export function primaryOf(found: readonly MadeNode[]): readonly MadeNode[] {
+export function primariesAmong(found: readonly MadeNode[]): readonly MadeNode[] {
   return found.filter(({postgres}) => postgres?.inRecovery === false);
 }
 
-export function standbysOf(found: readonly MadeNode[]): readonly MadeNode[] {
+export function standbysAmong(found: readonly MadeNode[]): readonly MadeNode[] {
   return found.filter(({postgres}) => postgres?.inRecovery !== false);
 }
 

@@ -5,7 +5,7 @@ import {composeCommand, monitorPlace} from '../files/compose-file.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {HostSurvey, Registration} from '../survey/host/facts.ts';
 import {addressOf} from './changes-in-place.ts';
-import {formerMonitor, type MadeNode, monitorIsLost, primaryOf, standbysOf} from './monitor-rebuild.ts';
+import {formerMonitor, type MadeNode, monitorIsLost, primariesAmong, standbysAmong} from './monitor-rebuild.ts';
 
 /**
  * Nodes that are made and do not run, of a cluster whose monitor is lost: nobody can ask PostgreSQL there who took the writes. Their gates let it
@@ -91,7 +91,7 @@ function answersItself(cluster: DesiredCluster, {node, postgres}: MadeNode): Hos
 
 function onePrimary(found: readonly MadeNode[], host: string): HostCheck {
   const title = 'one node takes the writes';
-  const primaries = primaryOf(found);
+  const primaries = primariesAmong(found);
   const names = primaries.map(({node}) => node.container).join(' and ');
   return primaries.length === 1
     ? passed(host, 'one-primary', title, names)
@@ -108,9 +108,9 @@ function onePrimary(found: readonly MadeNode[], host: string): HostCheck {
 
 /** Each standby must have the history of this primary, or it could not follow it. */
 function followers(found: readonly MadeNode[]): readonly HostCheck[] {
-  const primary = primaryOf(found)[0]?.postgres;
+  const primary = primariesAmong(found)[0]?.postgres;
   if (primary === undefined) return [];
-  return standbysOf(found).flatMap(({node, postgres}) => {
+  return standbysAmong(found).flatMap(({node, postgres}) => {
     if (postgres === undefined) return [];
     const title = `${node.container} follows the node that takes the writes`;
     const id = `follows-${node.container}`;

@@ -14,14 +14,14 @@ import type {BootstrapStep} from './step.ts';
 export type Part = {exists: readonly string[]; steps: readonly BootstrapStep[]};
 
 /** What was found, and how docker is called on each host. */
-export type Found = {
+export type SurveyedServers = {
   surveys: readonly HostSurvey[];
   monitor: MonitorReading | undefined;
   docker: ReadonlyMap<string, readonly string[]>;
 };
 
 /** Folders for data that are missing, or are empty and belong to another user: they are given to the user of the image. */
-export function folderSteps(cluster: DesiredCluster, {surveys, docker}: Found): readonly BootstrapStep[] {
+export function folderSteps(cluster: DesiredCluster, {surveys, docker}: SurveyedServers): readonly BootstrapStep[] {
   return [cluster.monitor, ...cluster.nodes].flatMap(({host, container, storage}): readonly BootstrapStep[] => {
     const found = surveys.find(survey => survey.host === host)?.volumes.get(container);
     if (!('path' in storage) || found === undefined || (found.exists && (found.isOwn || !found.isEmpty))) return [];
@@ -34,7 +34,10 @@ export function folderSteps(cluster: DesiredCluster, {surveys, docker}: Found): 
 }
 
 /** A monitor is created with the formation "default" only, and pgaf can read no other one there before it exists. */
-export function formationSteps({formation, monitor, settings}: DesiredCluster, found: Found): readonly BootstrapStep[] {
+export function formationSteps(
+  {formation, monitor, settings}: DesiredCluster,
+  found: SurveyedServers,
+): readonly BootstrapStep[] {
   if (formation === 'default' || found.monitor !== undefined) return [];
   const words = [String(monitor.port), formation, settings.database?.name ?? 'postgres'];
   const exec = [...dockerOn(found.docker, monitor.host), 'exec', '-i', monitor.container];
@@ -57,7 +60,7 @@ const createFormationScript = [
 ].join('\n');
 
 /** What pg_hba.conf of a container lacks. The monitor's is written before it can be asked by way of the network. */
-export function hbaSteps(cluster: DesiredCluster, container: DesiredContainer, found: Found): Part {
+export function hbaSteps(cluster: DesiredCluster, container: DesiredContainer, found: SurveyedServers): Part {
   const lines = hbaLines(cluster, container);
   const server = serverOf(found, container);
   const what = `pg_hba.conf of ${container.container}`;
@@ -82,7 +85,12 @@ export function hbaSteps(cluster: DesiredCluster, container: DesiredContainer, f
  * The parameters that a node lacks, and those that a bootstrap has set and are not described any more. While it is alone PostgreSQL is restarted
  * for those that need it; later that is a matter of `--rolling`. `lowers`: it is the primary, whose turn it is to get less than it runs with.
  */
-export function parameterSteps(cluster: DesiredCluster, node: DesiredNode, found: Found, lowers = false): Part {
+export function parameterSteps(
+  cluster: DesiredCluster,
+  node: DesiredNode,
+  found: SurveyedServers,
+  lowers = false,
+): Part {
   const {parameters} = cluster.settings;
   const server = serverOf(found, node);
   if (server === undefined && !isToCome(cluster, node, found)) return nothing;
@@ -136,7 +144,7 @@ export function parameterSteps(cluster: DesiredCluster, node: DesiredNode, found
 
 const nothing: Part = {exists: [], steps: []};
 
-export function serverOf({surveys}: Found, {host, container}: DesiredContainer): ServerSurvey | undefined {
+export function serverOf({surveys}: SurveyedServers, {host, container}: DesiredContainer): ServerSurvey | undefined {
   return surveys.find(survey => survey.host === host)?.servers.get(container);
 }
 
@@ -144,7 +152,7 @@ export function serverOf({surveys}: Found, {host, container}: DesiredContainer):
 export function isToCome(
   cluster: DesiredCluster,
   {host, container}: DesiredContainer,
-  {surveys, monitor}: Found,
+  {surveys, monitor}: SurveyedServers,
 ): boolean {
   if (container === cluster.monitor.container) return monitor === undefined;
   const isMade = surveys.find(survey => survey.host === host)?.containers.has(container) === true;
@@ -152,14 +160,14 @@ export function isToCome(
 }
 
 /** Whether no other node is there that could be promoted by a restart of this one. */
-function isAlone({nodes}: DesiredCluster, node: DesiredNode, found: Found): boolean {
+function isAlone({nodes}: DesiredCluster, node: DesiredNode, found: SurveyedServers): boolean {
   const {monitor} = found;
   if (nodes[0]?.container !== node.container) return false;
   // While the monitor is silent nobody knows who else there is, unless this one is still to be made.
   return monitor?.nodes.every(({name}) => name === node.container) ?? serverOf(found, node) === undefined;
 }
 
-export function dockerOn(docker: Found['docker'], host: string): readonly string[] {
+export function dockerOn(docker: SurveyedServers['docker'], host: string): readonly string[] {
   return docker.get(host) ?? ['docker'];
 }
 

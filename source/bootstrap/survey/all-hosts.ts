@@ -2,9 +2,9 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import type {OwnDocker} from '../../docker/own-docker.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
+import type {BootstrapChoices} from '../files/choices.ts';
 import {type DesiredCluster, desiredCluster, hostsOf} from '../files/desired-cluster.ts';
 import {ownImageNamed} from '../files/own-image.ts';
-import type {BootstrapWishes} from '../files/wishes.ts';
 import {isMadeOf} from './compose-match.ts';
 import type {ContainerSurvey, HostSurvey} from './host/facts.ts';
 import {notConnected, surveyHost} from './host/host.ts';
@@ -15,7 +15,7 @@ import {readBack} from './read-back.ts';
 import {asRegistered} from './registered-addresses.ts';
 
 /** What a survey needs of the program around it. */
-type SurveyEdges = {
+type SurveyAdapters = {
   host(name: string): HostConnection | undefined;
   ownDocker: Pick<OwnDocker, 'architectureOf'>;
   now(): number;
@@ -34,11 +34,11 @@ export async function surveyAll(
   configured: DesiredCluster,
   file: ClusterConfiguration,
   monitor: MonitorReading | undefined,
-  wishes: BootstrapWishes & {isPullRefused?: boolean},
-  edges: SurveyEdges,
+  choices: BootstrapChoices & {isPullRefused?: boolean},
+  adapters: SurveyAdapters,
 ): Promise<Surveyed> {
   const hosts = file.hosts.filter(host => hostsOf(configured).includes(host.name));
-  const survey = (cluster: DesiredCluster) => surveyHosts(cluster, hosts, monitor, wishes, edges);
+  const survey = (cluster: DesiredCluster) => surveyHosts(cluster, hosts, monitor, choices, adapters);
   const first = await survey(configured);
   const configuration =
     (file.omits?.includes('bootstrap') ? readBack(file, first.surveys, monitor) : undefined) ?? file;
@@ -46,12 +46,12 @@ export async function surveyAll(
   const cluster = withKeptImage(described?.ok === true ? described.value : configured, file, first.surveys);
   // The image is looked at, and the certificates with it. The other settings only change how the facts are judged.
   const isSame = cluster.image === configured.image && cluster.certificates.size === configured.certificates.size;
-  const found = isSame ? compared(cluster, first.surveys, monitor, wishes) : await survey(cluster);
+  const found = isSame ? compared(cluster, first.surveys, monitor, choices) : await survey(cluster);
   const isThere = found.surveys.some(({image}) => image !== undefined);
   if (isThere || ownImageNamed(cluster.image) !== undefined) return {configuration, ...found};
-  const surveys = await withImageSources(cluster, hosts, found.surveys, edges);
+  const surveys = await withImageSources(cluster, hosts, found.surveys, adapters);
   const isNowhere = surveys.every(({registry, ownImage}) => registry?.kind === 'refused' && ownImage === undefined);
-  const replaced = hasNoContainers(surveys) && (isNowhere || wishes.isPullRefused) ? withOwnImage(cluster) : undefined;
+  const replaced = hasNoContainers(surveys) && (isNowhere || choices.isPullRefused) ? withOwnImage(cluster) : undefined;
   if (replaced === undefined) return {configuration, cluster: found.cluster, surveys};
   const again = await survey(replaced);
   // What the registry said stays, as the reason.
@@ -66,26 +66,26 @@ async function surveyHosts(
   cluster: DesiredCluster,
   hosts: ClusterConfiguration['hosts'],
   monitor: MonitorReading | undefined,
-  wishes: BootstrapWishes,
-  edges: SurveyEdges,
+  choices: BootstrapChoices,
+  adapters: SurveyAdapters,
 ): Promise<Omit<Surveyed, 'configuration'>> {
   const found = await Promise.all(
     hosts.map(host => {
-      const connection = edges.host(host.name);
-      return connection === undefined ? notConnected(host.name) : surveyHost(cluster, host, connection, edges.now);
+      const connection = adapters.host(host.name);
+      return connection === undefined ? notConnected(host.name) : surveyHost(cluster, host, connection, adapters.now);
     }),
   );
   // Only now it is known by which addresses the hosts have to reach each other.
-  const registered = asRegistered(cluster, {surveys: found, monitor}, wishes).cluster;
+  const registered = asRegistered(cluster, {surveys: found, monitor}, choices).cluster;
   const surveys = await Promise.all(
     found.map(async survey => {
-      const connection = edges.host(survey.host);
+      const connection = adapters.host(survey.host);
       if (connection === undefined || survey.unreachable !== undefined) return survey;
       const run = (argv: readonly string[]) => connection.run(argv, {deadlineMs});
       return {...survey, ...(await surveyNeighbours(cluster, registered, survey.host, run))};
     }),
   );
-  return compared(cluster, surveys, monitor, wishes);
+  return compared(cluster, surveys, monitor, choices);
 }
 
 /** The cluster with the folder and the memory of each host, and the surveys with what follows for the containers. */
@@ -93,13 +93,13 @@ function compared(
   configured: DesiredCluster,
   surveys: readonly HostSurvey[],
   monitor: MonitorReading | undefined,
-  wishes: BootstrapWishes,
+  choices: BootstrapChoices,
 ): Omit<Surveyed, 'configuration'> {
   const places = surveys.flatMap(({host, folder, memoryBytes}) =>
     folder === undefined ? [] : [[host, {folder: folder.path, memoryBytes}] as const],
   );
   const cluster = {...configured, places: new Map(places)};
-  return {cluster, surveys: comparedWith(asRegistered(cluster, {surveys, monitor}, wishes).cluster, surveys)};
+  return {cluster, surveys: comparedWith(asRegistered(cluster, {surveys, monitor}, choices).cluster, surveys)};
 }
 
 /** Which containers were created from the present file: it has the addresses that the cluster is registered with. */
@@ -116,17 +116,17 @@ async function withImageSources(
   {image}: DesiredCluster,
   hosts: ClusterConfiguration['hosts'],
   surveys: readonly HostSurvey[],
-  edges: SurveyEdges,
+  adapters: SurveyAdapters,
 ): Promise<readonly HostSurvey[]> {
   const asked = await Promise.all(
     surveys.map(async survey => {
-      const connection = edges.host(survey.host);
+      const connection = adapters.host(survey.host);
       const host = hosts.find(({name}) => name === survey.host);
       if (connection === undefined || host === undefined || !('version' in (survey.docker ?? {}))) return survey;
       return {...survey, registry: await askRegistry(image, host, connection)};
     }),
   );
   if (asked.some(({registry}) => registry?.kind === 'has-it')) return asked;
-  const ownImage = await edges.ownDocker.architectureOf(image);
+  const ownImage = await adapters.ownDocker.architectureOf(image);
   return ownImage === undefined ? asked : asked.map(survey => ({...survey, ownImage}));
 }

@@ -1,14 +1,14 @@
 import type {BootstrapSettings} from '../../config/configuration.ts';
 import {certificateInside, sslMode} from '../files/certificates.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
-import {findConfiguration} from './autoctl-configuration.ts';
+import {configurationScript} from './autoctl-configuration.ts';
 import type {Encryption, HostSurvey} from './host/facts.ts';
 
 type Ssl = BootstrapSettings['ssl'];
 
 /** Run in a container, with the port of its PostgreSQL as its only argument: a fact a line. */
 export const encryptionScript = [
-  findConfiguration,
+  configurationScript,
   '[ -f "$configuration" ] || exit 1',
   'echo "mode $(sed -n "/^\\[ssl\\]/,/^\\[/s/^sslmode *= *//p" "$configuration")"',
   `if [ -r "${certificateInside('verify-ca')}" ]; then echo certificates; fi`,

@@ -1,8 +1,8 @@
 import {isIPv4} from 'node:net';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import type {BootstrapChoices} from '../files/choices.ts';
 import type {DesiredCluster, FoundAccess} from '../files/desired-cluster.ts';
 import {accessIn, describedAccess, linesIn} from '../files/host-based-access.ts';
-import type {BootstrapWishes} from '../files/wishes.ts';
 import type {HostSurvey} from './host/facts.ts';
 import {numbersOf} from './registered-addresses.ts';
 
@@ -11,7 +11,7 @@ export function withFoundAccess(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
   monitor: MonitorReading | undefined,
-  {rolling, removeAccess}: Pick<BootstrapWishes, 'rolling' | 'removeAccess'>,
+  {rolling, removeAccess}: Pick<BootstrapChoices, 'rolling' | 'removeAccess'>,
 ): DesiredCluster {
   const {nodes, settings} = cluster;
   const isOlder = surveys.some(({containers}) => [...containers.values()].some(({isCurrent}) => isCurrent === false));

@@ -1,8 +1,8 @@
 import {isIP} from 'node:net';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import type {BootstrapChoices} from '../files/choices.ts';
 import {recordOf, serviceIn} from '../files/compose-services.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
-import type {BootstrapWishes} from '../files/wishes.ts';
 import type {HostSurvey} from './host/facts.ts';
 import {isLoopback} from './host/peers.ts';
 import {lostNodes, nodeOf} from './membership.ts';
@@ -22,7 +22,7 @@ type Found = {surveys: readonly HostSurvey[]; monitor: MonitorReading | undefine
 export function asRegistered(
   cluster: DesiredCluster,
   found: Found,
-  {changeAddresses, rebuildMonitor}: Pick<BootstrapWishes, 'changeAddresses' | 'rebuildMonitor'>,
+  {changeAddresses, rebuildMonitor}: Pick<BootstrapChoices, 'changeAddresses' | 'rebuildMonitor'>,
 ): {cluster: DesiredCluster; others: readonly OtherAddress[]} {
   const {surveys, monitor} = found;
   const others: OtherAddress[] = [];

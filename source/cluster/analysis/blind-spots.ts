@@ -3,7 +3,7 @@ import type {HostSnapshot} from '../snapshot.ts';
 import {type NodeEvidence, problemSince} from './evidence.ts';
 
 /** What cannot be seen of a group, or of all there is. */
-export type Sight = {
+export type BlindSpots = {
   /** Hosts from which neither good nor bad news has come yet. */
   unheard: readonly string[];
   /** What cannot be seen for the moment, even where that is no alarm: enough not to call the cluster healthy. */
@@ -12,7 +12,7 @@ export type Sight = {
   unreachable: readonly string[];
 };
 
-export function sightOf(nodes: readonly NodeEvidence[], hosts: readonly HostSnapshot[]): Sight {
+export function blindSpotsOf(nodes: readonly NodeEvidence[], hosts: readonly HostSnapshot[]): BlindSpots {
   const problems = hosts.map(host => problemOf(host.link) ?? problemSince(host, host.containers));
   const unread = hosts.find(host => problemOf(host.containers) !== undefined);
   const silent = nodes.filter(node => node.pending).map(node => node.host?.name ?? node.name);

@@ -3,7 +3,7 @@ import {type Group, type GroupNode, reports} from './group.ts';
 import {canBePromoted} from './tolerance.ts';
 
 /** Whether only candidate priority 0 keeps the monitor from replacing a lost primary: as soon as one standby may be promoted, it is. */
-export function isHeldBack(group: Group): boolean {
+export function isBlockedByPriority(group: Group): boolean {
   const standbys = group.nodes.filter(node => node !== group.primary && node.row?.assignedState !== 'dropped');
   return !standbys.some(canBePromoted) && standbys.some(stands) && electionObstacle(group) === undefined;
 }

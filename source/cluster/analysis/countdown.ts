@@ -2,7 +2,7 @@ import {duration} from '../../text/duration.ts';
 import {fewNames} from '../../text/words.ts';
 import type {Countdown} from '../assessment.ts';
 import type {MonitorNode, MonitorSettings} from '../snapshot.ts';
-import {isHeldBack} from './blocked-failover.ts';
+import {isBlockedByPriority} from './blocked-failover.ts';
 import {electionObstacle, type Obstacle} from './election.ts';
 import type {MonitorEvidence} from './evidence.ts';
 import type {Group, GroupNode} from './group.ts';
@@ -120,7 +120,7 @@ function hindranceOf(group: Group, node: GroupNode, silent: number): string | un
   const candidates = standbys.filter(each => isSoundStandby(each) && canBePromoted(each));
   if (standbys.length === 0) return 'there is no standby';
   if (candidates.length === 0)
-    return isHeldBack(group) ? 'every standby has candidate priority 0' : 'no healthy standby can take over';
+    return isBlockedByPriority(group) ? 'every standby has candidate priority 0' : 'no healthy standby can take over';
   if (standbys.length > 1 && node.row?.assignedState === 'wait_primary') {
     return 'the monitor does not replace a primary in the state wait_primary';
   }

@@ -7,7 +7,7 @@ import type {Evidence} from './evidence.ts';
  * Why pgaf has no reading of the monitor. `down`: its own host cannot connect to it either, or its whole machine is gone, so the nodes have lost it
  * too. `unseen`: only pgaf's way there fails; the nodes may report to it, and it may fail over.
  */
-export type MonitorSight = {
+export type MonitorReachability = {
   state: 'down' | 'unseen';
   problem: Problem | undefined;
   host: HostSnapshot | undefined;
@@ -19,7 +19,7 @@ export type MonitorSight = {
 const saysDown: readonly Problem['kind'][] = ['monitor-refused', 'postgres-down', 'timeout', 'closed'];
 
 /** Only asked where there is no current reading. */
-export function monitorSight({monitor, hosts}: Snapshot, nodeOn?: Evidence['nodeOn']): MonitorSight {
+export function monitorReachability({monitor, hosts}: Snapshot, nodeOn?: Evidence['nodeOn']): MonitorReachability {
   const host = hosts.find(each => each.monitor !== undefined);
   const problem = problemOf(monitor);
   if (host !== undefined && (nodeOn?.(host)?.gone ?? null) !== null) {

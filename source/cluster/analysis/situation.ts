@@ -14,7 +14,7 @@ import {type Redundancy, redundancyOf, toleratedFailures} from './tolerance.ts';
 const noHistory: History = {outage: undefined, lastOutage: undefined};
 
 /** A group with everything that was concluded about it: what findings and verdict are made of. */
-export type Situation = {
+export type GroupSituation = {
   group: Group;
   history: History;
   election: Election | undefined;
@@ -50,7 +50,7 @@ export function waitingWords({waiting}: Blocked, name: string): string {
   return waiting === 1 ? `1 commit on ${name} is waiting` : `${waiting} commits on ${name} are waiting`;
 }
 
-export function situationsOf(evidence: Evidence): readonly Situation[] {
+export function situationsOf(evidence: Evidence): readonly GroupSituation[] {
   const histories = historiesOf(evidence.snapshot.events);
   return groupsOf(evidence).map(group => {
     const {monitor} = evidence;

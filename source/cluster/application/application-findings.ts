@@ -1,5 +1,5 @@
 import type {Evidence} from '../analysis/evidence.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import {loginAttemptFindings, loginOf, probeFindings} from './attempt-findings.ts';
 import {certificateFindings} from './certificate-findings.ts';
@@ -13,7 +13,7 @@ import {type Served, servedBy, stopsSome} from './served.ts';
 import {wraparoundFindings} from './wraparound-findings.ts';
 
 /** What keeps the application from writing, now or soon, while every machine runs. */
-export function applicationFindings(evidence: Evidence, situation: Situation): readonly Found[] {
+export function applicationFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {nodes, primary} = situation.group;
   return nodes.flatMap(node => {
     const served = servedBy(evidence, node);
@@ -26,7 +26,7 @@ export function applicationFindings(evidence: Evidence, situation: Situation): r
 }
 
 /** A cause comes before what follows from it: a queue for a lock uses up the connections. */
-function ofPrimary(evidence: Evidence, {group, blocked}: Situation, served: Served): readonly Found[] {
+function ofPrimary(evidence: Evidence, {group, blocked}: GroupSituation, served: Served): readonly Found[] {
   // While commits wait for a standby, locks and connections pile up behind them.
   if (blocked !== undefined) return [];
   const atLogin = [

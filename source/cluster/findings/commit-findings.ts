@@ -3,8 +3,8 @@ import {failoverWords} from '../analysis/countdown.ts';
 import {inMaintenance} from '../analysis/election.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {GroupNode} from '../analysis/group.ts';
-import {monitorSight} from '../analysis/monitor-reachability.ts';
-import {type Blocked, type Situation, waitingWords} from '../analysis/situation.ts';
+import {monitorReachability} from '../analysis/monitor-reachability.ts';
+import {type Blocked, type GroupSituation, waitingWords} from '../analysis/situation.ts';
 import {isSoundStandby} from '../analysis/tolerance.ts';
 import type {Found} from '../assessment.ts';
 import {whyNoStream} from '../causes/no-stream.ts';
@@ -18,7 +18,7 @@ import {nodeFacts} from '../verdict/node-facts.ts';
 const lastingSeconds = 10;
 
 /** R03 (standbys lost) and R30 (all report, and none streams): commits wait for an acknowledgement that does not come. */
-export function commitFindings(evidence: Evidence, situation: Situation): readonly Found[] {
+export function commitFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {blocked, group} = situation;
   const {primary} = group;
   if (blocked === undefined || primary === undefined) return [];
@@ -68,13 +68,18 @@ function isHeard({answersNow, reportAge}: GroupNode): boolean {
 }
 
 /** A primary that is cut off from the monitor too is replaced by itself, but only while its standbys may be promoted. */
-function waitRemedy({silence}: Situation): Remedy | undefined {
+function waitRemedy({silence}: GroupSituation): Remedy | undefined {
   if (silence?.countdown === undefined) return undefined;
   return `Do nothing: ${failoverWords(silence.countdown.secondsLeft)}. Maintenance of a standby would prevent that`;
 }
 
 /** The order counts: with number_sync_standbys 0 first, the primary waits in apply_settings for a standby that it does not hear (R04). */
-function cutRemedy({group}: Situation, {stalledSeconds}: Blocked, cut: readonly GroupNode[], repair: Remedy): Remedy {
+function cutRemedy(
+  {group}: GroupSituation,
+  {stalledSeconds}: Blocked,
+  cut: readonly GroupNode[],
+  repair: Remedy,
+): Remedy {
   const {primary} = group;
   // With a silent keeper the monitor may fail over soon, and needs the standbys for it.
   if (stalledSeconds < lastingSeconds || (primary?.reportAge ?? Number.POSITIVE_INFINITY) > 3) return repair;
@@ -89,11 +94,11 @@ function cutRemedy({group}: Situation, {stalledSeconds}: Blocked, cut: readonly 
 /** What brings the monitor back, where it is down: a standby that is started without it does not come up (R59). */
 function monitorFirst({monitor, snapshot, nodeOn}: Evidence): Remedy | undefined {
   if (monitor?.current === true) return undefined;
-  const sight = monitorSight(snapshot, nodeOn);
+  const sight = monitorReachability(snapshot, nodeOn);
   return sight.state === 'down' ? startMonitor(sight) : undefined;
 }
 
-function lostRemedy(evidence: Evidence, {group, silence}: Situation, standbys: readonly GroupNode[]): Remedy {
+function lostRemedy(evidence: Evidence, {group, silence}: GroupSituation, standbys: readonly GroupNode[]): Remedy {
   const monitor = monitorFirst(evidence);
   const resting = standbys.filter(inMaintenance);
   const gone = standbys.filter(

@@ -5,9 +5,9 @@ import {
   isStoppedByHand,
   type NodeEvidence,
 } from '../analysis/evidence.ts';
-import {monitorSight} from '../analysis/monitor-reachability.ts';
+import {monitorReachability} from '../analysis/monitor-reachability.ts';
 import {isBack, loopWords, restartLoop} from '../analysis/restart-loop.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import type {Problem} from '../problem.ts';
 import {act, advice, onHost, type Remedy} from '../remedies/remedy.ts';
@@ -85,12 +85,12 @@ export function stoppedFinding(
   evidence: Evidence,
   host: HostSnapshot,
   node: StoppedNode,
-  {severity, situation}: {severity: Found['severity']; situation: Situation | undefined},
+  {severity, situation}: {severity: Found['severity']; situation: GroupSituation | undefined},
 ): Found {
   const {container} = node;
   const {state, stalePidfile} = container;
   const monitorDown =
-    evidence.monitor?.current !== true && monitorSight(evidence.snapshot, evidence.nodeOn).state === 'down';
+    evidence.monitor?.current !== true && monitorReachability(evidence.snapshot, evidence.nodeOn).state === 'down';
   const loops = state === 'restarting';
   return {
     code: stalePidfile !== undefined ? 'R36' : loops && monitorDown ? 'R59' : loops ? 'R12' : 'R37',
@@ -109,7 +109,7 @@ function pidfileWords({stalePidfile}: Container): string {
 function stoppedRemedy(
   host: HostSnapshot,
   node: StoppedNode,
-  {monitorDown, situation}: {monitorDown: boolean; situation: Situation | undefined},
+  {monitorDown, situation}: {monitorDown: boolean; situation: GroupSituation | undefined},
 ): Remedy {
   const {container} = node;
   if (monitorDown && container.stalePidfile === undefined) {

@@ -1,7 +1,7 @@
 import {duration} from '../../text/duration.ts';
 import {size} from '../../text/size.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import {fullBytes} from '../analysis/writable.ts';
 import type {Found, Severity} from '../assessment.ts';
 import {fillRate, freePart, secondsUntilFull} from '../readings/disk-trend.ts';
@@ -19,7 +19,7 @@ const soon = {warning: 3600, critical: 900};
 const currentForSeconds = 90;
 
 /** R32: disks that are full or soon will be. A full one stops PostgreSQL, and a failover follows. */
-export function diskFindings(evidence: Evidence, situations: readonly Situation[]): readonly Found[] {
+export function diskFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly Found[] {
   return evidence.snapshot.hosts.flatMap(host =>
     disksOf(evidence, host).flatMap(disk => {
       const severity = severityOf(disk);
@@ -137,13 +137,13 @@ function slotLine({name, retainedBytes}: ReplicationSlot): string {
 }
 
 /** Whether the disk of the primary is full before anybody can make it larger, and another node can take over. */
-function escapes(situations: readonly Situation[], {node, filesystem, age}: Disk): boolean {
+function escapes(situations: readonly GroupSituation[], {node, filesystem, age}: Disk): boolean {
   const left = (secondsUntilFull(filesystem) ?? Number.POSITIVE_INFINITY) - age;
   const situation = situations.find(({group}) => node !== undefined && group.primary?.name === node.name);
   return left > 0 && left < soon.critical && (situation?.tolerates ?? 0) > 0 && situation?.change === undefined;
 }
 
-function remedy(evidence: Evidence, situations: readonly Situation[], host: HostSnapshot, disk: Disk): Remedy {
+function remedy(evidence: Evidence, situations: readonly GroupSituation[], host: HostSnapshot, disk: Disk): Remedy {
   const {node, reading} = disk;
   const [largest] = pinning(node);
   const steps = [

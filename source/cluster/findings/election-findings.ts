@@ -1,9 +1,9 @@
-import {furthest, isHeldBack} from '../analysis/blocked-failover.ts';
+import {furthest, isBlockedByPriority} from '../analysis/blocked-failover.ts';
 import {onlyKeeperIsSilent} from '../analysis/countdown.ts';
 import {electionObstacle, inMaintenance, type Obstacle} from '../analysis/election.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import {type GroupNode, reports} from '../analysis/group.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import {freshReportSeconds} from '../analysis/writable.ts';
 import type {Found} from '../assessment.ts';
 import {bringAllBack, bringBack} from '../remedies/bring-back.ts';
@@ -15,12 +15,12 @@ import {nextStandbyLoss} from '../verdict/fatal-loss.ts';
 import {nodeFacts} from '../verdict/node-facts.ts';
 
 /** Elections that cannot complete, and the ones that could not if the primary were lost now. */
-export function electionFindings(evidence: Evidence, situation: Situation): readonly Found[] {
+export function electionFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   if (situation.election !== undefined) return stuckElection(evidence, situation);
   return [...noFailover(evidence, situation), ...nextFailover(evidence, situation)];
 }
 
-function stuckElection(evidence: Evidence, situation: Situation): readonly Found[] {
+function stuckElection(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {election, group, change} = situation;
   if (election?.stuck === undefined) return [];
   const words = election.message === undefined ? [] : [`monitor: ${election.message}`];
@@ -132,7 +132,7 @@ function fromItself(candidate: GroupNode | undefined): string {
 }
 
 /** The primary is silent, and the monitor cannot replace it (R27). */
-function noFailover(evidence: Evidence, {group, silence}: Situation): readonly Found[] {
+function noFailover(evidence: Evidence, {group, silence}: GroupSituation): readonly Found[] {
   // A keeper that alone is silent has its own finding (R11).
   if (silence?.hindrance === undefined || onlyKeeperIsSilent(silence.node)) return [];
   const {node, hindrance, obstacle} = silence;
@@ -146,7 +146,7 @@ function noFailover(evidence: Evidence, {group, silence}: Situation): readonly F
       node: node.name,
       title: `${node.name} is silent, and there will be no failover: ${hindrance}`,
       evidence: [...nodeFacts(evidence, node), ...(obstacle?.nodes ?? []).flatMap(each => nodeFacts(evidence, each))],
-      remedy: isHeldBack(group)
+      remedy: isBlockedByPriority(group)
         ? letTakeOver(group, node, silence.seconds)
         : obstacle === undefined || obstacle.nodes.length === 0
           ? advice`${asSentence(bringBack(node))}. Until then nobody takes over`
@@ -156,7 +156,7 @@ function noFailover(evidence: Evidence, {group, silence}: Situation): readonly F
 }
 
 /** Somebody wanted no automatic failover, and may want the primary back in place of one. */
-function letTakeOver({nodes}: Situation['group'], primary: GroupNode, silentSeconds: number): Remedy {
+function letTakeOver({nodes}: GroupSituation['group'], primary: GroupNode, silentSeconds: number): Remedy {
   const back = asSentence(bringBack(primary));
   const next = furthest(nodes.filter(node => node !== primary));
   // Before that, the action does not believe that it is lost.
@@ -182,7 +182,7 @@ function forceDrop({name}: GroupNode): Remedy {
 }
 
 /** Said before the incident: with this node silent or absent, losing the primary stops writes for good. */
-function nextFailover(evidence: Evidence, situation: Situation): readonly Found[] {
+function nextFailover(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {group, silence, change, starting} = situation;
   if (starting || silence !== undefined || !group.monitorCurrent || group.primary === undefined) return [];
   if (change !== undefined && !change.overdue && change.kind !== 'join') return [];

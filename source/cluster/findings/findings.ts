@@ -1,6 +1,6 @@
 import type {Steps} from '../../scheduling/steps.ts';
 import type {Evidence} from '../analysis/evidence.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import {applicationFindings} from '../application/application-findings.ts';
 import type {Found, Severity} from '../assessment.ts';
 import {noReportFindings} from '../causes/no-reports.ts';
@@ -26,7 +26,7 @@ import {standingFindings} from './standing-findings.ts';
 
 const rank: Record<Severity, number> = {critical: 0, warning: 1, info: 2};
 
-type Rule = (evidence: Evidence, situations: readonly Situation[]) => readonly Found[];
+type Rule = (evidence: Evidence, situations: readonly GroupSituation[]) => readonly Found[];
 
 /** In the order of their findings among equals: data path, elections, hosts, nodes. */
 const rules: readonly Rule[] = [
@@ -54,7 +54,7 @@ const rules: readonly Rule[] = [
 const ofSilentNodes: readonly FindingCode[] = ['R11', 'R27', 'node-silent', 'next-failover-blocks', 'monitor-unseen'];
 
 /** All that is wrong or worth knowing, worst first. */
-export function* findingsOf(evidence: Evidence, situations: readonly Situation[]): Steps<readonly Found[]> {
+export function* findingsOf(evidence: Evidence, situations: readonly GroupSituation[]): Steps<readonly Found[]> {
   const found = [...noReportFindings(evidence)];
   const misleading = found.length === 0 ? [] : ofSilentNodes;
   for (const rule of rules) {
@@ -95,7 +95,7 @@ function consequences({snapshot, nodes, nodeOn}: Evidence): readonly FindingCode
   return isGone ? [...always, 'monitor-unseen', 'R18'] : always;
 }
 
-function ofGroups(rule: (evidence: Evidence, situation: Situation) => readonly Found[]): Rule {
+function ofGroups(rule: (evidence: Evidence, situation: GroupSituation) => readonly Found[]): Rule {
   return (evidence, situations) =>
     situations.flatMap(situation => {
       const found = rule(evidence, situation);
@@ -113,7 +113,7 @@ function ofGroup(finding: Found, group: number): Found {
 }
 
 /** Findings of hosts belong to the group of the node there, if one is there. */
-function withGroups(findings: readonly Found[], situations: readonly Situation[]): readonly Found[] {
+function withGroups(findings: readonly Found[], situations: readonly GroupSituation[]): readonly Found[] {
   if (situations.length < 2 || findings.length === 0) return findings;
   const groupOf = new Map(situations.flatMap(({group}) => group.nodes.map(node => [node.name, group.number])));
   return findings.map(finding => {

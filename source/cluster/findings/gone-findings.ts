@@ -1,7 +1,7 @@
 import {duration} from '../../text/duration.ts';
 import {failoverWords} from '../analysis/countdown.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import type {HostSnapshot} from '../snapshot.ts';
 import {reportLine} from '../verdict/node-facts.ts';
@@ -9,7 +9,7 @@ import {reportLine} from '../verdict/node-facts.ts';
 /** A machine from which everything fell silent together: one cause, and what happens next. */
 export function goneFinding(
   evidence: Evidence,
-  situations: readonly Situation[],
+  situations: readonly GroupSituation[],
   host: HostSnapshot,
   node: NodeEvidence & {gone: number},
 ): Found {
@@ -35,7 +35,7 @@ export function goneFinding(
 }
 
 /** What the monitor does about a lost primary; undefined when it does nothing. */
-function nextStep({silence, change, group, election}: Situation, {name}: NodeEvidence): string | undefined {
+function nextStep({silence, change, group, election}: GroupSituation, {name}: NodeEvidence): string | undefined {
   if (silence?.node.name === name && silence.countdown !== undefined) {
     return failoverWords(silence.countdown.secondsLeft);
   }

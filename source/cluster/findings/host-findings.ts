@@ -1,7 +1,7 @@
 import {type Evidence, type NodeEvidence, problemSince} from '../analysis/evidence.ts';
 import {unheardBy} from '../analysis/network-partition.ts';
 import {isBack, restartLoop} from '../analysis/restart-loop.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import {errorsOf} from '../causes/node-errors.ts';
 import {startFailureAmong} from '../causes/start-failure.ts';
@@ -16,7 +16,7 @@ import {stillThere} from './reach-findings.ts';
 import {silentPostgres} from './silent-postgres-findings.ts';
 
 /** Docker that does not answer, containers that do not run, psql that fails. */
-export function hostFindings(evidence: Evidence, situations: readonly Situation[]): readonly Found[] {
+export function hostFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly Found[] {
   return evidence.snapshot.hosts.flatMap(host => {
     // Not reached, still being connected to, or a person is being asked: what fails meanwhile is not Docker's fault.
     if (current(host.link) === undefined) return [];
@@ -43,7 +43,11 @@ function dockerCode({kind}: Problem): FindingCode {
   return kind === 'docker-missing' || kind === 'docker-permission' || kind === 'docker-down' ? kind : 'docker-failed';
 }
 
-function nodeContainer(evidence: Evidence, situations: readonly Situation[], host: HostSnapshot): readonly Found[] {
+function nodeContainer(
+  evidence: Evidence,
+  situations: readonly GroupSituation[],
+  host: HostSnapshot,
+): readonly Found[] {
   const node = evidence.nodeOn(host);
   if (node === undefined || node.configured === false) return [];
   const {problem} = node;
@@ -89,6 +93,6 @@ function nodeContainer(evidence: Evidence, situations: readonly Situation[], hos
 }
 
 /** The primary of the monitor's last reading, while nobody knows of another one. */
-function wasPrimary({row}: NodeEvidence, situation: Situation | undefined): boolean {
+function wasPrimary({row}: NodeEvidence, situation: GroupSituation | undefined): boolean {
   return situation !== undefined && situation.group.primary === undefined && row?.assignedState === 'primary';
 }

@@ -2,7 +2,7 @@ import {duration} from '../../text/duration.ts';
 import {size} from '../../text/size.ts';
 import type {GroupNode} from '../analysis/group.ts';
 import {type Lag, replicationLag, replicationRow} from '../analysis/lag.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 
 /** Seconds behind from which on it is said. Queries on a standby may hold back its replay for 30 s (max_standby_streaming_delay). */
@@ -11,7 +11,7 @@ const noteworthySeconds = {arriving: 10, replaying: 40};
 const owedForSeconds = 6;
 
 /** Standbys that fall behind: by time, and by size (R24: too far to win an election), with the step that is slow. */
-export function lagFindings({group, blocked}: Situation): readonly Found[] {
+export function lagFindings({group, blocked}: GroupSituation): readonly Found[] {
   const {primary, settings} = group;
   // Where nothing is acknowledged at all, that is the finding.
   if (primary === undefined || blocked !== undefined) return [];

@@ -1,7 +1,7 @@
 import {sentence} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
-import {type MonitorSight, monitorSight} from '../analysis/monitor-reachability.ts';
-import type {Situation} from '../analysis/situation.ts';
+import {type MonitorReachability, monitorReachability} from '../analysis/monitor-reachability.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import {bringBack} from '../remedies/bring-back.ts';
 import {advice, asSentence, inCase, joined} from '../remedies/remedy.ts';
@@ -11,7 +11,7 @@ import {problemLines, readAge} from '../verdict/node-facts.ts';
 import {stillThere} from './reach-findings.ts';
 
 /** No reading of the monitor: it is down, or only pgaf cannot see it. */
-export function monitorAwayFindings(evidence: Evidence, situations: readonly Situation[]): readonly Found[] {
+export function monitorAwayFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly Found[] {
   const {snapshot, monitor} = evidence;
   if (snapshot.monitor === undefined || monitor?.current === true) return [];
   const problem = problemOf(snapshot.monitor);
@@ -21,13 +21,17 @@ export function monitorAwayFindings(evidence: Evidence, situations: readonly Sit
       {code: 'configuration', severity: 'critical', node: null, title, evidence: ['the monitor answers'], remedy},
     ];
   }
-  const sight = monitorSight(evidence.snapshot, evidence.nodeOn);
+  const sight = monitorReachability(evidence.snapshot, evidence.nodeOn);
   const away = sight.state === 'down' ? downFinding(evidence, situations, sight) : unseenFinding(evidence, sight);
   return [...fencingFinding(evidence, situations, sight), ...away];
 }
 
 /** R18: nobody fails over, and a node that starts now does not come up. */
-function downFinding(evidence: Evidence, situations: readonly Situation[], sight: MonitorSight): readonly Found[] {
+function downFinding(
+  evidence: Evidence,
+  situations: readonly GroupSituation[],
+  sight: MonitorReachability,
+): readonly Found[] {
   const {problem} = sight;
   const writable = situations.some(({group}) => group.open.length > 0);
   return [
@@ -55,7 +59,7 @@ function downFinding(evidence: Evidence, situations: readonly Situation[], sight
 }
 
 /** Every node is seen, and none has a PostgreSQL that runs: they have lost the monitor as well. */
-function nodesAreLost({nodes}: Evidence, situations: readonly Situation[]): boolean {
+function nodesAreLost({nodes}: Evidence, situations: readonly GroupSituation[]): boolean {
   const seen = nodes.every(node => node.containerCurrent && !node.pending);
   return (
     seen && nodes.length > 0 && situations.every(({group}) => group.nodes.every(({postgres}) => postgres === undefined))
@@ -65,7 +69,7 @@ function nodesAreLost({nodes}: Evidence, situations: readonly Situation[]): bool
 /** The gate of a container that a bootstrap made does it automatically where it is safe. */
 const withoutMonitor = 'Only if the data of the monitor is lost for good: :explain R60';
 
-function unseenFinding(evidence: Evidence, {problem, host}: MonitorSight): readonly Found[] {
+function unseenFinding(evidence: Evidence, {problem, host}: MonitorReachability): readonly Found[] {
   // Its jump host or its machine has a finding that says what to do.
   if (problem?.jumpHost !== undefined) return [];
   const where = host === undefined ? '' : ` on ${host.name}`;
@@ -93,7 +97,11 @@ function unseenFinding(evidence: Evidence, {problem, host}: MonitorSight): reado
  * R19: a primary without a monitor and without a standby cannot know that nobody replaced it. pg_autoctl stops PostgreSQL then, but only if it has
  * seen a standby while the monitor was away, now or at an earlier time: nobody else knows that.
  */
-function fencingFinding(evidence: Evidence, situations: readonly Situation[], sight: MonitorSight): readonly Found[] {
+function fencingFinding(
+  evidence: Evidence,
+  situations: readonly GroupSituation[],
+  sight: MonitorReachability,
+): readonly Found[] {
   const {state} = sight;
   const alone = situations.find(
     ({group}) => group.primary !== undefined && group.synchronous?.live.length === 0,

@@ -2,7 +2,7 @@ import {duration} from '../../text/duration.ts';
 import {fewNames} from '../../text/words.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import {isOfAnotherCluster} from '../analysis/other-cluster.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import {containerWord} from '../remedies/exec-command.ts';
 import {act, advice, onHost, type Remedy} from '../remedies/remedy.ts';
@@ -10,7 +10,7 @@ import {skewFindings} from './clock-skew.ts';
 import {monitorAwayFindings} from './monitor-away-findings.ts';
 
 /** The monitor away or freshly started, what it knows and the configuration does not (and the reverse), clocks that differ. */
-export function monitorFindings(evidence: Evidence, situations: readonly Situation[]): readonly Found[] {
+export function monitorFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly Found[] {
   return [
     ...monitorAwayFindings(evidence, situations),
     ...empty(evidence),

@@ -9,7 +9,7 @@ import {type GroupNode, reports} from '../analysis/group.ts';
 import {isRefused, stoppedByDesign} from '../analysis/health-check.ts';
 import {registeredElsewhere} from '../analysis/lag.ts';
 import {cutOffFrom, unheardBy} from '../analysis/network-partition.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import {isLost} from '../analysis/synchronous.ts';
 import {isConnected, isSoundStandby} from '../analysis/tolerance.ts';
 import type {Found} from '../assessment.ts';
@@ -25,11 +25,11 @@ import {refusedFinding} from './refused-finding.ts';
 type Rule = (
   node: GroupNode,
   evidence: Evidence,
-  situation: Situation,
+  situation: GroupSituation,
 ) => (Omit<Found, 'node' | 'evidence'> & {evidence?: readonly string[]}) | undefined;
 
 /** What is wrong with a node by the monitor's row; the first rule that fits speaks for it. */
-export function nodeFindings(evidence: Evidence, situation: Situation): readonly Found[] {
+export function nodeFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {group} = situation;
   if (!group.monitorCurrent) return [];
   return group.nodes.flatMap(node => {

@@ -2,14 +2,14 @@ import {memoize} from '../../scheduling/memoize.ts';
 import {duration} from '../../text/duration.ts';
 import {type Evidence, isStoppedByHand} from '../analysis/evidence.ts';
 import {type GroupNode, reports} from '../analysis/group.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import {readLog} from '../remedies/read-log.ts';
 import {advice} from '../remedies/remedy.ts';
 import type {ClusterEvent} from '../snapshot.ts';
 
 /** What has happened lately and is over for the moment: nodes that come and go, and a network that was cut. Times are the monitor's clock. */
-export function pastFindings(evidence: Evidence, {group}: Situation): readonly Found[] {
+export function pastFindings(evidence: Evidence, {group}: GroupSituation): readonly Found[] {
   const {monitor, snapshot} = evidence;
   if (monitor?.current !== true) return [];
   const {time} = monitor;

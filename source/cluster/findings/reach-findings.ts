@@ -1,6 +1,6 @@
 import {fewNames} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import type {Problem} from '../problem.ts';
 import {problemOf} from '../sample.ts';
@@ -9,7 +9,7 @@ import {lastSeen, problemLines, reportLine} from '../verdict/node-facts.ts';
 import {goneFinding} from './gone-findings.ts';
 
 /** Hosts that pgaf cannot reach. Those behind a jump host that is away are one finding: nothing is known to be wrong with them. */
-export function reachFindings(evidence: Evidence, situations: readonly Situation[]): readonly Found[] {
+export function reachFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly Found[] {
   const gone = evidence.snapshot.hosts.flatMap(host => {
     const node = evidence.nodeOn(host);
     return node === undefined || node.gone === null ? [] : [{host, node: {...node, gone: node.gone}}];
@@ -30,7 +30,12 @@ export function reachFindings(evidence: Evidence, situations: readonly Situation
 
 type Away = {host: HostSnapshot; problem: Problem};
 
-function jumpFinding(evidence: Evidence, situations: readonly Situation[], jump: string, away: readonly Away[]): Found {
+function jumpFinding(
+  evidence: Evidence,
+  situations: readonly GroupSituation[],
+  jump: string,
+  away: readonly Away[],
+): Found {
   const behind = away.filter(({problem}) => problem.jumpHost === jump);
   const hidden = [...behind, ...away.filter(({host}) => host.name === jump)];
   const all = hidden.length === evidence.snapshot.hosts.length;
@@ -56,7 +61,7 @@ function jumpFinding(evidence: Evidence, situations: readonly Situation[], jump:
 }
 
 /** The primary of the monitor's last reading, however old. */
-function lastPrimary(nodes: Situation['group']['nodes']): string | undefined {
+function lastPrimary(nodes: GroupSituation['group']['nodes']): string | undefined {
   return nodes.find(node => node.row?.assignedState === 'primary')?.name;
 }
 

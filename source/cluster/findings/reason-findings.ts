@@ -1,6 +1,6 @@
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import {reasonIn, somePrimary} from '../analysis/log-reasons.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import {errorsOf, type NodeErrors} from '../causes/node-errors.ts';
 import {startFailureAmong} from '../causes/start-failure.ts';
@@ -33,7 +33,7 @@ const consequences: Partial<Record<FindingCode, readonly FindingCode[]>> = {
  */
 export function withReasons(
   evidence: Evidence,
-  situations: readonly Situation[],
+  situations: readonly GroupSituation[],
   findings: readonly Found[],
 ): readonly Found[] {
   const explained = new Map<Found, readonly Found[]>();

@@ -5,7 +5,7 @@ import type {Evidence} from '../analysis/evidence.ts';
 import {type GroupNode, reports} from '../analysis/group.ts';
 import {registeredElsewhere, timelineOf} from '../analysis/lag.ts';
 import {cutOffFrom} from '../analysis/network-partition.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import {commitsWait, synchronousReplication} from '../analysis/synchronous.ts';
 import {canBePromoted, isSoundStandby} from '../analysis/tolerance.ts';
 import {isBeingDemoted} from '../analysis/writable.ts';
@@ -18,7 +18,7 @@ import {commitFindings} from './commit-findings.ts';
 import {lagFindings} from './lag-findings.ts';
 
 /** The data path: two primaries, commits that wait, asynchronous commits, timelines, lag. */
-export function replicationFindings(evidence: Evidence, situation: Situation): readonly Found[] {
+export function replicationFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   return [
     ...split(evidence, situation),
     ...commitFindings(evidence, situation),
@@ -32,7 +32,7 @@ export function replicationFindings(evidence: Evidence, situation: Situation): r
 }
 
 /** R29: more than one node proves that it accepts writes, or one does that should not. */
-function split(evidence: Evidence, {group}: Situation): readonly Found[] {
+function split(evidence: Evidence, {group}: GroupSituation): readonly Found[] {
   const stray = group.nodes.filter(
     node =>
       node !== group.primary &&
@@ -71,13 +71,13 @@ function split(evidence: Evidence, {group}: Situation): readonly Found[] {
 }
 
 /** Its pg_autoctl reports, or only the network keeps it from that. Then it stops PostgreSQL within the time that the monitor gives it. */
-function hasKeeper(evidence: Evidence, node: GroupNode, {settings}: Situation['group']): boolean {
+function hasKeeper(evidence: Evidence, node: GroupNode, {settings}: GroupSituation['group']): boolean {
   const isCutOff = cutOffFrom(node, evidence) !== undefined;
   return reports(node) || (isCutOff && (node.stateAge ?? 0) * 1000 < settings.primaryDemoteTimeout);
 }
 
 /** A new primary is there, and the old one was never seen stopping: its keeper or its machine is gone. */
-function unfenced(evidence: Evidence, group: Situation['group']): readonly Found[] {
+function unfenced(evidence: Evidence, group: GroupSituation['group']): readonly Found[] {
   if (group.primary?.proof.writable !== true) return [];
   return group.nodes
     .filter(node => node !== group.primary && node.proof.writable === null && node.proof.source === 'monitor')
@@ -99,7 +99,11 @@ function asStandby(node: GroupNode): Remedy {
   return hangs ? [onHost(host?.name, `docker restart ${container.name}`)] : bringBack(node);
 }
 
-function strayFindings(evidence: Evidence, group: Situation['group'], stray: readonly GroupNode[]): readonly Found[] {
+function strayFindings(
+  evidence: Evidence,
+  group: GroupSituation['group'],
+  stray: readonly GroupNode[],
+): readonly Found[] {
   // A living keeper stops its PostgreSQL within seconds; a dead one never does.
   const lasting = stray.filter(node => (node.stateAge ?? 0) > (hasKeeper(evidence, node, group) ? 10 : 2));
   return lasting.map(node => ({
@@ -117,7 +121,7 @@ function stopCommand(node: GroupNode): Move {
 }
 
 /** R04: the primary waits for a standby before it changes its state, and that standby is gone. */
-function stuckSettings(evidence: Evidence, {group}: Situation): readonly Found[] {
+function stuckSettings(evidence: Evidence, {group}: GroupSituation): readonly Found[] {
   const {primary} = group;
   const row = primary?.row;
   if (primary === undefined || (primary.stateAge ?? 0) <= 10) return [];
@@ -143,7 +147,7 @@ function stuckSettings(evidence: Evidence, {group}: Situation): readonly Found[]
 }
 
 /** R21 and single nodes: writes go on with nobody to acknowledge them. */
-function asynchronous(evidence: Evidence, situation: Situation): readonly Found[] {
+function asynchronous(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {group, change} = situation;
   const {primary} = group;
   if (primary === undefined || primary.proof.writable !== true) return [];
@@ -193,7 +197,7 @@ function standbyRemedy(evidence: Evidence, lost: readonly GroupNode[]): Remedy {
 }
 
 /** R28: a standby on another timeline cannot follow. */
-function timelines(evidence: Evidence, {group, change}: Situation): readonly Found[] {
+function timelines(evidence: Evidence, {group, change}: GroupSituation): readonly Found[] {
   const {primary} = group;
   if (primary === undefined || (change !== undefined && !change.overdue && change.kind !== 'join')) return [];
   // Of a PostgreSQL that hangs, pg_autoctl reports the timeline of its last checkpoint, which may be an old one.
@@ -224,7 +228,7 @@ function timelines(evidence: Evidence, {group, change}: Situation): readonly Fou
 }
 
 /** A fast_forward leaves its recovery_target_lsn behind; to resume at a target promotes (PostgreSQL: recovery_target_action). */
-function pausedReplay(evidence: Evidence, {group}: Situation): readonly Found[] {
+function pausedReplay(evidence: Evidence, {group}: GroupSituation): readonly Found[] {
   return group.nodes
     .filter(({postgres}) => postgres?.inRecovery === true && postgres.replayPaused)
     .map(node => ({
@@ -241,7 +245,7 @@ function pausedReplay(evidence: Evidence, {group}: Situation): readonly Found[] 
 const promotionSeconds = 5;
 
 /** Its keeper reports a running PostgreSQL, so the monitor finds nothing wrong with it. */
-function primaryInRecovery(evidence: Evidence, {group, change}: Situation): readonly Found[] {
+function primaryInRecovery(evidence: Evidence, {group, change}: GroupSituation): readonly Found[] {
   const {primary} = group;
   const {row, postgres} = primary ?? {};
   if (primary === undefined || postgres?.inRecovery !== true || change !== undefined || !group.monitorCurrent)

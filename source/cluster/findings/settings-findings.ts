@@ -1,13 +1,13 @@
 import {isElectionPriority} from '../analysis/change.ts';
 import type {Evidence} from '../analysis/evidence.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import {isSoundStandby} from '../analysis/tolerance.ts';
 import type {Found} from '../assessment.ts';
 import {readLog} from '../remedies/read-log.ts';
 import {act, advice} from '../remedies/remedy.ts';
 
 /** Settings that do not fit the nodes there are, and leftovers of interrupted changes. */
-export function settingsFindings(evidence: Evidence, situation: Situation): readonly Found[] {
+export function settingsFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {group, change} = situation;
   if (!group.monitorCurrent || group.primary === undefined || (change !== undefined && !change.overdue)) return [];
   return [
@@ -20,7 +20,7 @@ export function settingsFindings(evidence: Evidence, situation: Situation): read
 }
 
 /** R49: number_sync_standbys cannot be met by the standbys that are registered. */
-function tooMany({group}: Situation): readonly Found[] {
+function tooMany({group}: GroupSituation): readonly Found[] {
   const registered = quorumStandbys(group.nodes.filter(node => node !== group.primary)).length;
   const wanted = group.numberSyncStandbys;
   if (wanted === 0 || wanted < registered) return [];
@@ -36,7 +36,7 @@ function tooMany({group}: Situation): readonly Found[] {
   ];
 }
 
-function leftAtZero({group}: Situation): readonly Found[] {
+function leftAtZero({group}: GroupSituation): readonly Found[] {
   const sound = quorumStandbys(group.nodes.filter(node => node !== group.primary && isSoundStandby(node)));
   if (group.numberSyncStandbys > 0 || sound.length < 2) return [];
   return [
@@ -54,7 +54,7 @@ function leftAtZero({group}: Situation): readonly Found[] {
 }
 
 /** R49: the primary does not have the synchronous_standby_names that the monitor computed. */
-function notApplied(evidence: Evidence, {group}: Situation): readonly Found[] {
+function notApplied(evidence: Evidence, {group}: GroupSituation): readonly Found[] {
   const own = group.primary?.postgres?.synchronousStandbyNames;
   const computed = evidence.monitor?.reading.synchronousStandbyNames;
   // The monitor's value is that of group 0 only.
@@ -73,7 +73,7 @@ function notApplied(evidence: Evidence, {group}: Situation): readonly Found[] {
 }
 
 /** R50: what an interrupted switchover leaves behind. */
-function stalePriorities({group}: Situation): readonly Found[] {
+function stalePriorities({group}: GroupSituation): readonly Found[] {
   return group.nodes
     .filter(node => isElectionPriority(node.row?.candidatePriority) && (group.primary?.stateAge ?? 0) > 10)
     .map(node => ({
@@ -86,7 +86,7 @@ function stalePriorities({group}: Situation): readonly Found[] {
     }));
 }
 
-function noCandidate({group, silence}: Situation): readonly Found[] {
+function noCandidate({group, silence}: GroupSituation): readonly Found[] {
   // Of a lost primary, that is what keeps the monitor from replacing it (R27).
   if (silence !== undefined) return [];
   const standbys = group.nodes.filter(node => node !== group.primary && node.row?.assignedState !== 'dropped');

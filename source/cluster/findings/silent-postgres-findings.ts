@@ -1,5 +1,5 @@
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import {isSoundStandby} from '../analysis/tolerance.ts';
 import {isSilentForOthers} from '../analysis/writable.ts';
 import type {Found} from '../assessment.ts';
@@ -14,7 +14,7 @@ export function silentPostgres(
   evidence: Evidence,
   host: HostSnapshot,
   node: NodeEvidence & {problem: Problem},
-  ofPrimary: Situation | undefined,
+  ofPrimary: GroupSituation | undefined,
 ): Found {
   const {problem} = node;
   if (problem.kind === 'session-limit') return notLookedAt(node, problem);
@@ -53,7 +53,7 @@ function hangingFinding(
   host: HostSnapshot,
   node: NodeEvidence,
   /** That of its group, if it is the primary. */
-  ofPrimary: Situation | undefined,
+  ofPrimary: GroupSituation | undefined,
 ): Found {
   const isPrimary = ofPrimary !== undefined;
   const isProven = isSilentForOthers(node);
@@ -72,7 +72,7 @@ function hangingFinding(
 }
 
 /** By hand: the action refuses to restart a primary that the monitor does not reach. */
-function hangingPrimaryRemedy(host: HostSnapshot, node: NodeEvidence, {group}: Situation): Remedy {
+function hangingPrimaryRemedy(host: HostSnapshot, node: NodeEvidence, {group}: GroupSituation): Remedy {
   if ((node.lastAnswerAge ?? Number.POSITIVE_INFINITY) < hangsAfterSeconds)
     return `Wait until it has been silent for ${hangsAfterSeconds} s: it may only be busy, and a restart stops all writes`;
   const restart = onHost(host.name, `docker restart ${node.containerName}`);

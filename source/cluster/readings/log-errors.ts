@@ -12,7 +12,7 @@ const ownError =
  * The last different errors in a log of pg_autoctl (`08:00:01 1 FATAL text`) or PostgreSQL (`… [12] FATAL:  text`), oldest first, without their times.
  * The error with which PostgreSQL has ended comes last, in several lines (`startFailureIn`). Passwords are masked.
  */
-export function complaintsIn(log: string): readonly string[] {
+export function logErrorsIn(log: string): readonly string[] {
   const found = log.split('\n').flatMap(line => ownError.exec(line)?.[1] ?? []);
   const latest = [...new Set(found.toReversed().map(text => maskPasswords(text.trim()).slice(0, 500)))];
   return [...latest.slice(0, most).toReversed(), ...[startFailureIn(log) ?? []].flat()];

@@ -2,7 +2,7 @@ import {current, latest, type Sample} from '../sample.ts';
 import type {PostgresReading} from '../snapshot.ts';
 
 /** The sample with the time that usually passes between two answers now: a busy server is late only if it is later than it usually is. */
-export function withRhythm(
+export function withPollInterval(
   before: Sample<PostgresReading> | undefined,
   after: Sample<PostgresReading>,
 ): Sample<PostgresReading> {

@@ -1,5 +1,5 @@
 import type {Evidence} from '../analysis/evidence.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import {problemOf} from '../sample.ts';
 import {requiredParameters} from './compared-parameters.ts';
@@ -7,20 +7,20 @@ import type {Flaw} from './flaw.ts';
 import {flawTitle, monitorFlaws} from './flaws.ts';
 
 /** The flaws that keep a node down or cut off now. They are the cause of what the other findings say about it. */
-export function acuteFlawFindings(_evidence: Evidence, situation: Situation): readonly Found[] {
+export function acuteFlawFindings(_evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {group, blocked} = situation;
   const hasStopped = blocked !== undefined || group.primary?.proof.writable !== true;
   return findingsOf(situation, true).map(found => ({...found, severity: hasStopped ? 'critical' : 'warning'}));
 }
 
 /** PostgreSQL has paused the replay itself, and would stop if somebody resumed it. */
-export function isExplainedPause({code, node}: Found, situations: readonly Situation[]): boolean {
+export function isExplainedPause({code, node}: Found, situations: readonly GroupSituation[]): boolean {
   const explains = ({name, parameter = ''}: Flaw) => name === node && requiredParameters.includes(parameter);
   return code === 'replay-paused' && situations.some(({flaws}) => flaws.some(explains));
 }
 
 /** Those that wait for the next restart or failover. */
-export function latentFlawFindings(_evidence: Evidence, situation: Situation): readonly Found[] {
+export function latentFlawFindings(_evidence: Evidence, situation: GroupSituation): readonly Found[] {
   return findingsOf(situation, false);
 }
 
@@ -30,7 +30,7 @@ export function monitorFlawFindings(evidence: Evidence): readonly Found[] {
 }
 
 /** One for each node: the others show when this one is repaired. */
-function findingsOf({group, flaws}: Situation, acute: boolean): readonly Found[] {
+function findingsOf({group, flaws}: GroupSituation, acute: boolean): readonly Found[] {
   return [...Map.groupBy(flaws, ({name}) => name)].flatMap(([name, own]) => {
     const [flaw] = own;
     const node = group.nodes.find(each => each.name === name);

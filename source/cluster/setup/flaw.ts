@@ -2,7 +2,7 @@ import type {NodeEvidence} from '../analysis/evidence.ts';
 import type {FindingCode} from '../codes/finding-code.ts';
 import {containerWord, execCommand, word} from '../remedies/exec-command.ts';
 import {type Move, onHost, type Remedy} from '../remedies/remedy.ts';
-import type {Place, SetupReading} from './setup-reading.ts';
+import type {FilePosition, SetupReading} from './setup-reading.ts';
 
 /** Something in the setup of a server that does no harm until the server is restarted or promoted. */
 export type Flaw = {
@@ -26,7 +26,7 @@ export type Flaw = {
 /** A container with the last look at its setup. */
 export type Server = Pick<NodeEvidence, 'name' | 'host' | 'container' | 'containerName'> & {setup: SetupReading};
 
-export function placeWords({file, line}: Place): string {
+export function placeWords({file, line}: FilePosition): string {
   return `line ${line} of ${file.split('/').at(-1)}`;
 }
 
@@ -44,7 +44,7 @@ export function inFiles(server: Server, argv: readonly string[], as: 'owner' | '
 }
 
 /** Turns a line into a comment. */
-export function disableLine(server: Server, {file, line}: Place): Move {
+export function disableLine(server: Server, {file, line}: FilePosition): Move {
   return inFiles(server, ['sed', '-i', `${line}s/^/#/`, file]);
 }
 

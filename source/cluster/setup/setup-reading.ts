@@ -50,7 +50,7 @@ export type ServerSetup = {
   /** Those that rules compare, and those that are written but not in effect. By name, in lower case. */
   parameters: Readonly<Record<string, Parameter>>;
   /** Lines of its configuration files that it cannot apply. */
-  mistakes: readonly Mistake[];
+  mistakes: readonly SettingError[];
   accessFile: string;
   /** The rules in that file, in their order; absent when it cannot be read. */
   access?: readonly AccessRule[];
@@ -68,12 +68,18 @@ export type ServerSetup = {
  * Numbers are in the parameter's own unit, and switches are `on` or `off`. A text that may hold a secret is replaced by `#` and a short hash.
  * `waitsFor`: what would put `next` into effect. `isCustom`: PostgreSQL only keeps it for an application.
  */
-export type Parameter = {now: string; next: string; place?: Place; waitsFor?: 'restart' | 'reload'; isCustom?: true};
+export type Parameter = {
+  now: string;
+  next: string;
+  place?: FilePosition;
+  waitsFor?: 'restart' | 'reload';
+  isCustom?: true;
+};
 
 /** A line of a file in the container. */
-export type Place = {file: string; line: number};
+export type FilePosition = {file: string; line: number};
 
-export type Mistake = Place & {parameter?: string; error: string};
+export type SettingError = FilePosition & {parameter?: string; error: string};
 
 /** `standby`: the monitor's number of the node that replicates through this connection. */
 export type Client = Login & {password: 'none' | 'md5' | 'scram'; standby?: number};

@@ -3,7 +3,7 @@ import {act, advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import type {AccessRule} from './access-rules.ts';
 import {targetParameters} from './compared-parameters.ts';
 import {disableLine, type Flaw, inFiles, nextValue, placeWords, type Server, setParameters} from './flaw.ts';
-import type {BadFile, FileFault, Place} from './setup-reading.ts';
+import type {BadFile, FileFault, FilePosition} from './setup-reading.ts';
 
 /** What the cluster asks of each of its nodes, because each may become the primary. */
 export type Demands = {standbys: number; slots: number; hasLogicalSlots: boolean};
@@ -31,7 +31,7 @@ export function isFatal({type, error}: AccessRule): boolean {
   return type === '' || (error !== undefined && !/cannot match because/.test(error));
 }
 
-function correctLine(server: Server, place: Place): Remedy {
+function correctLine(server: Server, place: FilePosition): Remedy {
   return advice`Correct that line, or disable it, ${disableLine(server, place)}`;
 }
 

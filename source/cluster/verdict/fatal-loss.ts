@@ -3,11 +3,11 @@ import {fewNames} from '../../text/words.ts';
 import {inMaintenance} from '../analysis/election.ts';
 import {containerWords} from '../analysis/evidence.ts';
 import {type GroupNode, reports} from '../analysis/group.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import {afterPrimaryLoss, afterQuorumLoss, isConnected, isSoundStandby} from '../analysis/tolerance.ts';
 
 /** Which loss would now stop writes, and how; undefined when the cluster survives the loss of any one node. */
-export function lossWords({group, redundancy, tolerates}: Situation): string | undefined {
+export function lossWords({group, redundancy, tolerates}: GroupSituation): string | undefined {
   const {primary} = group;
   if (primary === undefined || tolerates === null || tolerates > 0) return undefined;
   const primaryHurts = afterPrimaryLoss(redundancy) === undefined;
@@ -20,7 +20,7 @@ export function lossWords({group, redundancy, tolerates}: Situation): string | u
 }
 
 /** That one more lost standby would stop writes (R03), where that is so; the names are those that still acknowledge. */
-export function nextStandbyLoss({group, redundancy}: Situation): readonly string[] {
+export function nextStandbyLoss({group, redundancy}: GroupSituation): readonly string[] {
   if (redundancy.quorum === 0 || afterQuorumLoss(redundancy) !== undefined) return [];
   const left = group.nodes.filter(
     node =>
@@ -33,7 +33,7 @@ export function nextStandbyLoss({group, redundancy}: Situation): readonly string
 }
 
 /** Why redundancy is reduced, in a few words: which standby is away, or which host cannot be seen. */
-export function causeWords(situation: Situation, unreachable: readonly string[]): string | undefined {
+export function causeWords(situation: GroupSituation, unreachable: readonly string[]): string | undefined {
   const {group} = situation;
   if (situation.starting) return 'the monitor has just started and has not heard from every node yet';
   const away = group.nodes.filter(

@@ -1,6 +1,6 @@
 import type {Evidence} from '../analysis/evidence.ts';
-import {monitorSight} from '../analysis/monitor-reachability.ts';
-import {type Situation, waitingWords} from '../analysis/situation.ts';
+import {monitorReachability} from '../analysis/monitor-reachability.ts';
+import {type GroupSituation, waitingWords} from '../analysis/situation.ts';
 import type {Verdict} from '../assessment.ts';
 import {latest, problemOf} from '../sample.ts';
 
@@ -8,11 +8,11 @@ import {latest, problemOf} from '../sample.ts';
  * The verdict while the monitor does not answer: from the nodes' own words, and never healthy, because nothing fails over then. Unknown
  * unless they prove something.
  */
-export function verdictWithoutMonitor(evidence: Evidence, situation: Situation | undefined): Verdict {
+export function verdictWithoutMonitor(evidence: Evidence, situation: GroupSituation | undefined): Verdict {
   const away = evidence.snapshot.monitor !== undefined;
   const problem = problemOf(evidence.snapshot.monitor);
   if (problem?.kind === 'formation-unknown') return {...nothingKnown, summary: problem.message};
-  const {state, problem: hidden} = monitorSight(evidence.snapshot, evidence.nodeOn);
+  const {state, problem: hidden} = monitorReachability(evidence.snapshot, evidence.nodeOn);
   const seen =
     state === 'down'
       ? 'the monitor is down'
@@ -37,7 +37,7 @@ export function verdictWithoutMonitor(evidence: Evidence, situation: Situation |
 }
 
 /** The verdict when the monitor answers and has no row: a new cluster, a new monitor, or the wrong formation. */
-export function verdictOfEmptyMonitor(evidence: Evidence, situation: Situation | undefined): Verdict {
+export function verdictOfEmptyMonitor(evidence: Evidence, situation: GroupSituation | undefined): Verdict {
   const empty = `the monitor knows no node in formation ${evidence.snapshot.cluster.formation}`;
   return (
     provenByNodes(situation, 'the monitor knows no node: no failover') ?? {
@@ -61,7 +61,7 @@ const nothingKnown: Verdict = {
   source: 'the nodes themselves',
 };
 
-function provenByNodes(situation: Situation | undefined, trouble: string): Verdict | undefined {
+function provenByNodes(situation: GroupSituation | undefined, trouble: string): Verdict | undefined {
   if (situation === undefined) return undefined;
   const {group, blocked} = situation;
   const {primary, nodes} = group;

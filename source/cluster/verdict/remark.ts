@@ -2,12 +2,12 @@ import {duration} from '../../text/duration.ts';
 import {isChosen} from '../analysis/election.ts';
 import {type GroupNode, reports} from '../analysis/group.ts';
 import {registeredElsewhere, replicationRow} from '../analysis/lag.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import {formatLsn} from '../lsn.ts';
 import {current} from '../sample.ts';
 
 /** A few words about a node's part in what happens now; undefined when there is nothing to add to its states. */
-export function remarkOf(node: GroupNode, situation: Situation): string | undefined {
+export function remarkOf(node: GroupNode, situation: GroupSituation): string | undefined {
   return identityRemark(node) ?? fenceRemark(node) ?? electionRemark(node, situation) ?? standbyRemark(node, situation);
 }
 
@@ -21,7 +21,7 @@ function fenceRemark(node: GroupNode): string | undefined {
   return node.proof.writable === null && node.proof.source !== null ? node.proof.reason : undefined;
 }
 
-function electionRemark(node: GroupNode, {election}: Situation): string | undefined {
+function electionRemark(node: GroupNode, {election}: GroupSituation): string | undefined {
   if (election === undefined) return undefined;
   if (isChosen(node)) return 'will be promoted';
   const is = (other: GroupNode) => other.name === node.name;
@@ -31,7 +31,7 @@ function electionRemark(node: GroupNode, {election}: Situation): string | undefi
   return node.row.lsn === undefined ? 'reported its position' : `reported ${formatLsn(node.row.lsn)}`;
 }
 
-function standbyRemark(node: GroupNode, {group}: Situation): string | undefined {
+function standbyRemark(node: GroupNode, {group}: GroupSituation): string | undefined {
   const {primary} = group;
   if (primary === undefined || primary.name === node.name) return undefined;
   const row = replicationRow(node, primary);

@@ -1,11 +1,11 @@
 import {duration} from '../../text/duration.ts';
 import {fewNames} from '../../text/words.ts';
-import {type Sight, sightOf} from '../analysis/blind-spots.ts';
+import {type BlindSpots, blindSpotsOf} from '../analysis/blind-spots.ts';
 import {changeWords, timeWords} from '../analysis/change.ts';
 import {failoverWords, resumeWords, secondsOfWaiting} from '../analysis/countdown.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {GroupNode} from '../analysis/group.ts';
-import {type Blocked, type Situation, waitingWords} from '../analysis/situation.ts';
+import {type Blocked, type GroupSituation, waitingWords} from '../analysis/situation.ts';
 import {freshReportSeconds} from '../analysis/writable.ts';
 import {forApplication} from '../application/application-verdict.ts';
 import type {Finding, Level, Verdict} from '../assessment.ts';
@@ -17,7 +17,11 @@ import {verdictOfEmptyMonitor, verdictWithoutMonitor} from './nodes-verdict.ts';
 export const worseFirst: readonly Level[] = ['down', 'blocked', 'unknown', 'changing', 'degraded', 'healthy'];
 
 /** The answer to: can the application write, how much more can fail, what is happening. The worst group speaks for the formation. */
-export function verdictOf(evidence: Evidence, situations: readonly Situation[], findings: readonly Finding[]): Verdict {
+export function verdictOf(
+  evidence: Evidence,
+  situations: readonly GroupSituation[],
+  findings: readonly Finding[],
+): Verdict {
   const split = situations.find(situation => situation.group.open.length > 1);
   if (split !== undefined) return splitVerdict(split);
   if (evidence.monitor?.current !== true)
@@ -27,17 +31,17 @@ export function verdictOf(evidence: Evidence, situations: readonly Situation[], 
   const [first, ...others] = populated;
   if (first === undefined) return verdictWithoutMonitor(evidence, undefined);
   return others.length === 0
-    ? groupVerdict(first, findings, sightOf(evidence.nodes, evidence.snapshot.hosts))
+    ? groupVerdict(first, findings, blindSpotsOf(evidence.nodes, evidence.snapshot.hosts))
     : formationVerdict(populated, findings);
 }
 
 /** The worst group speaks for the formation, and it is said how many others are not well. */
-function formationVerdict(situations: readonly Situation[], findings: readonly Finding[]): Verdict {
+function formationVerdict(situations: readonly GroupSituation[], findings: readonly Finding[]): Verdict {
   const findingsOf = Map.groupBy(findings, finding => finding.group);
   const judged = situations.map(situation => {
     const {nodes, number} = situation.group;
     const hosts = nodes.flatMap(node => node.host ?? []);
-    const verdict = groupVerdict(situation, findingsOf.get(number) ?? [], sightOf(nodes, hosts));
+    const verdict = groupVerdict(situation, findingsOf.get(number) ?? [], blindSpotsOf(nodes, hosts));
     return {number, verdict};
   });
   const worst = judged.reduce((one, other) => (rank(other.verdict) < rank(one.verdict) ? other : one));
@@ -79,9 +83,9 @@ function othersWords(others: number): string {
   return others === 1 ? '; 1 more group is not healthy' : `; ${others} more groups are not healthy`;
 }
 
-function groupVerdict(situation: Situation, findings: readonly Finding[], sight: Sight): Verdict {
+function groupVerdict(situation: GroupSituation, findings: readonly Finding[], blindSpots: BlindSpots): Verdict {
   const {group, change, countdown, noWritesSeconds, blocked, tolerates} = situation;
-  const said = judge(situation, findings, sight);
+  const said = judge(situation, findings, blindSpots);
   const proof = provenNow(group.primary) ?? (group.nodes.some(node => provenNow(node) === null) ? null : false);
   // One that was dropped by force goes on as before, seen or not.
   const elsewhere =
@@ -117,7 +121,7 @@ function provenNow(node: GroupNode | undefined): boolean | null {
 
 type Said = {level: Level; summary: string; sinceSeconds: number | null};
 
-function judge(situation: Situation, findings: readonly Finding[], sight: Sight): Said {
+function judge(situation: GroupSituation, findings: readonly Finding[], blindSpots: BlindSpots): Said {
   const {group, change, election, silence, blocked} = situation;
   if (blocked !== undefined) return blockedWords(situation, blocked);
   const writes = group.nodes.some(node => node.proof.writable === true);
@@ -134,11 +138,11 @@ function judge(situation: Situation, findings: readonly Finding[], sight: Sight)
   if (change !== undefined && !change.overdue) {
     return {level: 'changing', summary: changingWords(situation), sinceSeconds: change.sinceSeconds};
   }
-  if (group.primary?.proof.writable === true) return runningWords(situation, findings, sight);
+  if (group.primary?.proof.writable === true) return runningWords(situation, findings, blindSpots);
   return withoutProof(situation, findings);
 }
 
-function blockedWords(situation: Situation, blocked: Blocked): Said {
+function blockedWords(situation: GroupSituation, blocked: Blocked): Said {
   const {group, silence} = situation;
   const name = group.primary?.name ?? 'the primary';
   const [unless] = blocked.unless;
@@ -169,7 +173,7 @@ function unfencedWords({name, row, proof}: GroupNode): string {
 }
 
 /** Since the last standby that could acknowledge fell silent; null when they are not silent (a cut link). */
-function shortestSilence({group}: Situation): number | null {
+function shortestSilence({group}: GroupSituation): number | null {
   const ages = group.nodes
     .filter(node => node !== group.primary && node.row?.replicationQuorum === true)
     .map(node => node.reportAge ?? 0);
@@ -180,14 +184,14 @@ function shortestSilence({group}: Situation): number | null {
 /** Switching over is quick: what is not over after this long and cannot end by itself is an outage. */
 const patienceSeconds = 5;
 
-function isStuck({election, change}: Situation): boolean {
+function isStuck({election, change}: GroupSituation): boolean {
   if (change === undefined || election === undefined) return false;
   // Nodes that are away, and nodes in maintenance, do not come back by themselves.
   if (change.overdue || election.stuck === 'R05' || election.stuck === 'R06') return true;
   return election.stuck !== undefined && (change.sinceSeconds ?? patienceSeconds) >= patienceSeconds;
 }
 
-function downWords(situation: Situation, findings: readonly Finding[]): Said {
+function downWords(situation: GroupSituation, findings: readonly Finding[]): Said {
   const {noWritesSeconds, election, change} = situation;
   const since = noWritesSeconds === undefined ? '' : `no writes for ${duration(noWritesSeconds)}: `;
   const missing = election?.missing.map(node => node.name).join(', ');
@@ -205,7 +209,7 @@ function downCause(findings: readonly Finding[]): Finding | undefined {
   return critical.find(finding => finding.code !== 'not-fenced') ?? critical[0];
 }
 
-function silenceVerdict(situation: Situation): Said {
+function silenceVerdict(situation: GroupSituation): Said {
   const {silence, group, noWritesSeconds} = situation;
   const name = group.primary?.name ?? 'the primary';
   const seconds = silence?.seconds ?? 0;
@@ -225,7 +229,7 @@ function silenceVerdict(situation: Situation): Said {
   };
 }
 
-function changingWords(situation: Situation): string {
+function changingWords(situation: GroupSituation): string {
   const {group, change, noWritesSeconds, countdown} = situation;
   if (change === undefined) return '';
   const silent = timeWords('no writes for ', noWritesSeconds ?? null);
@@ -240,9 +244,9 @@ function changingWords(situation: Situation): string {
 }
 
 function runningWords(
-  situation: Situation,
+  situation: GroupSituation,
   findings: readonly Finding[],
-  {unheard, unreadable, unreachable}: Sight,
+  {unheard, unreadable, unreachable}: BlindSpots,
 ): Said {
   const {group, tolerates} = situation;
   const name = group.primary?.name ?? 'the primary';
@@ -271,7 +275,7 @@ function runningWords(
   return {level: 'degraded', summary: summary || `${name} accepts writes`, sinceSeconds};
 }
 
-function withoutProof(situation: Situation, findings: readonly Finding[]): Said {
+function withoutProof(situation: GroupSituation, findings: readonly Finding[]): Said {
   const {group, noWritesSeconds} = situation;
   const {primary} = group;
   if (primary?.silent === 'postgres') {
@@ -308,7 +312,7 @@ function isRestarting({problem, containerCurrent, lastAnswerAge, reportAge}: Gro
   return problem?.kind === 'postgres-down' && hasKeeper && lastAnswerAge !== null && lastAnswerAge < restartSeconds;
 }
 
-function splitVerdict(situation: Situation): Verdict {
+function splitVerdict(situation: GroupSituation): Verdict {
   const names = situation.group.open.map(node => node.name).join(' and ');
   return {
     level: 'down',

@@ -1,6 +1,6 @@
 import {demoteTimeout, secondsOfWaiting} from '../analysis/countdown.ts';
 import {type Group, type GroupNode, reports} from '../analysis/group.ts';
-import type {Situation} from '../analysis/situation.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
 import {hasStopped} from '../analysis/writable.ts';
 import type {ReplicationState} from '../replication-state.ts';
 import {latest} from '../sample.ts';
@@ -40,7 +40,7 @@ function hearsNothing({postgres, postgresAge}: GroupNode, silentFor: number | nu
 const promotionSeconds = 2;
 
 /** When writes are expected again without anybody's help; undefined: nobody knows, or never. */
-export function secondsUntilWrites({group, silence, change, election, blocked}: Situation): number | undefined {
+export function secondsUntilWrites({group, silence, change, election, blocked}: GroupSituation): number | undefined {
   const fence = group.settings.primaryDemoteTimeout / 1000;
   if (silence?.countdown !== undefined) return silence.countdown.secondsLeft + promotionSeconds + fence;
   if (blocked !== undefined) return secondsOfWaiting(group);

@@ -16,7 +16,7 @@ import {safeLine} from '../../text/safe-line.ts';
 import {collect} from '../../watch/collect.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {answerMs} from '../../watch/settled.ts';
-import {situationsOf} from '../../watch/situation.ts';
+import {currentSituation} from '../../watch/situation.ts';
 import {unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {confirmOnTerminal} from '../io/confirm-on-terminal.ts';
@@ -61,7 +61,7 @@ export async function act(
   const questions = countQuestions(io.ask);
   const {readOnly} = options;
   const collector = collect(cluster, {now: Date.now, random: Math.random, ask: questions.ask, readOnly});
-  const situation = situationsOf(cluster, collector);
+  const situation = currentSituation(cluster, collector);
   const say = (lines: readonly string[]) =>
     io.stderr(lines.map(line => `${asTypedInShell(safeLine(line))}\n`).join(''));
   const end = (run: ActionRun, isPossible = true) => {

@@ -14,7 +14,7 @@ import {sessionLine} from './session-line.ts';
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Who acts on a cluster from this process, and how that is recorded in the audit log. */
-export function auditEdge(
+export function auditWriter(
   cluster: ClusterConfiguration,
   environment: Environment,
 ): {

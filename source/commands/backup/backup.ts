@@ -81,7 +81,7 @@ async function store(work: Work, partial: PartialBackup, io: CommandIo): Promise
   const {from, others} = source;
   const why = from.role === 'standby' ? 'a standby' : 'the primary, because no standby is healthy';
   say(`Backup of ${cluster.name} from ${from.node} on ${from.host}, ${why}`, io);
-  const edges = {
+  const adapters = {
     host: collector.host,
     docker: (host: string) => cluster.hosts.find(({name}) => name === host)?.docker ?? ['docker'],
     mark: randomBytes(6).toString('hex'),
@@ -100,7 +100,7 @@ async function store(work: Work, partial: PartialBackup, io: CommandIo): Promise
       check: ({bytes}) => roomFor(partial.folder, bytes),
       progress: copied.at,
     },
-    {...edges, signal: AbortSignal.any([io.signal, filling.signal]), now: () => new Date()},
+    {...adapters, signal: AbortSignal.any([io.signal, filling.signal]), now: () => new Date()},
   );
   unsubscribe();
   copied.end();
@@ -110,7 +110,7 @@ async function store(work: Work, partial: PartialBackup, io: CommandIo): Promise
   }
   const sent = transferProgress('sent to be checked', io);
   const verification = await verifyBackup(partial.folder, taken.value, [from, ...others], {
-    ...edges,
+    ...adapters,
     bytesPerSecond: rate?.bytesPerSecond,
     progress: sent.at,
   });

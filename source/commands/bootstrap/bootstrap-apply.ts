@@ -1,5 +1,5 @@
-import {carryOut, type Following, type Found} from '../../bootstrap/apply/run.ts';
-import {givenOptions} from '../../bootstrap/files/wishes.ts';
+import {carryOut, type Following, type Inspection} from '../../bootstrap/apply/run.ts';
+import {givenOptions} from '../../bootstrap/files/choices.ts';
 import {laterSentences} from '../../bootstrap/plan/plan-sentences.ts';
 import {actionStatus} from '../act/act.ts';
 import {connectLines} from '../connect.ts';
@@ -11,8 +11,8 @@ const {done, failed, refused} = actionStatus;
 /** Carries out the plan, and prints how far it is. */
 export async function apply(
   work: Work,
-  found: Found,
-  {json, force, ...wishes}: BootstrapOptions,
+  found: Inspection,
+  {json, force, ...choices}: BootstrapOptions,
   agrees: Following['agrees'],
   io: CommandIo,
 ): Promise<number> {
@@ -27,12 +27,12 @@ export async function apply(
       );
   };
   const warn = (text: string) => io.stderr(`pgaf: ${text}\n`);
-  const what = {options: givenOptions(wishes), forced: force};
+  const what = {options: givenOptions(choices), forced: force};
   const end = await carryOut(work, found, what, {say, agrees, warn, signal: io.signal});
   if (end.kind !== 'done') return complain(end.problem, end.kind === 'refused' ? refused : failed, io);
   await sayConnection(work, io);
   // With --rolling, the containers are recreated next.
-  const left = laterSentences(wishes.rolling ? {...end.left, renewals: [], drift: []} : end.left);
+  const left = laterSentences(choices.rolling ? {...end.left, renewals: [], drift: []} : end.left);
   if (left.length > 0) io.stderr(`\nStill to do:\n${left.map(sentence => `  -  ${sentence}\n`).join('')}`);
   return done;
 }

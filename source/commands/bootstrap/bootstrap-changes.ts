@@ -4,7 +4,7 @@ import {monitorOf} from '../../actions/checks/cluster-facts.ts';
 import {drop} from '../../actions/members/drop.ts';
 import {type ActionRun, openAction} from '../../actions/run/action-run.ts';
 import {resumes} from '../../bootstrap/apply/how-to-resume.ts';
-import {type Found, look} from '../../bootstrap/apply/run.ts';
+import {type Inspection, look} from '../../bootstrap/apply/run.ts';
 import {encryptionChange, leftToEncrypt} from '../../bootstrap/changes/encryption-change.ts';
 import {lowering} from '../../bootstrap/changes/lowering.ts';
 import {rollingChange} from '../../bootstrap/changes/rolling-change.ts';
@@ -14,7 +14,7 @@ import type {HostSurvey} from '../../bootstrap/survey/host/facts.ts';
 import {loweredParameters} from '../../bootstrap/survey/lowered-parameters.ts';
 import {lostNodes} from '../../bootstrap/survey/membership.ts';
 import {current} from '../../cluster/sample.ts';
-import {situationsOf} from '../../watch/situation.ts';
+import {currentSituation} from '../../watch/situation.ts';
 import {actionStatus} from '../act/act.ts';
 import {outcomeLine} from '../act/action-text.ts';
 import {followAction} from '../act/follow-action.ts';
@@ -30,7 +30,7 @@ export function openForgetting(
   surveys: readonly HostSurvey[],
   replace: string | undefined,
 ): ActionRun | undefined {
-  const situation = situationsOf(configuration, collector)();
+  const situation = currentSituation(configuration, collector)();
   const lost = lostNodes(cluster, surveys, monitorOf(situation)).find(node => node.container === replace);
   return lost === undefined ? undefined : openAction(drop.of({node: lost.container, options: ['lost']}), situation);
 }
@@ -39,17 +39,17 @@ export function openForgetting(
 export async function run({configuration, collector, record}: Work, opened: ActionRun, io: CommandIo): Promise<number> {
   if (io.signal.aborted)
     return complain({kind: 'cancelled', message: 'it was interrupted', remedy: resumes}, failed, io);
-  const situation = situationsOf(configuration, collector);
+  const situation = currentSituation(configuration, collector);
   const ran = await followAction(opened, opened.action.identity(situation()), situation, collector, record, io);
   io.stderr(`${outcomeLine(ran).join('\n')}\n`);
   return actionStatus[ran.outcome?.kind ?? 'unknown'];
 }
 
 /** Changes of a running cluster. Each is an action, with its checks, its lock and its entry in the audit log. */
-export type Change = 'rotation' | 'lowering' | 'rolling' | 'encryption';
+export type BootstrapChange = 'rotation' | 'lowering' | 'rolling' | 'encryption';
 
 /** In this order: encryption needs the certificates that new containers bring. */
-export function changesOf({rolling, rotatePasswords, ssl}: BootstrapOptions): readonly Change[] {
+export function changesOf({rolling, rotatePasswords, ssl}: BootstrapOptions): readonly BootstrapChange[] {
   return [
     ...(rotatePasswords ? (['rotation'] as const) : []),
     ...(rolling ? (['lowering', 'rolling'] as const) : []),
@@ -58,23 +58,27 @@ export function changesOf({rolling, rotatePasswords, ssl}: BootstrapOptions): re
 }
 
 /** A change as the cluster is now, with its checks; undefined when there is nothing to it. */
-export function openChange(work: Work, {cluster, surveys, plan}: Found, change: Change): ActionRun | undefined {
+export function openChange(
+  work: Work,
+  {cluster, surveys, plan}: Inspection,
+  change: BootstrapChange,
+): ActionRun | undefined {
   const {configuration, collector, fresh} = work;
   if (change === 'rolling' && plan.renewals.length === 0) return undefined;
   const {monitor} = collector.snapshot();
   if (change === 'lowering' && loweredParameters(cluster, surveys, current(monitor)).length === 0) return undefined;
   if (change === 'rotation' && isFinishing(surveys)) return undefined;
   if (change === 'encryption' && leftToEncrypt(cluster, surveys).length === 0) return undefined;
-  const actionOf: Record<Change, () => Action> = {
+  const actionOf: Record<BootstrapChange, () => Action> = {
     rolling: () => rollingChange(cluster, plan.renewals, surveys),
     rotation: () => rotation(asEncryptedNow(cluster, surveys), surveys, fresh, randomBytes),
     lowering: () => lowering(cluster, surveys),
     encryption: () => encryptionChange(cluster, surveys),
   };
-  return openAction(actionOf[change](), situationsOf(configuration, collector)());
+  return openAction(actionOf[change](), currentSituation(configuration, collector)());
 }
 
-export async function makeChanges(work: Work, changes: readonly Change[], io: CommandIo): Promise<number> {
+export async function makeChanges(work: Work, changes: readonly BootstrapChange[], io: CommandIo): Promise<number> {
   for (const change of changes) {
     const status = await makeChange(work, change, io);
     if (status !== done) return status;
@@ -83,7 +87,7 @@ export async function makeChanges(work: Work, changes: readonly Change[], io: Co
 }
 
 /** Carries out a change as the hosts are now, then checks that nothing of it is left. */
-async function makeChange(work: Work, change: Change, io: CommandIo): Promise<number> {
+async function makeChange(work: Work, change: BootstrapChange, io: CommandIo): Promise<number> {
   const opened = openChange(work, await look(work), change);
   if (opened === undefined) return done;
   const status = await run(work, opened, io);

@@ -2,8 +2,8 @@ import {backupsFolder} from '../../backup/backups-folder.ts';
 import {findBackup} from '../../backup/find-backup.ts';
 import type {BootstrapRecord} from '../../bootstrap/apply/bootstrap-record.ts';
 import {readRestoredFrom} from '../../bootstrap/apply/restore-edges.ts';
-import type {BootstrapWork, Found} from '../../bootstrap/apply/run.ts';
-import type {BootstrapWishes} from '../../bootstrap/files/wishes.ts';
+import type {BootstrapWork, Inspection} from '../../bootstrap/apply/run.ts';
+import type {BootstrapChoices} from '../../bootstrap/files/choices.ts';
 import {withRestore} from '../../bootstrap/plan/restore.ts';
 import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
@@ -24,7 +24,7 @@ export type BootstrapOptions = {
   json: boolean;
   /** The name of the cluster to delete. */
   teardown: string | undefined;
-} & BootstrapWishes;
+} & BootstrapChoices;
 
 export type Work = BootstrapWork & {collector: Collector; record: BootstrapRecords};
 
@@ -33,10 +33,10 @@ export type BootstrapRecords = ActRecord & {recordBootstrap(record: BootstrapRec
 /** The same with the data of a backup. */
 export async function restoring(
   {configuration, collector}: Work,
-  found: Found,
+  found: Inspection,
   word: string,
   keepPassword?: boolean,
-): Promise<Outcome<Found>> {
+): Promise<Outcome<Inspection>> {
   const {cluster} = found;
   const backup = await findBackup(word, backupsFolder(cluster.name, process.env));
   if (!backup.ok) return backup;

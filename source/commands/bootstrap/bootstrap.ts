@@ -3,11 +3,11 @@ import {checkSentence} from '../../actions/checks/check.ts';
 import type {ActionRun} from '../../actions/run/action-run.ts';
 import {operatorName} from '../../audit/operator.ts';
 import {type BootstrapRecord, recordSteps} from '../../bootstrap/apply/bootstrap-record.ts';
-import {type BootstrapWork, type Following, type Found, look, whileLocked} from '../../bootstrap/apply/run.ts';
+import {type BootstrapWork, type Following, type Inspection, look, whileLocked} from '../../bootstrap/apply/run.ts';
 import {rotationIsUnderWay} from '../../bootstrap/checks/rotation-checks.ts';
+import {givenOptions} from '../../bootstrap/files/choices.ts';
 import {type DesiredCluster, desiredCluster, hostsOf} from '../../bootstrap/files/desired-cluster.ts';
 import {makeSecrets} from '../../bootstrap/files/secrets.ts';
-import {givenOptions} from '../../bootstrap/files/wishes.ts';
 import type {BootstrapPlan} from '../../bootstrap/plan/plan.ts';
 import {inOrder} from '../../bootstrap/plan/plan-sentences.ts';
 import {
@@ -30,7 +30,7 @@ import {fewNames} from '../../text/words.ts';
 import {collect} from '../../watch/collect.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {answerMs} from '../../watch/settled.ts';
-import {situationsOf} from '../../watch/situation.ts';
+import {currentSituation} from '../../watch/situation.ts';
 import {actionStatus} from '../act/act.ts';
 import {actionDocument} from '../act/action-document.ts';
 import {planLines as actionLines} from '../act/action-text.ts';
@@ -40,7 +40,7 @@ import {configurationStatus, unreachableStatus, usageStatus} from '../command-li
 import type {CommandIo} from '../io/command-io.ts';
 import {confirmOnTerminal} from '../io/confirm-on-terminal.ts';
 import {apply} from './bootstrap-apply.ts';
-import {type Change, changesOf, makeChanges, openChange, openForgetting, run} from './bootstrap-changes.ts';
+import {type BootstrapChange, changesOf, makeChanges, openChange, openForgetting, run} from './bootstrap-changes.ts';
 import {type BootstrapOptions, type BootstrapRecords, complain, restoring, type Work} from './bootstrap-work.ts';
 import {teardownCommand} from './teardown.ts';
 
@@ -71,7 +71,7 @@ export async function bootstrap(
   if (cluster.misfit !== undefined && teardown !== undefined) return complain(cluster.misfit, configurationStatus, io);
   const collector = collect(configuration, {now: Date.now, random: Math.random, ask: io.ask, readOnly});
   const {changeAddresses, rolling, removeAccess = false} = options;
-  const edges: BootstrapWork['edges'] = {
+  const adapters: BootstrapWork['adapters'] = {
     host: collector.host,
     snapshot: collector.snapshot,
     subscribe: listener => collector.subscribe(listener),
@@ -89,8 +89,8 @@ export async function bootstrap(
     collector,
     fresh,
     record,
-    wishes: {changeAddresses, rolling, removeAccess},
-    edges,
+    choices: {changeAddresses, rolling, removeAccess},
+    adapters,
   };
   try {
     io.stderr(`Connecting to ${fewNames(hostsOf(cluster))}\n`);
@@ -120,7 +120,7 @@ export async function bootstrap(
       const forgotten = forgetting === undefined ? {} : {forgetting: actionDocument(forgetting)};
       io.stdout(`${JSON.stringify({...document, ...forgotten, changes: changes.map(actionDocument)}, null, 2)}\n`);
     } else {
-      const shown = (run: ActionRun) => actionLines(run, situationsOf(configuration, collector)());
+      const shown = (run: ActionRun) => actionLines(run, currentSituation(configuration, collector)());
       const first = forgetting === undefined ? [] : [...shown(forgetting), ''];
       const last = changes.flatMap(each => ['', ...shown(each)]);
       const hosts = inOrder(hostsOf(cluster));
@@ -192,8 +192,8 @@ export async function bootstrap(
 /** Carries out what was confirmed: first the removal of a lost registration, then the plan, then the changes. Each is checked again when it is its turn. */
 async function make(
   work: Work,
-  found: Found,
-  {forgetting, asked}: {forgetting: ActionRun | undefined; asked: readonly Change[]},
+  found: Inspection,
+  {forgetting, asked}: {forgetting: ActionRun | undefined; asked: readonly BootstrapChange[]},
   options: BootstrapOptions,
   agrees: Following['agrees'],
   io: CommandIo,

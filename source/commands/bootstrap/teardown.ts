@@ -4,7 +4,7 @@ import type {DesiredCluster} from '../../bootstrap/files/desired-cluster.ts';
 import {type Remains, remainsOn} from '../../bootstrap/survey/host/remains.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import type {Collector} from '../../watch/collector.ts';
-import {situationsOf} from '../../watch/situation.ts';
+import {currentSituation} from '../../watch/situation.ts';
 import {actionStatus} from '../act/act.ts';
 import {actionDocument} from '../act/action-document.ts';
 import {outcomeLine, planLines} from '../act/action-text.ts';
@@ -54,7 +54,7 @@ export async function teardownCommand(
     say(leftLines(cluster, remains));
     return unreachableStatus;
   }
-  const situation = situationsOf(configuration, collector);
+  const situation = currentSituation(configuration, collector);
   const action = teardown(cluster, remains);
   const identity = action.identity(situation());
   const opened = openAction(action, situation(), options.force);

@@ -8,7 +8,7 @@ import {configurationStatus, unreachableStatus} from '../command-line/exit-statu
 import {kindsWithKeys} from '../console/cluster-kinds.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {hasChangingNames, withPresentNames} from '../target/present-containers.ts';
-import type {ConnectionEdges} from './connection-edges.ts';
+import type {ConnectionAdapters} from './connection-adapters.ts';
 import {tryConnections} from './try-connections.ts';
 import type {Trial} from './try-identities.ts';
 
@@ -21,7 +21,7 @@ type Output = Pick<CommandIo, 'stdout' | 'stderr'>;
 export async function configCheck(
   options: {load: LoadOptions; selection: Selection},
   io: Output,
-  edges: ConnectionEdges,
+  adapters: ConnectionAdapters,
 ): Promise<number> {
   const configuration = await loadConfiguration(options.load);
   if (!configuration.ok) return complain(configuration.problem, io);
@@ -34,9 +34,9 @@ export async function configCheck(
   io.stdout(`${configuration.value.file} is valid\n`);
   const trials: Trial[] = [];
   for (const cluster of clusters.value) {
-    const present = hasChangingNames(cluster) ? await withPresentNames(cluster, edges.open) : good(cluster);
+    const present = hasChangingNames(cluster) ? await withPresentNames(cluster, adapters.open) : good(cluster);
     if (!present.ok) return complain(present.problem, io);
-    trials.push(...(await checkCluster(present.value, io, edges)));
+    trials.push(...(await checkCluster(present.value, io, adapters)));
   }
   return checkStatus(trials);
 }
@@ -45,11 +45,11 @@ export async function configCheck(
 export async function checkCluster(
   cluster: ClusterConfiguration,
   io: Output,
-  edges: ConnectionEdges,
+  adapters: ConnectionAdapters,
 ): Promise<Trial[]> {
   io.stdout(`\n${safeLine(understood(cluster))}\n`);
   if (environmentKind(cluster.environment) === 'unknown') io.stdout(line(unknownEnvironment(cluster.environment)));
-  const trials = await tryConnections(cluster, edges);
+  const trials = await tryConnections(cluster, adapters);
   const hostWidth = Math.max(...trials.map(trial => trial.host.length));
   const whatWidth = Math.min(48, Math.max(...trials.map(trial => trial.what.length)));
   for (const trial of trials) io.stdout(trialLines(trial, hostWidth, whatWidth));

@@ -11,7 +11,7 @@ import type {Dialog} from '../io/dialog.ts';
 import {checkCluster, checkStatus} from './config-check.ts';
 import type {FoundHost} from './found-host.ts';
 import {askForBootstrap} from './init-bootstrap.ts';
-import {askForHosts, type HostEnvironment, hostDrafts} from './init-hosts.ts';
+import {askForHosts, type HostDiscovery, hostDrafts} from './init-hosts.ts';
 import {askForMonitor} from './init-monitor.ts';
 import {askForUnseenNodes} from './init-nodes.ts';
 import {readCluster} from './init-read-back.ts';
@@ -21,7 +21,7 @@ import {DialogEnded, type Questions, questions} from './questions.ts';
 import {writeConfiguration} from './write-configuration.ts';
 
 /** What `config init` needs: where files are, and how hosts are found and tried. */
-export type InitEnvironment = HostEnvironment & {
+export type InitEnvironment = HostDiscovery & {
   load: LoadOptions;
   /** undefined: nobody is there to answer (standard input is not a terminal). */
   dialog: Dialog | undefined;
@@ -46,14 +46,14 @@ export async function configInit(
     );
     return usageStatus;
   }
-  const kept = keptConnections(environment.edges);
+  const kept = keptConnections(environment.adapters);
   const ask = questions(dialog);
   const answersFile = path.join(stateFolder(load.environment), 'config-init.json');
   const answers = await readAnswers(answersFile);
   let isWritten = false;
   try {
     await offerAnswers(ask, answers);
-    const written = await dialogue(ask, answers, {...environment, edges: kept.edges});
+    const written = await dialogue(ask, answers, {...environment, adapters: kept.adapters});
     if (!written.ok) {
       io.stderr(`pgaf: ${safeLine(written.problem.message)}\n`);
       return 1;
@@ -73,7 +73,7 @@ export async function configInit(
     }
     const trials = [];
     for (const cluster of configuration.value.clusters)
-      trials.push(...(await ask.during(checkCluster(cluster, io, kept.edges))));
+      trials.push(...(await ask.during(checkCluster(cluster, io, kept.adapters))));
     return checkStatus(trials);
   } catch (error) {
     if (!(error instanceof DialogEnded)) throw error;
@@ -116,7 +116,7 @@ async function dialogue(plain: Questions, answers: Answers, environment: InitEnv
   const drafts = hostDrafts(found.hosts, found.monitor);
   const read = created
     ? undefined
-    : await ask.during(readCluster(found.hosts, drafts, found.monitor, environment.edges));
+    : await ask.during(readCluster(found.hosts, drafts, found.monitor, environment.adapters));
   if (read !== undefined)
     ask.say(`\n\`pgaf bootstrap\` created this cluster as ${safeLine(read.name)}: the file gets its settings.\n`);
   const text = configurationText({

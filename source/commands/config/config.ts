@@ -10,7 +10,7 @@ import {onOutputClosed} from '../io/process-io.ts';
 import {configCheck} from './config-check.ts';
 import {configInit} from './config-init.ts';
 import {configSchema} from './config-schema.ts';
-import {connectionEdges} from './connection-edges.ts';
+import {connectionAdapters} from './connection-adapters.ts';
 
 const io = {
   stdout: (text: string) => void process.stdout.write(text),
@@ -29,7 +29,7 @@ export async function configCommand(
     case 'config init':
       return init(load);
     case 'config check':
-      return configCheck({load, selection: flags}, io, connectionEdges(askOnTerminal()));
+      return configCheck({load, selection: flags}, io, connectionAdapters(askOnTerminal()));
     default:
       return configSchema(io);
   }
@@ -47,7 +47,7 @@ async function init(load: LoadOptions): Promise<number> {
     aliases: sshAliases({homeDirectory: load.accountHome, localUser: load.localUser}),
     resolve: (name, given) => resolveHost(name, given, context),
     lookup: addressOf,
-    edges: connectionEdges(ask),
+    adapters: connectionAdapters(ask),
     dialog,
   });
 }

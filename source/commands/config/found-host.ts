@@ -23,14 +23,14 @@ export type FoundContainer = {
 };
 
 /** How a host is reached, as far as it goes into the file. */
-export type Given = Pick<HostDraft, 'address' | 'clusterAddress' | 'port' | 'user' | 'identityFile' | 'jump'>;
+export type HostAccess = Pick<HostDraft, 'address' | 'clusterAddress' | 'port' | 'user' | 'identityFile' | 'jump'>;
 
 export type ChosenContainer = {container: string; port: number};
 export type ChosenMonitor = ChosenContainer & {host: string};
 
 export type FoundHost = {
   name: string;
-  given: Given;
+  given: HostAccess;
   /** undefined: ssh_config gives no way to it. */
   settings: HostSettings | undefined;
   docker: readonly string[];

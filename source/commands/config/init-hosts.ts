@@ -1,7 +1,7 @@
 import type {HostDraft} from '../../config/configuration-text.ts';
 import {hostNamePattern} from '../../config/schema/configuration-schema.ts';
 import {safeLine} from '../../text/safe-line.ts';
-import type {ConnectionEdges} from './connection-edges.ts';
+import type {ConnectionAdapters} from './connection-adapters.ts';
 import {lacksMonitor, missingNodes, rowOf} from './find-cluster.ts';
 import type {ChosenMonitor, FoundHost} from './found-host.ts';
 import {askForNodes} from './init-nodes.ts';
@@ -12,14 +12,14 @@ import type {Questions} from './questions.ts';
 import {reachHost} from './reach-host.ts';
 
 /** How hosts are found, resolved and reached. */
-export type HostEnvironment = NameResolution & {
+export type HostDiscovery = NameResolution & {
   /** The names that ssh_config has. */
   aliases: readonly string[];
-  edges: ConnectionEdges;
+  adapters: ConnectionAdapters;
 };
 
 /** Asks for the hosts of a cluster, until its monitor and all data nodes that the monitor knows are found, or the person has no more. */
-export async function askForHosts(ask: Questions, cluster: string, environment: HostEnvironment): Promise<FoundHost[]> {
+export async function askForHosts(ask: Questions, cluster: string, environment: HostDiscovery): Promise<FoundHost[]> {
   ask.say(`\nNow the hosts (VMs) of the cluster. ${offered(environment.aliases)}\n`);
   const found: FoundHost[] = [];
   let isSearching = false;
@@ -54,12 +54,12 @@ function askForName(ask: Questions, label: string, standard: string, found: read
 async function askForHost(
   ask: Questions,
   name: string,
-  {found, cluster, environment}: {found: readonly FoundHost[]; cluster: string; environment: HostEnvironment},
+  {found, cluster, environment}: {found: readonly FoundHost[]; cluster: string; environment: HostDiscovery},
 ): Promise<FoundHost> {
   const {given, settings, connection} = await reachHost(ask, name, environment);
   const unseen: FoundHost = {name, given, settings, docker: ['docker'], containers: undefined, names: [], nodes: []};
   if (connection === undefined || settings === undefined) return unseen;
-  const host = {...unseen, ...(await lookAtHost(ask, connection, settings, environment.edges))};
+  const host = {...unseen, ...(await lookAtHost(ask, connection, settings, environment.adapters))};
   return {...host, nodes: await askForNodes(ask, host, found, cluster)};
 }
 

@@ -8,7 +8,7 @@ import {nodeOf} from '../../bootstrap/survey/membership.ts';
 import {readBack} from '../../bootstrap/survey/read-back.ts';
 import {type ClusterConfiguration, defaultBootstrap, type HostConfiguration} from '../../config/configuration.ts';
 import type {BootstrapDraft, HostDraft} from '../../config/configuration-text.ts';
-import type {ConnectionEdges} from './connection-edges.ts';
+import type {ConnectionAdapters} from './connection-adapters.ts';
 import type {ChosenMonitor, FoundHost} from './found-host.ts';
 
 /** What a cluster that pgaf created adds to its configuration. */
@@ -19,7 +19,7 @@ export async function readCluster(
   found: readonly FoundHost[],
   drafts: readonly HostDraft[],
   monitor: ChosenMonitor | undefined,
-  edges: ConnectionEdges,
+  adapters: ConnectionAdapters,
 ): Promise<ReadBack | undefined> {
   const hosts = found.flatMap(({name, settings, docker, containers, nodes: [node]}): readonly HostConfiguration[] => {
     if (settings === undefined || containers === undefined) return [];
@@ -28,7 +28,7 @@ export async function readCluster(
     };
     return [{name, ssh: settings, docker: [...docker], ...(node && {node}), ...ofMonitor}];
   });
-  const made = await madeAs(hosts, edges);
+  const made = await madeAs(hosts, adapters);
   if (made === undefined || hosts.length < found.length) return undefined;
   const {name, formation, folder} = made;
   const configuration: ClusterConfiguration = {
@@ -44,8 +44,8 @@ export async function readCluster(
   const ofMonitor = hosts.find(host => host.monitor !== undefined);
   if (!cluster.ok || ofMonitor === undefined) return undefined;
   const [answer, surveys] = await Promise.all([
-    edges.monitor(edges.open(ofMonitor.ssh), ofMonitor, formation),
-    Promise.all(hosts.map(host => surveyHost(cluster.value, host, edges.open(host.ssh), Date.now))),
+    adapters.monitor(adapters.open(ofMonitor.ssh), ofMonitor, formation),
+    Promise.all(hosts.map(host => surveyHost(cluster.value, host, adapters.open(host.ssh), Date.now))),
   ]);
   // What a silent server has would be missing from the file, and the next bootstrap would remove it.
   const isWhole = cluster.value.nodes.some(({container}) => surveys.some(({servers}) => servers.has(container)));
@@ -72,11 +72,11 @@ export async function readCluster(
 /** What the Compose file of the first node says of its cluster. */
 async function madeAs(
   hosts: readonly HostConfiguration[],
-  edges: ConnectionEdges,
+  adapters: ConnectionAdapters,
 ): Promise<{name: string; formation: string; image: string; folder: string} | undefined> {
   const host = hosts.find(({node}) => node !== undefined);
   if (host?.node === undefined) return undefined;
-  const run = (argv: readonly string[]) => edges.open(host.ssh).run(argv, {deadlineMs: 15_000});
+  const run = (argv: readonly string[]) => adapters.open(host.ssh).run(argv, {deadlineMs: 15_000});
   const format = `{{if index .Config.Labels "${madeOfLabel}"}}{{index .Config.Labels "com.docker.compose.project.working_dir"}}{{end}}`;
   const answer = await run([...host.docker, 'container', 'inspect', '--format', format, host.node.container]);
   const folder = answer.ok ? answer.value.stdout.trim() : '';

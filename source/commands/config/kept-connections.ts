@@ -1,20 +1,20 @@
 import type {HostConnection} from '../../ssh/host-connection.ts';
-import type {ConnectionEdges} from './connection-edges.ts';
+import type {ConnectionAdapters} from './connection-adapters.ts';
 
 /**
- * The same edges with every connection kept until `close`: a host that is tried twice is connected once, and asks for its passphrase once.
+ * The same adapters with every connection kept until `close`: a host that is tried twice is connected once, and asks for its passphrase once.
  * One that failed is closed at once, and tried again by the next `open`.
  */
-export function keptConnections(edges: ConnectionEdges): {edges: ConnectionEdges; close(): Promise<void>} {
+export function keptConnections(adapters: ConnectionAdapters): {adapters: ConnectionAdapters; close(): Promise<void>} {
   const connections = new Map<string, HostConnection>();
   const closing: Promise<void>[] = [];
   return {
-    edges: {
-      ...edges,
+    adapters: {
+      ...adapters,
       open(settings) {
         const key = JSON.stringify(settings);
         const before = connections.get(key);
-        const connection = before === undefined || isDown(before) ? edges.open(settings) : before;
+        const connection = before === undefined || isDown(before) ? adapters.open(settings) : before;
         if (before !== undefined && before !== connection) closing.push(before.close());
         connections.set(key, connection);
         return {

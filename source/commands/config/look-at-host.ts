@@ -5,25 +5,30 @@ import type {Problem} from '../../cluster/problem.ts';
 import type {Container, NodeIdentity} from '../../cluster/snapshot.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
-import type {ConnectionEdges} from './connection-edges.ts';
+import type {ConnectionAdapters} from './connection-adapters.ts';
 import type {ContainerRole} from './container-role.ts';
 import type {FoundContainer, FoundHost} from './found-host.ts';
 import type {Questions} from './questions.ts';
 import {sayProblem} from './reach-host.ts';
 
 /** A host that is reached, and how its Docker is called. */
-type Place = {connection: HostConnection; settings: HostSettings; docker: readonly string[]; edges: ConnectionEdges};
+type Place = {
+  connection: HostConnection;
+  settings: HostSettings;
+  docker: readonly string[];
+  adapters: ConnectionAdapters;
+};
 
 /** Finds out how docker is called on a host, and which containers of pg_auto_failover it has. */
 export async function lookAtHost(
   ask: Questions,
   connection: HostConnection,
   settings: HostSettings,
-  edges: ConnectionEdges,
+  adapters: ConnectionAdapters,
 ): Promise<Pick<FoundHost, 'docker' | 'containers' | 'names' | 'network'>> {
-  const {docker, all} = await findDocker(ask, connection, edges);
+  const {docker, all} = await findDocker(ask, connection, adapters);
   if (all === undefined) return {docker, containers: undefined, names: []};
-  const place = {connection, settings, docker, edges};
+  const place = {connection, settings, docker, adapters};
   const likely = candidateContainers(all);
   const containers = await ask.during(Promise.all(likely.map(container => examine(container, place))));
   const found = {docker, containers, names: all.map(({name}) => name)};
@@ -51,13 +56,17 @@ const alternatives: Partial<Record<Problem['kind'], readonly string[]>> = {
   'docker-missing': ['podman'],
 };
 
-async function findDocker(ask: Questions, connection: HostConnection, edges: ConnectionEdges): Promise<FoundDocker> {
+async function findDocker(
+  ask: Questions,
+  connection: HostConnection,
+  adapters: ConnectionAdapters,
+): Promise<FoundDocker> {
   const usual = ['docker'];
-  const found = await ask.during(edges.containers(connection, usual));
+  const found = await ask.during(adapters.containers(connection, usual));
   if (found.ok) return {docker: usual, all: found.value};
   const alternative = alternatives[found.problem.kind];
   if (alternative !== undefined) {
-    const second = await ask.during(edges.containers(connection, alternative));
+    const second = await ask.during(adapters.containers(connection, alternative));
     if (second.ok) {
       ask.say(`  the docker command there is \`${alternative.join(' ')}\`\n`);
       return {docker: alternative, all: second.value};
@@ -66,22 +75,24 @@ async function findDocker(ask: Questions, connection: HostConnection, edges: Con
   sayProblem(ask, found.problem);
   const docker = (await ask.text('  Docker command on this host', usual.join(' '))).split(/\s+/);
   if (docker.join(' ') === usual.join(' ')) return {docker, all: undefined};
-  const last = await ask.during(edges.containers(connection, docker));
+  const last = await ask.during(adapters.containers(connection, docker));
   if (last.ok) return {docker, all: last.value};
   sayProblem(ask, last.problem);
   return {docker, all: undefined};
 }
 
 async function examine(container: Container, place: Place): Promise<FoundContainer> {
-  const {connection, docker, edges} = place;
+  const {connection, docker, adapters} = place;
   const {name, image, state} = container;
   const runs = state === 'running';
-  const said = runs ? await edges.role(connection, docker, name) : undefined;
+  const said = runs ? await adapters.role(connection, docker, name) : undefined;
   const found =
-    said?.role === 'monitor' ? undefined : await edges.identity(connection, docker, name, runs ? undefined : container);
+    said?.role === 'monitor'
+      ? undefined
+      : await adapters.identity(connection, docker, name, runs ? undefined : container);
   const identity = found?.ok === true ? found.value : undefined;
   const role = roleOf(name, said, identity);
-  const outside = said === undefined ? undefined : await edges.publishedPort(connection, docker, name, said.port);
+  const outside = said === undefined ? undefined : await adapters.publishedPort(connection, docker, name, said.port);
   const published = outside === said?.port ? undefined : outside;
   const registered =
     role === 'monitor' && runs ? await nodesOfMonitor(name, published ?? said?.port ?? 5432, place) : [];
@@ -101,10 +112,10 @@ function roleOf(name: string, said: ContainerRole | undefined, identity: NodeIde
   return identity?.systemIdentifier === undefined ? likelyRole(name) : 'monitor';
 }
 
-async function nodesOfMonitor(container: string, port: number, {connection, settings, docker, edges}: Place) {
+async function nodesOfMonitor(container: string, port: number, {connection, settings, docker, adapters}: Place) {
   const monitor = {container, port, database: 'pg_auto_failover'};
   const host = {name: settings.name, ssh: settings, docker: [...docker], monitor};
-  const answer = await edges.monitor(connection, host, 'default');
+  const answer = await adapters.monitor(connection, host, 'default');
   return answer.ok ? answer.value.reading.nodes : [];
 }
 

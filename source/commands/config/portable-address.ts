@@ -2,7 +2,7 @@ import {isIP} from 'node:net';
 import {good, type Outcome} from '../../cluster/problem.ts';
 import type {GivenHost} from '../../config/ssh-config/resolve-host.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
-import type {Given} from './found-host.ts';
+import type {HostAccess} from './found-host.ts';
 
 /** How names become addresses on this machine. */
 export type NameResolution = {
@@ -18,16 +18,16 @@ export type NameResolution = {
  */
 export async function resolvePortably(
   name: string,
-  given: Given,
+  given: HostAccess,
   {resolve, lookup}: NameResolution,
-): Promise<Outcome<{given: Given; settings: HostSettings}>> {
+): Promise<Outcome<{given: HostAccess; settings: HostSettings}>> {
   const settings = await resolve(name, asGiven(given));
   if (!settings.ok) return settings;
   const {address, port, jump, proxyCommand} = settings.value;
   // Only the proxy knows what the address means.
   if (given.address !== undefined || proxyCommand !== undefined) return good({given, settings: settings.value});
   const number = isLocalName(address) && jump.length === 0 ? await lookup(address) : undefined;
-  const portable: Given = {
+  const portable: HostAccess = {
     ...given,
     address: number ?? (address === name ? undefined : address),
     port: given.port ?? (port === 22 ? undefined : port),
@@ -48,7 +48,7 @@ export function hasDomain(name: string): boolean {
   return /\.[a-z][\w-]*\.?$/i.test(name);
 }
 
-function asGiven({identityFile, jump, clusterAddress: _, ...others}: Given): GivenHost {
+function asGiven({identityFile, jump, clusterAddress: _, ...others}: HostAccess): GivenHost {
   return {
     ...others,
     ...(identityFile === undefined ? {} : {identityFiles: [identityFile]}),

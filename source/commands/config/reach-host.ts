@@ -4,13 +4,13 @@ import {parseHop} from '../../config/ssh-config/jump-chain.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
 import {safeLine} from '../../text/safe-line.ts';
-import type {ConnectionEdges} from './connection-edges.ts';
-import type {Given} from './found-host.ts';
+import type {ConnectionAdapters} from './connection-adapters.ts';
+import type {HostAccess} from './found-host.ts';
 import {type NameResolution, resolvePortably} from './portable-address.ts';
 import type {Questions} from './questions.ts';
 import {destinationText, firstLink} from './try-connections.ts';
 
-type Reached = {given: Given; settings: HostSettings | undefined; connection: HostConnection | undefined};
+type Reached = {given: HostAccess; settings: HostSettings | undefined; connection: HostConnection | undefined};
 
 /** Another address does not make the key of a host right. */
 const hostKeyProblems: readonly ProblemKind[] = [
@@ -24,14 +24,14 @@ const hostKeyProblems: readonly ProblemKind[] = [
 export async function reachHost(
   ask: Questions,
   name: string,
-  environment: NameResolution & {edges: ConnectionEdges},
+  environment: NameResolution & {adapters: ConnectionAdapters},
 ): Promise<Reached> {
-  let given: Given = {};
+  let given: HostAccess = {};
   for (let attempt = 1; ; attempt++) {
     const resolved = await ask.during(resolvePortably(name, given, environment));
     const settings = resolved.ok ? resolved.value.settings : undefined;
     if (resolved.ok) ({given} = resolved.value);
-    const link = resolved.ok ? await connect(ask, resolved.value.settings, environment.edges) : resolved;
+    const link = resolved.ok ? await connect(ask, resolved.value.settings, environment.adapters) : resolved;
     if (link.ok) return {given, settings, connection: link.value};
     sayProblem(ask, link.problem);
     const next = await askWhatNext(ask, link.problem.kind, attempt);
@@ -43,10 +43,10 @@ export async function reachHost(
 async function connect(
   ask: Questions,
   settings: HostSettings,
-  edges: ConnectionEdges,
+  adapters: ConnectionAdapters,
 ): Promise<Outcome<HostConnection>> {
   ask.say(`  connecting to ${safeLine(destinationText(settings))}\n`);
-  const connection = edges.open(settings);
+  const connection = adapters.open(settings);
   const link = await ask.during(firstLink(connection));
   if (link.ok) return good(connection);
   // It would keep trying, and ask its questions between others.
@@ -69,8 +69,8 @@ async function askHowToReach(
   ask: Questions,
   name: string,
   settings: HostSettings | undefined,
-  before: Given,
-): Promise<Given> {
+  before: HostAccess,
+): Promise<HostAccess> {
   const user = settings?.user ?? before.user ?? '';
   const currentAddress = settings?.address ?? before.address ?? name;
   const currentPort = settings?.port ?? before.port ?? 22;

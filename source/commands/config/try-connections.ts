@@ -3,7 +3,7 @@ import type {Container, HostLink, MonitorReading} from '../../cluster/snapshot.t
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
-import type {ConnectionEdges} from './connection-edges.ts';
+import type {ConnectionAdapters} from './connection-adapters.ts';
 import {type FoundIdentity, identityTrials, type Trial} from './try-identities.ts';
 
 /**
@@ -12,7 +12,7 @@ import {type FoundIdentity, identityTrials, type Trial} from './try-identities.t
  */
 export async function tryConnections(
   cluster: ClusterConfiguration,
-  edges: ConnectionEdges,
+  adapters: ConnectionAdapters,
   tried: (trial: Trial) => void = () => undefined,
 ): Promise<Trial[]> {
   const found: FoundIdentity[] = [];
@@ -23,7 +23,7 @@ export async function tryConnections(
       reading = answer;
     },
   };
-  const perHost = await Promise.all(cluster.hosts.map(host => tryHost(host, cluster, edges, tried, facts)));
+  const perHost = await Promise.all(cluster.hosts.map(host => tryHost(host, cluster, adapters, tried, facts)));
   const names = cluster.hosts.map(host => host.name);
   const inOrder = found.toSorted((one, other) => names.indexOf(one.host) - names.indexOf(other.host));
   // A new cluster has no nodes yet.
@@ -59,7 +59,7 @@ export function destinationText({user, address, port, jump}: HostSettings): stri
 async function tryHost(
   host: HostConfiguration,
   cluster: ClusterConfiguration,
-  edges: ConnectionEdges,
+  adapters: ConnectionAdapters,
   tried: (trial: Trial) => void,
   facts: Facts,
 ): Promise<Trial[]> {
@@ -68,7 +68,7 @@ async function tryHost(
     trials.push(trial);
     tried(trial);
   };
-  const connection = edges.open(host.ssh);
+  const connection = adapters.open(host.ssh);
   try {
     const link = await firstLink(connection);
     note(
@@ -76,7 +76,7 @@ async function tryHost(
         [roundTripMs === undefined ? 'connected' : `${Math.round(roundTripMs)} ms`, ...remarks].join('; '),
       ),
     );
-    if (link.ok) await tryDocker(host, cluster, edges, connection, note, facts);
+    if (link.ok) await tryDocker(host, cluster, adapters, connection, note, facts);
     else
       for (const what of ['docker', ...containersOf(host)])
         note({host: host.name, what, result: 'skipped', because: 'without ssh'});
@@ -89,13 +89,13 @@ async function tryHost(
 async function tryDocker(
   host: HostConfiguration,
   cluster: ClusterConfiguration,
-  edges: ConnectionEdges,
+  adapters: ConnectionAdapters,
   connection: HostConnection,
   note: (trial: Trial) => void,
   facts: Facts,
 ): Promise<void> {
   const docker = host.docker.join(' ');
-  const found = await edges.containers(connection, host.docker);
+  const found = await adapters.containers(connection, host.docker);
   note(judge(host, `${docker} ps`, found, list => (list.length === 1 ? '1 container' : `${list.length} containers`)));
   if (!found.ok) {
     for (const what of containersOf(host))
@@ -103,7 +103,7 @@ async function tryDocker(
   }
   const {node, monitor} = host;
   if (node !== undefined && found.ok && noteContainer(host, node.container, found.value, note)) {
-    const reading = await edges.postgres(connection, host);
+    const reading = await adapters.postgres(connection, host);
     note(
       judge(
         host,
@@ -113,12 +113,12 @@ async function tryDocker(
       ),
     );
     const {container} = node;
-    facts.identity({host: host.name, container, identity: await edges.identity(connection, host.docker, container)});
+    facts.identity({host: host.name, container, identity: await adapters.identity(connection, host.docker, container)});
   }
   if (monitor === undefined) return;
   if (found.ok) noteContainer(host, monitor.container, found.value, note);
   // The monitor's database may answer even where Docker does not.
-  const answer = await edges.monitor(connection, host, cluster.formation);
+  const answer = await adapters.monitor(connection, host, cluster.formation);
   if (answer.ok) facts.monitor(answer.value.reading);
   note(
     judge(

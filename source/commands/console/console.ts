@@ -144,7 +144,7 @@ export async function openConsole(
       }),
     probe: probeWrites,
     page: pieces => openPager(pieces, terminal, process.env),
-    loan: {lend: use => terminal.lend(use), type: terminalType(process.env.TERM), newMark: randomUUID},
+    handover: {lend: use => terminal.lend(use), type: terminalType(process.env.TERM), newMark: randomUUID},
   };
   const running =
     replay === undefined

@@ -6,7 +6,7 @@ import {stateFolder} from '../../config/own-files.ts';
 import {selectCluster, withSelection} from '../../config/select-cluster.ts';
 import type {PromptCommand} from '../../console/prompt/prompt.ts';
 import {recordingFolder} from '../../triage/recording/recording-files.ts';
-import {auditEdge} from '../audit/audit-writer.ts';
+import {auditWriter} from '../audit/audit-writer.ts';
 import type {Flags} from '../command-line/arguments.ts';
 import {configCommand} from '../config/config-command.ts';
 import {withNamesOfNow} from '../target/load-cluster.ts';
@@ -69,6 +69,6 @@ function optionsOf(
     commands: [configCommand(cluster, config)],
     readAgain: () => loadCluster({config, formation, cluster: cluster.name}),
     ...{readOnly, color, logFile, settings: {...settings, keys}, kinds},
-    ...auditEdge(cluster, process.env),
+    ...auditWriter(cluster, process.env),
   });
 }

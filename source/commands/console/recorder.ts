@@ -1,6 +1,11 @@
 import {withShortSetups} from '../../cluster/setup/recorded-setups.ts';
 import type {StateChanges} from '../../console/store.ts';
-import {encodeSight, isWorthRecording, type Recorded, type Sight} from '../../triage/recording/recording.ts';
+import {
+  encodeObservation,
+  isWorthRecording,
+  type Observation,
+  type Recorded,
+} from '../../triage/recording/recording.ts';
 import {appendRecording, packLines, packLinesSoon, pruneRecordings} from '../../triage/recording/recording-files.ts';
 
 /** Lines wait this long before they are compressed and written. Milliseconds. */
@@ -13,7 +18,7 @@ export function recordConsole(store: StateChanges, folder: string, now: () => nu
   let lines: string[] = [];
   /** What is being compressed, and not written yet. */
   const waiting = new Set<readonly string[]>();
-  let before: Sight | undefined;
+  let before: Observation | undefined;
   let last: Recorded | undefined;
   let writtenAt = now();
   let isBroken = false;
@@ -37,9 +42,9 @@ export function recordConsole(store: StateChanges, folder: string, now: () => nu
   const unsubscribe = store.subscribe(({snapshot, assessment, now: at}) => {
     const {level} = assessment.verdict;
     if (isBroken || !isWorthRecording(last, {at, level})) return;
-    const sight = {at, snapshot: withShortSetups(snapshot, at)};
-    lines.push(encodeSight(sight, before, level));
-    before = sight;
+    const observation = {at, snapshot: withShortSetups(snapshot, at)};
+    lines.push(encodeObservation(observation, before, level));
+    before = observation;
     last = {at, level, since: last?.level === level ? last.since : at};
     if (now() - writtenAt >= (last.since > writtenAt ? soonMs : writeMs)) void write();
   });

@@ -31,13 +31,13 @@ export async function replayCommand(
     });
   }
   const nothing = () => good(undefined);
-  const status = await consoleCommand(recordedConfiguration(player.sight.snapshot), {
+  const status = await consoleCommand(recordedConfiguration(player.observation.snapshot), {
     ...{color, logFile, readOnly: true, kinds: replayKinds},
     operator: thisOperator(process.env),
     ...{record: nothing, recordSession: nothing, recordBootstrap: nothing},
     commands: playerCommands(player, Date.now),
     handlers: playerKeys(player, Date.now),
-    replay: {now: () => player.sight.at, open: () => replayCollector(player, Date.now)},
+    replay: {now: () => player.observation.at, open: () => replayCollector(player, Date.now)},
     opened: running =>
       running.notify(
         damage ?? 'a recording: left and right move in time, n goes to the next change, :go 03:12 to a time',

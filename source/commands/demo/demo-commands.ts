@@ -8,10 +8,10 @@ import type {DemoAccess} from './demo-access.ts';
 import {findScenario, scenarioList} from './find-scenario.ts';
 
 /** A simulated cluster, and how a second terminal reaches it. */
-export type OpenedCluster = EmbeddedThread & {access: DemoAccess};
+export type DemoCluster = EmbeddedThread & {access: DemoAccess};
 
 /** The commands that the prompt of a demo has in addition to the console's own. */
-export function demoCommands({ask, configuration, access}: OpenedCluster): readonly PromptCommand[] {
+export function demoCommands({ask, configuration, access}: DemoCluster): readonly PromptCommand[] {
   return [
     demoConfigCommand(configuration, access),
     scenarioCommand(ask),
@@ -23,7 +23,7 @@ export function demoCommands({ask, configuration, access}: OpenedCluster): reado
 
 /** The same for a drill, without the commands that would give the answer away or do the work. */
 export function drillCommands(
-  {ask, configuration, access}: OpenedCluster,
+  {ask, configuration, access}: DemoCluster,
   codesShown: () => readonly string[],
   done: () => Promise<PromptAnswer>,
 ): readonly PromptCommand[] {

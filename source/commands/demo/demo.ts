@@ -1,12 +1,12 @@
 import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
 import {type EmbeddedThread, type Scenario, startEmbeddedThread} from '../../simulator/simulator.ts';
 import {safeLine} from '../../text/safe-line.ts';
-import {auditEdge} from '../audit/audit-writer.ts';
+import {auditWriter} from '../audit/audit-writer.ts';
 import type {Arguments} from '../command-line/arguments.ts';
 import {failedStatus} from '../command-line/exit-status.ts';
 import {type ConsoleOptions, consoleCommand} from '../console/console.ts';
 import {type DemoAccess, keptBeside, writeAccess} from './demo-access.ts';
-import {demoCommands, type OpenedCluster} from './demo-commands.ts';
+import {type DemoCluster, demoCommands} from './demo-commands.ts';
 import {findScenario} from './find-scenario.ts';
 
 /** What the command line says of an embedded cluster. */
@@ -55,7 +55,7 @@ export function recorded({
   configuration,
   folder,
 }: EmbeddedThread): Pick<ConsoleOptions, 'operator' | 'record' | 'recordSession' | 'recordBootstrap' | 'audit'> {
-  return auditEdge(configuration, {...process.env, ...keptBeside(folder)});
+  return auditWriter(configuration, {...process.env, ...keptBeside(folder)});
 }
 
 /** Starts the thread of a cluster for a scenario. This thread loads what the console needs at the same time. */
@@ -64,7 +64,7 @@ export async function openCluster(
   scenario: Scenario,
   drill: boolean,
   program: URL,
-): Promise<Outcome<OpenedCluster>> {
+): Promise<Outcome<DemoCluster>> {
   const {seed, speed, groups, nodes, step} = options;
   const starting = startEmbeddedThread(program, {
     kind: 'pgaf embedded cluster',

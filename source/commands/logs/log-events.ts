@@ -3,7 +3,7 @@ import type {LogEntry} from '../../logs/log-entry.ts';
 import type {LogInput} from '../../logs/log-input.ts';
 import {dockerEventsInput} from '../../logs/sources/docker-events.ts';
 import {monitorEventsInput} from '../../logs/sources/monitor-events.ts';
-import type {EdgeClock} from '../../scheduling/back-off.ts';
+import type {AdapterClock} from '../../scheduling/back-off.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {monitorOptions} from '../../watch/monitor-options.ts';
 
@@ -16,7 +16,7 @@ type EventOptions = {
   follow: boolean;
   tail: number | undefined;
   since: number | undefined;
-  clock: EdgeClock;
+  clock: AdapterClock;
 };
 
 /** Docker remembers its last 256 events, and nobody asks for older ones. */

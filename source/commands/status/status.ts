@@ -22,8 +22,8 @@ export async function status(
   io: CommandIo,
 ): Promise<number> {
   const watches = options.watch || options.changes;
-  const edges = {now: Date.now, random: Math.random, ask: io.ask};
-  const collector = collect(cluster, {...edges, readOnly: options.readOnly, once: !watches});
+  const adapters = {now: Date.now, random: Math.random, ask: io.ask};
+  const collector = collect(cluster, {...adapters, readOnly: options.readOnly, once: !watches});
   let told = '';
   const hook =
     cluster.onChange === undefined || !watches

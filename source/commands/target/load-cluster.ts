@@ -8,7 +8,7 @@ import type {HostSettings} from '../../ssh/host-settings.ts';
 import {hasChangingNames, type NamesFor, withPresentNames} from './present-containers.ts';
 
 /** Opens a connection, whose questions go to `ask`. */
-type OpenHost = (settings: HostSettings, edges: {ask: Ask; now(): number; random(): number}) => HostConnection;
+type OpenHost = (settings: HostSettings, adapters: {ask: Ask; now(): number; random(): number}) => HostConnection;
 
 /** The cluster that the command line means, with the names that its containers have now. */
 export async function loadCluster(
@@ -39,9 +39,9 @@ export async function withNamesOfNow(
 ): Promise<Outcome<ClusterConfiguration>> {
   if (!hasChangingNames(cluster)) return good(cluster);
   const openHost = open ?? (await import('../../ssh/keep-connected.ts')).openHost;
-  const edges = {
+  const adapters = {
     ask: ask ?? (await import('../io/ask-on-terminal.ts')).askOnTerminal(),
     ...{now: Date.now, random: Math.random},
   };
-  return withPresentNames(cluster, settings => openHost(settings, edges), use);
+  return withPresentNames(cluster, settings => openHost(settings, adapters), use);
 }

@@ -2,7 +2,7 @@ import {existsSync} from 'node:fs';
 import path from 'node:path';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
-import {waySettings} from '../../ssh/transport/transport-options.ts';
+import {transportSettings} from '../../ssh/transport/transport-options.ts';
 import {parseHop, splitChain} from './jump-chain.ts';
 import {type GivenOptions, type SshOptions, type SshOptionsReader, supportedHostKeyAlgorithms} from './ssh-options.ts';
 import {expandPath, type TokenValues} from './ssh-tokens.ts';
@@ -78,7 +78,7 @@ async function resolve(
     ...(hostKeyAlgorithms === undefined ? {} : {hostKeyAlgorithms}),
     ...(options.value.hostKeyAlias === undefined ? {} : {hostKeyAlias: options.value.hostKeyAlias}),
     jump: jump.value,
-    ...waySettings(options.value.way, name, typed, jump.value.length > 0, text => expandPath(text, tokens)),
+    ...transportSettings(options.value.way, name, typed, jump.value.length > 0, text => expandPath(text, tokens)),
   });
 }
 

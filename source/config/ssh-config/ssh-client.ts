@@ -2,7 +2,7 @@ import {spawn} from 'node:child_process';
 import type {Readable} from 'node:stream';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {withoutSilentDns} from '../../ssh/transport/silent-dns.ts';
-import {wayOptions} from '../../ssh/transport/transport-options.ts';
+import {transportOptions} from '../../ssh/transport/transport-options.ts';
 import {exactDuration} from '../../text/duration.ts';
 import type {GivenOptions, SshOptions, SshOptionsReader} from './ssh-options.ts';
 
@@ -114,7 +114,7 @@ function optionsOf(lines: Lines, unconfigured: Lines): SshOptions {
     hostKeyAlgorithms: configured('hostkeyalgorithms')?.[0]?.split(','),
     hostKeyAlias: first('hostkeyalias'),
     proxyJump: first('proxyjump'),
-    way: wayOptions(first),
+    way: transportOptions(first),
   };
 }
 

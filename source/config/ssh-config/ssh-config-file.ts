@@ -2,7 +2,7 @@ import {statSync} from 'node:fs';
 import path from 'node:path';
 import {bad, errorText, good} from '../../cluster/problem.ts';
 import {matchWords} from '../../ssh/config-words.ts';
-import {wayOptions} from '../../ssh/transport/transport-options.ts';
+import {transportOptions} from '../../ssh/transport/transport-options.ts';
 import {directives, includedFiles, patternExpression} from './ssh-config-directives.ts';
 import {defaultHostKeyAlgorithms, type GivenOptions, type SshOptions, type SshOptionsReader} from './ssh-options.ts';
 
@@ -145,7 +145,7 @@ class Found {
       hostKeyAlgorithms: algorithms(first('hostkeyalgorithms')),
       hostKeyAlias: first('hostkeyalias'),
       proxyJump: first('proxyjump'),
-      way: wayOptions(first),
+      way: transportOptions(first),
     };
   }
 

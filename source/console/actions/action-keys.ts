@@ -1,7 +1,7 @@
 import type {Action} from '../../actions/action.ts';
 import {actionKind} from '../../actions/registry.ts';
 import {type ActionRun, confirmationOf, mayRun, openAction} from '../../actions/run/action-run.ts';
-import {type ActionEdges, runAction} from '../../actions/run/run-action.ts';
+import {type ActionAdapters, runAction} from '../../actions/run/run-action.ts';
 import {restsOnSetup} from '../../actions/setup/setup-guards.ts';
 import {operatorName} from '../../audit/operator.ts';
 import {pastedCommand} from '../../ssh/quote.ts';
@@ -72,7 +72,7 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
     if (!mayRun(run) || run.typed !== confirmationOf(run, store.getState().snapshot.cluster)) return;
     stop = new AbortController();
     leave = new AbortController();
-    const edges: ActionEdges = {
+    const adapters: ActionAdapters = {
       execute: (step, onLine, proof) => executeStep(collector.host(step.host), step, onLine, proof),
       lock: () => collector.lock(operatorName(environment.operator)),
       record: recorded => environment.record(recorded),
@@ -85,7 +85,7 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
       now,
       onChange: changed => set({action: changed}, true),
     };
-    void runAction(run, identity, edges, {stop: stop.signal, leave: leave.signal});
+    void runAction(run, identity, adapters, {stop: stop.signal, leave: leave.signal});
   }
 
   function press(event: KeyEvent): void {

@@ -42,7 +42,7 @@ export function bootstrapConfirmation({
 /** `connect` shows how an application connects. */
 export function bootstrapKeys(context: ConsoleContext, connect: () => void): BootstrapKeys {
   const {store, set, cluster, collector, environment, now} = context;
-  const edges: BootstrapSurroundings = {
+  const adapters: BootstrapSurroundings = {
     ...collector,
     now,
     lock: tell => collector.lock(operatorName(environment.operator), tell),
@@ -65,7 +65,7 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
     const looking: BootstrapState = {phase: 'looking', hosts: cluster.hosts.map(({name}) => name)};
     change(looking);
     stopLooking = new AbortController();
-    const outcome = await look(cluster, edges, stopLooking.signal).catch(mistakeOfPgaf);
+    const outcome = await look(cluster, adapters, stopLooking.signal).catch(mistakeOfPgaf);
     // The person has left the screen.
     if (store.getState().bootstrap !== looking) return;
     if (!outcome.ok) {

@@ -1,4 +1,4 @@
-import type {Found} from '../../bootstrap/apply/run.ts';
+import type {Inspection} from '../../bootstrap/apply/run.ts';
 import type {HostCheck} from '../../bootstrap/checks/host-check.ts';
 import {isOwn} from '../../bootstrap/files/compose-project.ts';
 import {type DesiredCluster, hostsOf} from '../../bootstrap/files/desired-cluster.ts';
@@ -17,7 +17,7 @@ import {fewNames} from '../../text/words.ts';
 import type {BootstrapPage} from './bootstrap-state.ts';
 
 /** What `pgaf bootstrap` has found and would do, for a person who has to decide. */
-export function bootstrapPage({cluster, surveys, checks, plan}: Found): BootstrapPage {
+export function bootstrapPage({cluster, surveys, checks, plan}: Inspection): BootstrapPage {
   const hosts = inOrder(hostsOf(cluster));
   const refusal = refusalIn(cluster, surveys, checks) ?? (plan.steps.length === 0 ? nothingToDo(plan) : undefined);
   return {

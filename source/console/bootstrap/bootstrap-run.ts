@@ -4,14 +4,14 @@ import {resumes} from '../../bootstrap/apply/how-to-resume.ts';
 import {
   type BootstrapWork,
   carryOut,
-  type Found,
+  type Inspection,
   look,
-  type WorkEdges,
+  type WorkAdapters,
   whileLocked,
 } from '../../bootstrap/apply/run.ts';
+import {noChoices} from '../../bootstrap/files/choices.ts';
 import {desiredCluster} from '../../bootstrap/files/desired-cluster.ts';
 import {makeSecrets} from '../../bootstrap/files/secrets.ts';
-import {noWishes} from '../../bootstrap/files/wishes.ts';
 import type {BootstrapPlan} from '../../bootstrap/plan/plan.ts';
 import {laterSentences, planSentences} from '../../bootstrap/plan/plan-sentences.ts';
 import {type BootstrapStep, titleOf} from '../../bootstrap/plan/step.ts';
@@ -23,10 +23,10 @@ import type {HostConnection} from '../../ssh/host-connection.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {bootstrapPage} from './bootstrap-page.ts';
 import type {BootstrapFollower, BootstrapSurroundings, OpenedBootstrap} from './bootstrap-state.ts';
-import {followLook} from './survey-progress.ts';
+import {followSurvey} from './survey-progress.ts';
 
 /** What a bootstrap needs of the program, beside the console. */
-export type BootstrapProgram = Pick<WorkEdges, 'ownDocker' | 'random' | 'elapsed' | 'record' | 'lastBackup'> & {
+export type BootstrapProgram = Pick<WorkAdapters, 'ownDocker' | 'random' | 'elapsed' | 'record' | 'lastBackup'> & {
   /** The cluster as its file describes it now. */
   readAgain?: (() => Promise<Outcome<ClusterConfiguration>>) | undefined;
 };
@@ -49,9 +49,9 @@ export async function openBootstrap(
   const desired = desiredCluster(configuration);
   if (!desired.ok) return desired;
   const {host, snapshot, subscribe, now} = surroundings;
-  const edges: WorkEdges = {...program, host, snapshot, subscribe, now};
+  const adapters: WorkAdapters = {...program, host, snapshot, subscribe, now};
   const fresh = makeSecrets(program.random);
-  const work: BootstrapWork = {cluster: desired.value, configuration, fresh, wishes: noWishes, edges};
+  const work: BootstrapWork = {cluster: desired.value, configuration, fresh, choices: noChoices, adapters};
   const looked = await lookAt(work, {say: () => undefined, signal});
   if (!looked.ok) return looked;
   const found = looked.value;
@@ -76,9 +76,9 @@ function watchedBy({formation, hosts}: ClusterConfiguration): string {
   ]);
 }
 
-function lookAt(work: BootstrapWork, follower: BootstrapFollower): Promise<Outcome<Found>> {
-  const {edges} = work;
-  return followLook(host => look({...work, edges: {...edges, host}}), edges.host, follower);
+function lookAt(work: BootstrapWork, follower: BootstrapFollower): Promise<Outcome<Inspection>> {
+  const {adapters} = work;
+  return followSurvey(host => look({...work, adapters: {...adapters, host}}), adapters.host, follower);
 }
 
 const what = {options: [], forced: false};
@@ -86,14 +86,14 @@ const what = {options: [], forced: false};
 /** Holds the lock of the formation, and starts only what was confirmed: another bootstrap may have run since the plan was made. */
 async function runConfirmed(
   work: BootstrapWork,
-  confirmed: Found,
+  confirmed: Inspection,
   {lock, refresh}: Pick<BootstrapSurroundings, 'lock' | 'refresh'>,
   {say, signal}: BootstrapFollower,
 ): Promise<Outcome<string>> {
-  const {edges} = work;
+  const {adapters} = work;
   const refuse = (reason: string): Outcome<string> => {
     const {checks, plan} = confirmed;
-    recordSteps({...what, checks, steps: plan.steps}, edges.record, edges.now).refuse(reason);
+    recordSteps({...what, checks, steps: plan.steps}, adapters.record, adapters.now).refuse(reason);
     return bad('cancelled', `${reason}; nothing was changed`, {remedy: 'press B to look again'});
   };
   const warn = (text: string) => say(`! ${text}`);
@@ -113,10 +113,10 @@ async function runConfirmed(
       step !== undefined &&
       JSON.stringify(argv) === JSON.stringify(argvOf(step, host => docker.get(host) ?? ['docker']));
     const host = (name: string) => {
-      const connection = edges.host(name);
+      const connection = adapters.host(name);
       return connection && withOutput(connection, isOfStep, line => say(`  │ ${line}`));
     };
-    const end = await carryOut({...work, edges: {...edges, host}}, found, what, {
+    const end = await carryOut({...work, adapters: {...adapters, host}}, found, what, {
       ...{signal, warn},
       say(line, progress) {
         say(line, progress?.what);

@@ -14,7 +14,7 @@ const deadlineMs = 240_000;
  * Looks at the hosts, and says every few seconds which of them have not answered. A look changes nothing: when the signal comes, or after four
  * minutes, it is given up and its commands on the hosts end.
  */
-export async function followLook<T>(
+export async function followSurvey<T>(
   look: (host: HostByName) => Promise<T>,
   host: HostByName,
   {say, signal}: BootstrapFollower,

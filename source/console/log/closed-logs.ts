@@ -6,7 +6,7 @@ const mostBytes = 32 * 1024 * 1024;
 const mostPanes = 10;
 
 /** The logs that a person has left, the newest last: what a host wrote before it was lost can be read only there. */
-export class LeftLogs {
+export class ClosedLogs {
   readonly #panes = new Map<string, LogPane>();
 
   keep(targets: readonly LogTarget[], pane: LogPane): void {

@@ -4,7 +4,7 @@ import type {LogInput} from '../../logs/log-input.ts';
 import {printLogs} from '../../logs/print-logs.ts';
 import {dockerLogInput, postgresLogInput} from '../../logs/sources/container-inputs.ts';
 import {dockerEventsInput} from '../../logs/sources/docker-events.ts';
-import type {EdgeClock} from '../../scheduling/back-off.ts';
+import type {AdapterClock} from '../../scheduling/back-off.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {ContinuedLog} from './continued-log.ts';
 import type {LogPane} from './log-pane.ts';
@@ -59,7 +59,7 @@ type LogOrigin = {sourceOf(entry: LogEntry): number; offsetMs: number; container
 /** Both logs of each container. Of one the two are a source each, of several each container is one. */
 export function containerLogs(
   containers: readonly LogContainer[],
-  {follow, begin, clock}: {follow: boolean; begin: LogBegin; clock: EdgeClock},
+  {follow, begin, clock}: {follow: boolean; begin: LogBegin; clock: AdapterClock},
 ): ReadonlyMap<LogInput, LogOrigin> {
   const from = 'lines' in begin ? {tail: begin.lines} : {tail: undefined, since: begin.since};
   return new Map(
@@ -77,7 +77,7 @@ export function containerLogs(
 function dockerEvents(
   containers: readonly LogContainer[],
   begin: LogBegin,
-  clock: EdgeClock,
+  clock: AdapterClock,
 ): ReadonlyMap<LogInput, LogOrigin> {
   const since = 'since' in begin ? begin.since : clock.now() - pastEventsMs;
   return new Map(
@@ -108,7 +108,7 @@ function dockerEvents(
 export function feedLogs(
   containers: readonly LogContainer[],
   pane: Pick<LogPane, 'newest' | 'add' | 'setConnection' | 'sort'>,
-  clock: EdgeClock,
+  clock: AdapterClock,
   {begin = usualBegin(containers.length), others = []}: {begin?: LogBegin; others?: readonly OtherLog[]} = {},
 ): LogFeed {
   const ending = new AbortController();

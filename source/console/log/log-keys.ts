@@ -7,7 +7,7 @@ import type {ConsoleContext} from '../console-context.ts';
 import type {PromptCommand} from '../prompt/prompt.ts';
 import {FindingTimes} from '../state/finding-times.ts';
 import type {ConsoleState} from '../store.ts';
-import {LeftLogs} from './closed-logs.ts';
+import {ClosedLogs} from './closed-logs.ts';
 import {feedLogs, type LogBegin, type LogContainer, type LogFeed, type OtherLog, usualBegin} from './log-feed.ts';
 import {oldestLine, readHistory} from './log-history.ts';
 import {LogPane} from './log-pane.ts';
@@ -50,7 +50,7 @@ export function logKeys(context: LogContext): LogKeys {
   let lines = 0;
   let isCorrected = true;
   let reading: AbortController | undefined;
-  const left = new LeftLogs();
+  const left = new ClosedLogs();
   const findings = new FindingTimes();
   store.subscribe((state, before) => {
     findings.see(state);

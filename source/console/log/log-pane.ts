@@ -3,7 +3,7 @@ import {LogContent} from './log-content.ts';
 import {LogFilters} from './log-filters.ts';
 import {LogMarks} from './log-marks.ts';
 import {nearby} from './log-place.ts';
-import {FurtherLook} from './log-scan.ts';
+import {LogScan} from './log-scan.ts';
 import {LogSearch} from './log-search.ts';
 import type {LogPaneState, LogTime} from './log-state.ts';
 import {LogLook} from './log-style.ts';
@@ -25,7 +25,7 @@ export class LogPane {
   readonly #marks = new LogMarks();
   #connection: string | undefined = 'connecting';
   #version = 0;
-  readonly #further = new FurtherLook();
+  readonly #further = new LogScan();
   /** The person wants to be at the first entry that shows, of which older ones may still be found. */
   #isAtTop: boolean = false;
   /** A moment to go to as soon as the log has come to it. */

@@ -7,7 +7,7 @@ export const turnMs = 4;
 const width = {first: 1000, least: 250, most: 40_000};
 
 /** Filters what is further away from the person little by little, between keys. */
-export class FurtherLook {
+export class LogScan {
   #next: NodeJS.Immediate | undefined;
 
   /** `looked` is called after every turn. */

@@ -6,7 +6,7 @@ import type {LogLevel} from '../../logs/severity.ts';
 import type {LogContent} from './log-content.ts';
 import {fits, type LogFilters} from './log-filters.ts';
 import {nearby} from './log-place.ts';
-import {FurtherLook} from './log-scan.ts';
+import {LogScan} from './log-scan.ts';
 import {LogSeek, type SeekResult, type Sought} from './log-seek.ts';
 import type {LogPaneState} from './log-state.ts';
 
@@ -30,7 +30,7 @@ export class LogSearch {
   soughtWord: 'match' | 'error' | 'warning' = 'match';
   readonly #surroundings: SearchSurroundings;
   readonly #seek = new LogSeek();
-  readonly #further = new FurtherLook();
+  readonly #further = new LogScan();
   #search: Search = nothing;
   #typing: Typing | undefined;
   /** What n and N look for. */

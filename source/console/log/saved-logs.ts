@@ -3,7 +3,7 @@ import type {LogEntry} from '../../logs/log-entry.ts';
 import type {LogInput} from '../../logs/log-input.ts';
 import {printLogs} from '../../logs/print-logs.ts';
 import type {LogLevel} from '../../logs/severity.ts';
-import type {EdgeClock} from '../../scheduling/back-off.ts';
+import type {AdapterClock} from '../../scheduling/back-off.ts';
 import {LogContent} from './log-content.ts';
 import type {LogFeed} from './log-feed.ts';
 import {LogPane} from './log-pane.ts';
@@ -26,7 +26,7 @@ export type SavedLogs = {
 /** The pane of saved logs, and what reads them into it. All of them stay, however long they are. */
 export function openSavedLogs(
   saved: SavedLogs,
-  clock: EdgeClock,
+  clock: AdapterClock,
   onChange: (pane: LogPane, urgent: boolean) => void,
 ): {pane: LogPane; feed: LogFeed} {
   const names = saved.inputs.map(({name}) => (name === '-' ? 'standard input' : name));

@@ -20,7 +20,7 @@ export function replayCollector(player: Player, machineNow: () => number): Colle
   const unsubscribe = player.subscribe(tell);
   return {
     snapshot() {
-      const {snapshot} = player.sight;
+      const {snapshot} = player.observation;
       return {...snapshot, cluster: {...snapshot.cluster, readOnly: true}};
     },
     host: () => undefined,
@@ -84,9 +84,9 @@ export function playerKeys(player: Player, machineNow: () => number): NonNullabl
 /** The commands that move through a recording. */
 export function playerCommands(player: Player, machineNow: () => number): readonly PromptCommand[] {
   const place = () => {
-    const time = new Date(player.sight.at).toISOString().slice(0, 19).replace('T', ' ');
+    const time = new Date(player.observation.at).toISOString().slice(0, 19).replace('T', ' ');
     const {from, to} = player.range;
-    const part = to === from ? 100 : Math.round(((player.sight.at - from) / (to - from)) * 100);
+    const part = to === from ? 100 : Math.round(((player.observation.at - from) / (to - from)) * 100);
     return `${time}Z, ${part}% of the recording${player.isPaused ? ', paused' : ''}`;
   };
   const command = (name: string, parameters: string, help: string, run: (word: string) => string | undefined) => ({

@@ -13,7 +13,7 @@ import type {LentTerminal} from '../../terminal/lent-terminal.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {PromptCommand} from '../prompt/prompt.ts';
 import type {ConsoleState, ConsoleStore} from '../store.ts';
-import type {Loan} from './terminal-handover.ts';
+import type {TerminalHandover} from './terminal-handover.ts';
 
 /** Sessions in containers from the console: the terminal is theirs until they end, then a notice says how, and what happened meanwhile. */
 export type ContainerSessions = {
@@ -24,7 +24,7 @@ export type ContainerSessions = {
 
 export function containerSessions(context: ConsoleContext): ContainerSessions {
   const {cluster, store, notify, selected, host, now} = context;
-  const {loan, recordSession} = context.environment;
+  const {handover, recordSession} = context.environment;
   const history: string[] = [];
   let inLine = false;
   const nodes = () => store.getState().assessment.nodes;
@@ -46,13 +46,14 @@ export function containerSessions(context: ConsoleContext): ContainerSessions {
     const place = find(name);
     if (!place.ok) return place;
     const connection = host(place.value.host);
-    if (connection === undefined || loan === undefined) return bad('internal', 'there is no terminal to open it on');
-    void run(loan, connection, place.value, program);
+    if (connection === undefined || handover === undefined)
+      return bad('internal', 'there is no terminal to open it on');
+    void run(handover, connection, place.value, program);
     return good({});
   }
 
   async function run(
-    {lend, type, newMark}: Loan,
+    {lend, type, newMark}: TerminalHandover,
     connection: HostConnection,
     place: SessionContainer,
     program: SessionProgram,

@@ -21,7 +21,7 @@ export function answerByKey(question: Question, event: KeyEvent, type: (typed: Q
   else type({...question, typed: typeInto(question.typed, event)});
 }
 
-/** Asks by showing a question; `show` gets undefined when it is answered. The SSH edge asks one at a time. */
+/** Asks by showing a question; `show` gets undefined when it is answered. The SSH adapter asks one at a time. */
 export function askThroughStore(show: (question: Question | undefined) => void): Ask {
   const ask = (question: Pick<Question, 'title' | 'lines' | 'kind'>): Promise<string | undefined> => {
     const {promise, resolve} = Promise.withResolvers<string | undefined>();

@@ -27,7 +27,7 @@ export type EntryBlock = {
 /** Bytes of the numbers of one entry. */
 export const fixedBytes = 34;
 
-export type Marks = {source: number; isLate: boolean};
+export type EntryFlags = {source: number; isLate: boolean};
 
 /** What is needed to read a block again from its bytes. */
 export type BlockShape = {length: number; count: number; isWide: boolean; kinds: readonly EntryKind[]};
@@ -39,7 +39,7 @@ export class BlockWriter {
   #kinds: readonly EntryKind[] = [];
 
   /** The bytes are there until the next call. */
-  write(entries: readonly LogEntry[], marks: readonly Marks[]): BlockShape & {bytes: Uint8Array} {
+  write(entries: readonly LogEntry[], marks: readonly EntryFlags[]): BlockShape & {bytes: Uint8Array} {
     const text = entries.map(wholeText).join('');
     const count = entries.length;
     // One character beyond Latin-1 makes all of a string twice as large.
@@ -139,7 +139,7 @@ export function indexAt({starts}: EntryBlock, place: number): number {
   return low;
 }
 
-function isOfKind(kind: EntryKind | undefined, entry: LogEntry, mark: Marks): boolean {
+function isOfKind(kind: EntryKind | undefined, entry: LogEntry, mark: EntryFlags): boolean {
   return (
     kind !== undefined &&
     kind.severity === entry.severity &&
@@ -151,7 +151,7 @@ function isOfKind(kind: EntryKind | undefined, entry: LogEntry, mark: Marks): bo
   );
 }
 
-function kindOfEntry({severity, level, component, origin}: LogEntry, {source, isLate}: Marks): EntryKind {
+function kindOfEntry({severity, level, component, origin}: LogEntry, {source, isLate}: EntryFlags): EntryKind {
   return {severity, level, component, source, isLate, ...(origin === undefined ? {} : {origin})};
 }
 

@@ -6,10 +6,10 @@ import {
   type BlockShape,
   BlockWriter,
   type EntryBlock,
+  type EntryFlags,
   entryOf,
   fixedBytes,
   indexAt,
-  type Marks,
   readBlock,
   wholeLength,
 } from './entry-block.ts';
@@ -41,7 +41,7 @@ export class EntryRing {
   #searched: {first: number; block: EntryBlock} | undefined;
   #searchMemory = new ArrayBuffer(0);
   #open: LogEntry[] = [];
-  #openMarks: Marks[] = [];
+  #openMarks: EntryFlags[] = [];
   #openFirst = 0;
   #openBytes = 0;
   #isOpenPlain: boolean = true;
@@ -221,10 +221,10 @@ function lookInto(
   }
 }
 
-const knownMarks: Marks[] = [];
+const knownMarks: EntryFlags[] = [];
 
 /** One object for all entries that have the same marks. */
-function marksOf(source: number, isLate: boolean): Marks {
+function marksOf(source: number, isLate: boolean): EntryFlags {
   const index = source * 2 + (isLate ? 1 : 0);
   knownMarks[index] ??= {source, isLate};
   return knownMarks[index];

@@ -1,5 +1,5 @@
 import {problemOf} from '../../cluster/sample.ts';
-import type {EdgeClock} from '../../scheduling/back-off.ts';
+import type {AdapterClock} from '../../scheduling/back-off.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {encodingNotes} from '../encoding/encoding-note.ts';
 import {LineDecoder} from '../encoding/line-decoder.ts';
@@ -23,7 +23,7 @@ type ContainerInputOptions = {
   onlyLastWords?: boolean;
   /** Of PostgreSQL's lines that are not UTF-8. Without it, pgaf guesses. Docker keeps nothing but UTF-8. */
   encoding?: string | undefined;
-  clock: EdgeClock;
+  clock: AdapterClock;
 };
 
 const longestLine = 1024 * 1024;

@@ -3,8 +3,8 @@ import {failed, type Sample} from '../../cluster/sample.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import {containerRuns} from '../../docker/docker.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
-import {keepRunning, type ProcessEnd} from '../../docker/keep-running.ts';
-import type {EdgeClock} from '../../scheduling/back-off.ts';
+import {keepRunning, type LastExit} from '../../docker/keep-running.ts';
+import type {AdapterClock} from '../../scheduling/back-off.ts';
 import type {HostConnection, RemoteProcess} from '../../ssh/host-connection.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {LineSplitter} from '../encoding/line-splitter.ts';
@@ -29,7 +29,7 @@ type ContainerLogOptions = {
   since?: number | undefined;
   /** False: the log is read to its present end, and `ended` says so. */
   follow?: boolean;
-  clock: EdgeClock;
+  clock: AdapterClock;
   /** What is made of a line's text; without it, control sequences and passwords are taken out. */
   clean?: (text: string, isPlain: boolean) => string;
   /** Longer lines are cut. */
@@ -161,7 +161,7 @@ export function followContainerLog(options: ContainerLogOptions, listener: Conta
     },
   });
 
-  const whyEnded = (end: ProcessEnd): Problem => {
+  const whyEnded = (end: LastExit): Problem => {
     if (end.problem !== undefined) return end.problem;
     if (end.exitCode === 0) return notRunning(container, host.name);
     return dockerProblem({exitCode: end.exitCode, stderr: complaint, host: host.name, docker, container});

@@ -2,7 +2,7 @@ import {good} from '../../cluster/problem.ts';
 import {type ContainerEvent, parseContainerEvent} from '../../docker/container-events.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
 import {keepRunning} from '../../docker/keep-running.ts';
-import type {EdgeClock} from '../../scheduling/back-off.ts';
+import type {AdapterClock} from '../../scheduling/back-off.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {LineDecoder} from '../encoding/line-decoder.ts';
@@ -18,7 +18,7 @@ type DockerEventsOptions = {
   since: number;
   /** False: those until now are read, and `ended` says so. */
   follow: boolean;
-  clock: EdgeClock;
+  clock: AdapterClock;
 };
 
 /** `died` and `remove` are podman's words. What `docker exec` does is an event too, and no news. */

@@ -2,7 +2,7 @@ import {bad, good, type Problem} from '../../cluster/problem.ts';
 import {dockerExec} from '../../docker/docker.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
 import {keepRunning} from '../../docker/keep-running.ts';
-import type {EdgeClock} from '../../scheduling/back-off.ts';
+import type {AdapterClock} from '../../scheduling/back-off.ts';
 import type {HostConnection, RemoteProcess} from '../../ssh/host-connection.ts';
 import {noFolderStatus, postgresFilesScript, replacedStatus, tooEarlyStatus} from '../scripts/postgres-files.ts';
 import {notRunning} from './container-log.ts';
@@ -17,7 +17,7 @@ type PostgresFilesOptions = {
   begin: {lines: number} | {since: number};
   /** Of a stopped container, only the end of the newest file. */
   onlyLastWords?: boolean | undefined;
-  clock: EdgeClock;
+  clock: AdapterClock;
 };
 
 type PostgresFilesListener = {

@@ -1,14 +1,14 @@
 import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
 import {askHostPort, type HostPort} from '../../docker/host-port.ts';
-import type {EdgeClock} from '../../scheduling/back-off.ts';
+import type {AdapterClock} from '../../scheduling/back-off.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {type MonitorConnection, type Purpose, type Route, tryWay, type Way} from './attempt.ts';
 import type {ConnectionTarget, SslMode} from './connection-string.ts';
 import {credentialsOfContainer, passwordInContainer, passwordOnHost} from './credentials.ts';
 import type {KeeperAnswers, OtherHost} from './other-hosts.ts';
-import type {NodePlace} from './own-reports.ts';
+import type {NodeAddress} from './own-reports.ts';
 import {portRoute, routeIntoContainer} from './routes.ts';
 
 /** Remembers the way that worked, so that a reconnection takes it at once, and the port that Docker has named last. */
@@ -33,8 +33,8 @@ export type MonitorOptions = {
   /** Hosts with data nodes: they reach the monitor, or there would be no cluster. */
   others?: readonly OtherHost[];
   /** Where the data nodes are, as the configuration has it. */
-  nodes?: readonly NodePlace[];
-  clock: EdgeClock;
+  nodes?: readonly NodeAddress[];
+  clock: AdapterClock;
 };
 
 /** How long a new connection waits for Docker to confirm that it leads to the monitor. */

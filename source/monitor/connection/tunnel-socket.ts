@@ -87,7 +87,7 @@ export class TunnelSocket extends Duplex {
   }
 }
 
-/** The stream could not be opened; `outcome.problem` says why in the ssh edge's own words. */
+/** The stream could not be opened; `outcome.problem` says why in the ssh adapter's own words. */
 export class TunnelError extends Error {
   readonly outcome: Extract<Outcome<Duplex>, {ok: false}>;
 

@@ -1,7 +1,7 @@
 import type {AccessRule} from '../../cluster/setup/access-rules.ts';
 import {comparedParameters, targetParameters} from '../../cluster/setup/compared-parameters.ts';
 import {parseNetwork} from '../../cluster/setup/network.ts';
-import type {Client, Mistake, Parameter, ServerSetup} from '../../cluster/setup/setup-reading.ts';
+import type {Client, Parameter, ServerSetup, SettingError} from '../../cluster/setup/setup-reading.ts';
 import {type JsonObject, number, records, text, texts} from '../../text/json.ts';
 import {parameterValue} from './parameter-value.ts';
 
@@ -60,7 +60,7 @@ function parseParameter(row: JsonObject): Parameter {
   };
 }
 
-function parseMistake(row: JsonObject): Mistake {
+function parseMistake(row: JsonObject): SettingError {
   const parameter = text(row.name);
   return {
     file: text(row.file) ?? '',

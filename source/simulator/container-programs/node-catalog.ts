@@ -1,12 +1,12 @@
 import {type Lsn, parseLsn} from '../../cluster/lsn.ts';
 import type {PostgresView} from '../model/world.ts';
 import {lsnText} from '../monitor-functions/tables.ts';
-import type {FunctionResult, Given} from '../sql/evaluate.ts';
+import type {CallArguments, FunctionResult} from '../sql/evaluate.ts';
 import {columnsOf, failure, type SqlType, type SqlValue, type Table} from '../sql/table.ts';
 import {lsn} from './node-reading.ts';
 
 /** Functions of a data node's server that every server has in its own way; undefined: none of that name. */
-export function nodeFunction(view: PostgresView, name: string, given: Given): FunctionResult {
+export function nodeFunction(view: PostgresView, name: string, given: CallArguments): FunctionResult {
   switch (name) {
     case 'pg_is_in_recovery':
       return value(view.inRecovery, 'bool');
@@ -41,7 +41,7 @@ export function nodeFunction(view: PostgresView, name: string, given: Given): Fu
 }
 
 /** Views of a data node's server; undefined: none of that name. */
-export function nodeTable(view: PostgresView, name: string, given: Given | undefined): Table | undefined {
+export function nodeTable(view: PostgresView, name: string, given: CallArguments | undefined): Table | undefined {
   if (given !== undefined) {
     if (name === 'pg_control_system') {
       return table('pg_control_version int4, system_identifier int8', [[1300, view.systemIdentifier ?? null]]);

@@ -1,4 +1,4 @@
-import type {DatabaseError, Notice} from '../monitor-functions/answer.ts';
+import type {DatabaseError, ServerNotice} from '../monitor-functions/answer.ts';
 import {printed, type SqlType, type Table} from '../sql/table.ts';
 
 /** How psql prints rows. */
@@ -17,7 +17,7 @@ export function errorText(error: DatabaseError, severity = 'ERROR'): string {
 }
 
 /** A notice or a warning as psql prints it. */
-export function noticeText({severity, message, detail, hint}: Notice): string {
+export function noticeText({severity, message, detail, hint}: ServerNotice): string {
   return lines(`${severity}:  ${message}`, detail, hint);
 }
 

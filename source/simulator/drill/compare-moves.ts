@@ -1,7 +1,7 @@
 import type {World} from '../model/world.ts';
 import {playScenario} from '../scenarios/play-scenario.ts';
 import type {Scenario} from '../scenarios/scenario.ts';
-import type {Move} from './score.ts';
+import type {DrillMove} from './score.ts';
 
 /** How long after a move its consequences are compared. A failover takes less. Simulated milliseconds. */
 const horizonMs = 150_000;
@@ -17,9 +17,9 @@ const mostMoves = 20;
 export function harmfulMoves(
   makeWorld: () => World,
   scenario: Scenario,
-  moves: readonly Move[],
-): ReadonlyMap<Move, string> {
-  const harmful = new Map<Move, string>();
+  moves: readonly DrillMove[],
+): ReadonlyMap<DrillMove, string> {
+  const harmful = new Map<DrillMove, string>();
   const made = moves.filter(move => move.refused === undefined && move.again !== undefined).slice(0, mostMoves);
   for (const [index, move] of made.entries()) {
     const end = move.at + horizonMs;
@@ -38,7 +38,7 @@ export function harmfulMoves(
   return harmful;
 }
 
-function play(world: World, scenario: Scenario, moves: readonly Move[], end: number) {
+function play(world: World, scenario: Scenario, moves: readonly DrillMove[], end: number) {
   const stop = playScenario(world, scenario, () => undefined);
   for (const move of moves) world.schedule(move.at, () => move.again?.(world));
   world.advance(end);

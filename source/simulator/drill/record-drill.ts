@@ -4,7 +4,7 @@ import type {Truth} from '../model/truth.ts';
 import type {World} from '../model/world.ts';
 import {playScenario} from '../scenarios/play-scenario.ts';
 import type {Scenario} from '../scenarios/scenario.ts';
-import {type DrillRecord, type Move, namesCause, type TruthSample} from './score.ts';
+import {type DrillMove, type DrillRecord, namesCause, type TruthSample} from './score.ts';
 
 /** Hears of a change that the person has made: its words, why it was refused, and how it is done again in another world. */
 export type Moved = (words: string, refused: string | undefined, again: (world: World) => void) => void;
@@ -30,7 +30,7 @@ export function recordDrill(world: World, scenario: Scenario, healthy: () => voi
   const repairs = scenario.answer?.repair.map(step => step.do) ?? [];
   const faults: number[] = [];
   const diagnoses: {at: number; code: string}[] = [];
-  const moves: Move[] = [];
+  const moves: DrillMove[] = [];
   const samples: TruthSample[] = [];
   const refusedSteps: string[] = [];
   const counted = totals(world.truth());

@@ -7,7 +7,7 @@ export type DrillRecord = {
   /** When the scenario did something. */
   faults: readonly number[];
   diagnoses: readonly {at: number; code: string}[];
-  moves: readonly Move[];
+  moves: readonly DrillMove[];
   /** One a simulated second, oldest first, from the begin of the scenario on. */
   samples: readonly TruthSample[];
   /** Why steps of the scenario could not be done. */
@@ -19,7 +19,7 @@ export type DrillRecord = {
 };
 
 /** Something that changes the cluster, done by the person; `refused` has the words of the one that refused it, `again` does it in another world. */
-export type Move = {at: number; words: string; refused?: string; again?: (world: World) => void};
+export type DrillMove = {at: number; words: string; refused?: string; again?: (world: World) => void};
 
 /** The truth at a moment. Writes are counted since the scenario began. */
 export type TruthSample = {
@@ -39,7 +39,7 @@ export type Score = {
   secondsToHealthy: number | undefined;
   writesLost: number;
   secondsWithoutWrites: number;
-  wrongMoves: readonly {move: Move; reason: string}[];
+  wrongMoves: readonly {move: DrillMove; reason: string}[];
   /** Why steps of the scenario could not be done: less broke than it says. */
   refusedSteps: readonly string[];
   /** What keeps the cluster from being well, in words. */
@@ -57,7 +57,7 @@ export function namesCause(causes: readonly string[], code: string): boolean {
 }
 
 /** Judges what was noted; pure. `harmful`: moves that were worse than doing nothing, with the reason. */
-export function scoreOf(record: DrillRecord, harmful: ReadonlyMap<Move, string> = new Map()): Score {
+export function scoreOf(record: DrillRecord, harmful: ReadonlyMap<DrillMove, string> = new Map()): Score {
   const begin = record.faults[0] ?? 0;
   const seconds = (at: number | undefined) => (at === undefined ? undefined : Math.max(0, at - begin) / 1000);
   const isRight = (code: string) => namesCause(record.causes, code);
@@ -81,8 +81,8 @@ export function scoreOf(record: DrillRecord, harmful: ReadonlyMap<Move, string> 
 }
 
 /** Each time that it got worse and stayed so, the last move shortly before is to blame, unless the scenario did something in between. */
-function movesThatMadeItWorse({moves, faults, samples}: DrillRecord): ReadonlyMap<Move, string> {
-  const blamed = new Map<Move, string>();
+function movesThatMadeItWorse({moves, faults, samples}: DrillRecord): ReadonlyMap<DrillMove, string> {
+  const blamed = new Map<DrillMove, string>();
   for (const [index, sample] of samples.entries()) {
     const before = samples[index - 1];
     const move = moves.findLast(each => each.at <= sample.at && each.refused === undefined);

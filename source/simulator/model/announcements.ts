@@ -1,6 +1,6 @@
 import {parseReplicationState} from '../../cluster/replication-state.ts';
 import type {Notification} from '../engine/happening.ts';
-import {type NodeRow, nodeText} from '../monitor-functions/tables.ts';
+import {type MonitorRow, nodeText} from '../monitor-functions/tables.ts';
 import {insidePids} from './keeper/service-lines.ts';
 import {log} from './log-lines.ts';
 import {routeBetween} from './machines/network.ts';
@@ -27,12 +27,12 @@ export function logAnnouncements(simulation: Simulation): void {
   });
 }
 
-function change(row: Pick<NodeRow, 'reportedstate' | 'goalstate'>): string {
+function change(row: Pick<MonitorRow, 'reportedstate' | 'goalstate'>): string {
   return `${row.reportedstate} ➜ ${row.goalstate}`;
 }
 
 /** How a keeper words the state of a node, its own or another. */
-export function stateLine(row: NodeRow, own: boolean): string {
+export function stateLine(row: MonitorRow, own: boolean): string {
   const {nodeid, nodename, nodehost, nodeport} = row;
   return own
     ? `New state for this node (node ${nodeid}, "${nodename}") (${nodehost}:${nodeport}): ${change(row)}`
@@ -45,7 +45,7 @@ function listens(simulation: Simulation, node: DataNode): boolean {
 }
 
 /** The row that a notification is about, in the states that it tells: by now it may have others. */
-function rowOf({monitor}: Simulation, {payload}: Notification): NodeRow | undefined {
+function rowOf({monitor}: Simulation, {payload}: Notification): MonitorRow | undefined {
   const told = /"nodeId": (\d+),.*"reportedState": "(\w+)", "goalState": "(\w+)"/.exec(payload);
   const row = monitor.database.node(Number(told?.[1]));
   if (row === undefined || told === null) return undefined;

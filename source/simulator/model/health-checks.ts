@@ -1,5 +1,5 @@
 import {said} from '../monitor-functions/election.ts';
-import {type NodeRow, nodeText} from '../monitor-functions/tables.ts';
+import {type MonitorRow, nodeText} from '../monitor-functions/tables.ts';
 import {routeBetween} from './machines/network.ts';
 import {whenThawed} from './machines/pause.ts';
 import type {DataNode, Simulation} from './simulation.ts';
@@ -27,7 +27,7 @@ export function beginRound(simulation: Simulation): void {
 }
 
 /** One attempt to connect. The verdict comes at once when it succeeds; otherwise there are further ones, each after a pause. */
-function check(simulation: Simulation, row: NodeRow, attempt: number, judged: () => void): void {
+function check(simulation: Simulation, row: MonitorRow, attempt: number, judged: () => void): void {
   const {monitor} = simulation;
   const {database} = monitor;
   const node = nodeAt(simulation, row);
@@ -85,7 +85,7 @@ function afterwards(simulation: Simulation, milliseconds: number, run: () => voi
   });
 }
 
-function setHealth(simulation: Simulation, row: NodeRow, health: 0 | 1): void {
+function setHealth(simulation: Simulation, row: MonitorRow, health: 0 | 1): void {
   const {database} = simulation.monitor;
   if (database.node(row.nodeid) !== row) return;
   const before = row.health;
@@ -97,6 +97,6 @@ function setHealth(simulation: Simulation, row: NodeRow, health: 0 | 1): void {
   database.commit();
 }
 
-function nodeAt(simulation: Simulation, row: NodeRow): DataNode | undefined {
+function nodeAt(simulation: Simulation, row: MonitorRow): DataNode | undefined {
   return simulation.nodes.find(node => node.port === row.nodeport && node.host.address === row.nodehost);
 }

@@ -1,6 +1,6 @@
 import type {ReplicationState} from '../../cluster/replication-state.ts';
 import {createRandom, type Random} from '../engine/random.ts';
-import {type NodeRow, nodeText} from '../monitor-functions/tables.ts';
+import {type MonitorRow, nodeText} from '../monitor-functions/tables.ts';
 import {stateLine} from './announcements.ts';
 import {keeperEdge} from './keeper/keeper-edges.ts';
 import {
@@ -25,7 +25,7 @@ const minute = 60_000;
  * What a settled cluster did before it is looked at, for its logs and events: everything started at `since`, and about an hour ago somebody
  * restarted the containers of the standbys, one after the other. Another seed is another past, and nothing else.
  */
-export function givePast(simulation: Simulation, {seed, since}: {seed: number; since: number}): void {
+export function createInitialHistory(simulation: Simulation, {seed, since}: {seed: number; since: number}): void {
   const random = createRandom(seed ^ 0x5eed);
   const past = new Past(simulation);
   recallMonitor(past, simulation, since);
@@ -46,7 +46,7 @@ export function givePast(simulation: Simulation, {seed, since}: {seed: number; s
 class Past {
   readonly #simulation: Simulation;
   readonly #lines: {container: ContainerState; at: number; line: ServiceLine}[] = [];
-  readonly #events: {row: NodeRow; at: number; description: string}[] = [];
+  readonly #events: {row: MonitorRow; at: number; description: string}[] = [];
 
   constructor(simulation: Simulation) {
     this.#simulation = simulation;
@@ -57,7 +57,12 @@ class Past {
   }
 
   /** The monitor moves or hears of a node: an event, and what all who listen write of it. */
-  event(node: DataNode, at: number, states: Pick<NodeRow, 'reportedstate' | 'goalstate'>, description: string): void {
+  event(
+    node: DataNode,
+    at: number,
+    states: Pick<MonitorRow, 'reportedstate' | 'goalstate'>,
+    description: string,
+  ): void {
     const {monitor} = this.#simulation;
     const known = monitor.database.node(node.state?.nodeId ?? 0);
     if (known === undefined || monitor.container === undefined) return;
@@ -146,6 +151,6 @@ function transition(pid: number, from: ReplicationState, to: ReplicationState): 
   ];
 }
 
-function othersOf({monitor}: Simulation, {formation, group, state}: DataNode): readonly NodeRow[] {
+function othersOf({monitor}: Simulation, {formation, group, state}: DataNode): readonly MonitorRow[] {
   return monitor.database.group(formation, group.number).filter(row => row.nodeid !== state?.nodeId);
 }

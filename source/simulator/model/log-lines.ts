@@ -3,21 +3,21 @@ import type {ContainerState, Simulation} from './simulation.ts';
 /** The number of lines that are kept of a container. */
 const keptLines = 2000;
 
-export type LogLevel = 'TRACE' | 'DEBUG' | 'INFO' | 'WARN' | 'ERROR' | 'FATAL';
+export type AutoctlLevel = 'TRACE' | 'DEBUG' | 'INFO' | 'WARN' | 'ERROR' | 'FATAL';
 
 /** Writes a line as pg_autoctl does: `HH:MM:SS pid LEVEL  message`, on standard error. */
 export function log(
   simulation: Simulation,
   container: ContainerState,
   pid: number,
-  level: LogLevel,
+  level: AutoctlLevel,
   message: string,
 ): void {
   const at = simulation.engine.now() + container.host.clockSkew;
   writeLine(simulation, container, lineText(at, {pid, level, message}));
 }
 
-function lineText(at: number, {pid, level, message}: {pid: number; level: LogLevel; message: string}): string {
+function lineText(at: number, {pid, level, message}: {pid: number; level: AutoctlLevel; message: string}): string {
   return `${new Date(at).toISOString().slice(11, 19)} ${pid} ${level.padEnd(5)} ${message}`;
 }
 
@@ -25,7 +25,7 @@ function lineText(at: number, {pid, level, message}: {pid: number; level: LogLev
 export function recallLine(
   container: ContainerState,
   at: number,
-  line: {pid: number; level: LogLevel; message: string},
+  line: {pid: number; level: AutoctlLevel; message: string},
 ): void {
   container.lines.push({at, stream: 'stderr', text: lineText(at, line)});
 }

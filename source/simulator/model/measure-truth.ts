@@ -1,5 +1,5 @@
 import {isCurrent, isInMaintenance, isInPrimaryState} from '../monitor-functions/node-predicates.ts';
-import type {NodeRow} from '../monitor-functions/tables.ts';
+import type {MonitorRow} from '../monitor-functions/tables.ts';
 import {routeBetween} from './machines/network.ts';
 import {lostWrites} from './postgres/history.ts';
 import {acknowledges, isOpen, liveSynchronous, settle} from './postgres/wal.ts';
@@ -65,11 +65,11 @@ function isRedundant(simulation: Simulation, primary: DataNode): boolean {
 function wouldElect(
   simulation: Simulation,
   {group}: DataNode,
-  others: readonly NodeRow[],
+  others: readonly MonitorRow[],
   synchronous: number,
 ): boolean {
   const {monitor} = simulation;
-  const canReport = (row: NodeRow, running: boolean) => {
+  const canReport = (row: MonitorRow, running: boolean) => {
     const node = group.nodes.find(each => each.state?.nodeId === row.nodeid);
     if (node?.keeper.running !== true || routeBetween(simulation, node, monitor) !== 'open') return false;
     if (node.postgres.hangs) return false;
@@ -92,6 +92,6 @@ function wouldElect(
 }
 
 /** An old primary that no election asks. */
-function isGivenUp({goalstate}: NodeRow): boolean {
+function isGivenUp({goalstate}: MonitorRow): boolean {
   return ['draining', 'demote_timeout', 'demoted'].includes(goalstate);
 }

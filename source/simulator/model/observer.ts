@@ -3,8 +3,8 @@ import {parseLsn} from '../../cluster/lsn.ts';
 import type {Problem} from '../../cluster/problem.ts';
 import {withCommitStall} from '../../cluster/readings/commit-stall.ts';
 import {withTrend} from '../../cluster/readings/disk-trend.ts';
-import {complaintsIn} from '../../cluster/readings/log-errors.ts';
-import {withRhythm} from '../../cluster/readings/poll-interval.ts';
+import {logErrorsIn} from '../../cluster/readings/log-errors.ts';
+import {withPollInterval} from '../../cluster/readings/poll-interval.ts';
 import {withSlotTrends} from '../../cluster/readings/slot-trend.ts';
 import {current, failed, latest, type Sample} from '../../cluster/sample.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
@@ -21,7 +21,7 @@ import type {
 } from '../../cluster/snapshot.ts';
 import {isInLoop} from '../../docker/restart-loop.ts';
 import {parseSetup} from '../../postgres/setup/parse-setup.ts';
-import {type EventRow, lsnText, type NodeRow} from '../monitor-functions/tables.ts';
+import {type EventRow, lsnText, type MonitorRow} from '../monitor-functions/tables.ts';
 import {identityOf} from './identity.ts';
 import {diskReading} from './machines/disk-reading.ts';
 import {setupText} from './setup-text.ts';
@@ -161,7 +161,7 @@ function withLastWords(world: World, container: ContainerView): Container {
   const hasFailed = state === 'exited' && exitCode > 0 && exitCode < 125;
   if (!hasFailed && !isInLoop(container, world.now())) return container;
   const log = world.lines(container.host, container.name).slice(-100);
-  const lastWords = complaintsIn(log.map(({text}) => text).join('\n'));
+  const lastWords = logErrorsIn(log.map(({text}) => text).join('\n'));
   return lastWords.length === 0 ? container : {...container, lastWords};
 }
 
@@ -189,7 +189,10 @@ function readPostgres(
       source,
     );
   }
-  return withSlotTrends(before, withRhythm(before, withCommitStall(before, {value: answer.value, at: now, source})));
+  return withSlotTrends(
+    before,
+    withPollInterval(before, withCommitStall(before, {value: answer.value, at: now, source})),
+  );
 }
 
 /** It changes only when PostgreSQL starts or stops. */
@@ -287,7 +290,7 @@ function readMonitor(world: World): MonitorReading {
   };
 }
 
-function nodeOfRow(row: NodeRow, now: number): MonitorNode {
+function nodeOfRow(row: MonitorRow, now: number): MonitorNode {
   return {
     id: row.nodeid,
     name: row.nodename,

@@ -1,7 +1,7 @@
 import {standbyNamesOf} from '../monitor-functions/find-nodes.ts';
-import {type NodeRow, nodeText} from '../monitor-functions/tables.ts';
+import {type MonitorRow, nodeText} from '../monitor-functions/tables.ts';
 import {beginRound} from './health-checks.ts';
-import {givePast} from './initial-history.ts';
+import {createInitialHistory} from './initial-history.ts';
 import {resumeLoop} from './keeper/keeper.ts';
 import {insidePids} from './keeper/service-lines.ts';
 import {exitContainer} from './machines/container.ts';
@@ -62,7 +62,7 @@ export function settleCluster(
   }
   for (const host of simulation.hosts.values()) writeComposeFile(host);
   database.commit();
-  givePast(simulation, {seed, since});
+  createInitialHistory(simulation, {seed, since});
   monitor.round = engine.after(engine.random.between(0, 5000), () => beginRound(simulation));
 }
 
@@ -156,7 +156,7 @@ function joinNodes(simulation: Simulation, nodes: readonly DataNode[], since: nu
   group.since = since;
 }
 
-function newRow(node: DataNode, nodeid: number, primary: boolean, now: number, since: number): NodeRow {
+function newRow(node: DataNode, nodeid: number, primary: boolean, now: number, since: number): MonitorRow {
   const state = primary ? 'primary' : 'secondary';
   return {
     formationid: node.formation,

@@ -2,7 +2,7 @@ import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {Container, PostgresReading, ReplicationSlot} from '../../cluster/snapshot.ts';
 import type {DockerEvent, Happening} from '../engine/happening.ts';
 import type {Answer, MonitorCall} from '../monitor-functions/answer.ts';
-import type {EventRow, FormationRow, NodeRow} from '../monitor-functions/tables.ts';
+import type {EventRow, FormationRow, MonitorRow} from '../monitor-functions/tables.ts';
 import type {Files} from './machines/files.ts';
 import type {ServerCatalog} from './simulation.ts';
 import type {Truth} from './truth.ts';
@@ -109,7 +109,7 @@ type MonitorView = {
   /** Its Postgres has crashed and is not back yet: it refuses sessions with words of its own. */
   recovers(): boolean;
   startedAt(): number;
-  nodes(formation?: string): readonly NodeRow[];
+  nodes(formation?: string): readonly MonitorRow[];
   formations(): readonly FormationRow[];
   /** Events with an id above `after`, oldest first. */
   events(after: number): readonly EventRow[];

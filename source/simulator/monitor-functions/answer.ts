@@ -1,13 +1,13 @@
 /** What PostgreSQL says beside an answer. The console shows it: some warnings stand nowhere else. */
-export type Notice = {severity: 'NOTICE' | 'WARNING'; message: string; detail?: string; hint?: string};
+export type ServerNotice = {severity: 'NOTICE' | 'WARNING'; message: string; detail?: string; hint?: string};
 
 /** An error as PostgreSQL sends it; `code` is its SQLSTATE. */
 export type DatabaseError = {code: string; message: string; detail?: string; hint?: string};
 
 /** The monitor's answer to a call: the function's value (null for void), or its refusal. Notices come with either. */
 export type Answer =
-  | {ok: true; value: boolean | null; notices: readonly Notice[]}
-  | {ok: false; error: DatabaseError; notices: readonly Notice[]};
+  | {ok: true; value: boolean | null; notices: readonly ServerNotice[]}
+  | {ok: false; error: DatabaseError; notices: readonly ServerNotice[]};
 
 /** A call of one of the monitor's functions, with its SQL name and arguments (pgautofailover.sql). */
 export type MonitorCall =
@@ -33,7 +33,7 @@ export const sqlState = {
 export type Result = {value: boolean | null} | {error: DatabaseError};
 
 /** Says a NOTICE or WARNING to the caller. */
-export type Notify = (notice: Notice) => void;
+export type Notify = (notice: ServerNotice) => void;
 
 /** An error with the SQLSTATE of a bare `ereport(ERROR)` unless given. */
 export function refusal(message: string, more: {code?: string; detail?: string; hint?: string} = {}): Result {

@@ -1,6 +1,6 @@
 import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {Engine} from '../engine/engine.ts';
-import type {EventRow, FormationRow, NodeRow} from './tables.ts';
+import type {EventRow, FormationRow, MonitorRow} from './tables.ts';
 
 /** `pgautofailover.*` by name without the prefix: milliseconds and bytes (pg_auto_failover.c). */
 const defaultSettings: Readonly<Record<string, number>> = {
@@ -22,7 +22,7 @@ const keptEvents = 20_000;
 export type Database = {
   settings: Record<string, number>;
   formations: FormationRow[];
-  nodes: NodeRow[];
+  nodes: MonitorRow[];
   events: EventRow[];
   lastEventId: number;
   lastNodeId: number;
@@ -31,22 +31,22 @@ export type Database = {
   now(): number;
   setting(name: string): number;
   formation(id: string): FormationRow | undefined;
-  node(id: number): NodeRow | undefined;
+  node(id: number): MonitorRow | undefined;
   /** The nodes of a group that are not being dropped, by id (AutoFailoverNodeGroup). */
-  group(formation: string, group: number): readonly NodeRow[];
+  group(formation: string, group: number): readonly MonitorRow[];
   /** The rows stay in the order of their ids: the first of equals wins an election. */
-  add(row: NodeRow): void;
-  remove(row: NodeRow): void;
+  add(row: MonitorRow): void;
+  remove(row: MonitorRow): void;
   /** NOTIFY log. */
   say(message: string): void;
   /** The event row and NOTIFY state (NotifyStateChange). */
-  record(row: NodeRow, description: string): void;
+  record(row: MonitorRow, description: string): void;
   /** An event row of the past, which nobody hears of. */
-  recall(row: NodeRow, at: number, description: string): void;
+  recall(row: MonitorRow, at: number, description: string): void;
   /** Its data is deleted, and another monitor begins in its place. */
   clear(): void;
   /** Assigns a state, with its event (SetNodeGoalState). */
-  assign(row: NodeRow, state: ReplicationState, description: string): void;
+  assign(row: MonitorRow, state: ReplicationState, description: string): void;
   commit(): void;
   /** Undoes everything since `savepoint` was taken, except that event ids are used up. */
   savepoint(): () => void;
@@ -55,12 +55,12 @@ export type Database = {
 export function createDatabase(
   engine: Engine,
   settings: Readonly<Record<string, number>>,
-  changed: (row: NodeRow) => void,
+  changed: (row: MonitorRow) => void,
 ): Database {
-  const groups = new Map<string, NodeRow[]>();
-  const byId = new Map<number, NodeRow>();
+  const groups = new Map<string, MonitorRow[]>();
+  const byId = new Map<number, MonitorRow>();
   let pending: {channel: 'state' | 'log'; payload: string}[] = [];
-  let touched = new Set<NodeRow>();
+  let touched = new Set<MonitorRow>();
   const database: Database = {
     settings: {...defaultSettings, ...settings},
     formations: [],
@@ -155,7 +155,7 @@ export function createDatabase(
   return database;
 }
 
-function eventOf(row: NodeRow, eventid: number, eventtime: number, description: string): EventRow {
+function eventOf(row: MonitorRow, eventid: number, eventtime: number, description: string): EventRow {
   return {
     eventid,
     eventtime,
@@ -177,7 +177,7 @@ function eventOf(row: NodeRow, eventid: number, eventtime: number, description: 
 }
 
 /** The payload of NOTIFY state; the missing blank is the monitor's own (notifications.c). */
-function statePayload(row: NodeRow): string {
+function statePayload(row: MonitorRow): string {
   const health = row.health === 1 ? 'good' : row.health === 0 ? 'bad' : 'unknown';
   return (
     `{"type": "state", "formation": ${JSON.stringify(row.formationid)}, "groupId": ${row.groupid}, "nodeId": ${row.nodeid}, ` +

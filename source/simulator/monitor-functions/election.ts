@@ -10,7 +10,7 @@ import {
   isInPrimaryState,
   isReadyToStream,
 } from './node-predicates.ts';
-import {lsnText, type NodeRow, nodeText} from './tables.ts';
+import {lsnText, type MonitorRow, nodeText} from './tables.ts';
 
 /** What perform_failover and perform_promotion take from or add to a candidate priority while they choose. */
 export const priorityIncrement = 101;
@@ -22,7 +22,7 @@ export const highestPriority = 100;
  * ProceedGroupStateForMSFailover (group_state_machine.c): the election among more than one standby, driven by the report of `active`.
  * True when it took a step.
  */
-export function proceedElection(database: Database, active: NodeRow, primary: NodeRow | undefined): boolean {
+export function proceedElection(database: Database, active: MonitorRow, primary: MonitorRow | undefined): boolean {
   const rows = database.group(active.formationid, active.groupid);
   const promoted = rows.find(isBeingPromoted);
   if (promoted !== undefined) {
@@ -38,7 +38,12 @@ export function proceedElection(database: Database, active: NodeRow, primary: No
   return choose(database, active, primary, rows);
 }
 
-function choose(database: Database, active: NodeRow, primary: NodeRow | undefined, rows: readonly NodeRow[]): boolean {
+function choose(
+  database: Database,
+  active: MonitorRow,
+  primary: MonitorRow | undefined,
+  rows: readonly MonitorRow[],
+): boolean {
   const synchronous = database.formation(active.formationid)?.number_sync_standbys ?? 0;
   const {candidates, inQuorum, missing} = gatherCandidates(database, rows, synchronous);
   const activeText = `activeNode is ${nodeText(active)} and reported state "${active.reportedstate}"`;
@@ -78,11 +83,11 @@ function choose(database: Database, active: NodeRow, primary: NodeRow | undefine
   return true;
 }
 
-type Candidates = {candidates: readonly NodeRow[]; inQuorum: number; missing: number};
+type Candidates = {candidates: readonly MonitorRow[]; inQuorum: number; missing: number};
 
 /** BuildCandidateList: who has reported its position, who is still to be asked, who is missing. */
-function gatherCandidates(database: Database, rows: readonly NodeRow[], synchronous: number): Candidates {
-  const candidates: NodeRow[] = [];
+function gatherCandidates(database: Database, rows: readonly MonitorRow[], synchronous: number): Candidates {
+  const candidates: MonitorRow[] = [];
   let inQuorum = 0;
   let missing = 0;
   for (const row of rows) {
@@ -109,7 +114,7 @@ function gatherCandidates(database: Database, rows: readonly NodeRow[], synchron
   return {candidates, inQuorum, missing};
 }
 
-function isToReport({reportedstate, goalstate}: NodeRow): boolean {
+function isToReport({reportedstate, goalstate}: MonitorRow): boolean {
   const standby = (state: string) => state === 'secondary' || state === 'catchingup';
   if (standby(reportedstate) && standby(goalstate)) return true;
   if (reportedstate === 'maintenance' && goalstate === 'catchingup') return true;
@@ -118,7 +123,7 @@ function isToReport({reportedstate, goalstate}: NodeRow): boolean {
 }
 
 /** ListMostAdvancedStandbyNodes. */
-function mostAdvancedOf(rows: readonly NodeRow[]): readonly NodeRow[] {
+function mostAdvancedOf(rows: readonly MonitorRow[]): readonly MonitorRow[] {
   const standbys = rows.filter(row => !belongsToPrimary(row.reportedstate));
   const highest = Math.max(...standbys.map(row => row.reportedlsn));
   return standbys.filter(row => row.reportedlsn === highest);
@@ -127,10 +132,10 @@ function mostAdvancedOf(rows: readonly NodeRow[]): readonly NodeRow[] {
 /** SelectFailoverCandidateNode: the highest priority, then the most advanced, if what it lacks can be fetched. */
 function selectCandidate(
   database: Database,
-  candidates: readonly NodeRow[],
-  mostAdvanced: readonly NodeRow[],
-  primary: NodeRow | undefined,
-): NodeRow | undefined {
+  candidates: readonly MonitorRow[],
+  mostAdvanced: readonly MonitorRow[],
+  primary: MonitorRow | undefined,
+): MonitorRow | undefined {
   const [reference] = mostAdvanced;
   if (reference === undefined) return undefined;
   const threshold = database.setting('promote_wal_log_threshold');
@@ -142,7 +147,7 @@ function selectCandidate(
     );
     return undefined;
   }
-  let selected: NodeRow | undefined;
+  let selected: MonitorRow | undefined;
   for (const row of byPriority(candidates)) {
     if (row.candidatepriority <= 0) continue;
     if (isUnhealthy(database, row)) {
@@ -165,9 +170,9 @@ function selectCandidate(
 /** PromoteSelectedNode, after the priorities that the call had changed are put back. */
 function promote(
   database: Database,
-  selected: NodeRow,
-  primary: NodeRow | undefined,
-  candidates: readonly NodeRow[],
+  selected: MonitorRow,
+  primary: MonitorRow | undefined,
+  candidates: readonly MonitorRow[],
   highest: number,
 ): void {
   if (selected.candidatepriority > highestPriority) restorePriority(database, selected, -priorityIncrement);
@@ -186,7 +191,7 @@ function promote(
   database.assign(selected, 'fast_forward', said(database, message));
 }
 
-function restorePriority(database: Database, row: NodeRow, by: number): void {
+function restorePriority(database: Database, row: MonitorRow, by: number): void {
   row.candidatepriority += by;
   database.record(
     row,
@@ -195,7 +200,7 @@ function restorePriority(database: Database, row: NodeRow, by: number): void {
 }
 
 /** ProceedWithMSFailover: a standby that has reported its position stops and waits for the new primary. */
-function followCandidate(database: Database, active: NodeRow, candidate: NodeRow): boolean {
+function followCandidate(database: Database, active: MonitorRow, candidate: MonitorRow): boolean {
   if (!isCurrent(active, 'report_lsn') || !isReadyToStream(candidate)) return false;
   const row = database.node(active.nodeid);
   if (row === undefined) return false;
@@ -205,7 +210,7 @@ function followCandidate(database: Database, active: NodeRow, candidate: NodeRow
 }
 
 /** WalDifferenceWithin: false while one of them has reported no position. */
-export function isWithin(row: NodeRow, other: NodeRow, bytes: number): boolean {
+export function isWithin(row: MonitorRow, other: MonitorRow, bytes: number): boolean {
   if (row.reportedlsn === 0 || other.reportedlsn === 0) return false;
   return Math.abs(other.reportedlsn - row.reportedlsn) <= bytes;
 }

@@ -4,7 +4,7 @@ import {priorityIncrement, said} from './election.ts';
 import {othersOf} from './find-nodes.ts';
 import {canInitiateFailover, isCurrent} from './node-predicates.ts';
 import {proceedGroup} from './rules.ts';
-import {lsnText, type NodeRow, nodeText} from './tables.ts';
+import {lsnText, type MonitorRow, nodeText} from './tables.ts';
 
 /** `perform_failover`: with three nodes or more it checks nothing but that there is a primary. */
 export function failOver(database: Database, formation: string, group: number): Result {
@@ -56,13 +56,13 @@ export function promoteNode(database: Database, formation: string, node: string,
   return 'error' in result ? result : {value: true};
 }
 
-function failOverTo(database: Database, primary: NodeRow, standby: NodeRow): Result {
+function failOverTo(database: Database, primary: MonitorRow, standby: MonitorRow): Result {
   if (standby.goalstate !== 'secondary') {
     const why = 'which prevents the node for being a failover candidate';
     return refusal(`standby ${nodeText(standby)} is in state "${standby.goalstate}", ${why}`);
   }
   if (!isCurrent(primary, 'primary') || !isCurrent(standby, 'secondary')) {
-    const states = (row: NodeRow) =>
+    const states = (row: MonitorRow) =>
       `${nodeText(row)} has reported state "${row.reportedstate}" and is assigned state "${row.goalstate}"`;
     return refusal('cannot fail over: primary node is not in a stable state', {
       detail: `${states(primary)}, and ${states(standby)}`,
@@ -76,7 +76,7 @@ function failOverTo(database: Database, primary: NodeRow, standby: NodeRow): Res
   return {value: null};
 }
 
-function changePriority(database: Database, row: NodeRow, by: number): void {
+function changePriority(database: Database, row: MonitorRow, by: number): void {
   row.candidatepriority += by;
   database.record(row, said(database, `Updating candidate priority to ${row.candidatepriority} for ${nodeText(row)}`));
 }

@@ -2,18 +2,18 @@ import {synchronousStandbyNames} from '../../cluster/analysis/standby-names.ts';
 import {canTakeWrites} from '../../cluster/replication-state.ts';
 import type {Database} from './database.ts';
 import {belongsToPrimary, isBeingDemoted, isDemoted, isParticipatingInPromotion} from './node-predicates.ts';
-import type {NodeRow} from './tables.ts';
+import type {MonitorRow} from './tables.ts';
 
 /** GetPrimaryNodeInGroup: the first that is assigned a state that takes writes. */
-export function primaryOf(rows: readonly NodeRow[]): NodeRow | undefined {
+export function primaryOf(rows: readonly MonitorRow[]): MonitorRow | undefined {
   return rows.find(row => canTakeWrites(row.goalstate));
 }
 
 /** GetPrimaryOrDemotedNodeInGroup. */
-export function primaryOrDemotedOf(rows: readonly NodeRow[]): NodeRow | undefined {
+export function primaryOrDemotedOf(rows: readonly MonitorRow[]): MonitorRow | undefined {
   const writable = primaryOf(rows);
   if (writable !== undefined) return writable;
-  let found: NodeRow | undefined;
+  let found: MonitorRow | undefined;
   for (const row of rows) {
     if (belongsToPrimary(row.reportedstate) && (!isBeingDemoted(found) || !isDemoted(row))) found = row;
   }
@@ -21,17 +21,17 @@ export function primaryOrDemotedOf(rows: readonly NodeRow[]): NodeRow | undefine
 }
 
 /** AutoFailoverOtherNodesList. */
-export function othersOf(rows: readonly NodeRow[], row: NodeRow | undefined): readonly NodeRow[] {
+export function othersOf(rows: readonly MonitorRow[], row: MonitorRow | undefined): readonly MonitorRow[] {
   return row === undefined ? [] : rows.filter(other => other.nodeid !== row.nodeid);
 }
 
 /** IsFailoverInProgress. */
-export function isFailoverInProgress(rows: readonly NodeRow[]): boolean {
+export function isFailoverInProgress(rows: readonly MonitorRow[]): boolean {
   return rows.some(isParticipatingInPromotion);
 }
 
 /** Highest candidate priority first; the order of ids where it is the same. */
-export function byPriority(rows: readonly NodeRow[]): readonly NodeRow[] {
+export function byPriority(rows: readonly MonitorRow[]): readonly MonitorRow[] {
   return [...rows].sort((a, b) => b.candidatepriority - a.candidatepriority);
 }
 

@@ -1,4 +1,12 @@
-import {type Answer, type MonitorCall, type Notice, type Notify, type Result, refusal, sqlState} from './answer.ts';
+import {
+  type Answer,
+  type MonitorCall,
+  type Notify,
+  type Result,
+  refusal,
+  type ServerNotice,
+  sqlState,
+} from './answer.ts';
 import type {Database} from './database.ts';
 import {said} from './election.ts';
 import {failOver, promoteNode} from './failover-functions.ts';
@@ -11,7 +19,7 @@ import {nodeText} from './tables.ts';
 
 /** Calls one of the functions that the monitor offers (node_active_protocol.c), in a transaction of its own. */
 export function callFunction(database: Database, call: MonitorCall, rollBack: boolean): Answer {
-  const notices: Notice[] = [];
+  const notices: ServerNotice[] = [];
   const undo = database.savepoint();
   const result = dispatch(database, call, notice => notices.push(notice));
   if ('error' in result || rollBack) undo();

@@ -5,7 +5,7 @@ import {isFailoverInProgress, othersOf, primaryOf, primaryOrDemotedOf} from './f
 import {countHealthyCandidates, isHealthySyncStandby} from './healthy.ts';
 import {isCurrent} from './node-predicates.ts';
 import {proceedGroup} from './rules.ts';
-import {type NodeRow, nodeText} from './tables.ts';
+import {type MonitorRow, nodeText} from './tables.ts';
 
 const code = sqlState.objectNotInPrerequisiteState;
 const byPerson = 'after a user-initiated start_maintenance call.';
@@ -86,7 +86,7 @@ export function stopMaintenance(database: Database, nodeId: number): Result {
   return {value: true};
 }
 
-function startOnPrimary(database: Database, row: NodeRow, rows: readonly NodeRow[], candidates: number): Result {
+function startOnPrimary(database: Database, row: MonitorRow, rows: readonly MonitorRow[], candidates: number): Result {
   const [standby] = othersOf(rows, row);
   if (candidates < 1 || standby === undefined) {
     const where = `${nodeText(row)} in state "${row.reportedstate}"`;
@@ -108,6 +108,6 @@ function startOnPrimary(database: Database, row: NodeRow, rows: readonly NodeRow
   return error === undefined ? {value: true} : {error};
 }
 
-function noPrimary(row: NodeRow): Result {
+function noPrimary(row: MonitorRow): Result {
   return refusal(`couldn't find the primary node in formation "${row.formationid}", group ${row.groupid}`);
 }

@@ -1,7 +1,7 @@
 import {canTakeWrites, type ReplicationState} from '../../cluster/replication-state.ts';
-import type {NodeRow} from './tables.ts';
+import type {MonitorRow} from './tables.ts';
 
-type States = Pick<NodeRow, 'reportedstate' | 'goalstate'>;
+type States = Pick<MonitorRow, 'reportedstate' | 'goalstate'>;
 
 /** The node has reported the state it is assigned, and it is this one (IsCurrentState). */
 export function isCurrent(row: States | undefined, ...states: readonly ReplicationState[]): boolean {

@@ -4,10 +4,10 @@ import {said} from './election.ts';
 import {othersOf} from './find-nodes.ts';
 import {isUnhealthy} from './healthy.ts';
 import {isCurrent} from './node-predicates.ts';
-import {type NodeRow, nodeText} from './tables.ts';
+import {type MonitorRow, nodeText} from './tables.ts';
 
 /** ProceedGroupStateForPrimaryNode (group_state_machine.c): what the report of a node in a primary state leads to. */
-export function proceedPrimary(database: Database, primary: NodeRow): void {
+export function proceedPrimary(database: Database, primary: MonitorRow): void {
   const others = othersOf(database.group(primary.formationid, primary.groupid), primary);
   const to = (state: ReplicationState, reason: string) => {
     const row = database.node(primary.nodeid);
@@ -29,7 +29,7 @@ export function proceedPrimary(database: Database, primary: NodeRow): void {
 type Counts = {quorum: number; secondaries: number; quorumSecondaries: number};
 
 /** Sends unhealthy secondaries to catchingup, and counts the others. */
-function countStandbys(database: Database, others: readonly NodeRow[]): Counts {
+function countStandbys(database: Database, others: readonly MonitorRow[]): Counts {
   const counts = {quorum: others.length, secondaries: others.length, quorumSecondaries: others.length};
   for (const row of others) {
     const stopped = row.reportedstate === 'report_lsn' || row.reportedstate === 'join_secondary';
@@ -51,7 +51,7 @@ function countStandbys(database: Database, others: readonly NodeRow[]): Counts {
 
 function proceedSettled(
   database: Database,
-  primary: NodeRow,
+  primary: MonitorRow,
   {quorum, secondaries, quorumSecondaries}: Counts,
   to: (state: ReplicationState, reason: string) => void,
 ): void {

@@ -3,7 +3,7 @@ import type {Database} from './database.ts';
 import {othersOf, primaryOf} from './find-nodes.ts';
 import {isBeingPromoted, isCurrent} from './node-predicates.ts';
 import {proceedGroup} from './rules.ts';
-import {type NodeRow, nodeText} from './tables.ts';
+import {type MonitorRow, nodeText} from './tables.ts';
 
 /** A node that wants to join. */
 type Joining = {
@@ -21,7 +21,7 @@ type Joining = {
 export function registerNode(
   database: Database,
   joining: Joining,
-): {ok: true; row: NodeRow} | {ok: false; error: DatabaseError} {
+): {ok: true; row: MonitorRow} | {ok: false; error: DatabaseError} {
   const formation = database.formation(joining.formation);
   if (formation === undefined) return failed('42704', `formation "${joining.formation}" does not exist`);
   const duplicate = duplicateOf(database, joining);
@@ -56,7 +56,7 @@ export function registerNode(
   return {ok: true, row};
 }
 
-function newRow(database: Database, joining: Joining, goalstate: NodeRow['goalstate']): NodeRow {
+function newRow(database: Database, joining: Joining, goalstate: MonitorRow['goalstate']): MonitorRow {
   if (joining.nodeId === undefined) database.lastNodeId += 1;
   const now = database.now();
   return {

@@ -7,13 +7,13 @@ import {isFailoverInProgress, othersOf, primaryOrDemotedOf} from './find-nodes.t
 import {countHealthyCandidates, isHealthy, isUnhealthy} from './healthy.ts';
 import {isCurrent, isInMaintenance, isInPrimaryState} from './node-predicates.ts';
 import {proceedPrimary} from './primary-rules.ts';
-import {type NodeRow, nodeText} from './tables.ts';
+import {type MonitorRow, nodeText} from './tables.ts';
 
 /**
  * ProceedGroupState (group_state_machine.c): what a node's report leads to. `active` is its row as it was read before the report was
  * stored, with the new reported state, as the monitor has it. An error undoes the report.
  */
-export function proceedGroup(database: Database, active: NodeRow): DatabaseError | undefined {
+export function proceedGroup(database: Database, active: MonitorRow): DatabaseError | undefined {
   const rows = database.group(active.formationid, active.groupid);
   if (isCurrent(active, 'dropped')) {
     const row = database.node(active.nodeid);
@@ -39,12 +39,12 @@ export function proceedGroup(database: Database, active: NodeRow): DatabaseError
 }
 
 /** RemoveAutoFailoverNode; only said on the log channel. */
-export function removeRow(database: Database, row: NodeRow): void {
+export function removeRow(database: Database, row: MonitorRow): void {
   database.remove(row);
   database.say(`Removing ${nodeText(row)} from formation "${row.formationid}" and group ${row.groupid}`);
 }
 
-function primaryMissing(active: NodeRow): DatabaseError {
+function primaryMissing(active: MonitorRow): DatabaseError {
   return {
     code: sqlState.internal,
     message: `ProceedGroupState couldn't find the primary node in formation "${active.formationid}", group ${active.groupid}`,
@@ -52,7 +52,7 @@ function primaryMissing(active: NodeRow): DatabaseError {
   };
 }
 
-function proceedAlone(database: Database, active: NodeRow): void {
+function proceedAlone(database: Database, active: MonitorRow): void {
   if (active.candidatepriority > 0) {
     assign(database, active, 'single', `${nodeText(active)} to single as there is no other node.`);
   } else if (active.candidatepriority === 0) {
@@ -69,9 +69,9 @@ function proceedAlone(database: Database, active: NodeRow): void {
 /** The primary is unhealthy and there are several standbys: drain it, and elect. */
 function proceedFailover(
   database: Database,
-  active: NodeRow,
-  primary: NodeRow | undefined,
-  rows: readonly NodeRow[],
+  active: MonitorRow,
+  primary: MonitorRow | undefined,
+  rows: readonly MonitorRow[],
 ): boolean {
   const standbys = othersOf(rows, primary).filter(row => row.goalstate === 'secondary');
   const candidates = countHealthyCandidates(database, standbys);
@@ -87,9 +87,9 @@ function proceedFailover(
 /** What a standby's report leads to; the order is that of the source. */
 function proceedStandby(
   database: Database,
-  active: NodeRow,
-  primary: NodeRow | undefined,
-  rows: readonly NodeRow[],
+  active: MonitorRow,
+  primary: MonitorRow | undefined,
+  rows: readonly MonitorRow[],
 ): boolean {
   const node = nodeText(active);
   const to = (state: ReplicationState, message: string) => assign(database, active, state, message);
@@ -151,7 +151,7 @@ function proceedStandby(
   return proceedFollowers(database, active, primary, rows);
 }
 
-function proceedJoining(database: Database, active: NodeRow, primary: NodeRow | undefined): boolean {
+function proceedJoining(database: Database, active: MonitorRow, primary: MonitorRow | undefined): boolean {
   const node = nodeText(active);
   if (isCurrent(primary, 'wait_primary', 'join_primary')) {
     const message = `${node} to catchingup after ${text(primary)} converged to ${primary?.reportedstate}.`;
@@ -165,7 +165,7 @@ function proceedJoining(database: Database, active: NodeRow, primary: NodeRow | 
   return false;
 }
 
-function proceedPromotion(database: Database, active: NodeRow, primary: NodeRow | undefined): boolean {
+function proceedPromotion(database: Database, active: MonitorRow, primary: MonitorRow | undefined): boolean {
   const node = nodeText(active);
   if (isCurrent(primary, 'prepare_maintenance')) {
     const message = `${node} to stop_replication after ${text(primary)} converged to prepare_maintenance.`;
@@ -184,7 +184,7 @@ function proceedPromotion(database: Database, active: NodeRow, primary: NodeRow 
   return false;
 }
 
-function proceedTakeover(database: Database, active: NodeRow, primary: NodeRow | undefined): boolean {
+function proceedTakeover(database: Database, active: MonitorRow, primary: MonitorRow | undefined): boolean {
   if (primary === undefined) return false;
   const both = `${nodeText(active)} to wait_primary and ${text(primary)} to`;
   if (isCurrent(primary, 'prepare_maintenance')) {
@@ -202,9 +202,9 @@ function proceedTakeover(database: Database, active: NodeRow, primary: NodeRow |
 
 function proceedFollowers(
   database: Database,
-  active: NodeRow,
-  primary: NodeRow | undefined,
-  rows: readonly NodeRow[],
+  active: MonitorRow,
+  primary: MonitorRow | undefined,
+  rows: readonly MonitorRow[],
 ): boolean {
   const node = nodeText(active);
   if (primary === undefined) return false;
@@ -233,9 +233,9 @@ function proceedFollowers(
 
 function assignBoth(
   database: Database,
-  active: NodeRow,
+  active: MonitorRow,
   state: ReplicationState,
-  primary: NodeRow,
+  primary: MonitorRow,
   primaryState: ReplicationState,
   message: string,
 ): boolean {
@@ -245,12 +245,12 @@ function assignBoth(
   return row !== undefined;
 }
 
-function assign(database: Database, node: NodeRow | undefined, state: ReplicationState, message: string): boolean {
+function assign(database: Database, node: MonitorRow | undefined, state: ReplicationState, message: string): boolean {
   const row = node === undefined ? undefined : database.node(node.nodeid);
   if (row !== undefined) database.assign(row, state, said(database, `Setting goal state of ${message}`));
   return row !== undefined;
 }
 
-function text(row: NodeRow | undefined): string {
+function text(row: MonitorRow | undefined): string {
   return row === undefined ? '' : nodeText(row);
 }

@@ -3,7 +3,7 @@ import type {Database} from './database.ts';
 import {highestPriority, said} from './election.ts';
 import {othersOf, primaryOf} from './find-nodes.ts';
 import {isCurrent} from './node-predicates.ts';
-import {type NodeRow, nodeText} from './tables.ts';
+import {type MonitorRow, nodeText} from './tables.ts';
 
 /** `set_node_candidate_priority`: also without a primary, where it helps a stuck election. */
 export function setPriority(
@@ -98,7 +98,7 @@ export function setNumberSyncStandbys(database: Database, formation: string, sta
   return {value: true};
 }
 
-function applySettings(database: Database, row: NodeRow, change: string, setting: string): Result {
+function applySettings(database: Database, row: MonitorRow, change: string, setting: string): Result {
   const primary = primaryOf(database.group(row.formationid, row.groupid));
   if (primary === undefined) return {value: true};
   if (isCurrent(primary, 'apply_settings')) {
@@ -110,7 +110,7 @@ function applySettings(database: Database, row: NodeRow, change: string, setting
   return {value: true};
 }
 
-function find(database: Database, formation: string, node: string): NodeRow | undefined {
+function find(database: Database, formation: string, node: string): MonitorRow | undefined {
   return database.nodes.find(row => row.formationid === formation && row.nodename === node);
 }
 

@@ -4,7 +4,7 @@ import type {ReplicationState} from '../../cluster/replication-state.ts';
  * A row of `pgautofailover.node`, named as its columns. Times are milliseconds since 1970, positions are bytes (0: `0/0`).
  * `sysidentifier` is text because it exceeds what a number holds.
  */
-export type NodeRow = {
+export type MonitorRow = {
   formationid: string;
   nodeid: number;
   groupid: number;

@@ -1,10 +1,10 @@
 import type {World} from '../model/world.ts';
 import type {MonitorCall} from '../monitor-functions/answer.ts';
-import {type Given, truth} from '../sql/evaluate.ts';
+import {type CallArguments, truth} from '../sql/evaluate.ts';
 import {type Failure, failure, type SqlValue} from '../sql/table.ts';
 
 /** Makes the call of a function that changes something out of its SQL name and arguments; undefined: no such function, or other arguments. */
-export function monitorCall(world: World, name: string, given: Given): MonitorCall | Failure | undefined {
+export function monitorCall(world: World, name: string, given: CallArguments): MonitorCall | Failure | undefined {
   const read = argumentsOf(name, given);
   if (read === undefined) return undefined;
   switch (name) {
@@ -77,7 +77,7 @@ type Arguments = {
   integer(name: string): number;
 };
 
-function argumentsOf(name: string, given: Given): Arguments | undefined {
+function argumentsOf(name: string, given: CallArguments): Arguments | undefined {
   for (const signature of signatures.get(name) ?? []) {
     const values = bind(signature, given);
     if (values === undefined) continue;
@@ -94,7 +94,7 @@ function argumentsOf(name: string, given: Given): Arguments | undefined {
 
 function bind(
   signature: readonly (readonly [name: string, standard?: SqlValue])[],
-  given: Given,
+  given: CallArguments,
 ): Map<string, SqlValue> | undefined {
   const values = new Map<string, SqlValue>();
   if (given.positional.length > signature.length) return undefined;

@@ -1,6 +1,6 @@
 import {eventPage} from '../../monitor/reading-query.ts';
 import type {World} from '../model/world.ts';
-import {type EventRow, lsnText, type NodeRow} from '../monitor-functions/tables.ts';
+import {type EventRow, lsnText, type MonitorRow} from '../monitor-functions/tables.ts';
 
 /** How many events a first look gets. */
 const firstEvents = 200;
@@ -73,7 +73,7 @@ export function isoText(at: number): string {
   return `${new Date(at).toISOString().slice(0, -1)}+00:00`;
 }
 
-function nodeJson(row: NodeRow, now: number): Record<string, unknown> {
+function nodeJson(row: MonitorRow, now: number): Record<string, unknown> {
   return {
     ...row,
     reportedlsn: lsnText(row.reportedlsn),

@@ -1,9 +1,9 @@
 import {readingQuery} from '../../monitor/reading-query.ts';
 import {lockHolderQuery} from '../../monitor/statements.ts';
 import type {World} from '../model/world.ts';
-import type {MonitorCall, Notice} from '../monitor-functions/answer.ts';
+import type {MonitorCall, ServerNotice} from '../monitor-functions/answer.ts';
 import {AdvisoryLocks, type LockOwner} from '../sql/advisory-locks.ts';
-import {type Catalog, evaluateSelect, type FunctionResult, type Given} from '../sql/evaluate.ts';
+import {type CallArguments, type Catalog, evaluateSelect, type FunctionResult} from '../sql/evaluate.ts';
 import {parseSelect} from '../sql/select.ts';
 import {hash, serverFunction} from '../sql/server-functions.ts';
 import {serverVersion, serverVersionNumber} from '../sql/server-settings.ts';
@@ -219,7 +219,7 @@ export function openMonitorSession(world: World, options: SessionOptions): Monit
       }),
   };
 
-  const ownFunction = (name: string, given: Given): FunctionResult => {
+  const ownFunction = (name: string, given: CallArguments): FunctionResult => {
     const own = /^pgautofailover\.(.*)$/.exec(name)?.[1];
     if (own === undefined) return undefined;
     const formation = String(given.positional[0] ?? given.named.get('formation_id') ?? 'default');
@@ -297,10 +297,10 @@ function textValue(value: SqlValue): FunctionResult {
   return {ok: true, value, type: 'text'};
 }
 
-function done(tag: string): {ok: true; tag: string; notices: readonly Notice[]} {
+function done(tag: string): {ok: true; tag: string; notices: readonly ServerNotice[]} {
   return {ok: true, tag, notices: []};
 }
 
-function warning(message: string): Notice {
+function warning(message: string): ServerNotice {
   return {severity: 'WARNING', message};
 }

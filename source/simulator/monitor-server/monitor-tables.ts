@@ -1,12 +1,12 @@
 import {canTakeWrites} from '../../cluster/replication-state.ts';
 import type {World} from '../model/world.ts';
-import {type EventRow, lsnText, type NodeRow} from '../monitor-functions/tables.ts';
-import type {Given} from '../sql/evaluate.ts';
+import {type EventRow, lsnText, type MonitorRow} from '../monitor-functions/tables.ts';
+import type {CallArguments} from '../sql/evaluate.ts';
 import {type Column, columnsOf, type SqlValue, type Table} from '../sql/table.ts';
 import {settingText, shownSettings} from './monitor-reading.ts';
 
 /** The monitor's tables and its functions that return rows, by their names; undefined: there is none of that name. */
-export function monitorTable(world: World, name: string, given: Given | undefined): Table | undefined {
+export function monitorTable(world: World, name: string, given: CallArguments | undefined): Table | undefined {
   const {monitor} = world;
   if (given === undefined) {
     switch (name) {
@@ -53,7 +53,7 @@ export function monitorTable(world: World, name: string, given: Given | undefine
 type Values = Record<string, SqlValue>;
 
 /** Rows of `current_state()`, which `pg_autoctl show state --json` prints as they are. */
-export function currentStateValues(row: NodeRow, kind: string): Values {
+export function currentStateValues(row: MonitorRow, kind: string): Values {
   return {
     formation_kind: kind,
     nodename: row.nodename,
@@ -95,7 +95,7 @@ export function formationSettingsValues(world: World, formation: string): Values
   ];
 }
 
-function nodeSetting(row: NodeRow, setting: string, value: string): Values {
+function nodeSetting(row: MonitorRow, setting: string, value: string): Values {
   return {
     context: 'node',
     group_id: row.groupid,
@@ -122,7 +122,7 @@ function currentState(world: World, formation: string): Table {
   return tableOf(currentStateColumns, rows);
 }
 
-function lastEvents(world: World, given: Given): Table {
+function lastEvents(world: World, given: CallArguments): Table {
   const [first, second] = given.positional;
   const formation =
     typeof first === 'string' && !/^\d+$/.test(first) ? first : String(given.named.get('formation_id') ?? 'default');
@@ -144,7 +144,7 @@ function settings(world: World): Table {
   return tableOf(columnsOf('name text, setting text, unit text'), rows);
 }
 
-function getNodesValues(row: NodeRow): Values {
+function getNodesValues(row: MonitorRow): Values {
   return {
     node_id: row.nodeid,
     node_name: row.nodename,
@@ -155,7 +155,7 @@ function getNodesValues(row: NodeRow): Values {
   };
 }
 
-function primaryValues(row: NodeRow): Values {
+function primaryValues(row: MonitorRow): Values {
   return {
     primary_node_id: row.nodeid,
     primary_name: row.nodename,
@@ -164,7 +164,7 @@ function primaryValues(row: NodeRow): Values {
   };
 }
 
-function withLsnText(row: NodeRow | EventRow): Values {
+function withLsnText(row: MonitorRow | EventRow): Values {
   return {...row, reportedlsn: lsnText(row.reportedlsn)};
 }
 

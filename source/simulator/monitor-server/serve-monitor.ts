@@ -1,7 +1,7 @@
 import type {Duplex} from 'node:stream';
 import type {Happening} from '../engine/happening.ts';
 import type {World} from '../model/world.ts';
-import type {Notice} from '../monitor-functions/answer.ts';
+import type {ServerNotice} from '../monitor-functions/answer.ts';
 import {serverVersion, startupOptions} from '../sql/server-settings.ts';
 import {type Failure, failure} from '../sql/table.ts';
 import {type MonitorSession, openMonitorSession} from './monitor-session.ts';
@@ -18,7 +18,7 @@ const database = 'pg_auto_failover';
 
 let lastPid = 4000;
 
-const crashOfAnother: Notice = {
+const crashOfAnother: ServerNotice = {
   severity: 'WARNING',
   message: 'terminating connection because of crash of another server process',
   detail:

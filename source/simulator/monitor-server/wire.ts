@@ -1,4 +1,4 @@
-import type {Notice} from '../monitor-functions/answer.ts';
+import type {ServerNotice} from '../monitor-functions/answer.ts';
 import {type Failure, printed, type SqlType, type Table} from '../sql/table.ts';
 
 /** One message of a client: its type ('' for the startup packet) and its body, without the length. */
@@ -100,7 +100,7 @@ export function errorMessage({error}: Failure, severity: 'ERROR' | 'FATAL' = 'ER
 }
 
 /** NoticeResponse. */
-export function noticeMessage({severity, message: text, detail, hint}: Notice): Buffer {
+export function noticeMessage({severity, message: text, detail, hint}: ServerNotice): Buffer {
   const code = severity === 'WARNING' ? '01000' : '00000';
   return message('N', fields({S: severity, V: severity, C: code, M: text, D: detail, H: hint}));
 }

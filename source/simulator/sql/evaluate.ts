@@ -1,4 +1,4 @@
-import type {Notice} from '../monitor-functions/answer.ts';
+import type {ServerNotice} from '../monitor-functions/answer.ts';
 import type {Argument, Condition, Expression, Select} from './select.ts';
 import {
   type Column,
@@ -12,21 +12,21 @@ import {
 } from './table.ts';
 
 /** The arguments of a call: by position, or by name. */
-export type Given = {positional: readonly SqlValue[]; named: ReadonlyMap<string, SqlValue>};
+export type CallArguments = {positional: readonly SqlValue[]; named: ReadonlyMap<string, SqlValue>};
 
 /** What a function returns: its value, an error, or undefined when there is no such function. */
 export type FunctionResult =
-  | {ok: true; value: SqlValue; type: SqlType; notices?: readonly Notice[]}
+  | {ok: true; value: SqlValue; type: SqlType; notices?: readonly ServerNotice[]}
   | Failure
   | undefined;
 
 /** What a database knows: its functions, and its tables, views and functions that return rows. */
 export type Catalog = {
-  call(name: string, given: Given): FunctionResult;
-  table(name: string, given: Given | undefined): Table | Failure | undefined;
+  call(name: string, given: CallArguments): FunctionResult;
+  table(name: string, given: CallArguments | undefined): Table | Failure | undefined;
 };
 
-type Evaluated = {ok: true; value: SqlValue; type: SqlType; name: string; notices: readonly Notice[]} | Failure;
+type Evaluated = {ok: true; value: SqlValue; type: SqlType; name: string; notices: readonly ServerNotice[]} | Failure;
 
 /** Runs a select on a catalog. */
 export function evaluateSelect(select: Select, catalog: Catalog): StatementResult {
@@ -37,7 +37,7 @@ function evaluateList(select: Select, catalog: Catalog): StatementResult {
   if (select.where.length > 0) return notKnown();
   const columns: Column[] = [];
   const row: SqlValue[] = [];
-  const notices: Notice[] = [];
+  const notices: ServerNotice[] = [];
   for (const {expression, as} of select.items) {
     if (expression === '*') return failure('42601', 'SELECT * with no tables specified is not valid');
     const result = evaluate(expression, catalog);
@@ -72,7 +72,7 @@ function evaluate(expression: Expression, catalog: Catalog): Evaluated {
   }
 }
 
-function givenOf(list: readonly Argument[], catalog: Catalog): Given | Failure {
+function givenOf(list: readonly Argument[], catalog: Catalog): CallArguments | Failure {
   const positional: SqlValue[] = [];
   const named = new Map<string, SqlValue>();
   for (const argument of list) {
@@ -99,7 +99,7 @@ function evaluateTable(select: Select, from: NonNullable<Select['from']>, catalo
 }
 
 /** A function that returns one value can stand in from as well. */
-function functionTable(name: string, given: Given | undefined, catalog: Catalog): Table | Failure | undefined {
+function functionTable(name: string, given: CallArguments | undefined, catalog: Catalog): Table | Failure | undefined {
   const result = given === undefined ? undefined : catalog.call(name, given);
   if (result === undefined || !result.ok) return result;
   const column = name.replace(/^pgautofailover\./, '');
@@ -233,7 +233,7 @@ function typeOf(value: SqlValue): SqlType {
   return typeof value === 'number' ? 'int4' : 'text';
 }
 
-function unknownFunction(name: string, given: Given): Failure {
+function unknownFunction(name: string, given: CallArguments): Failure {
   const types = given.positional.map(
     value => ({text: 'unknown', bool: 'boolean', int4: 'integer'})[String(typeOf(value))],
   );

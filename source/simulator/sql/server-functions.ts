@@ -1,7 +1,7 @@
 import {hostTime} from '../model/machines/host-clock.ts';
 import type {World} from '../model/world.ts';
 import type {AdvisoryLocks, LockOwner} from './advisory-locks.ts';
-import type {FunctionResult, Given} from './evaluate.ts';
+import type {CallArguments, FunctionResult} from './evaluate.ts';
 import {serverVersion} from './server-settings.ts';
 import type {SqlType, SqlValue} from './table.ts';
 
@@ -19,7 +19,7 @@ type FunctionPlace = {
 };
 
 /** What every PostgreSQL server has, primary or standby; undefined: not known here. */
-export function serverFunction(name: string, given: Given, place: FunctionPlace): FunctionResult {
+export function serverFunction(name: string, given: CallArguments, place: FunctionPlace): FunctionResult {
   const [first = null] = given.positional;
   const key = given.positional.join(',');
   switch (name) {

@@ -1,4 +1,4 @@
-import type {DatabaseError, Notice} from '../monitor-functions/answer.ts';
+import type {DatabaseError, ServerNotice} from '../monitor-functions/answer.ts';
 
 /** A value in a table: times as milliseconds since 1970, everything else as SQL prints it or as JavaScript has it. */
 export type SqlValue = string | number | boolean | null;
@@ -20,9 +20,9 @@ export function columnsOf(text: string): Column[] {
 }
 
 /** The answer to one statement. `tag` is the command's, such as `SELECT 3`; no table: the command returns none. */
-export type StatementResult = {ok: true; tag: string; table?: Table; notices: readonly Notice[]} | Failure;
+export type StatementResult = {ok: true; tag: string; table?: Table; notices: readonly ServerNotice[]} | Failure;
 
-export type Failure = {ok: false; error: DatabaseError; notices: readonly Notice[]};
+export type Failure = {ok: false; error: DatabaseError; notices: readonly ServerNotice[]};
 
 /** A value as PostgreSQL prints it; null stays null. */
 export function printed(value: SqlValue, type: SqlType): string | null {

@@ -1,6 +1,6 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {type HostSettings, hostLabel} from '../host-settings.ts';
-import {type Questions, whenAlone} from '../login/questions.ts';
+import {type SshQuestions, whenAlone} from '../login/questions.ts';
 import {shownCommand} from '../quote.ts';
 import {
   fingerprint,
@@ -67,7 +67,7 @@ type AcceptedKey = {unsafe?: string};
 export async function verifyHostKey(
   settings: HostSettings,
   key: Buffer,
-  questions: Questions,
+  questions: SshQuestions,
 ): Promise<Outcome<AcceptedKey>> {
   const revoked = await refuseRevoked(settings, key);
   if (!revoked.ok) return revoked;
@@ -100,7 +100,7 @@ async function askToTrust(
   settings: HostSettings,
   key: Buffer,
   others: readonly string[],
-  questions: Questions,
+  questions: SshQuestions,
 ): Promise<Outcome<AcceptedKey>> {
   const file = fileForNewKeys(settings.knownHostsFiles);
   const host = hostLabel(settings);

@@ -13,7 +13,7 @@ import {fingerprint} from '../host-keys/known-hosts.ts';
 import {type HostSettings, hostLabel} from '../host-settings.ts';
 import {findIdentities, type Identity, type SignatureHash} from './identities.ts';
 import {keyWarning} from './key-permissions.ts';
-import {forgetPassword, type Questions, rememberedPassword, rememberPassword, whenAlone} from './questions.ts';
+import {forgetPassword, rememberedPassword, rememberPassword, type SshQuestions, whenAlone} from './questions.ts';
 
 /** sshd hangs up after six failures (MaxAuthTries). Five keys leave room for a password. */
 const maximumKeys = 5;
@@ -25,7 +25,7 @@ const passwordAttempts = 3;
  */
 export class Authentication {
   readonly #settings: HostSettings;
-  readonly #questions: Questions;
+  readonly #questions: SshQuestions;
   /** Stops the attempt's deadline while a person or an agent thinks. */
   readonly #patiently: <T>(task: () => Promise<T>) => Promise<T>;
   /** Ends the attempt: a server that asked a question hangs up when its answers are missing, and that would look like another fault. */
@@ -46,7 +46,7 @@ export class Authentication {
 
   constructor(
     settings: HostSettings,
-    questions: Questions,
+    questions: SshQuestions,
     patiently: <T>(task: () => Promise<T>) => Promise<T>,
     giveUp: () => void,
     keysOnly = false,

@@ -4,7 +4,7 @@ import {exactDuration} from '../../text/duration.ts';
 import {fingerprint} from '../host-keys/known-hosts.ts';
 import type {HostSettings} from '../host-settings.ts';
 import {type KeyFile, readKeyFile, unlock} from './private-key.ts';
-import type {Questions} from './questions.ts';
+import type {SshQuestions} from './questions.ts';
 
 /** A key that can be offered to a server. Its secret is only touched, and its passphrase only asked for, once the server would accept it. */
 export type Identity = {
@@ -25,7 +25,7 @@ type Identities = {offered: Identity[]; notes: string[]};
 const agentDeadlineMs = 3000;
 
 /** The keys in ssh's order: configured files that the agent holds, the agent's others (unless identitiesOnly), then the remaining files. */
-export async function findIdentities(settings: HostSettings, questions: Questions): Promise<Identities> {
+export async function findIdentities(settings: HostSettings, questions: SshQuestions): Promise<Identities> {
   const notes: string[] = [];
   const [files, agentKeys] = await Promise.all([
     Promise.all(settings.identityFiles.map(readKeyFile)),
@@ -82,7 +82,7 @@ async function agentIdentities(socket: string | undefined, notes: string[]): Pro
   });
 }
 
-function fileIdentity(file: Extract<KeyFile, {kind: 'open' | 'encrypted'}>, questions: Questions): Identity {
+function fileIdentity(file: Extract<KeyFile, {kind: 'open' | 'encrypted'}>, questions: SshQuestions): Identity {
   const secret = (): Promise<Outcome<ParsedKey>> =>
     file.kind === 'open' ? Promise.resolve(good(file.key)) : unlock(file, questions);
   const shown = file.kind === 'open' ? file.key : file.publicKey;

@@ -4,7 +4,7 @@ import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
 import {decodeText} from '../../text/decode-text.ts';
 import {openPrivateKey} from './open-private-key.ts';
 import {readOpenSshKey} from './openssh-key.ts';
-import {type Questions, whenAlone} from './questions.ts';
+import {type SshQuestions, whenAlone} from './questions.ts';
 
 /** What a file of `IdentityFile` holds. */
 export type KeyFile =
@@ -43,7 +43,10 @@ export async function readKeyFile(file: string): Promise<KeyFile> {
 }
 
 /** Opens an encrypted key by asking for its passphrase, at most three times, once a program for all hosts. */
-export function unlock(encrypted: {file: string; content: Buffer}, questions: Questions): Promise<Outcome<ParsedKey>> {
+export function unlock(
+  encrypted: {file: string; content: Buffer},
+  questions: SshQuestions,
+): Promise<Outcome<ParsedKey>> {
   const {file, content} = encrypted;
   return whenAlone(async () => {
     for (let attempt = 1; attempt <= attempts; attempt++) {

@@ -1,7 +1,7 @@
 import {safeMessage, safeMessageLines} from '../../text/safe-line.ts';
 import type {Ask, HostKeyQuestion, InteractiveQuestion} from '../ask.ts';
 
-/** Questions of all hosts wait here for each other. */
+/** SshQuestions of all hosts wait here for each other. */
 let queue: Promise<unknown> = Promise.resolve();
 
 /**
@@ -26,7 +26,7 @@ const declinedKeyFiles = new Set<string>();
  * One host's way to ask: silent once an attempt has failed, so that an unwatched reconnect never opens a dialog, until a person asks to
  * try again.
  */
-export class Questions {
+export class SshQuestions {
   readonly #ask: Ask;
   /** Set false after an attempt that a person could not help, true when one wants to try again and after a success. */
   mayAsk: boolean = true;

@@ -8,7 +8,7 @@ import {FieldReader, readOpenSshKey} from './openssh-key.ts';
 /**
  * Keys that ssh would offer to the host and the SSH library cannot: certificates, and keys of a security token. A phrase each, for a person.
  */
-export async function passedOverKeys(settings: HostSettings): Promise<string[]> {
+export async function unsupportedKeys(settings: HostSettings): Promise<string[]> {
   const files = await Promise.all(settings.identityFiles.map(inFile));
   const ofAgent = settings.agentSocket === undefined ? [] : await agentKeys(settings.agentSocket);
   const {certificateFile, pkcs11Provider} = settings;

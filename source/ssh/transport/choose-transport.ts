@@ -1,7 +1,7 @@
 import type {Duplex} from 'node:stream';
 import type {Outcome, Problem} from '../../cluster/problem.ts';
 import {commandOf, type HostSettings} from '../host-settings.ts';
-import {passedOverKeys} from '../login/unsupported-keys.ts';
+import {unsupportedKeys} from '../login/unsupported-keys.ts';
 import type {SshConnection} from './connection.ts';
 import {connectBySystem, type OpenWay} from './system-ssh.ts';
 
@@ -22,7 +22,7 @@ const bySystem = new Map<string, string>();
 const byPassword = new Set<string>();
 
 /** Connects by the SSH library, and by the ssh program of this machine where the library lacks what the host wants. */
-export async function connectEitherWay(hop: Hop, signal: AbortSignal): Promise<Outcome<SshConnection>> {
+export async function connectByEitherTransport(hop: Hop, signal: AbortSignal): Promise<Outcome<SshConnection>> {
   const {settings, open} = hop;
   const account = `${settings.user}@${settings.address}:${settings.port}`;
   const way = hop.isPlain ? undefined : open;
@@ -34,7 +34,7 @@ export async function connectEitherWay(hop: Hop, signal: AbortSignal): Promise<O
     if (again.ok || signal.aborted) return again;
     bySystem.delete(account);
   }
-  const keys = byPassword.has(account) ? [] : await passedOverKeys(settings);
+  const keys = byPassword.has(account) ? [] : await unsupportedKeys(settings);
   const own = await connectByLibrary(hop, keys.length > 0);
   if (own.ok || signal.aborted) return own;
   const lacks = lackOf(own.problem, keys);

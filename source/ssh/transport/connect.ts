@@ -7,8 +7,8 @@ import {throttleReads} from '../channels/throttle-reads.ts';
 import {preferredAlgorithms, verifyHostKey} from '../host-keys/host-key.ts';
 import {type ConnectionTiming, defaultTiming, type HostSettings} from '../host-settings.ts';
 import {Authentication} from '../login/authenticate.ts';
-import type {Questions} from '../login/questions.ts';
-import {connectEitherWay} from './choose-transport.ts';
+import type {SshQuestions} from '../login/questions.ts';
+import {connectByEitherTransport} from './choose-transport.ts';
 import {
   type ConnectStep,
   connectProblem,
@@ -36,7 +36,7 @@ const longestStepMs = 15_000;
  */
 export async function connect(
   settings: HostSettings,
-  questions: Questions,
+  questions: SshQuestions,
   signal: AbortSignal,
   reached: () => void = () => undefined,
 ): Promise<Outcome<SshConnection>> {
@@ -56,7 +56,7 @@ export async function connect(
       return startSession(next, socket, timing, questions, signal, keysOnly);
     };
     const isPlain = jump === undefined && next.proxyCommand === undefined;
-    const connection = await connectEitherWay({settings: next, open, isPlain, start}, signal);
+    const connection = await connectByEitherTransport({settings: next, open, isPlain, start}, signal);
     if (!connection.ok) {
       await closeHops();
       return next === settings ? connection : behind(next, connection.problem);
@@ -123,7 +123,7 @@ function startSession(
   settings: HostSettings,
   socket: Duplex,
   timing: ConnectionTiming,
-  questions: Questions,
+  questions: SshQuestions,
   signal: AbortSignal,
   keysOnly: boolean,
 ): Promise<Outcome<SshConnection>> {

@@ -6,7 +6,7 @@ import {backOffMs} from '../../scheduling/back-off.ts';
 import {SessionPool} from '../channels/session-pool.ts';
 import type {HostEnvironment} from '../host-connection.ts';
 import {type HostSettings, hostLabel} from '../host-settings.ts';
-import {Questions} from '../login/questions.ts';
+import {SshQuestions} from '../login/questions.ts';
 import type {SshConnection} from './connection.ts';
 
 /** A connection that is up, with its sessions. */
@@ -34,7 +34,7 @@ const handshakeMs = 4000;
 export class Reconnecting {
   readonly #settings: HostSettings;
   readonly #environment: HostEnvironment;
-  readonly #questions: Questions;
+  readonly #questions: SshQuestions;
   readonly #over = new AbortController();
   readonly #listeners = new Set<() => void>();
   readonly #waiting = new Set<(outcome: Outcome<Up>) => void>();
@@ -50,7 +50,7 @@ export class Reconnecting {
   constructor(settings: HostSettings, environment: HostEnvironment) {
     this.#settings = settings;
     this.#environment = environment;
-    this.#questions = new Questions(environment.ask);
+    this.#questions = new SshQuestions(environment.ask);
     this.#done = this.#keep();
   }
 

@@ -12,7 +12,7 @@ export type WayOptions = {
 };
 
 /** `value` gives the first value of a keyword in lower case, as ssh_config or `ssh -G` has it; undefined: not set. */
-export function wayOptions(value: (keyword: string) => string | undefined): WayOptions {
+export function transportOptions(value: (keyword: string) => string | undefined): WayOptions {
   return {
     proxyCommand: unlessNone(value('proxycommand')),
     proxyUseFdpass: isYes(value('proxyusefdpass')),
@@ -33,7 +33,7 @@ type Given = {
 };
 
 /** The same as settings of the host `name`. `jumps`: jump hosts lead to it. `expand` replaces the tokens of a path. */
-export function waySettings(
+export function transportSettings(
   options: WayOptions,
   name: string,
   given: Given,

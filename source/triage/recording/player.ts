@@ -1,14 +1,14 @@
 import {assess} from '../../cluster/assess.ts';
 import type {Level} from '../../cluster/assessment.ts';
-import {levelOfQuietLine, type Sight, SightReader, timeOfLine} from './recording.ts';
+import {levelOfQuietLine, type Observation, ObservationReader, timeOfLine} from './recording.ts';
 
-/** A sight of which only the line is kept: a day has ten thousands of them. */
+/** An observation of which only the line is kept: a day has ten thousands of them. */
 type Kept = {
   at: number;
   level: Level;
   line: string;
-  events: Sight['snapshot']['events'];
-  messages: Sight['snapshot']['monitorMessages'];
+  events: Observation['snapshot']['events'];
+  messages: Observation['snapshot']['monitorMessages'];
 };
 
 /** A console writes more often than this while it is open. Milliseconds. */
@@ -20,7 +20,7 @@ export type Stretch = {from: number; to: number; level: Level};
 /** The whole recording at a glance, and how it is played. */
 export type Timeline = {stretches: readonly Stretch[]; isPaused: boolean; speed: number};
 
-/** A recording that is looked at again: one sight at a time, at the speed at which it happened, or at any moment of it. */
+/** A recording that is looked at again: one observation at a time, at the speed at which it happened, or at any moment of it. */
 export class Player {
   #speed = 1;
   #isPaused: boolean;
@@ -28,22 +28,22 @@ export class Player {
   readonly #stretches: readonly Stretch[];
   readonly #kept: readonly Kept[];
   #index = 0;
-  #sight: Sight;
-  /** This machine's clock when the present sight was due. */
+  #observation: Observation;
+  /** This machine's clock when the present observation was due. */
   #shownAt: number;
 
-  private constructor(kept: readonly Kept[], first: Sight, now: number) {
+  private constructor(kept: readonly Kept[], first: Observation, now: number) {
     this.#kept = kept;
     this.#stretches = stretchesOf(kept);
-    this.#sight = first;
+    this.#observation = first;
     this.#shownAt = now;
     this.#isPaused = false;
   }
 
   /** undefined: there is nothing in it. */
   static of(lines: readonly string[], now: number): Player | undefined {
-    const reader = new SightReader();
-    let first: Sight | undefined;
+    const reader = new ObservationReader();
+    let first: Observation | undefined;
     const kept: Kept[] = [];
     for (const line of lines) {
       const [last, at, quiet] = [kept.at(-1), timeOfLine(line), levelOfQuietLine(line)];
@@ -51,12 +51,18 @@ export class Player {
         if (at > last.at) kept.push({...last, at, level: quiet, line});
         continue;
       }
-      const sight = reader.read(line);
+      const observation = reader.read(line);
       // Two consoles may have written at the same time.
-      if (sight === undefined || sight.at <= (kept.at(-1)?.at ?? 0)) continue;
-      first ??= sight;
-      const {events, monitorMessages: messages} = sight.snapshot;
-      kept.push({at: sight.at, level: assess(sight.snapshot, sight.at).verdict.level, line, events, messages});
+      if (observation === undefined || observation.at <= (kept.at(-1)?.at ?? 0)) continue;
+      first ??= observation;
+      const {events, monitorMessages: messages} = observation.snapshot;
+      kept.push({
+        at: observation.at,
+        level: assess(observation.snapshot, observation.at).verdict.level,
+        line,
+        events,
+        messages,
+      });
     }
     return first === undefined ? undefined : new Player(kept, first, now);
   }
@@ -91,8 +97,8 @@ export class Player {
     this.#tell();
   }
 
-  get sight(): Sight {
-    return this.#sight;
+  get observation(): Observation {
+    return this.#observation;
   }
 
   /** When it begins and ends. */
@@ -100,30 +106,30 @@ export class Player {
     return {from: this.#kept[0]?.at ?? 0, to: this.#kept.at(-1)?.at ?? 0};
   }
 
-  /** Moves on by the time that has passed; true when there is another sight now. */
+  /** Moves on by the time that has passed; true when there is another observation now. */
   tick(now: number): boolean {
     if (this.#isPaused) {
       this.#shownAt = now;
       return false;
     }
-    const wanted = this.#sight.at + (now - this.#shownAt) * this.speed;
+    const wanted = this.#observation.at + (now - this.#shownAt) * this.speed;
     const next = this.#kept[this.#index + 1];
     if (next === undefined) return false;
     // Nothing was recorded for a while: nobody waits for that.
-    const isGap = next.at - this.#sight.at > gapMs && now - this.#shownAt >= 1000;
+    const isGap = next.at - this.#observation.at > gapMs && now - this.#shownAt >= 1000;
     if (next.at > wanted && !isGap) return false;
     this.#show(isGap ? this.#index + 1 : this.#lastUntil(wanted), now);
     return true;
   }
 
-  /** By so many milliseconds, at least to the next sight or the one before. */
+  /** By so many milliseconds, at least to the next observation or the one before. */
   move(milliseconds: number, now: number): void {
-    const wanted = this.#lastUntil(this.#sight.at + milliseconds);
+    const wanted = this.#lastUntil(this.#observation.at + milliseconds);
     const index = milliseconds > 0 ? Math.max(wanted, this.#index + 1) : Math.min(wanted, this.#index - 1);
     this.#show(Math.min(Math.max(0, index), this.#kept.length - 1), now);
   }
 
-  /** To the last sight until a moment, or the first one of all. */
+  /** To the last observation until a moment, or the first one of all. */
   go(at: number, now: number): void {
     this.#show(Math.max(0, this.#lastUntil(at)), now);
   }
@@ -144,11 +150,14 @@ export class Player {
 
   #show(index: number, now: number): void {
     const kept = this.#kept[index];
-    const read = kept === undefined ? undefined : new SightReader().read(kept.line);
+    const read = kept === undefined ? undefined : new ObservationReader().read(kept.line);
     if (kept === undefined || read === undefined) return;
     this.#index = index;
     this.#shownAt = now;
-    this.#sight = {at: kept.at, snapshot: {...read.snapshot, events: kept.events, monitorMessages: kept.messages}};
+    this.#observation = {
+      at: kept.at,
+      snapshot: {...read.snapshot, events: kept.events, monitorMessages: kept.messages},
+    };
     this.#tell();
   }
 

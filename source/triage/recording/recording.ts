@@ -4,28 +4,28 @@ import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {ClusterEvent, MonitorMessage, Snapshot} from '../../cluster/snapshot.ts';
 
 /** What the console saw at a moment of its machine's clock, and its verdict where that was recorded. */
-export type Sight = {at: number; snapshot: Snapshot; level?: Level | undefined};
+export type Observation = {at: number; snapshot: Snapshot; level?: Level | undefined};
 
-/** The newest recorded sight, and since when its level has been the same. Milliseconds. */
+/** The newest recorded observation, and since when its level has been the same. Milliseconds. */
 export type Recorded = {at: number; level: Level; since: number};
 
-/** Between two recorded sights while nothing changes, and in the first minutes after a change. Milliseconds. */
+/** Between two recorded observations while nothing changes, and in the first minutes after a change. Milliseconds. */
 const calmMs = 10_000;
 const closeMs = 900;
 const eventfulMs = 300_000;
 
-/** Whether a sight is worth its place: each second after a change of the verdict is, and few of the hours in which it stays as it is. */
+/** Whether an observation is worth its place: each second after a change of the verdict is, and few of the hours in which it stays as it is. */
 export function isWorthRecording(before: Recorded | undefined, {at, level}: {at: number; level: Level}): boolean {
   if (before === undefined || before.level !== level) return true;
   const isEventful = level !== 'healthy' && at - before.since < eventfulMs;
   return at - before.at >= (isEventful ? closeMs : calmMs);
 }
 
-/** The number of past events in the first sight of a recording. */
+/** The number of past events in the first observation of a recording. */
 const mostEvents = 200;
 
-/** One line of a recording, without secrets. Events and messages that the sight before it had are left out. With its level, nobody has to judge it again. */
-export function encodeSight({at, snapshot}: Sight, before: Sight | undefined, level?: Level): string {
+/** One line of a recording, without secrets. Events and messages that the observation before it had are left out. With its level, nobody has to judge it again. */
+export function encodeObservation({at, snapshot}: Observation, before: Observation | undefined, level?: Level): string {
   const lastEvent = before?.snapshot.events.at(-1)?.id ?? -1;
   const lastMessage = before?.snapshot.monitorMessages.at(-1)?.at ?? Number.NEGATIVE_INFINITY;
   const events = snapshot.events.filter(({id}) => id > lastEvent).slice(-mostEvents);
@@ -65,24 +65,24 @@ export function levelOfQuietLine(line: string): Level | undefined {
 }
 
 /** Reads the lines of a recording in their order. */
-export class SightReader {
+export class ObservationReader {
   #events: readonly ClusterEvent[] = [];
   #messages: readonly MonitorMessage[] = [];
 
   /** undefined: the line is none of a recording, or was cut off. */
-  read(line: string): Sight | undefined {
-    const sight = parseSight(line);
-    if (sight === undefined) return undefined;
-    const {events, monitorMessages} = sight.snapshot;
+  read(line: string): Observation | undefined {
+    const observation = parseObservation(line);
+    if (observation === undefined) return undefined;
+    const {events, monitorMessages} = observation.snapshot;
     const [lastEvent, lastMessage] = [this.#events.at(-1)?.id ?? -1, this.#messages.at(-1)?.at ?? 0];
     const freshEvents = events.filter(({id}) => id > lastEvent);
     const freshMessages = monitorMessages.filter(({at}) => at > lastMessage);
     if (freshEvents.length > 0) this.#events = [...this.#events, ...freshEvents].slice(-kept);
     if (freshMessages.length > 0) this.#messages = [...this.#messages, ...freshMessages].slice(-kept);
     return {
-      at: sight.at,
-      snapshot: {...sight.snapshot, events: this.#events, monitorMessages: this.#messages},
-      level: levels.find(level => level === sight.level),
+      at: observation.at,
+      snapshot: {...observation.snapshot, events: this.#events, monitorMessages: this.#messages},
+      level: levels.find(level => level === observation.level),
     };
   }
 }
@@ -90,7 +90,7 @@ export class SightReader {
 /** As many as the console itself keeps. */
 const kept = 2000;
 
-function parseSight(line: string): Sight | undefined {
+function parseObservation(line: string): Observation | undefined {
   try {
     const value: unknown = JSON.parse(line, (_key, each: unknown) => {
       if (typeof each !== 'object' || each === null) return each;
@@ -98,14 +98,14 @@ function parseSight(line: string): Sight | undefined {
       if ('$map' in each && Array.isArray(each.$map)) return new Map(each.$map);
       return each;
     });
-    return isSight(value) ? value : undefined;
+    return isObservation(value) ? value : undefined;
   } catch {
     return undefined;
   }
 }
 
 /** A recording is read by the version that wrote it, or one soon after it: what has this shape was written by pgaf. */
-function isSight(value: unknown): value is Sight {
+function isObservation(value: unknown): value is Observation {
   if (typeof value !== 'object' || value === null || !('format' in value) || value.format !== 1) return false;
   if (!('at' in value) || !Number.isFinite(value.at) || !('snapshot' in value)) return false;
   const {snapshot} = value;

@@ -1,7 +1,7 @@
 import {gzipSync} from 'node:zlib';
 import {tar} from '../../install/tar.ts';
 import {possibleActions} from '../possible-actions.ts';
-import {encodeSight} from '../recording/recording.ts';
+import {encodeObservation} from '../recording/recording.ts';
 import {eventFiles, type HostFiles} from '../sources/read-files.ts';
 import {triageDocument} from '../triage-document.ts';
 import {incidentReport, type ReportFacts, secretsWarning} from './incident-report.ts';
@@ -30,13 +30,13 @@ export function reportArchive(folder: string, sources: ReportSources, secrets: b
   const {snapshot, assessment, now, docker, files: read, past, witnesses, recorded} = sources;
   const actions = possibleActions({snapshot, assessment, now, docker});
   const document = triageDocument({...{snapshot, assessment, now, actions, witnesses}, ...past});
-  const sight = encodeSight({snapshot, at: now}, undefined, assessment.verdict.level);
+  const observation = encodeObservation({snapshot, at: now}, undefined, assessment.verdict.level);
   const files = [
     {path: 'report.md', text: incidentReport(sources, secrets)},
     {path: 'triage.json', text: `${JSON.stringify(document, null, 2)}\n`},
-    {path: 'facts.json', text: `${JSON.stringify(JSON.parse(sight), null, 2)}\n`},
+    {path: 'facts.json', text: `${JSON.stringify(JSON.parse(observation), null, 2)}\n`},
     ...eventFiles(past),
-    {path: 'recording.jsonl', text: [...recorded, sight].map(line => `${line}\n`).join('')},
+    {path: 'recording.jsonl', text: [...recorded, observation].map(line => `${line}\n`).join('')},
     ...read.files,
   ];
   const missing = [...past.missing, ...read.missing];

@@ -2,7 +2,7 @@ import type {AuditEntry} from '../../audit/audit-entries.ts';
 import type {Outcome} from '../../cluster/problem.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {Reach} from '../reach.ts';
-import {type Sight, SightReader} from '../recording/recording.ts';
+import {type Observation, ObservationReader} from '../recording/recording.ts';
 import type {DamageListener} from '../recording/recording-files.ts';
 import {clocksOf} from '../story/clocks.ts';
 import {commitStory} from '../story/commit-story.ts';
@@ -35,7 +35,7 @@ type PastOptions = Omit<ReadOptions, 'audit'> & {
 export async function readPast(options: PastOptions): Promise<Past> {
   const begin = options.clock.now() - options.seconds * 1000;
   const lookedAt = options.clock.now();
-  const reader = new SightReader();
+  const reader = new ObservationReader();
   const damaged: Missing[] = [];
   const lines = options.recorded?.(begin, (path, problem) => damaged.push({what: `the recording ${path}`, problem}));
   const recorded = (lines ?? []).flatMap(line => reader.read(line) ?? []);
@@ -45,7 +45,7 @@ export async function readPast(options: PastOptions): Promise<Past> {
     readReach(options),
   ]);
   const {ofThisMachine} = clocksOf(options.snapshot);
-  const sights = recorded.map(({at, snapshot}) => ({at: ofThisMachine(at), snapshot}));
+  const observations = recorded.map(({at, snapshot}) => ({at: ofThisMachine(at), snapshot}));
   const told = commitStory(recorded).map(line => ({...line, at: ofThisMachine(line.at)}));
   const missing = [
     ...(audit.ok ? [] : [{what: 'what operators did', problem: audit.problem}]),
@@ -53,12 +53,12 @@ export async function readPast(options: PastOptions): Promise<Past> {
     ...damaged,
   ];
   const gaps = writeGapsOf([...recorded, {at: lookedAt, snapshot: options.snapshot}], ofThisMachine);
-  const storySince = (moment: number) => storyOf({...read.sources, sights, told, gaps}, moment);
+  const storySince = (moment: number) => storyOf({...read.sources, observations, told, gaps}, moment);
   return {...read, reach, missing, gaps, storySince, story: storySince(read.since)};
 }
 
 /** Without a monitor, its events are as old as the last console that saw them. */
-function withEvents(snapshot: Snapshot, recorded: readonly Sight[]): Snapshot {
+function withEvents(snapshot: Snapshot, recorded: readonly Observation[]): Snapshot {
   if (snapshot.events.length > 0) return snapshot;
   return {...snapshot, events: recorded.at(-1)?.snapshot.events ?? []};
 }

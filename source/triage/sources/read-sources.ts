@@ -7,7 +7,7 @@ import {type ContainerEvent, lastEventsOf, readContainerEvents} from '../../dock
 import {type KeeperState, readKeeperState} from '../../docker/keeper-state.ts';
 import type {LogEntry} from '../../logs/log-entry.ts';
 import {dockerLogInput, postgresLogInput} from '../../logs/sources/container-inputs.ts';
-import type {EdgeClock} from '../../scheduling/back-off.ts';
+import type {AdapterClock} from '../../scheduling/back-off.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {monitorName} from '../reach.ts';
 import {type Clocks, clocksOf} from '../story/clocks.ts';
@@ -27,14 +27,14 @@ export type ReadOptions = {
   seconds: number;
   /** For everything: what has not answered by then is missing. */
   deadlineMs: number;
-  clock: EdgeClock;
+  clock: AdapterClock;
 };
 
 /** Something that could not be read: `the log of pg_node1 on vm1`. */
 export type Missing = {what: string; problem: Problem};
 
 export type ReadSources = {
-  sources: Required<Omit<StorySources, 'sights' | 'told' | 'gaps'>>;
+  sources: Required<Omit<StorySources, 'observations' | 'told' | 'gaps'>>;
   /** By the names of nodes. */
   keepers: ReadonlyMap<string, KeeperState>;
   missing: readonly Missing[];

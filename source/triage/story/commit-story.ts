@@ -1,7 +1,7 @@
 import {assess} from '../../cluster/assess.ts';
 import type {Level} from '../../cluster/assessment.ts';
 import {exactDuration} from '../../text/duration.ts';
-import type {Sight} from '../recording/recording.ts';
+import type {Observation} from '../recording/recording.ts';
 import type {StoryLine, Told} from './story-line.ts';
 
 const waiting = 'commits wait: no standby acknowledges them';
@@ -46,9 +46,9 @@ export class CommitStory {
 const mostTold = 500;
 
 /** The same of what a console has recorded. All times are by the clock of its machine. */
-export function commitStory(sights: readonly Sight[]): readonly Told[] {
+export function commitStory(observations: readonly Observation[]): readonly Told[] {
   const story = new CommitStory();
-  for (const {at, level, snapshot} of sights) {
+  for (const {at, level, snapshot} of observations) {
     story.see(
       () => at,
       level,

@@ -1,6 +1,6 @@
 import {problemOf} from '../../cluster/sample.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
-import type {Sight} from '../recording/recording.ts';
+import type {Observation} from '../recording/recording.ts';
 import type {Told} from './story-line.ts';
 
 /** When a console lost its connection to a host, and had it again. After a power cut nobody else can tell of that host. */
@@ -31,8 +31,8 @@ export class ConnectionStory {
 const mostTold = 500;
 
 /** The same of what a console has recorded. */
-export function connectionStory(sights: readonly Sight[]): readonly Told[] {
+export function connectionStory(observations: readonly Observation[]): readonly Told[] {
   const story = new ConnectionStory();
-  for (const {at, snapshot} of sights) story.see(() => at, snapshot.hosts);
+  for (const {at, snapshot} of observations) story.see(() => at, snapshot.hosts);
   return story.told;
 }

@@ -1,6 +1,6 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
 import type {ClusterEvent} from '../../cluster/snapshot.ts';
-import type {Sight} from '../recording/recording.ts';
+import type {Observation} from '../recording/recording.ts';
 import {gapLength} from '../time-text.ts';
 import {connectionStory} from './connection-story.ts';
 import {containerStory, type NamedContainerEvent} from './container-story.ts';
@@ -21,7 +21,7 @@ export type StorySources = {
   containers?: readonly NamedContainerEvent[];
   audit?: readonly AuditEntry[];
   /** What a console on this machine saw, oldest first. */
-  sights?: readonly Sight[];
+  observations?: readonly Observation[];
   /** What was told already, of logs that are not kept, and of commits that waited. */
   told?: readonly Told[];
   gaps?: readonly WriteGap[];
@@ -35,7 +35,7 @@ export type Story = {
 
 /** One story of what the monitor, Docker, the logs and the operators know, in plain English. Nothing before `since` is told. */
 export function storyOf(sources: StorySources, since = Number.NEGATIVE_INFINITY): Story {
-  const {events, logs = [], containers = [], audit = [], sights = [], told: before = [], gaps = []} = sources;
+  const {events, logs = [], containers = [], audit = [], observations = [], told: before = [], gaps = []} = sources;
   const logged = logStory(logs);
   const failovers = failoversOf(events, {containers, gaps, audit, told: [...before, ...logged]}).filter(
     ({endedAt}) => endedAt === null || endedAt >= since,
@@ -43,7 +43,7 @@ export function storyOf(sources: StorySources, since = Number.NEGATIVE_INFINITY)
   const told = [
     ...before,
     ...operatorStory(audit),
-    ...connectionStory(sights),
+    ...connectionStory(observations),
     ...containerStory(containers),
     ...logged,
     ...monitorStory(events),

@@ -2,7 +2,7 @@ import {assess} from '../../cluster/assess.ts';
 import type {Assessment} from '../../cluster/assessment.ts';
 import {latest} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
-import type {Sight} from '../recording/recording.ts';
+import type {Observation} from '../recording/recording.ts';
 
 /** A time in which a console did not see the application able to write. Milliseconds since 1970. */
 export type WriteGap = {
@@ -77,9 +77,12 @@ function lastWriteAt({hosts}: Snapshot, at: number): number {
 }
 
 /** The same of what consoles have recorded. */
-export function writeGapsOf(sights: readonly Sight[], corrected: (at: number) => number): readonly WriteGap[] {
+export function writeGapsOf(
+  observations: readonly Observation[],
+  corrected: (at: number) => number,
+): readonly WriteGap[] {
   const story = new WriteGaps();
-  for (const {at, snapshot, level} of sights) {
+  for (const {at, snapshot, level} of observations) {
     story.see(at, snapshot, level === 'healthy' ? undefined : assess(snapshot, at), corrected);
   }
   return story.gaps;

@@ -2,7 +2,7 @@ import type {Situation, Step} from '../../../source/actions/action.ts';
 import {switchover as switchoverKind} from '../../../source/actions/primary/switchover.ts';
 import type {ActionRun} from '../../../source/actions/run/action-run.ts';
 import {openAction} from '../../../source/actions/run/action-run.ts';
-import {type ActionEdges, type RunSignals, runAction} from '../../../source/actions/run/run-action.ts';
+import {type ActionAdapters, type RunSignals, runAction} from '../../../source/actions/run/run-action.ts';
 import {assess} from '../../../source/cluster/assess.ts';
 import {bad, good, type Outcome} from '../../../source/cluster/problem.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
@@ -39,7 +39,7 @@ export function steeredSwitchover(first: Snapshot = snapshot()) {
     },
   };
   const situation = (): Situation => ({snapshot: seen, assessment: assess(seen, now), now, docker: new Map()});
-  const edges: ActionEdges = {
+  const adapters: ActionAdapters = {
     execute(step, onLine) {
       executed.push(step);
       print = onLine;
@@ -60,7 +60,7 @@ export function steeredSwitchover(first: Snapshot = snapshot()) {
     onChange: run => runs.push(run),
   };
   return {
-    edges,
+    adapters,
     /** The command prints it; after that it ends. */
     refuse(words: string, exitCode = 1) {
       print(words);
@@ -94,15 +94,15 @@ export function steeredSwitchover(first: Snapshot = snapshot()) {
     },
     /** Resolves when the command runs. */
     async start(signals: RunSignals = {}) {
-      const ended = runAction(openAction(switchover, situation()), switchover.identity(situation()), edges, signals);
+      const ended = runAction(openAction(switchover, situation()), switchover.identity(situation()), adapters, signals);
       await settled();
       return {ended};
     },
     startConfirmedAs(identity: string) {
-      return runAction(openAction(switchover, situation()), identity, edges);
+      return runAction(openAction(switchover, situation()), identity, adapters);
     },
     startForced() {
-      return runAction(openAction(switchover, situation(), true), switchover.identity(situation()), edges);
+      return runAction(openAction(switchover, situation(), true), switchover.identity(situation()), adapters);
     },
   };
 }

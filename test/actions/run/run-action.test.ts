@@ -138,7 +138,7 @@ describe('an action from its confirmation to its outcome', () => {
     const opened = openAction(switchover, cluster.situation());
     const identity = switchover.identity(cluster.situation());
     await cluster.see(withNodes([monitorNode(1), monitorNode(2), monitorNode(3, {reportAgeSeconds: 30})]), 2000);
-    const run = await runAction(opened, identity, cluster.edges);
+    const run = await runAction(opened, identity, cluster.adapters);
     expect(run.outcome?.kind).toBe('refused');
     expect(run.outcome?.message).toContain('R07');
     expect(cluster.executed).toEqual([]);
@@ -188,7 +188,7 @@ describe('an action from its confirmation to its outcome', () => {
     ['a step is not begun past a check that is absolute, not even forced', true, 0],
   ] as const)('%s', async (_, absolute, commands) => {
     const cluster = steeredSwitchover();
-    const {situation, edges} = cluster;
+    const {situation, adapters} = cluster;
     const plan = switchover.plan(situation());
     const failing = {id: 'x', result: 'fail', title: 'it holds', evidence: 'it does not'} as const;
     const guarded = {
@@ -199,7 +199,7 @@ describe('an action from its confirmation to its outcome', () => {
       }),
     };
     const leave = new AbortController();
-    const ended = runAction(openAction(guarded, situation(), true), guarded.identity(situation()), edges, {
+    const ended = runAction(openAction(guarded, situation(), true), guarded.identity(situation()), adapters, {
       leave: leave.signal,
     });
     await settled();
@@ -211,8 +211,8 @@ describe('an action from its confirmation to its outcome', () => {
   it('that is left is not known, and begins no further step', async () => {
     const cluster = steeredSwitchover();
     const leave = new AbortController();
-    const {situation, edges} = cluster;
-    const ended = runAction(openAction(switchover, situation()), switchover.identity(situation()), edges, {
+    const {situation, adapters} = cluster;
+    const ended = runAction(openAction(switchover, situation()), switchover.identity(situation()), adapters, {
       leave: leave.signal,
     });
     await settled();
@@ -256,12 +256,12 @@ describe('an action from its confirmation to its outcome', () => {
 
   it('ends at once when the connection is lost and only the exit status of the command tells how it went', async () => {
     const cluster = steeredSwitchover();
-    const {situation, edges} = cluster;
+    const {situation, adapters} = cluster;
     const command = {
       ...switchover,
       verify: (_before: Situation, _now: Situation, steps: readonly StepResult[]) => byExitStatus(steps),
     };
-    const ended = runAction(openAction(command, situation()), command.identity(situation()), edges);
+    const ended = runAction(openAction(command, situation()), command.identity(situation()), adapters);
     await settled();
     cluster.command.resolve(bad('closed', 'vm3 closed the connection'));
     expect((await ended).outcome).toMatchObject({
@@ -310,9 +310,9 @@ describe('an action from its confirmation to its outcome', () => {
   });
 
   it('that is to end the writes does not wait for them', async () => {
-    const {situation, edges, command, ...cluster} = steeredSwitchover();
+    const {situation, adapters, command, ...cluster} = steeredSwitchover();
     const ending = {...switchover, verify: () => ({state: 'done', message: 'all stopped', endsWrites: true}) as const};
-    const ended = runAction(openAction(ending, situation()), ending.identity(situation()), edges);
+    const ended = runAction(openAction(ending, situation()), ending.identity(situation()), adapters);
     await settled();
     await cluster.see(electing, 500);
     command.resolve(good({exitCode: 0}));

@@ -1,6 +1,6 @@
 import {expect, onTestFinished, test} from 'vitest';
 import {applyPlan} from '../../../source/bootstrap/apply/apply.ts';
-import type {ApplyEdges} from '../../../source/bootstrap/apply/edges.ts';
+import type {ApplyAdapters} from '../../../source/bootstrap/apply/edges.ts';
 import type {BootstrapStep} from '../../../source/bootstrap/plan/step.ts';
 import {monitorProof, standbyProof} from '../../../source/bootstrap/plan/step-proof.ts';
 import type {Proof} from '../../../source/docker/proven-command.ts';
@@ -24,7 +24,7 @@ async function restarted(identity: string, proofOf: (docker: readonly string[]) 
     argv: [...docker.docker, 'restart', 'db'],
     proof: proofOf(docker.docker),
   };
-  const edges: ApplyEdges = {
+  const adapters: ApplyAdapters = {
     host: () => host,
     docker: () => docker.docker,
     monitor: () => monitorReading(),
@@ -40,7 +40,7 @@ async function restarted(identity: string, proofOf: (docker: readonly string[]) 
     },
     signal: new AbortController().signal,
   };
-  const outcome = await applyPlan(orders, {exists: [], steps: [step], renewals: [], drift: []}, edges);
+  const outcome = await applyPlan(orders, {exists: [], steps: [step], renewals: [], drift: []}, adapters);
   return outcome.ok ? 'restarted' : outcome.problem.message;
 }
 

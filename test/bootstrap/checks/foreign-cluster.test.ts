@@ -1,5 +1,5 @@
 import {describe, expect, onTestFinished, test} from 'vitest';
-import {noWishes} from '../../../source/bootstrap/files/wishes.ts';
+import {noChoices} from '../../../source/bootstrap/files/choices.ts';
 import {checksAndPlan} from '../../../source/bootstrap/plan/look.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import {surveyHost} from '../../../source/bootstrap/survey/host/host.ts';
@@ -24,7 +24,7 @@ function withContainers(host: string, more: object): HostSurvey {
 }
 
 function look(surveys: readonly HostSurvey[], monitor: MonitorReading) {
-  return checksAndPlan(orders, {surveys, monitor, hosts: seen}, noWishes, docker, fresh);
+  return checksAndPlan(orders, {surveys, monitor, hosts: seen}, noChoices, docker, fresh);
 }
 
 describe('a cluster that pgaf did not create', () => {
@@ -69,7 +69,7 @@ describe('a cluster that pgaf did not create', () => {
         monitor: monitorReading([monitorNode(1, {name: 'pg_node2', host: 'a.internal'}), monitorNode(2, {name: 'x'})]),
         hosts: seen,
       },
-      ...([noWishes, docker, fresh] as const),
+      ...([noChoices, docker, fresh] as const),
     );
     expect(found.misfit).toBeUndefined();
     expect(found.plan.exists.join('\n')).toMatch(

@@ -1,11 +1,11 @@
 import {describe, expect, test} from 'vitest';
 import {hostChecks} from '../../../source/bootstrap/checks/preflight.ts';
 import type {DesiredCluster} from '../../../source/bootstrap/files/desired-cluster.ts';
-import type {PeerSight} from '../../../source/bootstrap/survey/host/peers.ts';
+import type {PeerView} from '../../../source/bootstrap/survey/host/peers.ts';
 import {bareHost, orders} from '../fixtures.ts';
 
 describe('the preflight of a bootstrap', () => {
-  const sight = (address: string, more: Partial<PeerSight> = {}) => ({
+  const sight = (address: string, more: Partial<PeerView> = {}) => ({
     ...{address, resolved: [address], names: [], leavesFrom: undefined},
     ...more,
   });
@@ -14,12 +14,12 @@ describe('the preflight of a bootstrap', () => {
     monitor: {...orders.monitor, address: 'vm3.example'},
     nodes: orders.nodes.map(node => ({...node, address: `${node.host}.example`})),
   };
-  const byName = (id: number, more: Partial<PeerSight> = {}) =>
+  const byName = (id: number, more: Partial<PeerView> = {}) =>
     sight(`vm${id}.example`, {resolved: [`10.0.0.1${id}`], names: [`vm${id}.example`, `vm${id}`], ...more});
   const from = (leavesFrom: string) => ({leavesFrom});
   const [one, two, three] = ['10.0.0.11', '10.0.0.12', '10.0.0.13'];
 
-  test.each<[string, DesiredCluster, readonly PeerSight[], string, string]>([
+  test.each<[string, DesiredCluster, readonly PeerView[], string, string]>([
     ['numbers', orders, [sight(one), sight(two, from(one)), sight(three, from(one))], 'pass', `as ${one}`],
     [
       'another address towards one of them',

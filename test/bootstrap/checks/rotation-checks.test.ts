@@ -28,14 +28,14 @@ test.each<[string, Case, RegExp | undefined]>([
   ],
 ])('%s', (_, {rotating, lost, rotate = false, rebuild = false}, remedy) => {
   const surveys = hosts.map(host => ({...madeHost(host), secrets: rotating ? {...old, next} : old}));
-  const wishes = {rotatePasswords: rotate, rebuildMonitor: rebuild};
-  const checks = rotationChecks(asking, surveys, wishes, lost);
+  const choices = {rotatePasswords: rotate, rebuildMonitor: rebuild};
+  const checks = rotationChecks(asking, surveys, choices, lost);
   expect(checks.map(check => check.remedy)).toEqual(remedy === undefined ? [] : [expect.stringMatching(remedy)]);
 });
 
 test('a cluster without passwords gets none', () => {
-  const wishes = {rotatePasswords: true, rebuildMonitor: false};
-  expect(rotationChecks(orders, hosts.map(madeHost), wishes, false).map(check => check.remedy)).toEqual([
+  const choices = {rotatePasswords: true, rebuildMonitor: false};
+  expect(rotationChecks(orders, hosts.map(madeHost), choices, false).map(check => check.remedy)).toEqual([
     'leave out --rotate-passwords',
   ]);
 });

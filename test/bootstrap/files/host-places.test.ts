@@ -3,8 +3,8 @@ import {complaintIn} from '../../../source/bootstrap/apply/container-trouble.ts'
 import {folderCheck, snapChecks} from '../../../source/bootstrap/checks/folder-check.ts';
 import {ownAddressChecks} from '../../../source/bootstrap/checks/peers-check.ts';
 import {hostChecks} from '../../../source/bootstrap/checks/preflight.ts';
+import {noChoices} from '../../../source/bootstrap/files/choices.ts';
 import {shmSizeOn} from '../../../source/bootstrap/files/container-memory.ts';
-import {noWishes} from '../../../source/bootstrap/files/wishes.ts';
 import {checksAndPlan} from '../../../source/bootstrap/plan/look.ts';
 import {wrongLines} from '../../../source/bootstrap/plan/plan-text.ts';
 import {titleOf} from '../../../source/bootstrap/plan/step.ts';
@@ -78,7 +78,13 @@ describe('the address of a host', () => {
       ...(host === 'vm3' && {files: made.files, containers: new Map([['pg_monitor', monitor]])}),
     }));
     const fresh = {monitorPassword: 'm', replicationPassword: 'r', applicationPassword: 'a'};
-    const {cluster, plan} = checksAndPlan(orders, {surveys, monitor: undefined, hosts: []}, noWishes, new Map(), fresh);
+    const {cluster, plan} = checksAndPlan(
+      orders,
+      {surveys, monitor: undefined, hosts: []},
+      noChoices,
+      new Map(),
+      fresh,
+    );
     expect(cluster.monitor.address).toBe('10.0.0.13');
     expect(plan.steps.map(titleOf)).toContain('vm3: recreate pg_monitor');
     expect(plan.renewals).toEqual([]);

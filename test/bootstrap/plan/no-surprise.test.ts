@@ -1,8 +1,8 @@
 import {describe, expect, test} from 'vitest';
 import {applicationFile, applicationFileOf, applicationPassword} from '../../../source/bootstrap/files/application.ts';
+import {type BootstrapChoices, noChoices} from '../../../source/bootstrap/files/choices.ts';
 import {type DesiredCluster, databasesOf, desiredCluster} from '../../../source/bootstrap/files/desired-cluster.ts';
 import {hbaBlock, hbaLines} from '../../../source/bootstrap/files/host-based-access.ts';
-import {type BootstrapWishes, noWishes} from '../../../source/bootstrap/files/wishes.ts';
 import {checksAndPlan} from '../../../source/bootstrap/plan/look.ts';
 import {shortPlanLines} from '../../../source/bootstrap/plan/plan-text.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
@@ -60,8 +60,8 @@ function made(cluster: DesiredCluster, rest = '', isCurrent = true): readonly Ho
   });
 }
 
-function planOf(cluster: DesiredCluster, surveys: readonly HostSurvey[], wishes: Partial<BootstrapWishes> = {}) {
-  return checksAndPlan(cluster, {surveys, monitor, hosts: []}, {...noWishes, ...wishes}, new Map(), fresh).plan;
+function planOf(cluster: DesiredCluster, surveys: readonly HostSurvey[], choices: Partial<BootstrapChoices> = {}) {
+  return checksAndPlan(cluster, {surveys, monitor, hosts: []}, {...noChoices, ...choices}, new Map(), fresh).plan;
 }
 const textOf = (...given: Parameters<typeof planOf>) => shortPlanLines(planOf(...given)).join('\n');
 const changed = (more: Partial<DesiredCluster['settings']>) => withSettings({...everything.settings, ...more});
@@ -152,7 +152,7 @@ describe('several applications', () => {
 
   test('get a file and a password each', () => {
     const facts = {surveys: hosts.map(host => bareHost(host)), monitor: undefined, hosts: []};
-    const {plan} = checksAndPlan(everything, facts, noWishes, new Map(), fresh);
+    const {plan} = checksAndPlan(everything, facts, noChoices, new Map(), fresh);
     expect(passwordsIn(plan.steps)).toEqual({
       '/opt/pgaf/application.env': fresh.applicationPassword,
       '/opt/pgaf/application-billing.env': expect.stringMatching(/^[0-9a-f]{32}$/),

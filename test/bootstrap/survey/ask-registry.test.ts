@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {pullImage} from '../../../source/bootstrap/apply/pull-image.ts';
 import {askRegistry} from '../../../source/bootstrap/survey/image/ask-registry.ts';
-import {architecturesIn, isLoopback, registryOf} from '../../../source/bootstrap/survey/image/registry-answer.ts';
+import {architecturesIn, isLocalRegistry, registryOf} from '../../../source/bootstrap/survey/image/registry-answer.ts';
 import {bad, good} from '../../../source/cluster/problem.ts';
 import {serve} from '../../simulator/host-server/console.ts';
 import {settledWorld} from '../../simulator/settled-world.ts';
@@ -162,5 +162,5 @@ test.each([
   ['registry.example/a/b', 'registry.example', false],
 ])('%s is in the registry %s', (image, registry, loopback) => {
   expect(registryOf(image)).toBe(registry);
-  expect(isLoopback(registry ?? '')).toBe(loopback);
+  expect(isLocalRegistry(registry ?? '')).toBe(loopback);
 });

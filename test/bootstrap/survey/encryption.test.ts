@@ -4,7 +4,7 @@ import {tmpdir} from 'node:os';
 import path from 'node:path';
 import {afterEach, beforeEach, describe, expect, test} from 'vitest';
 import {hostChecks} from '../../../source/bootstrap/checks/preflight.ts';
-import {noWishes} from '../../../source/bootstrap/files/wishes.ts';
+import {noChoices} from '../../../source/bootstrap/files/choices.ts';
 import {planBootstrap} from '../../../source/bootstrap/plan/plan.ts';
 import {titleOf} from '../../../source/bootstrap/plan/step.ts';
 import {encryptionScript, parseEncryption, sslOf} from '../../../source/bootstrap/survey/encryption.ts';
@@ -71,8 +71,8 @@ describe('what a container says of its encryption', () => {
 });
 
 describe('a cluster that is to encrypt', () => {
-  const checks = (described: Ssl, now: Parameters<typeof encryptingHosts>[0], wishes = {}) =>
-    hostChecks(withSsl(described), encryptingHosts(now), monitorReading(), {...noWishes, ...wishes}).filter(
+  const checks = (described: Ssl, now: Parameters<typeof encryptingHosts>[0], choices = {}) =>
+    hostChecks(withSsl(described), encryptingHosts(now), monitorReading(), {...noChoices, ...choices}).filter(
       check => check.id === 'ssl',
     );
 
@@ -99,8 +99,8 @@ describe('a cluster that is to encrypt', () => {
       {},
       '`pgaf bootstrap --ssl` changes the cluster',
     ],
-  ])('is asked for the flag that it takes: %s', (_, described, now, wishes, remedy) => {
-    const found = checks(described, () => encrypting(now), wishes);
+  ])('is asked for the flag that it takes: %s', (_, described, now, choices, remedy) => {
+    const found = checks(described, () => encrypting(now), choices);
     expect(found.map(check => check.result)).toEqual(hosts.map(() => (remedy === '' ? 'pass' : 'fail')));
     expect(found[0]?.remedy ?? '').toContain(remedy);
   });
@@ -122,8 +122,8 @@ describe('a cluster that is to encrypt', () => {
     const surveys = encryptingHosts(() => encrypting('none')).map(survey =>
       survey.host === 'vm2' ? {...survey, containers: new Map()} : survey,
     );
-    const wishes = {...noWishes, ssl: true};
-    const failed = hostChecks(withSsl('self-signed'), surveys, monitorReading(), wishes).filter(
+    const choices = {...noChoices, ssl: true};
+    const failed = hostChecks(withSsl('self-signed'), surveys, monitorReading(), choices).filter(
       check => check.id === 'ssl' && check.result === 'fail',
     );
     expect(failed.map(check => [check.host, check.evidence])).toEqual([

@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
+import {noChoices} from '../../../source/bootstrap/files/choices.ts';
 import {composeFile} from '../../../source/bootstrap/files/compose-file.ts';
 import type {DesiredCluster} from '../../../source/bootstrap/files/desired-cluster.ts';
-import {noWishes} from '../../../source/bootstrap/files/wishes.ts';
 import {checksAndPlan} from '../../../source/bootstrap/plan/look.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import {asRegistered} from '../../../source/bootstrap/survey/registered-addresses.ts';
@@ -37,9 +37,14 @@ function addressesOf({monitor, nodes}: DesiredCluster): readonly string[] {
 }
 
 describe('the addresses of a registered cluster', () => {
-  const look = (cluster: DesiredCluster, of: readonly HostSurvey[], wishes = noWishes, monitor = monitorReading()) => {
+  const look = (
+    cluster: DesiredCluster,
+    of: readonly HostSurvey[],
+    choices = noChoices,
+    monitor = monitorReading(),
+  ) => {
     const fresh = {monitorPassword: 'm', replicationPassword: 'r', applicationPassword: 'a'};
-    return checksAndPlan(cluster, {surveys: of, monitor, hosts: []}, wishes, new Map(), fresh);
+    return checksAndPlan(cluster, {surveys: of, monitor, hosts: []}, choices, new Map(), fresh);
   };
 
   test.each<[string, readonly HostSurvey[]]>([
@@ -57,14 +62,14 @@ describe('the addresses of a registered cluster', () => {
       ...survey,
       containers: new Map([...survey.containers].map(([name, {registration, ...each}]) => [name, each])),
     }));
-    expect(addressesOf(asRegistered(byName, {surveys: stopped, monitor: undefined}, noWishes).cluster)).toEqual(
+    expect(addressesOf(asRegistered(byName, {surveys: stopped, monitor: undefined}, noChoices).cluster)).toEqual(
       addresses,
     );
   });
 
   test('may be names where the configuration has numbers', () => {
     const nodes = [1, 2, 3].map(id => monitorNode(id, {host: `vm${id}`}));
-    const {cluster, others} = asRegistered(orders, {surveys: surveys(), monitor: monitorReading(nodes)}, noWishes);
+    const {cluster, others} = asRegistered(orders, {surveys: surveys(), monitor: monitorReading(nodes)}, noChoices);
     expect([addressesOf(cluster).slice(1), others]).toEqual([['vm1', 'vm2', 'vm3'], []]);
   });
 
@@ -81,7 +86,7 @@ describe('the addresses of a registered cluster', () => {
     expect(plan.drift).toEqual([
       'pg_node2 is registered at 10.0.0.12, which is no address of vm2 now; the configuration says 10.0.0.99: `pgaf bootstrap --change-addresses` registers it there',
     ]);
-    const asked = look(moved, atNewAddress, {...noWishes, changeAddresses: true});
+    const asked = look(moved, atNewAddress, {...noChoices, changeAddresses: true});
     const titles = asked.plan.steps.flatMap(step => (step.kind === 'command' ? [step.title] : []));
     expect(titles[0]).toBe('pg_node2 is at 10.0.0.99, no longer at 10.0.0.12');
   });
@@ -90,13 +95,13 @@ describe('the addresses of a registered cluster', () => {
     const {cluster} = asRegistered(
       byName,
       {surveys: surveys(), monitor: monitorReading()},
-      {...noWishes, changeAddresses: true},
+      {...noChoices, changeAddresses: true},
     );
     expect(addressesOf(cluster)).toEqual(addresses);
   });
 
   test('that no VM can resolve are refused when they are asked for', () => {
-    const {checks} = look(byName, surveys([]), {...noWishes, changeAddresses: true});
+    const {checks} = look(byName, surveys([]), {...noChoices, changeAddresses: true});
     expect(checks.filter(({id, result}) => id === 'peers' && result === 'fail').map(({evidence}) => evidence)).toEqual([
       'vm3 cannot resolve vm1 and vm2',
       'vm1 cannot resolve vm3 and vm2',
@@ -115,17 +120,17 @@ describe('the addresses of a registered cluster', () => {
           }
         : {},
     );
-    expect(addressesOf(asRegistered(moved, {surveys: lost, monitor: monitorReading()}, noWishes).cluster)[2]).toBe(
+    expect(addressesOf(asRegistered(moved, {surveys: lost, monitor: monitorReading()}, noChoices).cluster)[2]).toBe(
       '10.0.0.99',
     );
     const elsewhere = {...orders, monitor: {...orders.monitor, host: 'vm1', address: '10.0.0.11'}};
-    expect(asRegistered(elsewhere, {surveys: surveys(), monitor: undefined}, noWishes).cluster.monitor.address).toBe(
+    expect(asRegistered(elsewhere, {surveys: surveys(), monitor: undefined}, noChoices).cluster.monitor.address).toBe(
       '10.0.0.11',
     );
   });
 
   test('are in the Compose file that is compared with the one on a host', () => {
-    const {cluster} = asRegistered(byName, {surveys: surveys(), monitor: monitorReading()}, noWishes);
+    const {cluster} = asRegistered(byName, {surveys: surveys(), monitor: monitorReading()}, noChoices);
     expect(composeFile(cluster, 'vm1')).toBe(composeFile(orders, 'vm1'));
   });
 });

@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import {complaintsIn} from '../../../source/cluster/readings/log-errors.ts';
+import {logErrorsIn} from '../../../source/cluster/readings/log-errors.ts';
 import type {HostSnapshot, MonitorReading, PostgresReading} from '../../../source/cluster/snapshot.ts';
 import {
   cluster,
@@ -187,7 +187,7 @@ test('errors are taken from both kinds of log, each once, without passwords', ()
     '2026-01-15 08:00:01.123 UTC [12] ERROR:  the server is gone',
     '08:00:03 1 ERROR Failed to connect to "postgres://a:secret@vm3/pg_auto_failover"',
   ].join('\n');
-  expect(complaintsIn(log)).toEqual([
+  expect(logErrorsIn(log)).toEqual([
     'the server is gone',
     expect.stringMatching(/^Failed to connect to "postgres:\/\/a:\*+@vm3/),
   ]);

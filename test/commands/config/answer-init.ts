@@ -4,7 +4,7 @@ import {configInit, type InitEnvironment} from '../../../source/commands/config/
 import {askThrough} from '../../../source/commands/io/ask-on-terminal.ts';
 import {openDialog} from '../../../source/commands/io/dialog.ts';
 import type {Ask} from '../../../source/ssh/ask.ts';
-import {type FakeHost, fakeEdges, hostSettings} from './fake-edges.ts';
+import {type FakeHost, fakeAdapters, hostSettings} from './fake-adapters.ts';
 
 /** Answers by a part of their question; several for one are given in turn. Every other question gets Enter. */
 export type Answers = Readonly<Record<string, string | readonly string[]>>;
@@ -22,7 +22,7 @@ export type Surroundings = {
   /** Called when a question is open, before its answer. */
   whileAsked?(question: string, now: {ask: Ask; closed: readonly string[]}): void;
   /** In place of the fake ways to hosts and of their resolution. */
-  real?: Pick<InitEnvironment, 'load' | 'resolve' | 'edges'>;
+  real?: Pick<InitEnvironment, 'load' | 'resolve' | 'adapters'>;
 };
 
 /** Runs `config init` on VMs that exist only here, for a person who answers like this. */
@@ -32,7 +32,7 @@ export async function answerInit(hosts: Record<string, FakeHost>, answers: Answe
   const output = new PassThrough();
   const dialog = openDialog(input, output, false);
   const ask = askThrough(() => ({...dialog, close: () => undefined}));
-  const fakes = fakeEdges(hosts);
+  const fakes = fakeAdapters(hosts);
   const given = new Map<string, number>();
   const questions: string[] = [];
   let said = '';
@@ -69,7 +69,7 @@ export async function answerInit(hosts: Record<string, FakeHost>, answers: Answe
             ? bad('configuration', 'ssh_config reaches proxied through a ProxyCommand, which pgaf does not run')
             : good(hostSettings(name, {address: host.address ?? addresses[name] ?? name, user: host.user ?? 'ubuntu'})),
         ),
-      edges: fakes.edges,
+      adapters: fakes.adapters,
       ...real,
       aliases,
       lookup: name => Promise.resolve(lookup[name]),

@@ -6,7 +6,7 @@ import {bad} from '../../../source/cluster/problem.ts';
 import {configCheck} from '../../../source/commands/config/config-check.ts';
 import {configSchema} from '../../../source/commands/config/config-schema.ts';
 import type {Selection} from '../../../source/config/select-cluster.ts';
-import {container, type FakeHost, fakeEdges} from './fake-edges.ts';
+import {container, type FakeHost, fakeAdapters} from './fake-adapters.ts';
 
 let directory = '';
 beforeAll(() => {
@@ -36,7 +36,7 @@ async function check(hosts: Record<string, FakeHost>, text = `clusters:${orders}
   const file = path.join(directory, 'pgaf.yaml');
   writeFileSync(file, text);
   writeFileSync(path.join(directory, 'ssh_config'), '');
-  const fakes = fakeEdges(hosts);
+  const fakes = fakeAdapters(hosts);
   let stdout = '';
   let stderr = '';
   const status = await configCheck(
@@ -60,7 +60,7 @@ async function check(hosts: Record<string, FakeHost>, text = `clusters:${orders}
         stderr += more;
       },
     },
-    fakes.edges,
+    fakes.adapters,
   );
   return {
     status,

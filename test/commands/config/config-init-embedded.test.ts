@@ -2,7 +2,7 @@ import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {connectionEdges} from '../../../source/commands/config/connection-edges.ts';
+import {connectionAdapters} from '../../../source/commands/config/connection-adapters.ts';
 import {loadConfiguration, optionsReader} from '../../../source/config/load-configuration.ts';
 import {resolveHost} from '../../../source/config/ssh-config/resolve-host.ts';
 import {askNobody} from '../../../source/ssh/ask.ts';
@@ -36,7 +36,11 @@ test('config init finds the simulated cluster with nothing but Enter, and all ch
     {
       directory,
       aliases: hosts.map(({name}) => name),
-      real: {load, edges: connectionEdges(askNobody), resolve: (name, given) => resolveHost(name, given, context)},
+      real: {
+        load,
+        adapters: connectionAdapters(askNobody),
+        resolve: (name, given) => resolveHost(name, given, context),
+      },
     },
   );
   expect(printed).toContain('checks passed');

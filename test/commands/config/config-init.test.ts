@@ -4,7 +4,7 @@ import {describe, expect, test} from 'vitest';
 import {good} from '../../../source/cluster/problem.ts';
 import {configInit} from '../../../source/commands/config/config-init.ts';
 import {placesIn} from './answer-init.ts';
-import {container, type FakeHost, fakeEdges, hostSettings} from './fake-edges.ts';
+import {container, type FakeHost, fakeAdapters, hostSettings} from './fake-adapters.ts';
 import {addresses, initPlace, off, vms, vmsByAddress} from './init-place.ts';
 
 const {directory, init, written} = initPlace();
@@ -220,7 +220,7 @@ test('without a terminal config init says so, and what to do instead', async () 
       aliases: [],
       resolve: name => Promise.resolve(good(hostSettings(name))),
       lookup: () => Promise.resolve(undefined),
-      edges: fakeEdges({}).edges,
+      adapters: fakeAdapters({}).adapters,
       dialog: undefined,
     },
   );

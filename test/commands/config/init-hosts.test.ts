@@ -2,7 +2,7 @@ import {describe, expect, test} from 'vitest';
 import {bad, good} from '../../../source/cluster/problem.ts';
 import {loadConfiguration} from '../../../source/config/load-configuration.ts';
 import {placesIn} from './answer-init.ts';
-import {container, type FakeHost} from './fake-edges.ts';
+import {container, type FakeHost} from './fake-adapters.ts';
 import {addresses, initPlace, off, vms, vmsByAddress} from './init-place.ts';
 
 const {directory, init, written} = initPlace();

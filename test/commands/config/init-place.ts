@@ -4,7 +4,7 @@ import path from 'node:path';
 import {afterEach, beforeEach} from 'vitest';
 import {parseConfiguration} from '../../../source/config/parsing/parse-configuration.ts';
 import {type Answers, answerInit, type Surroundings} from './answer-init.ts';
-import {container, type FakeHost} from './fake-edges.ts';
+import {container, type FakeHost} from './fake-adapters.ts';
 
 /** A usual cluster on three VMs. */
 export const vms = {

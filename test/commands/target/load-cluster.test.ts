@@ -29,13 +29,13 @@ test('what SSH asks while containers are looked up goes to the console that has 
   const found = await withPresentContainers(
     cluster,
     ask,
-    (host, edges): HostConnection => ({
+    (host, adapters): HostConnection => ({
       name: host.name,
       link: () => undefined,
       subscribe: () => () => undefined,
       retryNow: () => undefined,
       async run() {
-        await edges.ask.password(host.user, host.name, false);
+        await adapters.ask.password(host.user, host.name, false);
         return refused();
       },
       ...{stream: refused, session: refused, forward: refused},

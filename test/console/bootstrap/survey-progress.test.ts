@@ -1,6 +1,6 @@
 import {afterEach, beforeEach, expect, test, vi} from 'vitest';
 import {bad, good} from '../../../source/cluster/problem.ts';
-import {followLook} from '../../../source/console/bootstrap/survey-progress.ts';
+import {followSurvey} from '../../../source/console/bootstrap/survey-progress.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 
 beforeEach(() => {
@@ -24,7 +24,7 @@ function lookAtSilentHost() {
   };
   const said: string[] = [];
   const person = new AbortController();
-  const looked = followLook(
+  const looked = followSurvey(
     async hosts => hosts('vm2')?.run(['docker', 'version'], {deadlineMs: 1000}),
     () => host,
     {say: line => said.push(line), signal: person.signal},
@@ -55,7 +55,7 @@ test('when the person leaves, the survey ends its commands', async () => {
 
 test('when all hosts answer, the survey returns what they said', async () => {
   const {signal} = new AbortController();
-  const looked = followLook(
+  const looked = followSurvey(
     async () => 'three bare hosts',
     () => undefined,
     {say: () => undefined, signal},

@@ -8,7 +8,7 @@ import {assess} from '../../../source/cluster/assess.ts';
 import {bad} from '../../../source/cluster/problem.ts';
 import {reportCommand} from '../../../source/console/incident/triage-page.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
-import {encodeSight} from '../../../source/triage/recording/recording.ts';
+import {encodeObservation} from '../../../source/triage/recording/recording.ts';
 import {cluster, now} from '../../cluster/example-cluster.ts';
 
 /** It was connected a moment ago, and swallows every packet since. */
@@ -63,8 +63,8 @@ test('the part on writes says for how long commits waited, as a console has reco
     situation: () => situationOf({snapshot, assessment: assess(snapshot, now), now}),
     host: () => undefined,
     recorded: () => [
-      encodeSight({snapshot, at: now - 60_000}, undefined, 'blocked'),
-      encodeSight({snapshot, at: now - 18_000}, undefined, 'degraded'),
+      encodeObservation({snapshot, at: now - 60_000}, undefined, 'blocked'),
+      encodeObservation({snapshot, at: now - 18_000}, undefined, 'degraded'),
     ],
     clock: {now: () => now, random: () => 0},
   });

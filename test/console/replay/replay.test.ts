@@ -9,20 +9,20 @@ import {
   replayCollector,
 } from '../../../source/console/replay/replay-collector.ts';
 import {Player} from '../../../source/triage/recording/player.ts';
-import {encodeSight} from '../../../source/triage/recording/recording.ts';
+import {encodeObservation} from '../../../source/triage/recording/recording.ts';
 import {play} from '../../cluster/play.ts';
 
 test('the console shows a recording, moves through it, and starts no action', async () => {
   const seconds = play(['5 kill pg_node1'], 60);
-  const lines = seconds.map(({snapshot, now}) => encodeSight({snapshot, at: now}, undefined));
+  const lines = seconds.map(({snapshot, now}) => encodeObservation({snapshot, at: now}, undefined));
   const player = Player.of(lines, 0);
-  if (player === undefined) throw new Error('there are sights');
+  if (player === undefined) throw new Error('there are observations');
   player.pause();
   const commands = playerCommands(player, () => 0);
   const running = startConsole(
-    recordedConfiguration(player.sight.snapshot),
+    recordedConfiguration(player.observation.snapshot),
     {
-      ...{now: () => player.sight.at, random: () => 0.5, readOnly: true, commands},
+      ...{now: () => player.observation.at, random: () => 0.5, readOnly: true, commands},
       ...{handlers: playerKeys(player, () => 0), kinds: replayKinds},
       operator: {user: 'ann', sudoUser: undefined, machine: 'desk', sshConnection: undefined},
       ...{record: () => good(undefined), recordSession: () => good(undefined)},
@@ -39,7 +39,7 @@ test('the console shows a recording, moves through it, and starts no action', as
   const {from, to} = player.range;
   player.go(from, 0);
   press(['right', 'right', 'left']);
-  expect(player.sight.at).toBe(from + 1000);
+  expect(player.observation.at).toBe(from + 1000);
   press(['n', 'r']);
   await vi.waitFor(() => expect(level()).not.toBe('healthy'), {interval: 1});
   expect(running.store.getState().timeline?.isPaused).toBe(true);

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
 import {harmfulMoves} from '../../../source/simulator/drill/compare-moves.ts';
-import type {Move} from '../../../source/simulator/drill/score.ts';
+import type {DrillMove} from '../../../source/simulator/drill/score.ts';
 import {runCommand} from '../../../source/simulator/model/command.ts';
 import {scenarioNamed} from '../../../source/simulator/scenarios/scenarios.ts';
 import {settledWorld} from '../settled-world.ts';
@@ -9,7 +9,7 @@ function judged(name: string, commands: readonly (readonly [second: number, comm
   const scenario = scenarioNamed(name);
   if (scenario === undefined) throw new Error(`there is no scenario ${name}`);
   const moves = commands.map(
-    ([second, words]): Move => ({at: second * 1000, words, again: world => void runCommand(world, words)}),
+    ([second, words]): DrillMove => ({at: second * 1000, words, again: world => void runCommand(world, words)}),
   );
   return [...harmfulMoves(() => settledWorld(4), scenario, moves).keys()].map(({words}) => words);
 }

@@ -30,7 +30,7 @@ export async function connectedClient(world: World, more: Partial<ClientConfig> 
   return client;
 }
 
-/** The monitor's host as the monitor edge sees it, without SSH. */
+/** The monitor's host as the monitor adapter sees it, without SSH. */
 function monitorHost(world: World): HostConnection {
   const link = {value: {connectedAt: 1, roundTripMs: 1}, at: 1, source: 'ssh'};
   return {

@@ -8,7 +8,7 @@ import {askNobody} from '../../../source/ssh/ask.ts';
 import type {ProgramChannel} from '../../../source/ssh/channels/channels.ts';
 import {outputMark} from '../../../source/ssh/channels/login-shell.ts';
 import {SessionPool} from '../../../source/ssh/channels/session-pool.ts';
-import {Questions} from '../../../source/ssh/login/questions.ts';
+import {SshQuestions} from '../../../source/ssh/login/questions.ts';
 import {collectOutput} from '../../../source/ssh/run-command.ts';
 import {connect} from '../../../source/ssh/transport/connect.ts';
 import type {SshConnection} from '../../../source/ssh/transport/connection.ts';
@@ -31,7 +31,7 @@ test('a server that refused sessions for a while is asked for more again', async
     ),
   );
   const signal = AbortSignal.timeout(120_000);
-  const connection = await connect(server.settings, new Questions(askNobody), signal);
+  const connection = await connect(server.settings, new SshQuestions(askNobody), signal);
   if (!connection.ok) throw new Error(connection.problem.message);
   closeAfterTest(connection.value);
   const pool = closeAfterTest(

@@ -1,10 +1,10 @@
 import {expect, test} from 'vitest';
 import {askNobody, type InteractiveQuestion} from '../../../source/ssh/ask.ts';
-import {Questions, whenAlone} from '../../../source/ssh/login/questions.ts';
+import {SshQuestions, whenAlone} from '../../../source/ssh/login/questions.ts';
 import {harmful, hostileLines} from '../../text/hostile-lines.ts';
 
 test('after a failed attempt nothing is asked until a person wants to be', async () => {
-  const questions = new Questions({
+  const questions = new SshQuestions({
     ...askNobody,
     password: async () => 'secret',
     passphrase: async () => 'open',
@@ -33,7 +33,7 @@ test('a question that fails does not keep the next one from being asked', async 
 
 test.each(hostileLines)('what a server asks can not harm with %s', async (_, line) => {
   const asked: InteractiveQuestion[] = [];
-  const questions = new Questions({
+  const questions = new SshQuestions({
     ...askNobody,
     keyboardInteractive: async question => {
       asked.push(question);

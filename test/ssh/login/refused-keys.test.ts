@@ -5,7 +5,7 @@ import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {askNobody} from '../../../source/ssh/ask.ts';
 import {Authentication} from '../../../source/ssh/login/authenticate.ts';
-import {Questions} from '../../../source/ssh/login/questions.ts';
+import {SshQuestions} from '../../../source/ssh/login/questions.ts';
 
 test('a question for a password comes with the keys that the host has refused', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'pgaf-refused-'));
@@ -13,7 +13,7 @@ test('a question for a password comes with the keys that the host has refused', 
   const file = join(folder, 'id_ed25519');
   execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', file]);
   const refused: (readonly string[])[] = [];
-  const questions = new Questions({
+  const questions = new SshQuestions({
     ...askNobody,
     password(_user, _host, _again, refusedKeys = []) {
       refused.push(refusedKeys);

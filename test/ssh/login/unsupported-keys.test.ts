@@ -5,7 +5,7 @@ import path from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import type {HostSettings} from '../../../source/ssh/host-settings.ts';
 import {writeOpenKey} from '../../../source/ssh/login/openssh-key.ts';
-import {passedOverKeys} from '../../../source/ssh/login/unsupported-keys.ts';
+import {unsupportedKeys} from '../../../source/ssh/login/unsupported-keys.ts';
 
 const words = (...texts: (string | Buffer)[]) =>
   Buffer.concat(
@@ -32,7 +32,7 @@ test('security keys are named, whether a file or the agent has them', async () =
     ...{name: 'vm1', address: '192.0.2.1', port: 22, user: 'ann', identityFiles: [file], identitiesOnly: false},
     ...{agentSocket, knownHostsFiles: [], jump: []},
   };
-  expect(await passedOverKeys(settings)).toEqual([
+  expect(await unsupportedKeys(settings)).toEqual([
     `the security key ${file}`,
     'the security key token of Ann of the agent',
   ]);

@@ -16,7 +16,12 @@ import {expect, onTestFinished, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
 import {tar} from '../../../source/install/tar.ts';
 import {Player} from '../../../source/triage/recording/player.ts';
-import {encodeSight, isWorthRecording, type Sight, SightReader} from '../../../source/triage/recording/recording.ts';
+import {
+  encodeObservation,
+  isWorthRecording,
+  type Observation,
+  ObservationReader,
+} from '../../../source/triage/recording/recording.ts';
 import {
   appendRecording,
   packLines,
@@ -26,22 +31,25 @@ import {
 } from '../../../source/triage/recording/recording-files.ts';
 import {play} from '../../cluster/play.ts';
 
-/** A minute in which the primary is killed and replaced; a sight each second. */
-const sights: readonly Sight[] = play(['10 kill pg_node1'], 90).map(({snapshot, now}) => ({snapshot, at: now}));
-const lines = sights.map((sight, index) => encodeSight(sight, sights[index - 1]));
+/** A minute in which the primary is killed and replaced; an observation each second. */
+const observations: readonly Observation[] = play(['10 kill pg_node1'], 90).map(({snapshot, now}) => ({
+  snapshot,
+  at: now,
+}));
+const lines = observations.map((observation, index) => encodeObservation(observation, observations[index - 1]));
 
 test('what is read from a recording means the same as what was seen', () => {
-  const reader = new SightReader();
-  for (const [index, sight] of sights.entries()) {
+  const reader = new ObservationReader();
+  for (const [index, observation] of observations.entries()) {
     const read = reader.read(lines[index] ?? '');
-    expect(read?.at).toBe(sight.at);
-    expect(read && assess(read.snapshot, read.at)).toEqual(assess(sight.snapshot, sight.at));
+    expect(read?.at).toBe(observation.at);
+    expect(read && assess(read.snapshot, read.at)).toEqual(assess(observation.snapshot, observation.at));
   }
 });
 
 test('a line that is none of a recording is passed over, whatever it is', () => {
-  fc.assert(fc.property(fc.oneof(fc.string(), fc.json()), line => new SightReader().read(line) === undefined));
-  expect(new SightReader().read((lines[0] ?? '').slice(0, 500))).toBe(undefined);
+  fc.assert(fc.property(fc.oneof(fc.string(), fc.json()), line => new ObservationReader().read(line) === undefined));
+  expect(new ObservationReader().read((lines[0] ?? '').slice(0, 500))).toBe(undefined);
 });
 
 test('the verdict is recorded seldom while it stays, each second after a change, and a change at once', () => {
@@ -62,47 +70,47 @@ test('the verdict is recorded seldom while it stays, each second after a change,
 });
 
 function levelOf(player: Player) {
-  return assess(player.sight.snapshot, player.sight.at).verdict.level;
+  return assess(player.observation.snapshot, player.observation.at).verdict.level;
 }
 
 test('a recording plays at its speed, stops, and goes to each change of the verdict and back', () => {
   const player = Player.of(lines, 0);
-  if (player === undefined) throw new Error('there are sights');
+  if (player === undefined) throw new Error('there are observations');
   const begin = player.range.from;
   expect(player.tick(500)).toBe(false);
   expect(player.tick(1000)).toBe(true);
-  expect(player.sight.at).toBe(begin + 1000);
+  expect(player.observation.at).toBe(begin + 1000);
   player.pause();
   expect(player.tick(9000)).toBe(false);
   player.pause();
   player.speed = 5;
   player.tick(10_000);
-  expect(player.sight.at).toBe(begin + 6000);
+  expect(player.observation.at).toBe(begin + 6000);
   expect(levelOf(player)).toBe('healthy');
   expect(player.change(1, 10_000)).toBe(true);
   expect(levelOf(player)).not.toBe('healthy');
   expect(player.change(-1, 10_000)).toBe(false);
   player.go(player.range.to + 5000, 10_000);
-  expect(player.sight.at).toBe(player.range.to);
-  expect(player.sight.snapshot.events.at(-1)).toEqual(sights.at(-1)?.snapshot.events.at(-1));
+  expect(player.observation.at).toBe(player.range.to);
+  expect(player.observation.snapshot.events.at(-1)).toEqual(observations.at(-1)?.snapshot.events.at(-1));
   expect(player.change(1, 10_000)).toBe(false);
 });
 
-test('it moves by a time, at least to the next sight, and tells of every change', () => {
+test('it moves by a time, at least to the next observation, and tells of every change', () => {
   const player = Player.of(lines, 0);
-  if (player === undefined) throw new Error('there are sights');
+  if (player === undefined) throw new Error('there are observations');
   const begin = player.range.from;
   let told = 0;
   player.subscribe(() => {
     told += 1;
   });
   player.move(30_000, 0);
-  expect(player.sight.at).toBe(begin + 30_000);
+  expect(player.observation.at).toBe(begin + 30_000);
   player.move(10, 0);
-  expect(player.sight.at).toBe(begin + 31_000);
+  expect(player.observation.at).toBe(begin + 31_000);
   player.move(-10, 0);
   player.move(-100_000, 0);
-  expect(player.sight.at).toBe(begin);
+  expect(player.observation.at).toBe(begin);
   player.pause();
   expect(told).toBe(5);
   const {stretches, isPaused} = player.timeline;
@@ -114,11 +122,13 @@ test('it moves by a time, at least to the next sight, and tells of every change'
 
 test('a recording that has its levels is the same one, and need not be judged again', () => {
   const levels = play(['10 kill pg_node1'], 90).map(({verdict}) => verdict.level);
-  const short = sights.map((sight, index) => encodeSight(sight, sights[index - 1], levels[index]));
+  const short = observations.map((observation, index) =>
+    encodeObservation(observation, observations[index - 1], levels[index]),
+  );
   const [one, other] = [Player.of(lines, 0), Player.of(short, 0)];
   expect(one?.timeline).toEqual(other?.timeline);
   for (const player of [one, other]) player?.go(Number.POSITIVE_INFINITY, 0);
-  expect(one?.sight).toEqual(other?.sight);
+  expect(one?.observation).toEqual(other?.observation);
   const wrong = short.map(line => line.replace(/"level":"\w+"/, '"level":"down"'));
   expect(Player.of(wrong, 0)?.timeline.stretches.map(({level}) => level)).toContain('down');
 });
@@ -137,7 +147,7 @@ test('the archive of a report is a recording too', () => {
   writeFileSync(file, gzipSync(tar([...others.slice(0, 1), recording, ...others.slice(1)])));
   const read = readRecording(file, () => undefined);
   const player = Player.of(read.ok ? read.value : [], 0);
-  expect(player?.range).toEqual({from: sights[0]?.at, to: sights[2]?.at});
+  expect(player?.range).toEqual({from: observations[0]?.at, to: observations[2]?.at});
 });
 
 test('what two consoles wrote at the same time is read in the order in which it happened', () => {
@@ -150,13 +160,13 @@ test('what two consoles wrote at the same time is read in the order in which it 
 });
 
 test('nobody waits for the hours in which no console was open', () => {
-  const [first, second] = sights;
-  if (first === undefined || second === undefined) throw new Error('there are sights');
+  const [first, second] = observations;
+  if (first === undefined || second === undefined) throw new Error('there are observations');
   const later = {...second, at: first.at + 7_200_000};
-  const player = Player.of([encodeSight(first, undefined), encodeSight(later, first)], 0);
+  const player = Player.of([encodeObservation(first, undefined), encodeObservation(later, first)], 0);
   expect(player?.tick(900)).toBe(false);
   expect(player?.tick(1000)).toBe(true);
-  expect(player?.sight.at).toBe(later.at);
+  expect(player?.observation.at).toBe(later.at);
 });
 
 test('files keep one day, only for their owner, and a file that was cut off is read as far as it goes', () => {

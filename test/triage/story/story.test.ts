@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {AuditEntry} from '../../../source/audit/audit-entries.ts';
-import {complaintsIn} from '../../../source/cluster/readings/log-errors.ts';
+import {logErrorsIn} from '../../../source/cluster/readings/log-errors.ts';
 import {replicationStates} from '../../../source/cluster/replication-state.ts';
 import type {ClusterEvent} from '../../../source/cluster/snapshot.ts';
 import {levelOfServerLog} from '../../../source/logs/severity.ts';
@@ -113,15 +113,15 @@ describe('a simulated incident', () => {
 });
 
 test('a power cut is in the story, when a console was open', () => {
-  const sights = play(['5 poweroff vm1', '60 poweron vm1'], 120).map(({snapshot, now}) => ({snapshot, at: now}));
-  const texts = textsOf(storyOf({events: [], sights}));
+  const observations = play(['5 poweroff vm1', '60 poweron vm1'], 120).map(({snapshot, now}) => ({snapshot, at: now}));
+  const texts = textsOf(storyOf({events: [], observations}));
   expect(texts).toEqual(['pgaf does not reach vm1', 'pgaf reaches vm1 again']);
 });
 
 test('commits that waited for a standby are in the story, when a console was open', () => {
   const steps = ['5 poweroff vm2', '5 kill pg_node3', '35 start pg_node3'];
-  const sights = play(steps, 60).map(({snapshot, now, verdict}) => ({snapshot, at: now, level: verdict.level}));
-  expect(textsOf(storyOf({events: [], told: commitStory(sights)}))).toEqual([
+  const observations = play(steps, 60).map(({snapshot, now, verdict}) => ({snapshot, at: now, level: verdict.level}));
+  expect(textsOf(storyOf({events: [], told: commitStory(observations)}))).toEqual([
     'commits wait: no standby acknowledges them',
     expect.stringMatching(/^commits get through again, after (?:2[5-9]|3\d) s$/),
   ]);
@@ -177,7 +177,7 @@ describe('the words of a log', () => {
     }
     expect(told(message, ['CONTEXT:  PL/pgSQL function f() line 3 at RAISE'])).toEqual([]);
     const statement = `2026-01-15 03:12:10 UTC [7] LOG:  statement: select 'FATAL:  ${message}\n\tPANIC:  ${message}'`;
-    expect(complaintsIn(statement)).toEqual([]);
+    expect(logErrorsIn(statement)).toEqual([]);
   });
 
   test('semaphores that run out are no full disk', () => {

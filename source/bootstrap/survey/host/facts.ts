@@ -1,12 +1,12 @@
 import type {Outcome, Problem} from '../../../cluster/problem.ts';
 import type {CertificateSurvey} from '../../files/certificates.ts';
 import type {Secrets} from '../../files/secrets.ts';
-import {findConfiguration} from '../autoctl-configuration.ts';
+import {configurationScript} from '../autoctl-configuration.ts';
 import type {RegistryAnswer} from '../image/registry-answer.ts';
 import type {Software} from '../image/software.ts';
 import type {ServerSurvey} from '../server.ts';
 import type {FolderSurvey} from './folder.ts';
-import {isLoopback, type PeerSight} from './peers.ts';
+import {isLoopback, type PeerView} from './peers.ts';
 import type {HiddenFile} from './read-host-file.ts';
 
 /** How a container encrypts, as its PostgreSQL and its pg_autoctl say. */
@@ -75,7 +75,7 @@ export type HostSurvey = {
   /** `address:port` of the others that swallow what is sent to them. A refusal is an answer. */
   cutOff: readonly string[];
   /** How it finds the hosts of the cluster, itself as well; empty: not known. */
-  peers: readonly PeerSight[];
+  peers: readonly PeerView[];
 };
 
 /** `systemIdentifier`: of its data. A cluster of the same name may be on the host as well. */
@@ -173,7 +173,7 @@ export function parseHostFacts(
 /** Run in a container; says nothing in the monitor's. A password that the configuration may have is not printed; ~/.pgpass has the one that counts. */
 export const registrationScript = [
   '[ -f "$HOME/.local/share/pg_autoctl$PGDATA/pg_autoctl.init" ] && exit 1',
-  findConfiguration,
+  configurationScript,
   'place=$(sed -n "s/^monitor *= *//p" "$configuration" | sed "s/.*@//")',
   'if [ -z "$place" ]; then exit 0; fi',
   'echo "place $place"',

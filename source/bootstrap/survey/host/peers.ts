@@ -1,7 +1,7 @@
 import type {Run} from './run-on-host.ts';
 
 /** What an address of the cluster is on one host. */
-export type PeerSight = {
+export type PeerView = {
   address: string;
   /** The IP addresses that it stands for there; empty: none. */
   resolved: readonly string[];
@@ -24,7 +24,7 @@ export const peersScript = [
   'done',
 ].join('\n');
 
-export function parsePeers(output: string): readonly PeerSight[] {
+export function parsePeers(output: string): readonly PeerView[] {
   const facts = output.split('\n').map(line => line.trim().split(/ +/));
   const asked = facts.flatMap(([fact, address]) => (fact === 'asked' && address !== undefined ? [address] : []));
   return asked.map(address => {
@@ -35,7 +35,7 @@ export function parsePeers(output: string): readonly PeerSight[] {
 }
 
 /** How a host finds these addresses; nothing where it cannot say. */
-export async function surveyPeers(addresses: readonly string[], run: Run): Promise<readonly PeerSight[]> {
+export async function surveyPeers(addresses: readonly string[], run: Run): Promise<readonly PeerView[]> {
   const answer = await run(['sh', '-c', peersScript, 'survey', ...new Set(addresses)]);
   return answer.ok && answer.value.exitCode === 0 ? parsePeers(answer.value.stdout) : [];
 }

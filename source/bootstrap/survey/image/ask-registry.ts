@@ -2,7 +2,7 @@ import {z} from 'zod';
 import type {Outcome} from '../../../cluster/problem.ts';
 import type {HostConfiguration} from '../../../config/configuration.ts';
 import type {CommandResult, HostConnection} from '../../../ssh/host-connection.ts';
-import {architecturesIn, isLoopback, type RegistryAnswer, refusedAnswer, registryOf} from './registry-answer.ts';
+import {architecturesIn, isLocalRegistry, type RegistryAnswer, refusedAnswer, registryOf} from './registry-answer.ts';
 
 /** Far from the registry a list of many architectures takes dozens of round trips. */
 const deadlineMs = 20_000;
@@ -34,7 +34,8 @@ export async function askRegistry(
   const daemon = daemonIn(outputOf(info));
   const registry = registryOf(image);
   const allowsPlain =
-    registry !== undefined && (isLoopback(registry) || daemon?.RegistryConfig.IndexConfigs[registry]?.Secure === false);
+    registry !== undefined &&
+    (isLocalRegistry(registry) || daemon?.RegistryConfig.IndexConfigs[registry]?.Secure === false);
   const last = allowsPlain && first.ok ? await inspect('--insecure') : first;
   const plainManifests = outputOf(last);
   if (plainManifests !== undefined) return hasIt(plainManifests);

@@ -23,7 +23,7 @@ export function registryOf(image: string): string | undefined {
 }
 
 /** Docker's daemon asks these without TLS where they have none; its client only when it is told to. */
-export function isLoopback(registry: string): boolean {
+export function isLocalRegistry(registry: string): boolean {
   return /^(127\.[\d.]+|localhost|\[::1\])(:\d+)?$/.test(registry);
 }
 
@@ -76,7 +76,7 @@ export function refusalOf(words: string, image: string, host: string): {cause: C
   const login = `on ${host}: docker login${registry === undefined ? '' : ` ${registry}`}`;
   const allow = `on ${host}: name it in insecure-registries of /etc/docker/daemon.json`;
   // Docker's client, not its daemon, says the same of a registry that has no TLS.
-  const mayLackTls = registry !== undefined && !isLoopback(registry) && words.includes('no such manifest');
+  const mayLackTls = registry !== undefined && !isLocalRegistry(registry) && words.includes('no such manifest');
   const remedies: Record<Cause, string> = {
     limit: `wait, or ${login}`,
     denied: `correct \`image\` of the configuration, or ${login}`,

@@ -1,7 +1,7 @@
 import {hostTime} from '../../model/machines/host-clock.ts';
 import type {ContainerPlace, SimulatedProcess} from '../../model/machines/program.ts';
 import type {ContainerView} from '../../model/world.ts';
-import type {NodeRow} from '../../monitor-functions/tables.ts';
+import type {MonitorRow} from '../../monitor-functions/tables.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {AutoctlLine} from './autoctl-options.ts';
 
@@ -98,7 +98,7 @@ export function groupOf({line}: AutoctlCommand): number | undefined {
 }
 
 /** The node that a command is about: --name, or the one of this container. */
-export function targetNode({place, line, formation}: AutoctlCommand): NodeRow | undefined {
+export function targetNode({place, line, formation}: AutoctlCommand): MonitorRow | undefined {
   const {world, host, container} = place;
   const name = line.options.get('name');
   if (name !== undefined) return world.monitor.nodes(formation).find(row => row.nodename === name);

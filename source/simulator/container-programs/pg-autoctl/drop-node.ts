@@ -1,4 +1,4 @@
-import type {NodeRow} from '../../monitor-functions/tables.ts';
+import type {MonitorRow} from '../../monitor-functions/tables.ts';
 import {type AutoctlCommand, exitCode, targetNode, waitOf} from './autoctl-command.ts';
 import {followStates} from './follow-states.ts';
 import {callMonitor, monitorReached} from './monitor-link.ts';
@@ -54,11 +54,11 @@ export async function dropNode(command: AutoctlCommand): Promise<number> {
   return waitUntilGone(command, row, remote);
 }
 
-function nodeAt({place}: AutoctlCommand, host: string, port: number): NodeRow | undefined {
+function nodeAt({place}: AutoctlCommand, host: string, port: number): MonitorRow | undefined {
   return place.world.monitor.nodes().find(row => row.nodehost === host && row.nodeport === port);
 }
 
-async function waitUntilGone(command: AutoctlCommand, row: NodeRow, remote: boolean): Promise<number> {
+async function waitUntilGone(command: AutoctlCommand, row: MonitorRow, remote: boolean): Promise<number> {
   const {world} = command.place;
   const node = `node with id ${row.nodeid} in group ${row.groupid}`;
   const isGone = () => !world.monitor.nodes().some(each => each.nodeid === row.nodeid);

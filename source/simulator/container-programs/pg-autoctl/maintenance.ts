@@ -1,4 +1,4 @@
-import type {NodeRow} from '../../monitor-functions/tables.ts';
+import type {MonitorRow} from '../../monitor-functions/tables.ts';
 import {type AutoctlCommand, exitCode} from './autoctl-command.ts';
 import {callAndFollow, type FollowedCall} from './call-and-follow.ts';
 import {monitorReached} from './monitor-link.ts';
@@ -45,7 +45,7 @@ export async function disableMaintenance(command: AutoctlCommand): Promise<numbe
   });
 }
 
-function refused(verb: Verb, {nodeid}: NodeRow): Pick<FollowedCall, 'print' | 'refused' | 'refusedStatus'> {
+function refused(verb: Verb, {nodeid}: MonitorRow): Pick<FollowedCall, 'print' | 'refused' | 'refusedStatus'> {
   const name = verb === 'enable' ? 'start_maintenance' : 'stop_maintenance';
   return {
     print: 'table',

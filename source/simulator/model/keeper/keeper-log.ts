@@ -1,9 +1,9 @@
-import {type LogLevel, log} from '../log-lines.ts';
+import {type AutoctlLevel, log} from '../log-lines.ts';
 import type {DataNode, Simulation} from '../simulation.ts';
 import type {ServiceLine} from './service-lines.ts';
 
 /** What comes again every second is said once a minute. */
-export function complain(simulation: Simulation, node: DataNode, level: LogLevel, message: string): void {
+export function complain(simulation: Simulation, node: DataNode, level: AutoctlLevel, message: string): void {
   const minute = Math.floor(simulation.engine.now() / 60_000);
   const complaint = `${minute} ${message}`;
   if (node.keeper.complaint === complaint) return;
@@ -11,7 +11,7 @@ export function complain(simulation: Simulation, node: DataNode, level: LogLevel
   say(simulation, node, level, message);
 }
 
-export function say(simulation: Simulation, node: DataNode, level: LogLevel, message: string): void {
+export function say(simulation: Simulation, node: DataNode, level: AutoctlLevel, message: string): void {
   log(simulation, node.container, node.keeper.pid, level, message);
 }
 

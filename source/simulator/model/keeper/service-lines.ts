@@ -1,5 +1,5 @@
 import {nodeText} from '../../monitor-functions/tables.ts';
-import type {LogLevel} from '../log-lines.ts';
+import type {AutoctlLevel} from '../log-lines.ts';
 import {autoctlFiles} from '../machines/container-files.ts';
 import {dataDirectory} from '../machines/places.ts';
 
@@ -7,7 +7,7 @@ import {dataDirectory} from '../machines/places.ts';
 export const insidePids = {autoctl: 1, postgres: 20, service: 21} as const;
 
 /** A line of pg_autoctl before it is written: whose it is, and what it says. */
-export type ServiceLine = {pid: number; level: LogLevel; message: string};
+export type ServiceLine = {pid: number; level: AutoctlLevel; message: string};
 
 /** What pg_autoctl says when it starts its services. */
 export function startLines(service: 'node-active' | 'listener'): readonly ServiceLine[] {

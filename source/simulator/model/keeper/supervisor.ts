@@ -1,4 +1,4 @@
-import {type LogLevel, log} from '../log-lines.ts';
+import {type AutoctlLevel, log} from '../log-lines.ts';
 import {nodeOf} from '../machines/container.ts';
 import {startPostgres, stopPostgres} from '../postgres/postgres.ts';
 import {type DataNode, nextPid, type Simulation} from '../simulation.ts';
@@ -39,7 +39,7 @@ function restartPostgres(simulation: Simulation, node: DataNode, restarted: (pid
   const {container} = node;
   const {life} = container;
   const old = nextPid(simulation);
-  const say = (pid: number, level: LogLevel, message: string) => log(simulation, container, pid, level, message);
+  const say = (pid: number, level: AutoctlLevel, message: string) => log(simulation, container, pid, level, message);
   say(old, 'INFO', 'Postgres controller service received signal SIGTERM, terminating');
   say(old, 'INFO', 'Stopping pg_autoctl postgres service');
   stopPostgres(simulation, node);

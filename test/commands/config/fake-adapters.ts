@@ -7,12 +7,12 @@ import {
   type NodeIdentity,
   type PostgresReading,
 } from '../../../source/cluster/snapshot.ts';
-import type {ConnectionEdges} from '../../../source/commands/config/connection-edges.ts';
+import type {ConnectionAdapters} from '../../../source/commands/config/connection-adapters.ts';
 import type {ContainerRole} from '../../../source/commands/config/container-role.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 import type {HostSettings} from '../../../source/ssh/host-settings.ts';
 
-/** One VM as the fake edges show it; what is missing works. */
+/** One VM as the fake adapters show it; what is missing works. */
 export type FakeHost = {
   ssh?: Problem;
   /** By the docker command; default: `docker` has the containers. */
@@ -34,9 +34,9 @@ export type FakeHost = {
   monitorPort?: number;
 };
 
-/** Edges to VMs that exist only here, by address; `opened` and `closed` count. An address that is not listed does not resolve. */
-export function fakeEdges(hosts: Record<string, FakeHost>): {
-  edges: ConnectionEdges;
+/** Adapters to VMs that exist only here, by address; `opened` and `closed` count. An address that is not listed does not resolve. */
+export function fakeAdapters(hosts: Record<string, FakeHost>): {
+  adapters: ConnectionAdapters;
   opened: string[];
   closed: string[];
 } {
@@ -47,7 +47,7 @@ export function fakeEdges(hosts: Record<string, FakeHost>): {
   return {
     opened,
     closed,
-    edges: {
+    adapters: {
       open(settings) {
         opened.push(settings.address);
         return fakeConnection(settings, of(settings.address).ssh, () => closed.push(settings.address));
@@ -117,7 +117,7 @@ export function hostSettings(name: string, more: Partial<HostSettings> = {}): Ho
 }
 
 function fakeConnection(settings: HostSettings, problem: Problem | undefined, closed: () => void): HostConnection {
-  const nothing = () => Promise.resolve(bad('internal', 'the fake edges run nothing'));
+  const nothing = () => Promise.resolve(bad('internal', 'the fake adapters run nothing'));
   return {
     name: settings.address,
     link: () =>

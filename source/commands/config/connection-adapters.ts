@@ -14,7 +14,7 @@ import {monitorOptions} from '../../watch/monitor-options.ts';
 import {type ContainerRole, containerRole} from './container-role.ts';
 
 /** The ways to the outside that `config check` and `config init` try, each once; nothing throws. */
-export type ConnectionEdges = {
+export type ConnectionAdapters = {
   open(settings: HostSettings): HostConnection;
   containers(connection: HostConnection, docker: readonly string[]): Promise<Outcome<readonly Container[]>>;
   /** psql in the container of the host's node. */
@@ -45,7 +45,7 @@ type FoundMonitor = {reading: MonitorReading; port: number | undefined; way?: st
 const firstSampleMs = 15_000;
 
 /** The real ones. `ask` answers what ssh wants to know. */
-export function connectionEdges(ask: Ask): ConnectionEdges {
+export function connectionAdapters(ask: Ask): ConnectionAdapters {
   const clock = {now: Date.now, random: Math.random};
   return {
     open: settings => openHost(settings, {ask, ...clock}),

@@ -1,18 +1,18 @@
-/** What a bootstrap does only when it is told to, because it takes something away or touches what runs. */
-export type BootstrapWishes = {
-  /** Containers that run are made anew where that is needed. */
+/** What a bootstrap does only with an option, because it deletes something or changes running containers. */
+export type BootstrapChoices = {
+  /** Recreate running containers where that is needed. */
   rolling: boolean;
-  /** The node whose data is gone: its registration is forgotten, and it joins anew. */
+  /** A node that has lost its data. The monitor forgets it, and it joins again. */
   replace: string | undefined;
-  /** The monitor is made where the configuration has it, and the nodes that run are registered with it. */
+  /** Create a new monitor, and register the running nodes with it. */
   rebuildMonitor: boolean;
-  /** New passwords, or on with a change of them that was interrupted. */
+  /** Change the passwords, or continue a change that was interrupted. */
   rotatePasswords: boolean;
-  /** Connections are encrypted that were not, or better than they were. */
+  /** Turn TLS on, or make it stricter. */
   ssl: boolean;
   /** Registered containers get the addresses in the configuration. */
   changeAddresses: boolean;
-  /** A new cluster is made with the data of this backup. */
+  /** A new cluster gets the data of this backup. */
   restore?: string | undefined;
   /** The users of applications keep the passwords that they have in that backup. */
   keepPassword?: boolean;
@@ -20,7 +20,7 @@ export type BootstrapWishes = {
   removeAccess?: boolean;
 };
 
-export const noWishes: BootstrapWishes = {
+export const noChoices: BootstrapChoices = {
   rolling: false,
   replace: undefined,
   rebuildMonitor: false,
@@ -40,7 +40,7 @@ export function givenOptions({
   restore,
   keepPassword,
   removeAccess,
-}: BootstrapWishes): readonly string[] {
+}: BootstrapChoices): readonly string[] {
   const flags = {
     rolling,
     'rebuild-monitor': rebuildMonitor,
