@@ -3,9 +3,9 @@
  * at its top, and uses nothing that Node 10 does not know.
  */
 declare const PGAF_OLDEST_NODE: string;
+declare const PGAF_PROGRAM: string;
 
 const found = process.versions.node;
-const program = './program.js';
 
 if (isOlder(found, PGAF_OLDEST_NODE)) {
   process.stderr.write(
@@ -13,7 +13,15 @@ if (isOlder(found, PGAF_OLDEST_NODE)) {
   );
   process.exitCode = 78;
 } else {
-  void import(program);
+  keepCompiledCode();
+  void import(PGAF_PROGRAM);
+}
+
+/** Node keeps what it compiles of imported files. The place is that of config/own-files.ts, never the shared temporary folder. */
+function keepCompiledCode(): void {
+  const given = process.env.XDG_CACHE_HOME ?? '';
+  const cache = given.startsWith('/') ? given : `${process.getBuiltinModule('node:os').homedir()}/.cache`;
+  process.getBuiltinModule('node:module').enableCompileCache(`${cache}/pgaf/compiled`);
 }
 
 function isOlder(version: string, oldest: string): boolean {

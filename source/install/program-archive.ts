@@ -41,7 +41,7 @@ export async function programArchive({packageFolder, node, name}: ProgramParts):
 
 /** What the npm package has as well; sorted, so that the same program gives the same archive. */
 async function packageFiles(folder: string): Promise<readonly string[]> {
-  const found = ['package.json', 'README.md', 'LICENSE'];
+  const found = ['package.json', 'README.md', 'ARCHITECTURE.md', 'LICENSE'];
   for (const part of ['config', 'dist', 'docs']) {
     const entries = await readdir(path.join(folder, part), {recursive: true, withFileTypes: true});
     const files = entries.filter(entry => entry.isFile() && isPartOfIt(entry.name));
@@ -50,7 +50,7 @@ async function packageFiles(folder: string): Promise<readonly string[]> {
   return found.toSorted((one, other) => (one < other ? -1 : 1));
 }
 
-/** Neither maps for debuggers nor a file that a build has not finished (its name ends with the number of the process). */
+/** A file that a build has not finished ends with the number of its process. */
 function isPartOfIt(name: string): boolean {
-  return !/\.(map|\d{2,})$/.test(name);
+  return !/\.\d{2,}$/.test(name);
 }

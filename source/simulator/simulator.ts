@@ -44,7 +44,7 @@ const patienceMs = 180_000;
 /** Room for new objects: V8 would take four times as much for the short-lived ones of many nodes, and never give it back. */
 const youngMegabytes = 48;
 
-/** Starts it; rejects when that fails. `program` is the file that the thread runs: thread.ts, or the bundle that has it in it. */
+/** Starts it; rejects when that fails. `program` is the file that the thread runs: thread.ts, or its bundle. */
 export async function startEmbeddedThread(program: URL, setup: Setup): Promise<EmbeddedThread> {
   const worker = new Worker(program, {
     workerData: setup,
@@ -152,11 +152,6 @@ function timeAfter(
 
 function gone(why: string): Outcome<Reply> {
   return bad('internal', `the simulated cluster ended: ${why}`);
-}
-
-/** The program of that thread. */
-export async function runEmbeddedThread(): Promise<void> {
-  await import('./embedded/thread.ts');
 }
 
 /** Reads a scenario from the text of a YAML file. The parser is loaded only when it is needed. */

@@ -4,7 +4,6 @@ import {PassThrough} from 'node:stream';
 import {setTimeout as delay} from 'node:timers/promises';
 import {fileURLToPath} from 'node:url';
 import {bad, good} from '../../source/cluster/problem.ts';
-import {boundHeap} from '../../source/commands/console/bound-heap.ts';
 import {feedLogs} from '../../source/console/log/log-feed.ts';
 import {LogPane} from '../../source/console/log/log-pane.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';
@@ -21,7 +20,6 @@ if (role === 'write') writeLines();
 else await measure();
 
 async function measure(): Promise<void> {
-  boundHeap();
   const names = {node: 'pg_node1', host: 'vm1', container: 'pg_node1', sources: ['pg_autoctl', 'PostgreSQL', 'Docker']};
   const pane = new LogPane({...names, showsNames: false}, () => undefined);
   const container = {host: writingHost(), docker: ['docker'], container: 'pg_node1', offsetMs: 0};

@@ -27,7 +27,15 @@ const ready = await haveSshd();
 async function archive(folder: string, version: string, node = `#!/bin/sh\necho ${version}\n`): Promise<string> {
   const packageFolder = join(folder, `package-${version}`);
   for (const part of ['config', 'dist/share', 'docs']) mkdirSync(join(packageFolder, part), {recursive: true});
-  for (const file of ['package.json', 'README.md', 'LICENSE', 'dist/cli.js', 'dist/cli.js.map', 'dist/share/pgaf.1'])
+  for (const file of [
+    'package.json',
+    'README.md',
+    'ARCHITECTURE.md',
+    'LICENSE',
+    'dist/cli.js',
+    'dist/cli.js.4711',
+    'dist/share/pgaf.1',
+  ])
     writeFileSync(join(packageFolder, file), `${file} of ${version}\n`);
   const program = join(packageFolder, 'node');
   writeFileSync(program, node);

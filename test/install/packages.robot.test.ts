@@ -1,5 +1,5 @@
 import {execFileSync, spawnSync} from 'node:child_process';
-import {cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync} from 'node:fs';
+import {cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync} from 'node:fs';
 import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {runInNewContext} from 'node:vm';
@@ -9,7 +9,7 @@ import {consoleEnvironment, consoleProgram, temporaryFolder} from '../robot/driv
 import {openRobot} from '../robot/driver/robot.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const {version} = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const {version, dependencies} = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
 /** Opens the demo with a command, as a person does after installing it. */
 async function demoRuns(command: string, searchPath: string): Promise<void> {
@@ -19,7 +19,35 @@ async function demoRuns(command: string, searchPath: string): Promise<void> {
   await robot.waitFor('pg_node3');
 }
 
+/** An unpacked pgaf has the notices of its libraries, and every file that its README links to. */
+function expectComplete(folder: string): void {
+  const notices = readFileSync(join(folder, 'dist/THIRD-PARTY-NOTICES.txt'), 'utf8');
+  // The bundle has fast-string-width in its place.
+  const bundled = Object.entries(dependencies).filter(([name]) => name !== 'string-width');
+  expect(bundled.filter(([name, wanted]) => !notices.includes(`\n== ${name} ${wanted} (`))).toEqual([]);
+  expect(
+    notices.split('\n== ').filter((notice, index) => index > 0 && !/copyright|public domain/i.test(notice)),
+  ).toEqual([]);
+  const links = [...readFileSync(join(folder, 'README.md'), 'utf8').matchAll(/\]\((?!https?:)([^)#]+)/g)];
+  expect(links).not.toEqual([]);
+  expect(links.map(([, file = '']) => file).filter(file => !existsSync(join(folder, file)))).toEqual([]);
+}
+
 describe('the built program', () => {
+  test("keeps the name of ssh2's class Session, and has React's production build", () => {
+    const read = (start: string) =>
+      readdirSync(join(root, 'dist'))
+        .filter(name => name.startsWith(start))
+        .map(name => readFileSync(join(root, 'dist', name), 'utf8'))
+        .join('');
+    expect(/\bSession=class extends EventEmitter/.test(read('simulator'))).toBe(true);
+    expect(
+      read('program')
+        .match(/react[\w.-]*\.(production|development)\.js/g)
+        ?.filter(name => name.includes('development')),
+    ).toEqual([]);
+  });
+
   test('tells an old Node which version is needed, and what to do', () => {
     const launcher = readFileSync(consoleProgram.bundle, 'utf8').replace(/^#!.*/, '');
     let said = '';
@@ -42,6 +70,7 @@ describe('the built program', () => {
     const node = {program: consoleProgram.node, licence: ''};
     const archive = await programArchive({packageFolder: root, node, name: 'pgaf'});
     execFileSync('tar', ['-xzf', '-', '-C', folder], {input: archive});
+    expectComplete(join(folder, 'pgaf'));
     // Through a link in the PATH, whose other commands are those of any machine.
     const searchPath = join(folder, 'bin');
     mkdirSync(searchPath);
@@ -50,17 +79,13 @@ describe('the built program', () => {
     await demoRuns(join(searchPath, 'pgaf'), searchPath);
   });
 
-  test('is in the npm package, which installs offline in an empty folder', async () => {
+  test('runs out of the npm package, even without the packages that it depends on', async () => {
     const folder = temporaryFolder();
-    const npm = (...argv: readonly string[]) =>
-      execFileSync('npm', [...argv, '--offline', '--no-audit', '--no-fund', '--loglevel=error'], {
-        cwd: folder,
-        encoding: 'utf8',
-      });
-    npm('pack', '--ignore-scripts', root);
-    npm('install', `./pgaf-${version}.tgz`);
-    const command = join(folder, 'node_modules/.bin/pgaf');
-    await demoRuns(command, `${join(consoleProgram.node, '..')}:/usr/bin:/bin`);
+    execFileSync('npm', ['pack', '--ignore-scripts', '--offline', '--loglevel=error', root], {cwd: folder});
+    execFileSync('tar', ['-xzf', `pgaf-${version}.tgz`], {cwd: folder});
+    expectComplete(join(folder, 'package'));
+    const {bin} = JSON.parse(readFileSync(join(folder, 'package/package.json'), 'utf8'));
+    await demoRuns(join(folder, 'package', bin.pgaf), `${join(consoleProgram.node, '..')}:/usr/bin:/bin`);
   });
 
   test('is built by npm before it packs a clone of the repository, and names its commit', () => {
@@ -76,7 +101,7 @@ describe('the built program', () => {
     // In the place of what npm installs there first.
     symlinkSync(join(root, 'node_modules'), join(clone, 'node_modules'));
     const packed = spawnSync('npm', ['pack', '--offline', '--json'], {cwd: clone, encoding: 'utf8'});
-    expect(packed.stdout).toContain('dist/program.js');
+    expect(packed.stdout).toContain('dist/program-');
     const shown = execFileSync(consoleProgram.node, [join(clone, 'dist/cli.js'), '--version'], {encoding: 'utf8'});
     expect(shown).toBe(`${version} (commit ${git('rev-parse', '--short=10', 'HEAD')})\n`);
   });

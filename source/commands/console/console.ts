@@ -22,10 +22,8 @@ import type {collect} from '../../watch/collect.ts';
 import {keepLastReading, readLastReading} from '../../watch/last-reading.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
 import {changeHook} from '../status/on-change.ts';
-import {afterFrames} from './after-frames.ts';
 import {openPager} from './open-pager.ts';
 import {type ConsoleSeat, takeSeat} from './shared-terminal.ts';
-import {tuneEngine} from './tune-engine.ts';
 
 export type ConsoleOptions = {
   readOnly: boolean;
@@ -153,20 +151,19 @@ export async function openConsole(
   const {windowLines, nodeInLine} = await import('../../screens/window-text.ts');
   const lines = () => windowLines(running.store.getState(), running.logPane(), terminal);
   running.pointWhen(row => nodeInLine(lines()[row] ?? '', running.store.getState().assessment.nodes));
-  const drawn = afterFrames(running.store);
-  const unhook = callOnChange(cluster, drawn, ({message}) => {
+  const {store} = running;
+  const unhook = callOnChange(cluster, store, ({message}) => {
     log.write('warning', 'onChange', message);
     running.notify(message, 'warning');
   });
   const {recordConsole} = await import('./recorder.ts');
-  const unrecord = recordings === undefined ? () => undefined : recordConsole(drawn, recordings, Date.now, process.pid);
+  const unrecord = recordings === undefined ? () => undefined : recordConsole(store, recordings, Date.now, process.pid);
   const remembered = recordings === undefined ? undefined : readLastReading(recordings);
   const kept = recordings === undefined ? undefined : keepLastReading(recordings);
-  const unkeep = drawn.subscribe(({snapshot}) => kept?.see(snapshot));
-  const unlog = log.follow(drawn);
+  const unkeep = store.subscribe(({snapshot}) => kept?.see(snapshot));
+  const unlog = log.follow(store);
   const saveWhatIsPending = () => {
     process.off('exit', saveWhatIsPending);
-    drawn.end();
     unrecord();
     kept?.end();
   };
@@ -174,7 +171,6 @@ export async function openConsole(
   process.on('exit', saveWhatIsPending);
   // The connections are on their way while React and Ink load.
   const {startScreens} = await import('../../screens/start-screens.ts');
-  let untune = () => {};
   return {
     running,
     show() {
@@ -185,8 +181,6 @@ export async function openConsole(
         bell: cluster.bell,
         windowTitle: cluster.windowTitle === true && hasWindowTitle(process.env),
       });
-      untune();
-      untune = tuneEngine();
       return () => {
         // What is typed until another one is on the screen is for neither.
         hear(() => undefined);
@@ -200,7 +194,6 @@ export async function openConsole(
       unlog();
       unkeep();
       unhook();
-      untune();
       // A host that does not answer must not hold the person who wants to leave.
       await Promise.race([running.close(), new Promise(resolve => setTimeout(resolve, 500).unref())]);
       log.write('info', 'end', '');

@@ -15,7 +15,7 @@ export type DemoOptions = Pick<
   'scenario' | 'speed' | 'seed' | 'nodes' | 'groups' | 'step' | 'readOnly' | 'color' | 'logFile'
 >;
 
-/** `pgaf demo`: opens the console on the embedded cluster; resolves with the exit status when the person has left it. `program` is the file that its thread runs. */
+/** `pgaf demo`: opens the console on the embedded cluster; resolves with the exit status when the person has left it. `program` is the file that runs. */
 export async function demo(options: DemoOptions, program: URL): Promise<Outcome<number>> {
   const scenario = await findScenario(options.scenario ?? 'healthy');
   if (!scenario.ok) return scenario;
@@ -66,7 +66,7 @@ export async function openCluster(
   program: URL,
 ): Promise<Outcome<DemoCluster>> {
   const {seed, speed, groups, nodes, step} = options;
-  const starting = startEmbeddedThread(program, {
+  const starting = startEmbeddedThread(new URL('simulator.js', program), {
     kind: 'pgaf embedded cluster',
     ...{seed, speed, groups, scenario, drill},
     paused: step,
