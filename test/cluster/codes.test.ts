@@ -7,7 +7,8 @@ import {codeNamed, explainedCodes} from '../../source/cluster/codes/codes.ts';
 import {findingCodes} from '../../source/cluster/codes/finding-code.ts';
 import {commandList, fixedWords} from '../../source/commands/command-line/command-list.ts';
 import {explain} from '../../source/commands/explain.ts';
-import {main} from '../../source/commands/main.ts';
+import {runCommand} from '../../source/commands/main.ts';
+import {commandLineOf} from '../commands/command-line/command-line-of.ts';
 import {consoleOnSnapshots} from '../console/console-on-snapshots.ts';
 
 const codes = explainedCodes.map(({code}) => code);
@@ -99,7 +100,7 @@ test('pgaf explain of an unknown code exits with status 64 and names codes that 
   vi.stubGlobal('PGAF_VERSION', '0');
   const written = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   try {
-    expect(await main(['explain', 'docker'], new URL('file:///pgaf'))).toBe(64);
+    expect(await runCommand(commandLineOf('explain docker'))).toBe(64);
     expect(written.mock.calls.join('')).toMatch(/there is no code docker\n.*docker-down.*docker-permission/);
   } finally {
     written.mockRestore();

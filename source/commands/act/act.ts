@@ -8,8 +8,6 @@ import {
   refusedRun,
 } from '../../actions/run/action-run.ts';
 import {withTarget} from '../../actions/target.ts';
-import {readRequest} from '../../actions/usage.ts';
-import type {Outcome} from '../../cluster/problem.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {safeLine} from '../../text/safe-line.ts';
@@ -37,15 +35,6 @@ export const actionStatus: Readonly<Record<ActionOutcome['kind'], number>> = {
   unknown: 3,
   refused: 4,
 };
-
-/** The action that words and options mean; needs no connection. */
-export function actKindOf(
-  words: readonly string[],
-  options: ReadonlyMap<string, string | true>,
-  kinds: readonly ActionKind[],
-): Outcome<Asked> {
-  return readRequest(words, options, kinds, undefined, 'pgaf ');
-}
 
 /**
  * An action as a command: reads the cluster, shows checks and plan, asks on the terminal, runs it and follows it on the monitor. Text

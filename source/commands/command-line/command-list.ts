@@ -1,8 +1,22 @@
 import type {ActionKind} from '../../actions/action.ts';
 import {actionKinds} from '../../actions/registry.ts';
+import {readUsage} from '../../actions/usage.ts';
 import {actionHelp, type Example} from '../help/action-help.ts';
 import {type ExitMeaning, exitMeanings} from './exit-status.ts';
-import {demoOptions, type OptionName, optionsOfActions} from './options.ts';
+import {
+  actionOptions,
+  bootstrapOptions,
+  count,
+  follow,
+  json,
+  logOptions,
+  type Options,
+  sessionOptions,
+  simulationOptions,
+  text,
+  timeout,
+  toggle,
+} from './options.ts';
 
 /** One command as help, completion and docs/commands.md list it. */
 export type CommandEntry = {
@@ -10,9 +24,7 @@ export type CommandEntry = {
   usage: string;
   help: string;
   /** Its options beside those that every command takes. */
-  options: readonly OptionName[];
-  /** Options that usages of actions name, without their dashes, and what they mean here. */
-  optionsOfActions?: Readonly<Record<string, string>>;
+  options: Options;
   /** One to three. */
   examples: readonly Example[];
   exits: readonly ExitMeaning[];
@@ -20,46 +32,56 @@ export type CommandEntry = {
   action?: ActionKind;
 };
 
-const ownCommands: readonly CommandEntry[] = [
-  {
+/** The commands of pgaf without the actions, by their fixed words. Parsing, help, manual page and completion come out of this table. */
+export const commands = {
+  '': {
     usage: '',
     help: 'open the console (needs a terminal)',
-    options: [],
+    options: {},
     examples: [['pgaf'], ['pgaf --cluster orders', 'that cluster, where the configuration has several']],
     exits: exitMeanings.console,
   },
-  {
+  help: {
     usage: 'help [COMMAND...]',
     help: 'show the options, examples and exit statuses of a command',
-    options: [],
+    options: {},
     examples: [['pgaf help switchover'], ['pgaf switchover --help', 'the same']],
     exits: exitMeanings.printed,
   },
-  {
+  demo: {
     usage: 'demo [--scenario NAME|FILE]',
     help: 'open the console on a simulated cluster: needs no Docker and no PostgreSQL',
-    options: demoOptions,
+    options: {
+      scenario: text('SCENARIO', 'scenario to play: a name that `pgaf scenarios` lists, or a file'),
+      ...simulationOptions,
+    },
     examples: [['pgaf demo'], ['pgaf demo --scenario power-cut', 'the host of the primary loses its power']],
     exits: exitMeanings.demo,
   },
-  {
+  drill: {
     usage: 'drill NAME|FILE',
     help: 'rehearse an incident on a simulated cluster: find the cause, repair it, see your score',
-    options: demoOptions.filter(name => name !== 'scenario'),
+    options: simulationOptions,
     examples: [['pgaf drill power-cut'], ['pgaf drill ./friday.yaml', 'a scenario of your own']],
     exits: exitMeanings.demo,
   },
-  {
+  scenarios: {
     usage: 'scenarios',
     help: 'list the scenarios for demo and drill',
-    options: [],
+    options: {},
     examples: [['pgaf scenarios']],
     exits: exitMeanings.printed,
   },
-  {
+  status: {
     usage: 'status [--json] [--watch] [--changes] [--all] [--timeout SECONDS]',
     help: 'show whether the application can write, and what is wrong',
-    options: ['json', 'watch', 'changes', 'all', 'timeout'],
+    options: {
+      json,
+      watch: {...toggle('print the status every second'), shortFlag: 'w'},
+      changes: toggle('print the status now, and again whenever it changes'),
+      all: toggle('print one line for each cluster of the configuration, the worst first'),
+      timeout,
+    },
     examples: [
       ['pgaf status --json | jq .verdict', 'for a script'],
       ['pgaf status --all', 'every cluster of the configuration'],
@@ -67,23 +89,30 @@ const ownCommands: readonly CommandEntry[] = [
     ],
     exits: exitMeanings.status,
   },
-  {
+  triage: {
     usage: 'triage [--json] [--since TIME] [--timeout SECONDS]',
     help: 'show an incident on one page: whether the application can write, what to do, what has happened',
-    options: ['json', 'timeout'],
-    optionsOfActions: {
-      since: 'show what has happened since this time, such as 15m or "2026-12-20 03:00" (UTC); default: 1h',
+    options: {
+      since: text(
+        'TIME',
+        'show what has happened since this time, such as 15m or "2026-12-20 03:00" (UTC); default: 1h',
+      ),
+      json,
+      timeout,
     },
     examples: [['pgaf triage'], ['pgaf triage --since 3h', 'what has happened in the last three hours']],
     exits: exitMeanings.status,
   },
-  {
+  report: {
     usage: 'report [-o FILE] [--at TIME] [--since TIME] [--full] [--no-redact] [--timeout SECONDS]',
     help: 'write a post-mortem of one incident: time without writes, who did what, what happened, logs',
-    options: ['output', 'full', 'redact', 'timeout'],
-    optionsOfActions: {
-      at: 'report the incident at this time, such as 3h or "2026-12-20 03:00" (UTC); default: the newest',
-      since: 'look for incidents since this time; default: 24h',
+    options: {
+      at: text('TIME', 'report the incident at this time, such as 3h or "2026-12-20 03:00" (UTC); default: the newest'),
+      since: text('TIME', 'look for incidents since this time; default: 24h'),
+      output: {...text('FILE', 'write to this new file, not to standard output'), shortFlag: 'o'},
+      full: toggle('write an archive with the report, all logs, settings and files, without passwords'),
+      redact: {...toggle('leave passwords and keys in the report'), default: true},
+      timeout,
     },
     examples: [
       ['pgaf report -o incident.md', 'the newest incident'],
@@ -91,41 +120,44 @@ const ownCommands: readonly CommandEntry[] = [
     ],
     exits: exitMeanings.report,
   },
-  {
+  replay: {
     usage: 'replay [FILE]',
     help: 'play back what the console saw in the last 24 hours',
-    options: [],
+    options: {},
     examples: [['pgaf replay'], ['pgaf replay ./2026-12-20T03-4711.jsonl.gz', 'a recording from another machine']],
     exits: exitMeanings.replay,
   },
-  {
+  explain: {
     usage: 'explain [CODE...]',
     help: 'explain a code such as R05: what it means, and what to do',
-    options: [],
+    options: {},
     examples: [['pgaf explain R05'], ['pgaf explain', 'list all codes']],
     exits: exitMeanings.printed,
   },
-  {
+  events: {
     usage: 'events [-n N] [-f] [--json] [--timeout SECONDS]',
     help: "show the monitor's events, oldest first",
-    options: ['count', 'follow', 'json', 'timeout'],
+    options: {count, follow, json, timeout},
     examples: [['pgaf events -n 50'], ['pgaf events -f', 'continue with new events']],
     exits: exitMeanings.events,
   },
-  {
+  connect: {
     usage: 'connect [--database NAME] [--show-password] [--json]',
     help: 'show what an application needs to connect (URLs, password, variables), and where the data is',
-    options: ['database', 'showPassword', 'json'],
+    options: {
+      database: text('NAME', 'the database of another application than the first'),
+      showPassword: toggle("show the password of the application's user too"),
+      json,
+    },
     examples: [['pgaf connect'], ['pgaf connect --show-password']],
     exits: exitMeanings.connect,
   },
-  {
+  logs: {
     usage:
       'logs [NAME|FILE...] [-f] [--since TIME] [--tail N] [--grep RE] [--level LEVEL] [--json] [--secrets] ' +
       '[--encoding ENCODING]',
     help: 'show the logs of pg_autoctl and PostgreSQL on all hosts, or saved logs, merged by time',
-    options: ['follow', 'tail', 'grep', 'level', 'json', 'secrets', 'encoding'],
-    optionsOfActions: {since: 'begin at this time, such as 15m or "2026-12-20 10:00" (UTC)'},
+    options: logOptions,
     examples: [
       ['pgaf logs pg_node1 db-3 -f --level warning'],
       ['pgaf logs --since 15m --grep timeline'],
@@ -133,24 +165,24 @@ const ownCommands: readonly CommandEntry[] = [
     ],
     exits: exitMeanings.logs,
   },
-  {
+  audit: {
     usage: 'audit [-n N] [-f] [--json]',
     help: 'show what was done to the cluster from this machine, by whom, and how it ended',
-    options: ['count', 'follow', 'json'],
+    options: {count, follow, json},
     examples: [['pgaf audit -n 50']],
     exits: exitMeanings.audit,
   },
-  {
+  'backup list': {
     usage: 'backup list [DIR] [--json]',
     help: 'list the backups on this machine, newest first',
-    options: ['json'],
+    options: {json},
     examples: [['pgaf backup list'], ['pgaf backup list /mnt/backups']],
     exits: exitMeanings.printedForCluster,
   },
-  {
+  backup: {
     usage: 'backup [DIR] [--rate RATE]',
     help: 'copy the data of a standby to this machine, and check the copy',
-    options: ['rate'],
+    options: {rate: text('RATE', 'copy at most this much per second, such as 50M or 800k')},
     examples: [
       ['pgaf backup'],
       ['pgaf backup /mnt/backups --rate 50M'],
@@ -158,28 +190,11 @@ const ownCommands: readonly CommandEntry[] = [
     ],
     exits: exitMeanings.backup,
   },
-  {
+  bootstrap: {
     usage:
       'bootstrap [--plan] [--rolling] [--rotate-passwords] [--ssl] [--replace NODE] [--rebuild-monitor] [--change-addresses] [--restore BACKUP] [--teardown CLUSTER]',
     help: 'create the cluster that the configuration describes, change it, or delete it',
-    options: [
-      'plan',
-      'details',
-      'resume',
-      'rolling',
-      'rotatePasswords',
-      'ssl',
-      'replace',
-      'rebuildMonitor',
-      'changeAddresses',
-      'removeAccess',
-      'restore',
-      'keepPassword',
-      'teardown',
-      'yes',
-      'force',
-      'json',
-    ],
+    options: bootstrapOptions,
     examples: [
       ['pgaf bootstrap --plan', 'see what it would do, and change nothing'],
       ['pgaf bootstrap'],
@@ -187,99 +202,113 @@ const ownCommands: readonly CommandEntry[] = [
     ],
     exits: exitMeanings.bootstrap,
   },
-];
-
-/** Commands that are younger than configured actions. An action that had such a name before keeps it, in place of the command. */
-export const youngerWords: readonly string[] = ['backup', 'connect', 'explain', 'install-on', 'replay'];
-
-/** Programs in a container, connected to the standard input and outputs of pgaf. */
-const sessionCommands: readonly CommandEntry[] = [
-  {
+  shell: {
     usage: 'shell NAME',
     help: 'open a shell in a container: NAME is a node, a host or `monitor`',
-    options: ['timeout'],
+    options: {timeout},
     examples: [['pgaf shell pg_node1'], ['pgaf shell monitor']],
     exits: exitMeanings.session,
   },
-  {
+  psql: {
     usage: 'psql NAME [--write] [-- ARGV...]',
     help: 'open psql in a container, read-only unless --write',
-    options: ['write', 'tty', 'interactive', 'timeout'],
+    options: {write: toggle('let psql write; without this it is read-only'), ...sessionOptions},
     examples: [['pgaf psql pg_node1'], ["pgaf psql db-2 -- -c 'select pg_is_in_recovery()'"]],
     exits: exitMeanings.session,
   },
-  {
+  autoctl: {
     usage: 'autoctl NAME [-- ARGV...]',
     help: 'run pg_autoctl in a container; without ARGV: open a prompt that completes its commands',
-    options: ['tty', 'interactive', 'timeout'],
+    options: sessionOptions,
     examples: [['pgaf autoctl monitor -- show state']],
     exits: exitMeanings.session,
   },
-  {
+  exec: {
     usage: 'exec NAME [-t] -- ARGV...',
     help: 'run a program in a container, also in a pipe; -t: give it a terminal',
-    options: ['tty', 'interactive', 'timeout'],
+    options: sessionOptions,
     examples: [['pgaf exec pg_node1 -- pg_dump orders | gzip >orders.gz']],
     exits: exitMeanings.session,
   },
-];
-
-const configurationCommands: readonly CommandEntry[] = [
-  {
+  'config init': {
     usage: 'config init',
     help: 'ask about your VMs, and write the configuration',
-    options: [],
+    options: {},
     examples: [['pgaf config init']],
     exits: exitMeanings.configInit,
   },
-  {
+  'config check': {
     usage: 'config check',
     help: 'validate the configuration and try every connection',
-    options: [],
+    options: {},
     examples: [['pgaf config check'], ['pgaf config check --cluster orders', 'only this cluster']],
     exits: exitMeanings.configCheck,
   },
-  {
+  'config schema': {
     usage: 'config schema',
     help: 'print the JSON Schema of the configuration',
-    options: [],
+    options: {},
     examples: [['pgaf config schema >schema.json']],
     exits: exitMeanings.printed,
   },
-  {
+  'install-on': {
     usage: 'install-on HOST [--archive FILE]',
     help: 'install or update pgaf on a host over SSH; the host needs neither Node nor root',
-    options: ['archive'],
+    options: {
+      archive: text('FILE', 'install this archive, written by `npm run package`, instead of the running program'),
+    },
     examples: [['pgaf install-on db-1']],
     exits: exitMeanings.installOn,
   },
-  {
+  completion: {
     usage: 'completion bash|zsh|fish',
     help: 'print the script that completes commands and names in your shell',
-    options: [],
+    options: {},
     examples: [
       ['source <(pgaf completion bash)', 'in ~/.bashrc; the same with zsh in ~/.zshrc'],
       ['pgaf completion fish | source', 'in ~/.config/fish/config.fish'],
     ],
     exits: exitMeanings.printed,
   },
-];
+} satisfies Record<string, CommandEntry>;
+
+export type CommandName = keyof typeof commands;
+
+/** Commands that are younger than configured actions. An action that had such a name before keeps it, in place of the command. */
+export const youngerWords: readonly string[] = ['backup', 'connect', 'explain', 'install-on', 'replay'];
+
+const ownCommands: readonly CommandEntry[] = Object.values(commands);
 
 /** Every command in the order in which they are listed. The actions come from their registry. */
-export const commandList: readonly CommandEntry[] = [
-  ...ownCommands,
-  ...sessionCommands,
-  ...actionKinds.map(kind => ({
-    ...{usage: kind.usage, help: kind.help, options: optionsOfActions, action: kind},
-    ...(actionHelp[kind.id] ?? {examples: []}),
+export const commandList = ownCommands.toSpliced(
+  ownCommands.indexOf(commands['config init']),
+  0,
+  ...actionKinds.map(commandOfAction),
+);
+
+function commandOfAction(action: ActionKind): CommandEntry {
+  const {usage, help, id} = action;
+  const {examples = [], options: meanings = {}} = actionHelp[id] ?? {};
+  const own = readUsage(usage).options.map(
+    ({name, takes}) =>
+      [
+        name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase()),
+        takes === undefined ? toggle(meanings[name] ?? '') : text(takes, meanings[name] ?? ''),
+      ] as const,
+  );
+  return {
+    usage,
+    help,
+    options: {...Object.fromEntries(own), ...actionOptions},
+    examples,
     exits: exitMeanings.action,
-  })),
-  ...configurationCommands,
-];
+    action,
+  };
+}
 
 /** An action that the configuration of a cluster adds. */
 export function commandOfTeam({name, help}: {name: string; help: string}): CommandEntry {
-  const [options, exits] = [optionsOfActions, exitMeanings.action];
+  const [options, exits] = [actionOptions, exitMeanings.action];
   return {usage: `${name} NAME`, help, options, examples: [[`pgaf ${name} pg_node1`]], exits};
 }
 

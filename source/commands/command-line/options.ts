@@ -1,189 +1,144 @@
-import {actionKinds} from '../../actions/registry.ts';
-import {readUsage} from '../../actions/usage.ts';
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
 
-/** One option of the command line. `takes`: what its value stands for; without it, it is given or not. */
+/** A flag as meow takes it, with what help and completion say of it. */
 export type CommandOption = {
-  type: 'string' | 'boolean' | 'number';
+  /** What its value stands for. */
   takes?: string;
   shortFlag?: string;
-  default?: string | boolean | number;
-  /** A short phrase. The list of commands says which command takes the option. */
   help: string;
-};
+} & (
+  | {type: 'boolean'; default: boolean}
+  | {type: 'string'; default?: never}
+  | {type: 'number'; default?: number; range?: Range}
+);
 
-/** Every option but those of single actions, which their usages name. Parsing, --help and completion come out of it. */
-export const options = {
-  config: {
-    type: 'string',
-    takes: 'FILE',
-    help: 'configuration file; default: ./pgaf.yaml, then $XDG_CONFIG_HOME/pgaf/config.yaml',
-  },
-  cluster: {type: 'string', takes: 'CLUSTER', help: 'cluster to use, when the configuration has several'},
-  formation: {type: 'string', takes: 'FORMATION', help: 'formation to use, instead of the configured one'},
-  readOnly: {type: 'boolean', default: false, help: 'refuse everything that changes the cluster'},
-  color: {type: 'boolean', default: true, help: 'print without colors (NO_COLOR does the same)'},
-  logFile: {type: 'string', takes: 'FILE', help: 'log file of pgaf; default: $XDG_STATE_HOME/pgaf/pgaf.log'},
-  json: {type: 'boolean', default: false, help: 'print JSON to standard output'},
-  showPassword: {type: 'boolean', default: false, help: "show the password of the application's user too"},
-  watch: {type: 'boolean', shortFlag: 'w', default: false, help: 'print the status every second'},
-  all: {type: 'boolean', default: false, help: 'print one line for each cluster of the configuration, the worst first'},
-  changes: {type: 'boolean', default: false, help: 'print the status now, and again whenever it changes'},
-  timeout: {type: 'number', takes: 'SECONDS', default: 15, help: 'how long to wait for hosts that are slow to answer'},
-  count: {type: 'number', takes: 'N', shortFlag: 'n', default: 10, help: 'show the newest N entries'},
-  follow: {type: 'boolean', shortFlag: 'f', default: false, help: 'print new entries as they arrive'},
-  output: {type: 'string', takes: 'FILE', shortFlag: 'o', help: 'write to this new file, not to standard output'},
-  full: {
-    type: 'boolean',
-    default: false,
-    help: 'write an archive with the report, all logs, settings and files, without passwords',
-  },
-  redact: {type: 'boolean', default: true, help: 'leave passwords and keys in the report'},
-  tail: {type: 'number', takes: 'N', help: 'begin with the newest N lines of each log; default without --since: 1000'},
-  grep: {
-    type: 'string',
-    takes: 'RE',
-    help: 'print only entries that match this regular expression; small letters also match capitals',
-  },
-  level: {
-    type: 'string',
-    takes: 'LEVEL',
-    help: 'print only this level and worse: debug, info, warning, error or fatal',
-  },
-  secrets: {type: 'boolean', default: false, help: 'show passwords that are in the logs'},
-  encoding: {
-    type: 'string',
-    takes: 'ENCODING',
-    help: 'encoding of lines that are not UTF-8, such as windows-1251; default: pgaf recognizes it',
-  },
-  dryRun: {type: 'boolean', default: false, help: 'show the checks and the plan, and run nothing'},
-  yes: {
-    type: 'boolean',
-    shortFlag: 'y',
-    default: false,
-    help: 'do not ask for confirmation',
-  },
-  force: {
-    type: 'boolean',
-    default: false,
-    help: 'run even though checks failed, where that is allowed; recorded in the audit log',
-  },
-  plan: {type: 'boolean', default: false, help: 'show the checks and the plan, and change nothing'},
-  resume: {type: 'boolean', default: false, help: 'has no effect: a bootstrap always resumes'},
-  rolling: {
-    type: 'boolean',
-    default: false,
-    help: 'recreate running containers one after the other, where a change needs it',
-  },
-  replace: {
-    type: 'string',
-    takes: 'NODE',
-    help: 'register this node again after its machine has lost its data',
-  },
-  rebuildMonitor: {type: 'boolean', default: false, help: 'recreate a lost monitor, or move it to another host'},
-  rotatePasswords: {
-    type: 'boolean',
-    default: false,
-    help: 'set new passwords without downtime',
-  },
-  ssl: {
-    type: 'boolean',
-    default: false,
-    help: 'turn on or strengthen TLS without downtime',
-  },
-  changeAddresses: {
-    type: 'boolean',
-    default: false,
-    help: 'register the nodes and the monitor at the addresses in the configuration',
-  },
-  removeAccess: {
-    type: 'boolean',
-    default: false,
-    help: 'lock out applications whose database or addresses are no longer in the configuration',
-  },
-  keepPassword: {
-    type: 'boolean',
-    default: false,
-    help: 'with --restore: the application keeps the password that it has in the backup',
-  },
-  details: {type: 'boolean', default: false, help: 'show every check, file and command of the plan'},
-  database: {type: 'string', takes: 'NAME', help: 'the database of another application than the first'},
-  teardown: {type: 'string', takes: 'CLUSTER', help: 'delete that cluster with its data, passwords and files'},
-  restore: {
-    type: 'string',
-    takes: 'BACKUP',
-    help: 'create the cluster with the data of a backup: latest, a name that `pgaf backup list` shows, or a folder',
-  },
-  rate: {type: 'string', takes: 'RATE', help: 'copy at most this much per second, such as 50M or 800k'},
-  scenario: {
-    type: 'string',
-    takes: 'SCENARIO',
-    help: 'scenario to play: a name that `pgaf scenarios` lists, or a file',
-  },
-  speed: {type: 'number', takes: 'N', default: 1, help: 'run N times as fast as real time'},
-  seed: {
-    type: 'number',
-    takes: 'N',
-    default: 1,
-    help: 'the same number always plays the same random events',
-  },
-  step: {type: 'boolean', default: false, help: 'begin with the time stopped; :step moves it forward'},
-  nodes: {type: 'number', takes: 'N', help: 'number of data nodes; default: 3 for each group'},
-  groups: {type: 'number', takes: 'N', default: 1, help: 'number of groups, all of the same size'},
-  write: {type: 'boolean', default: false, help: 'let psql write; without this it is read-only'},
-  tty: {
-    type: 'boolean',
-    shortFlag: 't',
-    default: false,
-    help: 'give the program a terminal, even if pgaf has none',
-  },
-  interactive: {
-    type: 'boolean',
-    shortFlag: 'i',
-    default: false,
-    help: 'has no effect: standard input is always passed on',
-  },
-  archive: {
-    type: 'string',
-    takes: 'FILE',
-    help: 'install this archive, written by `npm run package`, instead of the running program',
-  },
-  help: {type: 'boolean', shortFlag: 'h', default: false, help: 'show this help'},
-  version: {type: 'boolean', shortFlag: 'V', default: false, help: 'show the version'},
-} as const satisfies Record<string, CommandOption>;
+/** The values that a number may have, and the same in words. */
+type Range = readonly [holds: (value: number) => boolean, words: string];
 
-export type OptionName = keyof typeof options;
+/** Options by their names in camel case. */
+export type Options = Readonly<Record<string, CommandOption>>;
 
-/** What every command takes. */
-export const commonOptions: readonly OptionName[] = [
-  'config',
-  'cluster',
-  'formation',
-  'readOnly',
-  'color',
-  'logFile',
-  'help',
-  'version',
+export const toggle = (help: string) => ({type: 'boolean' as const, default: false, help});
+export const text = (takes: string, help: string) => ({type: 'string' as const, takes, help});
+const number = (takes: string, help: string) => ({type: 'number' as const, takes, help});
+
+const upTo = (most: number, unit = ''): Range => [
+  value => value > 0 && value <= most,
+  `a number${unit} above 0 and at most ${most}`,
 ];
 
+/** What every command takes. */
+export const commonOptions = {
+  config: text('FILE', 'configuration file; default: ./pgaf.yaml, then $XDG_CONFIG_HOME/pgaf/config.yaml'),
+  cluster: text('CLUSTER', 'cluster to use, when the configuration has several'),
+  formation: text('FORMATION', 'formation to use, instead of the configured one'),
+  readOnly: toggle('refuse everything that changes the cluster'),
+  color: {...toggle('print without colors (NO_COLOR does the same)'), default: true},
+  logFile: text('FILE', 'log file of pgaf; default: $XDG_STATE_HOME/pgaf/pgaf.log'),
+  help: {...toggle('show this help'), shortFlag: 'h'},
+  version: {...toggle('show the version'), shortFlag: 'V'},
+};
+
+export const json = toggle('print JSON to standard output');
+export const follow = {...toggle('print new entries as they arrive'), shortFlag: 'f'};
+export const timeout = {
+  ...number('SECONDS', 'how long to wait for hosts that are slow to answer'),
+  default: 15,
+  range: upTo(3600, ' of seconds'),
+};
+export const count = {
+  ...number('N', 'show the newest N entries'),
+  shortFlag: 'n',
+  default: 10,
+  range: [value => Number.isInteger(value) && value >= 0, 'a whole number'] satisfies Range,
+};
+const yes = {...toggle('do not ask for confirmation'), shortFlag: 'y'};
+const force = toggle('run even though checks failed, where that is allowed; recorded in the audit log');
+
 /** What every action takes beside the options of its usage. */
-export const optionsOfActions: readonly OptionName[] = ['dryRun', 'yes', 'force', 'json'];
+export const actionOptions = {dryRun: toggle('show the checks and the plan, and run nothing'), yes, force, json};
+
+export const sessionOptions = {
+  tty: {...toggle('give the program a terminal, even if pgaf has none'), shortFlag: 't'},
+  interactive: {...toggle('has no effect: standard input is always passed on'), shortFlag: 'i'},
+  timeout,
+};
+
+export const logOptions = {
+  since: text('TIME', 'begin at this time, such as 15m or "2026-12-20 10:00" (UTC)'),
+  follow,
+  tail: number('N', 'begin with the newest N lines of each log; default without --since: 1000'),
+  grep: text('RE', 'print only entries that match this regular expression; small letters also match capitals'),
+  level: text('LEVEL', 'print only this level and worse: debug, info, warning, error or fatal'),
+  json,
+  secrets: toggle('show passwords that are in the logs'),
+  encoding: text('ENCODING', 'encoding of lines that are not UTF-8, such as windows-1251; default: pgaf recognizes it'),
+};
+
+export const bootstrapOptions = {
+  plan: toggle('show the checks and the plan, and change nothing'),
+  details: toggle('show every check, file and command of the plan'),
+  resume: toggle('has no effect: a bootstrap always resumes'),
+  rolling: toggle('recreate running containers one after the other, where a change needs it'),
+  rotatePasswords: toggle('set new passwords without downtime'),
+  ssl: toggle('turn on or strengthen TLS without downtime'),
+  replace: text('NODE', 'register this node again after its machine has lost its data'),
+  rebuildMonitor: toggle('recreate a lost monitor, or move it to another host'),
+  changeAddresses: toggle('register the nodes and the monitor at the addresses in the configuration'),
+  removeAccess: toggle('lock out applications whose database or addresses are no longer in the configuration'),
+  restore: text(
+    'BACKUP',
+    'create the cluster with the data of a backup: latest, a name that `pgaf backup list` shows, or a folder',
+  ),
+  keepPassword: toggle('with --restore: the application keeps the password that it has in the backup'),
+  teardown: text('CLUSTER', 'delete that cluster with its data, passwords and files'),
+  ...{yes, force, json},
+};
+
+/** Speeds above this only keep the machine busy. Simulated seconds a second. */
+export const mostSpeed = 100;
 
 /** What shapes the simulated cluster. */
-export const demoOptions: readonly OptionName[] = ['scenario', 'speed', 'seed', 'step', 'nodes', 'groups'];
+export const simulationOptions = {
+  speed: {...number('N', 'run N times as fast as real time'), default: 1, range: upTo(mostSpeed)},
+  seed: {
+    ...number('N', 'the same number always plays the same random events'),
+    default: 1,
+    range: [Number.isInteger, 'a whole number'] satisfies Range,
+  },
+  step: toggle('begin with the time stopped; :step moves it forward'),
+  nodes: number('N', 'number of data nodes; default: 3 for each group'),
+  groups: {
+    ...number('N', 'number of groups, all of the same size'),
+    default: 1,
+    range: [
+      value => Number.isInteger(value) && value >= 1 && value <= 100,
+      'a whole number from 1 to 100',
+    ] satisfies Range,
+  },
+};
 
-/** The options that usages of actions name, by the key under which they are parsed; the usage says the rest. */
-export function actionOptions(): ReadonlyMap<string, {name: string; takes: string | undefined}> {
-  const named = actionKinds.flatMap(kind => readUsage(kind.usage).options);
-  // `pgaf report --at` goes with `--since`, which an action has too.
-  return new Map([...named, {name: 'at', takes: 'TIME'}].map(option => [keyOf(option.name), option]));
+/** How many data nodes a simulated cluster gets. */
+export function simulatedNodes({
+  groups,
+  nodes = 3 * groups,
+}: {
+  nodes: number | undefined;
+  groups: number;
+}): Outcome<number> {
+  if (!Number.isInteger(nodes) || nodes < groups || nodes > 300)
+    return wrongUsage(`--nodes must be a whole number from ${groups} to 300, at least one for each group`);
+  const fewer = nodes - (nodes % groups);
+  if (fewer === nodes) return good(nodes);
+  const near = fewer + groups > 300 ? `${fewer}` : `${fewer} or ${fewer + groups}`;
+  return wrongUsage(`--nodes ${nodes} cannot be divided evenly among ${groups} groups: ${near} can`);
 }
 
-/** As it is typed: `--log-file`; what is on unless it is taken away is typed to take it away. */
-export function typedAs(key: string): string {
-  const isOn = key === 'color' || key === 'redact';
-  return `--${isOn ? 'no-' : ''}${key.replaceAll(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)}`;
+export function wrongUsage(message: string, remedy = 'pgaf --help lists the commands and options') {
+  return bad('configuration', message, {remedy});
 }
 
-function keyOf(name: string): string {
-  return name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+/** As it is typed: `--log-file`. An option that is on by default is typed to turn it off. */
+export function typedAs([key, option]: readonly [string, CommandOption]): string {
+  return `--${option.default === true ? 'no-' : ''}${key.replaceAll(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)}`;
 }

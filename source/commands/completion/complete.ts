@@ -1,7 +1,6 @@
-import {readUsage} from '../../actions/usage.ts';
 import {encodings} from '../../logs/encoding/find-encoding.ts';
 import type {CommandEntry} from '../command-line/command-list.ts';
-import {type CommandOption, commonOptions, type OptionName, options, typedAs} from '../command-line/options.ts';
+import {type CommandOption, commonOptions, type Options, typedAs} from '../command-line/options.ts';
 
 /** What a command line could go on with: words with what they are for, or the names of files, which the shell knows. */
 type Completion = readonly CompletionWord[] | 'files';
@@ -26,7 +25,11 @@ export function complete(words: readonly string[], list: readonly CommandEntry[]
   // Behind `help` stands a command.
   if (plain[0] === 'help' && !last.startsWith('-')) return complete([...plain.slice(1), last], list, names);
   const fitting = mostLiteral(list, plain);
-  if (last.startsWith('-')) return beginning(last, optionWords(fitting));
+  if (last.startsWith('-'))
+    return beginning(
+      last,
+      optionsOf(fitting).map(named => ({word: typedAs(named), help: named[1].help})),
+    );
   const next = fitting.map(({usage, help}) => ({part: partsOf(usage)[plain.length], help}));
   // A name of a scenario may be that of a file as well.
   if (next.some(({part}) => part === 'NAME|FILE') && /[./]/.test(last)) return 'files';
@@ -52,10 +55,9 @@ function withoutOptions(
 }
 
 function valueFor(word: string, list: readonly CommandEntry[]): string | undefined {
-  if (word.includes('=')) return undefined;
-  const ofActions = list.flatMap(({action}) => (action === undefined ? [] : readUsage(action.usage).options));
-  const own = optionNames.find(name => typedAs(name) === word || `-${option(name).shortFlag}` === word);
-  return own === undefined ? ofActions.find(({name}) => `--${name}` === word)?.takes : option(own).takes;
+  return optionsOf(list).find(
+    ([key, option]) => typedAs([key, option]) === word || `-${option.shortFlag}` === word,
+  )?.[1].takes;
 }
 
 /** Those that the words can begin, and of them those that have the words in them as they are: `set sync-standbys` is no node. */
@@ -106,14 +108,9 @@ function standingFor(placeholder: string, names: Names, last: string): Completio
   );
 }
 
-/** Options of the commands that are still possible; with no words that is the console's own, which takes those of every command. */
-function optionWords(entries: readonly CommandEntry[]): readonly CompletionWord[] {
-  const own = new Set([...entries.flatMap(entry => entry.options), ...commonOptions]);
-  const ofActions = entries.flatMap(({action}) => (action === undefined ? [] : readUsage(action.usage).options));
-  return [
-    ...ofActions.map(({name, takes}) => ({word: `--${name}`, help: takes ?? ''})),
-    ...[...own].map(name => ({word: typedAs(name), help: option(name).help})),
-  ];
+/** The options of some commands, and those that every command takes. */
+function optionsOf(entries: readonly CommandEntry[]): readonly (readonly [string, CommandOption])[] {
+  return [...entries.map(({options}) => options), commonOptions].flatMap((options: Options) => Object.entries(options));
 }
 
 /** Those that begin with what is typed, each once. */
@@ -129,10 +126,4 @@ export function partsOf(usage: string): readonly string[] {
     .replaceAll(/\[[^\]]*\]/g, '')
     .split(/\s+/)
     .filter(part => part !== '' && part !== '--');
-}
-
-const optionNames = Object.keys(options).filter((name): name is OptionName => Object.hasOwn(options, name));
-
-function option(name: OptionName): CommandOption {
-  return options[name];
 }

@@ -2,7 +2,7 @@ import {bad, good} from '../../cluster/problem.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import type {PromptAnswer, PromptCommand} from '../../console/prompt/prompt.ts';
 import {type EmbeddedThread, faultCommands, scenarios, type ThreadRequest} from '../../simulator/simulator.ts';
-import {mostSpeed} from '../command-line/arguments.ts';
+import {mostSpeed} from '../command-line/options.ts';
 import {demoConfigCommand} from '../config/config-command.ts';
 import type {DemoAccess} from './demo-access.ts';
 import {findScenario, scenarioList} from './find-scenario.ts';

@@ -2,7 +2,7 @@ import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
 import {type EmbeddedThread, type Scenario, startEmbeddedThread} from '../../simulator/simulator.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {auditWriter} from '../audit/audit-writer.ts';
-import type {Arguments} from '../command-line/arguments.ts';
+import type {Flags} from '../command-line/arguments.ts';
 import {failedStatus} from '../command-line/exit-status.ts';
 import {type ConsoleOptions, consoleCommand} from '../console/console.ts';
 import {type DemoAccess, keptBeside, writeAccess} from './demo-access.ts';
@@ -10,10 +10,7 @@ import {type DemoCluster, demoCommands} from './demo-commands.ts';
 import {findScenario} from './find-scenario.ts';
 
 /** What the command line says of an embedded cluster. */
-export type DemoOptions = Pick<
-  Arguments['flags'],
-  'scenario' | 'speed' | 'seed' | 'nodes' | 'groups' | 'step' | 'readOnly' | 'color' | 'logFile'
->;
+export type DemoOptions = Flags<'drill'> & {nodes: number; scenario?: string | undefined};
 
 /** `pgaf demo`: opens the console on the embedded cluster; resolves with the exit status when the person has left it. `program` is the file that runs. */
 export async function demo(options: DemoOptions, program: URL): Promise<Outcome<number>> {

@@ -5,7 +5,7 @@ export type Example = readonly [line: string, effect?: string];
 type ActionHelp = {
   examples: readonly Example[];
   /** What the options of its usage mean. */
-  optionsOfActions?: Readonly<Record<string, string>>;
+  options?: Readonly<Record<string, string>>;
 };
 
 /** By the id of the action. A test fails when one is missing. */
@@ -15,7 +15,7 @@ export const actionHelp: Readonly<Record<string, ActionHelp>> = {
       ['pgaf switchover --dry-run', 'see whether it is possible, and change nothing'],
       ['pgaf switchover --to pg_node2', 'choose the next primary'],
     ],
-    optionsOfActions: {
+    options: {
       to: 'the standby to promote, instead of the best one',
       group: 'the group of a formation that has several, as of Citus',
     },
@@ -23,14 +23,14 @@ export const actionHelp: Readonly<Record<string, ActionHelp>> = {
   promote: {examples: [['pgaf promote pg_node2']]},
   failover: {
     examples: [['pgaf failover --dry-run', 'see whether it is possible, and change nothing'], ['pgaf failover']],
-    optionsOfActions: {group: 'the group of a formation that has several, as of Citus'},
+    options: {group: 'the group of a formation that has several, as of Citus'},
   },
   'maintenance-on': {
     examples: [
       ['pgaf maintenance on pg_node3'],
       ['pgaf maintenance on pg_node1 --allow-failover', 'the primary: a standby takes over first'],
     ],
-    optionsOfActions: {'allow-failover': 'needed for the primary: a standby takes over first'},
+    options: {'allow-failover': 'needed for the primary: a standby takes over first'},
   },
   'maintenance-off': {examples: [['pgaf maintenance off pg_node3']]},
   'set-priority': {examples: [['pgaf set pg_node3 priority 0', 'never promote it automatically']]},
@@ -43,12 +43,12 @@ export const actionHelp: Readonly<Record<string, ActionHelp>> = {
   'container-stop': {examples: [['pgaf container stop pg_node2']]},
   drop: {
     examples: [['pgaf drop pg_node3'], ['pgaf drop pg_node3 --lost', 'after its machine was lost']],
-    optionsOfActions: {lost: 'the node will never come back: the monitor forgets it completely'},
+    options: {lost: 'the node will never come back: the monitor forgets it completely'},
   },
   rejoin: {examples: [['pgaf rejoin pg_node3']]},
   reclone: {
     examples: [['pgaf reclone pg_node3']],
-    optionsOfActions: {
+    options: {
       'delete-first': 'delete the old data before the copy begins, when the disk has no room for both',
     },
   },
@@ -56,7 +56,7 @@ export const actionHelp: Readonly<Record<string, ActionHelp>> = {
   'outage-end': {examples: [['pgaf outage end pg_node3']]},
   'rolling-restart': {
     examples: [['pgaf rolling-restart'], ['pgaf rolling-restart --since 30m', 'resume one that began 30 minutes ago']],
-    optionsOfActions: {since: 'leave out containers that were started after this time, such as 30m or 03:30'},
+    options: {since: 'leave out containers that were started after this time, such as 30m or 03:30'},
   },
   'cold-stop': {examples: [['pgaf cold stop']]},
   'cold-start': {examples: [['pgaf cold start']]},

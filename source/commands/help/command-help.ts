@@ -1,13 +1,6 @@
 import {wrapText} from '../../terminal/width.ts';
 import {type CommandEntry, commandList, commandsCalled} from '../command-line/command-list.ts';
-import {
-  actionOptions,
-  type CommandOption,
-  commonOptions,
-  type OptionName,
-  options,
-  typedAs,
-} from '../command-line/options.ts';
+import {commonOptions, typedAs} from '../command-line/options.ts';
 import {mostLiteral, partsOf} from '../completion/complete.ts';
 import {commandName, type HelpSection, noteOnActions, type Row, sectionText, typedOption} from './help.ts';
 
@@ -59,21 +52,14 @@ function sentence(help: string): string {
   return `${phrase.charAt(0).toUpperCase()}${phrase.slice(1)}${phrase.endsWith('.') ? '' : '.'}`;
 }
 
-function optionRows(entry: CommandEntry): readonly Row[] {
-  const named = [...actionOptions().values()];
-  const ofActions = Object.entries(entry.optionsOfActions ?? {}).map(([name, help]): Row => {
-    const takes = named.find(option => option.name === name)?.takes;
-    return [`--${name}${takes === undefined ? '' : ` ${takes}`}`, help];
-  });
-  return [...ofActions, ...entry.options.map((name): Row => [typedOption(name), optionHelp(name)])];
+function optionRows({options}: CommandEntry): readonly Row[] {
+  return Object.entries(options).map(([key, option]) => [
+    typedOption([key, option]),
+    typeof option.default === 'number' ? `${option.help}; default: ${option.default}` : option.help,
+  ]);
 }
 
-function optionHelp(name: OptionName): string {
-  const option: CommandOption = options[name];
-  return typeof option.default === 'number' ? `${option.help}; default: ${option.default}` : option.help;
-}
-
-const noteOnOptions = `Every command takes ${commonOptions.map(typedAs).join(', ')}: see pgaf --help.`;
+const noteOnOptions = `Every command takes ${Object.entries(commonOptions).map(typedAs).join(', ')}: see pgaf --help.`;
 
 function exitSections(entries: readonly CommandEntry[]): readonly HelpSection[] {
   const groups = [...Map.groupBy(entries, ({exits}) => exits)];

@@ -1,15 +1,7 @@
 import {wrapText} from '../../terminal/width.ts';
-import {commandList, fixedWords} from '../command-line/command-list.ts';
+import {commandList, commands, fixedWords} from '../command-line/command-list.ts';
 import {commonExits, type ExitMeaning, exitMeanings} from '../command-line/exit-status.ts';
-import {
-  actionOptions,
-  type CommandOption,
-  demoOptions,
-  type OptionName,
-  options,
-  optionsOfActions,
-  typedAs,
-} from '../command-line/options.ts';
+import {actionOptions, type CommandOption, commonOptions, type Options, typedAs} from '../command-line/options.ts';
 
 /** One part of the help: left what is typed, right what it means. */
 export type HelpSection = {title: string; rows: readonly Row[]; note?: string};
@@ -29,34 +21,38 @@ export function sectionText({title, rows, note}: HelpSection, columns = Number.P
 
 /** The content of --help, for other forms such as the manual page. */
 export function helpSections(exits: readonly Row[]): readonly HelpSection[] {
-  const ofGroups: readonly OptionName[] = [...optionsOfActions, ...demoOptions];
-  const rest = optionNames.filter(name => !ofGroups.includes(name));
-  const rows = (names: readonly OptionName[]) => names.map((name): Row => [typedOption(name), options[name].help]);
+  const all = [commonOptions, ...commandList.map(({options}) => options)].flatMap((options: Options) =>
+    Object.entries(options),
+  );
+  const grouped = {...actionOptions, ...commands.demo.options};
+  const ofActions = new Set(
+    commandList.flatMap(({action, options}) => (action === undefined ? [] : Object.keys(options))),
+  );
+  const rows = (options: Options) => Object.entries(options).map((each): Row => [typedOption(each), each[1].help]);
+  const others = (isOfAction: boolean) =>
+    Object.fromEntries(all.filter(([key]) => !(key in grouped) && ofActions.has(key) === isOfAction));
   return [
     {
       title: 'Usage',
       rows: commandList.map(({usage, help}): Row => [`pgaf ${usage}`.trimEnd(), help]),
       note: noteOnActions,
     },
-    {title: 'Options', rows: rows(rest)},
-    {title: 'Options of actions', rows: [...rows(optionsOfActions), ...optionsOfSingleActions()]},
-    {title: 'Options of demo and drill', rows: rows(demoOptions)},
+    {title: 'Options', rows: rows(others(false))},
+    {title: 'Options of actions', rows: [...rows(actionOptions), ...Object.entries(others(true)).map(takersRow)]},
+    {title: 'Options of demo and drill', rows: rows(commands.demo.options)},
     {title: 'Exit status', rows: exits},
   ];
 }
 
-function optionsOfSingleActions(): readonly Row[] {
-  return [...actionOptions().values()].map(({name, takes}): Row => {
-    const takers = commandList.filter(({usage}) => usage.includes(`[--${name}`)).map(({usage}) => usage.split(' [')[0]);
-    return [`--${name}${takes === undefined ? '' : ` ${takes}`}`, `of ${takers.join(', ')}`];
-  });
+/** Such an option may mean something else to each command, so its row only names them. */
+function takersRow(named: readonly [string, CommandOption]): Row {
+  const takers = commandList.filter(({options}) => named[0] in options).map(({usage}) => usage.split(' [')[0]);
+  return [typedOption(named), `of ${takers.join(', ')}`];
 }
 
 export const noteOnActions = 'Every action shows its checks and its commands, and asks before it runs them.';
 
 export type Row = readonly [left: string, right: string];
-
-const optionNames = Object.keys(options).filter((name): name is OptionName => Object.hasOwn(options, name));
 
 const {status, action} = exitMeanings;
 const exitSummary: readonly Row[] = [
@@ -104,8 +100,7 @@ function table(rows: readonly Row[], columns: number): readonly string[] {
 }
 
 /** With its short form and what its value stands for: `--count, -n N`. */
-export function typedOption(name: OptionName): string {
-  const option: CommandOption = options[name];
+export function typedOption([key, option]: readonly [string, CommandOption]): string {
   const short = option.shortFlag === undefined ? '' : `, -${option.shortFlag}`;
-  return `${typedAs(name)}${short}${option.takes === undefined ? '' : ` ${option.takes}`}`;
+  return `${typedAs([key, option])}${short}${option.takes === undefined ? '' : ` ${option.takes}`}`;
 }

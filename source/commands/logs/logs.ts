@@ -31,9 +31,9 @@ import {loadCluster} from '../target/load-cluster.ts';
 import {eventInputs, isEvent, namingContainer} from './log-events.ts';
 import {LogOutput} from './log-output.ts';
 
-type LogFlags = {since: string | undefined; encoding?: string | undefined} & Pick<
-  Flags,
-  'follow' | 'tail' | 'grep' | 'level' | 'json' | 'secrets' | 'color'
+type LogFlags = {encoding?: string | undefined} & Pick<
+  Flags<'logs'>,
+  'since' | 'follow' | 'tail' | 'grep' | 'level' | 'json' | 'secrets' | 'color'
 > &
   Parameters<typeof loadCluster>[0];
 

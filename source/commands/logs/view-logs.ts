@@ -11,18 +11,13 @@ import {usageStatus} from '../command-line/exit-status.ts';
 import {consoleCommand} from '../console/console.ts';
 import {isFile, type LogsResult, wantedEntries} from './logs.ts';
 
-type ViewFlags = {since: string | undefined} & Pick<
-  Flags,
-  'follow' | 'tail' | 'grep' | 'level' | 'secrets' | 'color' | 'logFile' | 'encoding'
->;
-
 /** Whether these are saved logs, all of which can be read; what is wrong with the others is for `logs` to say. */
 export function canView(names: readonly string[]): boolean {
   return names.length > 0 && names.every(name => name === '-' || (isFile(name) && canRead(name)));
 }
 
 /** `pgaf logs FILE...` on a terminal: saved logs on the log screen of the console, without any cluster. Undefined: there is no keyboard. */
-export async function viewLogs(names: readonly string[], flags: ViewFlags): Promise<LogsResult | undefined> {
+export async function viewLogs(names: readonly string[], flags: Flags<'logs'>): Promise<LogsResult | undefined> {
   if (!process.stdin.isTTY && !hasKeyboard()) return undefined;
   const wanted = wantedEntries(flags);
   if (!wanted.ok) return {problem: wanted.problem, status: usageStatus};

@@ -67,11 +67,11 @@ export async function withIncident<T>(
 
 /** How far back the person wants to look, in seconds. */
 export function secondsBack(
-  since: string | true | undefined,
+  since: string | undefined,
   now: number,
   usual: string,
   option = '--since',
 ): Outcome<number> {
-  const seconds = secondsSince(typeof since === 'string' ? since : usual, now, option);
+  const seconds = secondsSince(since ?? usual, now, option);
   return seconds.ok ? good(Math.max(1, seconds.value)) : seconds;
 }

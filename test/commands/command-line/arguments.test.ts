@@ -1,13 +1,25 @@
 import {describe, expect, test} from 'vitest';
 import {actionKinds} from '../../../source/actions/registry.ts';
 import {readUsage} from '../../../source/actions/usage.ts';
-import {actKindOf} from '../../../source/commands/act/act.ts';
-import {parseArguments} from '../../../source/commands/command-line/arguments.ts';
-import {commandList} from '../../../source/commands/command-line/command-list.ts';
-import {commonOptions, options, optionsOfActions, typedAs} from '../../../source/commands/command-line/options.ts';
+import {requestOf} from '../../../source/commands/act/action-command.ts';
+import {flagsOf, readCommandLine} from '../../../source/commands/command-line/arguments.ts';
+import {commandList, commands, commandsCalled} from '../../../source/commands/command-line/command-list.ts';
+import {commonOptions, type Options, simulatedNodes, typedAs} from '../../../source/commands/command-line/options.ts';
 import {helpText} from '../../../source/commands/help/help.ts';
+import {commandLineOf} from './command-line-of.ts';
 
-const words = (line: string) => line.split(' ').filter(word => word !== '');
+/** The flags of the command that a line names, or what is wrong with the line. */
+function parsed(typed: string) {
+  const line = readCommandLine(typed.split(' '));
+  if (!line.ok) return line;
+  const [entry] = commandsCalled(line.value.words);
+  if (entry === undefined) throw new Error(`no command in ${typed}`);
+  return flagsOf(line.value, entry);
+}
+
+const allOptions = [commonOptions, ...commandList.map(({options}) => options)].flatMap((options: Options) =>
+  Object.entries(options),
+);
 
 /** A usage with something in the place of everything that stands for something, and all its options. */
 function filledIn(usage: string): string {
@@ -23,9 +35,7 @@ describe('the registry of actions reaches the command line', () => {
   test.each(actionKinds.map(kind => [kind.usage, kind] as const))(
     '%s is parsed as it is written, with its options',
     (usage, kind) => {
-      const parsed = parseArguments(words(filledIn(usage)), '1');
-      if (!parsed.ok) throw new Error(parsed.problem.message);
-      const asked = actKindOf(parsed.value.words, parsed.value.actionOptions, actionKinds);
+      const asked = requestOf(commandLineOf(filledIn(usage)), actionKinds);
       expect(asked).toMatchObject({ok: true, value: {kind: {id: kind.id}}});
       const flags = readUsage(usage).options.filter(option => option.takes === undefined);
       expect(asked.ok && asked.value.request.options).toEqual(
@@ -34,28 +44,29 @@ describe('the registry of actions reaches the command line', () => {
     },
   );
 
-  test('no option of an action means something else to another command', () => {
-    const named = actionKinds.flatMap(kind => readUsage(kind.usage).options.map(({name}) => `--${name}`));
-    const others = Object.keys(options).map(typedAs);
-    expect(named.filter(name => others.includes(name))).toEqual([]);
+  test('options of one name are read alike, because they may stand before their command', () => {
+    const forms = new Set(allOptions.map(([key, each]) => [key, each.type, each.shortFlag, each.default].join()));
+    expect(forms.size).toBe(new Map(allOptions).size);
   });
 
   test('--help names every option, of actions and of pgaf', () => {
-    const named = actionKinds.flatMap(kind => readUsage(kind.usage).options.map(({name}) => `--${name}`));
-    const missing = [...named, ...Object.keys(options).map(typedAs)].filter(
-      name => !helpText().includes(`\n  ${name}`),
-    );
-    expect(missing).toEqual([]);
+    const text = helpText();
+    expect(allOptions.map(typedAs).filter(name => !text.includes(`\n  ${name}`))).toEqual([]);
   });
+});
 
-  test('every option belongs to a command', () => {
-    const taken: readonly string[] = [
-      ...commonOptions,
-      ...optionsOfActions,
-      ...commandList.flatMap(entry => entry.options),
-    ];
-    expect(Object.keys(options).filter(name => !taken.includes(name))).toEqual([]);
-  });
+test.each([
+  ['events -n 5 -f', {count: 5, follow: true, json: false, timeout: 15}],
+  ['-n 5 --json --cluster=orders events', {count: 5, json: true, cluster: 'orders'}],
+  ['--no-color report --no-redact --at 3h', {color: false, redact: false, at: '3h'}],
+  ['exec pg_node1 -it -- ls --json', {tty: true, interactive: true}],
+  ['audit --timeout 15 --no-watch', {count: 10}],
+])('%s has its flags', (line, value) => {
+  expect(parsed(line)).toMatchObject({ok: true, value});
+});
+
+test('a command has no flags of another one', () => {
+  expect(parsed('audit')).not.toHaveProperty('value.watch');
 });
 
 describe('what does not fit is said in words', () => {
@@ -65,6 +76,8 @@ describe('what does not fit is said in words', () => {
     ['--watch', 'pgaf takes no --watch'],
     ['switchover --watch', 'pgaf switchover takes no --watch'],
     ['status --allow-failover', 'pgaf status takes no --allow-failover'],
+    ['status --dry-rum', 'unknown option --dry-rum'],
+    ['status -z', 'unknown option -z'],
     ['status --zip', 'unknown option --zip'],
     ['switchover --to', '--to needs a value'],
     ['switchover --to a --to b', 'can only be set once'],
@@ -72,7 +85,7 @@ describe('what does not fit is said in words', () => {
     ['demo --speed 0', '--speed must be a number above 0'],
     ['status --timeout 4000', '--timeout must be a number of seconds above 0 and at most 3600'],
   ])('%s', (line, message) => {
-    expect(parseArguments(words(line), '1')).toMatchObject({
+    expect(parsed(line)).toMatchObject({
       ok: false,
       problem: {message: expect.stringContaining(message)},
     });
@@ -80,19 +93,19 @@ describe('what does not fit is said in words', () => {
 
   test.each([
     ['maintenance on', 'usage: pgaf maintenance on NODE [--allow-failover] or pgaf maintenance off NODE'],
-    ['promote pg_node2 --allow-failover', 'promote NODE takes no --allow-failover'],
+    ['maintenance off pg_node2 --allow-failover', 'maintenance off NODE takes no --allow-failover'],
     ['switchover pg_node2', 'usage: pgaf switchover [--to NODE] [--group N]'],
   ])('%s', (line, message) => {
-    const parsed = parseArguments(words(line), '1');
-    if (!parsed.ok) throw new Error(parsed.problem.message);
-    const asked = actKindOf(parsed.value.words, parsed.value.actionOptions, actionKinds);
+    const asked = requestOf(commandLineOf(line), actionKinds);
     expect(asked).toMatchObject({ok: false, problem: {message}});
   });
 });
 describe('how many nodes a demo has', () => {
   const flags = (...argv: string[]) => {
-    const parsed = parseArguments(['demo', ...argv], '1.0.0');
-    return parsed.ok ? [parsed.value.flags.nodes, parsed.value.flags.groups] : parsed.problem.message;
+    const given = flagsOf(commandLineOf(`demo ${argv.join(' ')}`), commands.demo);
+    if (!given.ok) return given.problem.message;
+    const nodes = simulatedNodes(given.value);
+    return nodes.ok ? [nodes.value, given.value.groups] : nodes.problem.message;
   };
 
   test('is three a group unless it is said', () => {

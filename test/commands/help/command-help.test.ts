@@ -3,14 +3,14 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterEach, beforeEach, describe, expect, onTestFinished, test, vi} from 'vitest';
 import {actionKinds} from '../../../source/actions/registry.ts';
-import {readUsage} from '../../../source/actions/usage.ts';
-import {actKindOf} from '../../../source/commands/act/act.ts';
-import {parseArguments} from '../../../source/commands/command-line/arguments.ts';
+import {requestOf} from '../../../source/commands/act/action-command.ts';
+import {flagsOf} from '../../../source/commands/command-line/arguments.ts';
 import {commandList, commandsCalled, fixedWords} from '../../../source/commands/command-line/command-list.ts';
 import {commandHelp, commandsMeant} from '../../../source/commands/help/command-help.ts';
 import {helpText} from '../../../source/commands/help/help.ts';
 import {manPage} from '../../../source/commands/help/man-page.ts';
-import {main} from '../../../source/commands/main.ts';
+import {runCommand} from '../../../source/commands/main.ts';
+import {commandLineOf} from '../command-line/command-line-of.ts';
 
 const helpOf = (words: string) => commandHelp(commandsMeant(words.split(' ')));
 
@@ -26,19 +26,18 @@ describe.each(commandList.map(entry => [`pgaf ${entry.usage}`.trimEnd(), entry] 
     expect([1, 2, 3]).toContain(entry.examples.length);
     for (const [line] of entry.examples) {
       const typed = /\bpgaf ?([^|>)]*)/.exec(line)?.[1]?.trim() ?? 'nothing';
-      const parsed = parseArguments(typed === '' ? [] : typed.split(' '), '1');
-      if (!parsed.ok) throw new Error(`${line}: ${parsed.problem.message}`);
-      const {words, actionOptions} = parsed.value;
-      expect(commandsCalled(words)).not.toEqual([]);
+      const read = commandLineOf(typed);
       if (entry.action !== undefined)
-        expect(actKindOf(words, actionOptions, actionKinds)).toMatchObject({ok: true, value: {kind: entry.action}});
+        expect(requestOf(read, actionKinds)).toMatchObject({ok: true, value: {kind: entry.action}});
+      const called = entry.action === undefined ? commandsCalled(read.words)[0] : entry;
+      expect(called && flagsOf(read, called)).toMatchObject({ok: true});
     }
   });
 });
 
-test.each(actionKinds.map(({id, usage}) => [id, usage]))('help explains every option of %s', (id, usage) => {
-  const entry = commandList.find(({action}) => action?.id === id);
-  expect(Object.keys(entry?.optionsOfActions ?? {})).toEqual(readUsage(usage).options.map(({name}) => name));
+test('help explains every option', () => {
+  const unexplained = commandList.filter(({options}) => Object.values(options).some(({help}) => help === ''));
+  expect(unexplained.map(({usage}) => usage)).toEqual([]);
 });
 
 test('the manual page has every example', () => {
@@ -186,7 +185,7 @@ describe('pgaf', () => {
     vi.restoreAllMocks();
     vi.unstubAllGlobals();
   });
-  const run = (line: string) => main(line.split(' '), new URL('file:///pgaf'));
+  const run = (line: string) => runCommand(commandLineOf(line));
 
   test.each([
     ['help', helpText()],
@@ -218,8 +217,16 @@ describe('pgaf', () => {
     expect(written.stdout).toMatch(`Usage\n  pgaf ${name} NAME\n    Refresh statistics.\n`);
   });
 
-  test.each(['help analyse', 'analyse --help'])('%s is refused as an unknown command', async line => {
-    expect(await run(`${line} --config ${configured()}`)).toBe(64);
-    expect(written).toMatchObject({stdout: '', stderr: expect.stringContaining('there is no command "analyse"')});
+  test('an action that has the name of a younger command takes the options of actions', async () => {
+    expect(await run(`backup --yes --config ${configured()}`)).toBe(64);
+    expect(written.stderr).toContain('usage: pgaf backup NAME');
   });
+
+  test.each(['help analyse', 'analyse --help', 'analyse --group 1'])(
+    '%s is refused as an unknown command',
+    async line => {
+      expect(await run(`${line} --config ${configured()}`)).toBe(64);
+      expect(written).toMatchObject({stdout: '', stderr: expect.stringContaining('there is no command "analyse"')});
+    },
+  );
 });
