@@ -49,6 +49,8 @@ const raiseOwnLabs = [
 /** unit: what starts no program, which is all of `npm run test:quick`; programs: servers on loopback, shells, terminals; robot: the built console in a PTY; lab: the real cluster, a lab for each worker; own-lab: files that raise a lab of their own. */
 export default defineConfig({
   test: {
+    // Prints the failures and a summary. `--reporter=verbose` lists every test with its time.
+    reporters: ['minimal'],
     sequence: {sequencer: LongestFirst},
     projects: [
       {

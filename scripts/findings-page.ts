@@ -1,6 +1,6 @@
 import {writeFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
-import {codeTopics} from '../source/cluster/codes/codes.ts';
+import {codeNamed, codeTopics} from '../source/cluster/codes/codes.ts';
 import type {ExplainedCode} from '../source/cluster/codes/explained-code.ts';
 import {firstAnswers} from '../test/cluster/verdict/first-answers.ts';
 import {readResults, resultTable} from '../test/lab/truth/results.ts';
@@ -10,14 +10,108 @@ export const findingsPage = fileURLToPath(new URL('../docs/findings.md', import.
 
 export function findingsText(): string {
   const topics = codeTopics.flatMap(({title, codes}) => [`## ${title}`, ...codes.map(section)]);
-  return `${[introduction, delays(), ...onRealCluster(), ...topics].join('\n\n')}\n`;
+  return `${[title, index(), introduction, ...topics, delays(), ...onRealCluster()].join('\n\n')}\n`;
 }
 
-const introduction = `<!-- Written by scripts/findings-page.ts from source/cluster/codes/. Do not edit it here. -->
+const title = `<!-- Written by scripts/findings-page.ts from source/cluster/codes/. Do not edit it here. -->
 
-# What pgaf says is wrong
+# Findings
 
-## The verdict
+Look up a code with \`pgaf explain R05\`, or find it here by what you see. [The verdict](#the-verdict) is the first line of the
+console. The end of the page says [how soon it is right](#how-soon-the-verdict-is-right).`;
+
+/** What a person notices, with the codes that can be behind it. Every code has a place here: a test fails otherwise. */
+export const symptoms: Readonly<Record<string, readonly string[]>> = {
+  'Commits hang': ['R03', 'R30', 'R04', 'R58', 'lock-waits', 'probe-fails'],
+  'The primary is gone, and no standby takes over': [
+    'R27',
+    'R05',
+    'R06',
+    'R08',
+    'R09',
+    'R10',
+    'R24',
+    'R18',
+    'no-candidate',
+  ],
+  'A switchover or a failover does not end': ['R07', 'R13', 'R14', 'R41', 'R42', 'stuck-transition', 'wait'],
+  'The application cannot log in': ['logins-refused', 'connections', 'certificate-expires', 'application-fails'],
+  'The application logs in, and its writes fail': [
+    'read-only',
+    'primary-in-recovery',
+    'wraparound',
+    'sequence-runs-out',
+    'R32',
+  ],
+  'Connections broke, and came back': ['crashed', 'out-of-memory', 'unsteady', 'was-cut-off'],
+  'Two nodes may accept writes': ['R29', 'R20', 'not-fenced'],
+  'A container has stopped, or keeps restarting': [
+    'R37',
+    'R12',
+    'R34',
+    'R36',
+    'R31',
+    'R33',
+    'R40',
+    'R45',
+    'container-missing',
+  ],
+  'A container runs, and its node is unhealthy': ['R11', 'R26', 'R35', 'node-silent', 'postgres-down', 'psql-failed'],
+  'A standby falls behind, or does not follow': ['lagging', 'not-streaming', 'replay-paused', 'R23', 'R25', 'R28'],
+  'The nodes cannot connect to each other': ['R17', 'R43', 'R44', 'R46', 'no-reports'],
+  'The monitor is down, or has just started': ['R18', 'R19', 'R59', 'R60', 'R22', 'monitor-startup', 'monitor-unseen'],
+  'A disk fills up': ['R32', 'slot-keeps-wal', 'archiving-fails', 'long-transaction', 'R53'],
+  'A node is missing from the table, or should not be in it': [
+    'R15',
+    'R38',
+    'R39',
+    'configuration',
+    'not-configured',
+    'not-registered',
+    'not-identified',
+  ],
+  'pgaf cannot reach a host, or Docker on it': [
+    'host-unreachable',
+    'jump-host-unreachable',
+    'docker-down',
+    'docker-failed',
+    'docker-missing',
+    'docker-permission',
+  ],
+  'Writes work, and the next failure would stop them or lose data': [
+    'next-failover-blocks',
+    'asynchronous',
+    'single',
+    'R21',
+    'R49',
+    'R50',
+    'no-backup',
+  ],
+  'Writes work, and the next restart would cause trouble': [
+    'would-not-start',
+    'would-lock-out',
+    'differs-from-primary',
+    'not-in-effect',
+    'R16',
+  ],
+  'Writes work, and a setting is unsafe': ['loopback-trust', 'sql-ascii', 'small-shared-memory', 'R51'],
+  'You plan a restart or a maintenance': ['R02', 'R47', 'R48', 'R54', 'R55', 'R56', 'R57'],
+  'None of these': ['no-cause'],
+};
+
+function index(): string {
+  const link = (code: string) => {
+    const anchor = `${code} ${codeNamed(code)?.name}`
+      .toLowerCase()
+      .replaceAll(/[^\w -]/g, '')
+      .replaceAll(' ', '-');
+    return `[${code}](#${anchor})`;
+  };
+  const rows = Object.entries(symptoms).map(([symptom, codes]) => `| ${symptom} | ${codes.map(link).join(', ')} |`);
+  return ['## By symptom', '', '| what you see | codes |', '|---|---|', ...rows].join('\n');
+}
+
+const introduction = `## The verdict
 
 The first line of the console, and of \`pgaf status\`, says whether the application can write: \`can write\`, \`NO WRITES\` or
 \`writes ?\`. \`back in ~35 s\` follows if writes return without your help, and \`until repaired\` if they do not.

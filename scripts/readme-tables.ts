@@ -62,7 +62,7 @@ function between(text: string, name: string, lines: readonly string[]): string {
 }
 
 function shown(key: string): string {
-  return `\`${key === 'escape' ? 'esc' : key}\``;
+  return `\`${key === 'escape' ? 'esc' : key.replace('|', '\\|')}\``;
 }
 
 function where(binding: Binding): string {

@@ -31,6 +31,7 @@ const counts = {passed: 0, failed: 0, skipped: 0};
 const failures: string[] = [];
 let failedToRun = false;
 for (const project of rounds) {
+  console.log(`Running ${project.join(', ')} ...`);
   const vitest = await startVitest('test', filters, {run: true, watch: false, project, passWithNoTests: true});
   const files = vitest.state.getFiles();
   for (const file of files) count(file, file.name);

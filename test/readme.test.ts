@@ -9,7 +9,7 @@ import {bindings} from '../source/console/keys/bindings.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const documents = [
-  ...['README.md', 'ARCHITECTURE.md'],
+  ...['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'SECURITY.md'],
   ...readdirSync(join(root, 'docs')).flatMap(name => (name.endsWith('.md') ? [join('docs', name)] : [])),
 ];
 

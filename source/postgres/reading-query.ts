@@ -79,7 +79,7 @@ from (select pg_is_in_recovery() as in_recovery,
 /** Sent once after psql starts, as one line. */
 export const prepareStatement = `prepare ${statementName}(bigint) as ${query.replaceAll(/\s+/g, ' ').trim()};\n`;
 
-/** Sent for each look. */
+/** The line that runs the prepared statement. pgaf sends it to psql at every poll. */
 export function executeStatement(request: number): string {
   return `execute ${statementName}(${request});\n`;
 }

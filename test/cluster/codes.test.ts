@@ -1,6 +1,6 @@
 import {readdirSync, readFileSync} from 'node:fs';
 import {expect, test, vi} from 'vitest';
-import {findingsPage, findingsText} from '../../scripts/findings-page.ts';
+import {findingsPage, findingsText, symptoms} from '../../scripts/findings-page.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
 import {readRequest} from '../../source/actions/usage.ts';
 import {codeNamed, explainedCodes} from '../../source/cluster/codes/codes.ts';
@@ -115,4 +115,8 @@ test(':explain in the console opens a page, and tab completes the codes', async 
   expect(console.state().screens.at(-1)).toMatchObject({title: 'slot-keeps-wal: a replication slot fills the disk'});
   console.press(':', ...'explain r5x', 'enter');
   await vi.waitFor(() => expect(console.state().notice?.text).toMatch(/^there is no code r5x; did you mean R5/));
+});
+
+test('the index of docs/findings.md has every code under a symptom', () => {
+  expect(new Set(Object.values(symptoms).flat())).toEqual(new Set(codes));
 });

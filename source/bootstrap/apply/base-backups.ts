@@ -13,7 +13,7 @@ export type TransferProgress = {
 
 /**
  * Prints a line for each standby that is being copied from this node: its application name, bytes sent, bytes in all, and the phase (PostgreSQL
- * documentation, Base Backup TransferProgress Reporting). PostgreSQL 13 and later.
+ * documentation, Base Backup Progress Reporting). PostgreSQL 13 and later.
  */
 export const baseBackupQuery =
   "select application_name, backup_streamed, coalesce(backup_total::text, ''), phase from pg_stat_progress_basebackup join pg_stat_activity using (pid)";

@@ -198,7 +198,7 @@ function lostPasswords(cluster: DesiredCluster, {host}: HostSurvey): HostCheck {
   );
 }
 
-/** pg_autoctl takes these options only when it creates a node: a changed file would change nothing else. */
+/** pg_autoctl reads these options only when it creates a node. Changing them later in the Compose file would have no effect. */
 function chosenOnce(cluster: DesiredCluster, {host, containers, files}: HostSurvey): readonly HostCheck[] {
   const before = files.get('docker-compose.yml');
   if (before === undefined || containers.size === 0) return [];

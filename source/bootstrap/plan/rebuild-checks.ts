@@ -119,7 +119,7 @@ function followers(found: readonly MadeNode[]): readonly HostCheck[] {
       const streams = receiverStatus === 'streaming';
       const evidence = streams
         ? `it streams, on timeline ${timeline}`
-        : `it does not stream now, on timeline ${timeline}`;
+        : `it is on timeline ${timeline}, and receives no WAL at the moment`;
       return [{...passed(node.host, id, title, evidence), result: streams ? ('pass' as const) : ('warn' as const)}];
     }
     return [

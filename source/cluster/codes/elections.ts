@@ -104,7 +104,7 @@ export const electionCodes: readonly ExplainedCode[] = [
     meaning:
       'pg_autoctl waits 60 s for the new primary and then reports an error. The monitor continues the failover all the same.',
     effect: 'Nobody can write until the new primary is there. No acknowledged commit is lost.',
-    whatToDo: ['Watch the states of the nodes. Do not start a second failover'],
+    whatToDo: ['Watch the states of the nodes'],
     avoid: ['Do not start a second failover'],
   },
   {

@@ -33,8 +33,8 @@ export const startCodes: readonly ExplainedCode[] = [
       'pg_autoctl works only with a monitor of its own version, and PostgreSQL only with data of its own major version. Usually somebody has changed the image on one host.',
     effect: 'The node is down. Its data is not changed.',
     whatToDo: [
-      'If the major version of PostgreSQL has changed: put the old image back',
-      'Otherwise use the same image everywhere, first for the monitor, then for the nodes: `pgaf bootstrap --rolling`',
+      'Compare the images on all hosts with `docker ps`. Put the old image back where it has changed',
+      'A bootstrap refuses an image with another version of PostgreSQL or pg_auto_failover. To upgrade pg_auto_failover by hand, change the image of the monitor first, then those of the nodes',
     ],
     avoid: ['Do not run pg_upgrade on one node: the others could not follow it'],
   },

@@ -93,7 +93,7 @@ export function probing(context: ProbeContext): {command: PromptCommand | undefi
     command: {
       name: 'probe',
       parameters: '',
-      help: 'commit an empty message on the primary twice a second, to see whether writes get through; again: stop',
+      help: 'commit an empty message on the primary twice a second, to see whether writes get through. Type it again to stop',
       run() {
         const state = store.getState();
         if (!isWanted && state.snapshot.cluster.readOnly)

@@ -1,7 +1,7 @@
 import {safeMessage, safeMessageLines} from '../../text/safe-line.ts';
 import type {Ask, HostKeyQuestion, InteractiveQuestion} from '../ask.ts';
 
-/** SshQuestions of all hosts wait here for each other. */
+/** The questions of all hosts wait here for each other. */
 let queue: Promise<unknown> = Promise.resolve();
 
 /**
