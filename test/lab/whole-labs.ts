@@ -2,8 +2,7 @@
 export const wholeLabs = process.env.PGAF_WHOLE_LABS !== undefined;
 
 /**
- * Whether the long tests of the labs are left out, as in `npm test` without file names: it takes about half an hour on two cores.
- * docs/development.md says what they are.
+ * Whether the long tests of the labs are left out, as in `npm test` without file names. docs/development.md says what they are.
  */
 export const shortLabs = !wholeLabs && process.env.PGAF_SHORT_LABS !== undefined;
 
@@ -11,7 +10,7 @@ export const shortLabs = !wholeLabs && process.env.PGAF_SHORT_LABS !== undefined
 export const longLabFiles = [
   'test/actions/members/members.lab.test.ts',
   'test/backup/*.lab.test.ts',
-  'test/bootstrap/{bootstrap,interrupted,rebuild,released}.lab.test.ts',
+  'test/bootstrap/{bootstrap,interrupted,rebuild,released,ubuntu}.lab.test.ts',
   'test/commands/act/act.lab.test.ts',
   'test/lab/{bridge,lab,truth,two}.lab.test.ts',
   'test/triage/report.lab.test.ts',
