@@ -1,3 +1,4 @@
+import {current} from '../../cluster/sample.ts';
 import {canCopyScript, deleteDataScript, moveAsideScript} from '../../docker/move-aside.ts';
 import type {Check, Situation, Step} from '../action.ts';
 import {nodePlaces, type Place} from '../checks/cluster-facts.ts';
@@ -56,6 +57,11 @@ export function deleteAside(situation: Situation, place: Place): Step {
   return {
     ...inContainer(situation, place, ['rm', '-rf', '--', asideOf(place)]),
     title: 'delete the old data: the new copy streams',
+    // What the container has said of itself during the copy lacks the system identifier. psql asks it again when it connects.
+    ready: now =>
+      current(now.snapshot.hosts.find(({name}) => name === place.host.name)?.postgres) === undefined
+        ? {state: 'pending', waitingFor: `PostgreSQL of ${place.container} to answer`}
+        : {state: 'done', message: 'the new copy answers'},
     proof: now => {
       const same = nodePlaces(now).find(
         each => each.host.name === place.host.name && each.container === place.container,
