@@ -5,11 +5,12 @@ import {configuredData} from '../docker/container-owner.ts';
 import {dataScript} from '../docker/data-directory.ts';
 import {dockerExec} from '../docker/docker.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
+import {copyMarks} from '../logs/scripts/postgres-files.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
 /**
  * The end of what PostgreSQL wrote when it was started, and of its newest log, where they are from the last minutes. A start that fails early
- * opens no log: the newest one is then of an earlier life.
+ * opens no log: the newest one is then of an earlier life. pg_basebackup and pg_rewind bring the logs of another node along, with new dates.
  */
 export const serverErrorsScript = `
 ${dataScript}
@@ -18,6 +19,7 @@ newest=$(sed -n 's/^stderr //p' current_logfiles 2>/dev/null)
 test -n "$newest" || newest=$(ls -t log/*.log 2>/dev/null | head -n 1)
 grep -qs 'FATAL:' startup.log && test startup.log -nt "$newest" && newest=
 for each in startup.log "$newest"; do
+  for mark in ${copyMarks.join(' ')}; do test -e "$mark" && ! test "$each" -nt "$mark" && continue 2; done
   test -n "$(find "$each" -mmin -5 2>/dev/null)" && tail -n 50 "$each"
 done
 true`.trim();
