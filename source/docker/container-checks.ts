@@ -71,3 +71,13 @@ function parseCertificate(output: string): ContainerChecks['certificate'] {
     return undefined;
   }
 }
+
+const killsMark = 'pgaf_killed';
+
+/** Prints how many processes of this container the kernel has killed for lack of memory. It starts no program, so it can run every few seconds. */
+export const killsLine = `for file in memory.events memory/memory.oom_control; do while read -r name count; do test "$name" = oom_kill && echo "${killsMark} $count"; done <"/sys/fs/cgroup/$file"; done 2>/dev/null; :`;
+
+/** The number in that line; undefined: it is another line. */
+export function parseKills(line: string): number | undefined {
+  return line.startsWith(`${killsMark} `) ? Number(line.slice(killsMark.length)) : undefined;
+}

@@ -5,6 +5,7 @@ import {withPollInterval} from '../cluster/readings/poll-interval.ts';
 import {withSlotTrends} from '../cluster/readings/slot-trend.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
 import type {NodeIdentity, PostgresReading} from '../cluster/snapshot.ts';
+import {killsLine, parseKills} from '../docker/container-checks.ts';
 import {asOwner, type ContainerOwner, configuredData} from '../docker/container-owner.ts';
 import {dockerExec} from '../docker/docker.ts';
 import {parseSpace, type Space, spaceLine} from '../docker/free-space.ts';
@@ -49,12 +50,17 @@ const answersPerSpace = 4;
 /** The seldom statement follows the first answer, and then every fifth. */
 const answersPerSeldom = 5;
 
+/** The free space, and the processes that the kernel has killed. */
+export const askAside = `\\! ${spaceLine}; ${killsLine}`;
+
 /** What the watch learns beside the readings. */
 type Aside = {
   /** At each start, also when PostgreSQL is down. */
   identity?(identity: NodeIdentity): void;
   /** At each start, and every few seconds. */
   space?(space: Space): void;
+  /** The kernel has killed another process of the container for lack of memory. */
+  killed?(): void;
   /** At each start, and every few seconds. A statement that fails leaves the last sample, which then grows old. */
   seldom?(sample: Sample<SeldomReading>): void;
 };
@@ -84,6 +90,7 @@ export function watchPostgres(
   let owner: ContainerOwner | undefined;
   /** psql was started as somebody else than the owner, and has to be started again. */
   let isOther = false;
+  let kills = 0;
   let closed = false;
 
   const deliver = (next: Sample<PostgresReading>) => {
@@ -98,7 +105,7 @@ export function watchPostgres(
     askedAt = clock.now();
     timer = setTimeout(giveUp, deadlineMs);
     // A command of psql's own. It runs when psql has printed the answer.
-    const space = request % answersPerSpace === 0 ? `\\! ${spaceLine}\n` : '';
+    const space = request % answersPerSpace === 0 ? `${askAside}\n` : '';
     const seldom = (request - firstRequest) % answersPerSeldom === 0 ? askSeldom : '';
     process?.write(executeStatement(request) + seldom + space);
   };
@@ -124,6 +131,9 @@ export function watchPostgres(
     if (identity !== undefined && !closed) aside.identity?.(identity);
     const space = parseSpace(line);
     if (space !== undefined && !closed) aside.space?.(space);
+    const count = parseKills(line) ?? kills;
+    if (count > kills && !closed) aside.killed?.();
+    kills = count;
     const seldom = parseSeldom(line);
     if (seldom !== undefined && !closed) aside.seldom?.({value: seldom, at: clock.now(), source});
   };

@@ -150,6 +150,7 @@ export function watchHost(
     const postgres = watchPostgres({...options, schedule: environment.schedule}, onPostgres, {
       identity: onOwnIdentity,
       space: space => nodeDisk?.see(space),
+      killed: () => nodeDisk?.refresh(),
       seldom: sample => {
         change({seldom: sample});
         setup?.see(current(sample)?.setupStamp ?? '');
