@@ -124,6 +124,8 @@ function hindranceOf(group: Group, node: GroupNode, silent: number): string | un
   if (standbys.length > 1 && node.row?.assignedState === 'wait_primary') {
     return 'the monitor does not replace a primary in the state wait_primary';
   }
+  if (node.problem?.kind === 'no-free-connection' && node.row?.health === 'good')
+    return 'its PostgreSQL runs, and has no free connection for pg_autoctl';
   const limit = settings.nodeConsideredUnhealthyTimeout / 1000 + slowestHealthCheckSeconds(settings);
   // After a start, the monitor finds a machine healthy that is gone, until its first checks have failed.
   if (node.gone === null && (onlyKeeperIsSilent(node) || (node.row?.health === 'good' && silent > limit))) {
