@@ -11,7 +11,7 @@ import {assess} from '../../source/cluster/assess.ts';
 import {bad} from '../../source/cluster/problem.ts';
 import {decidingRules} from '../../source/cluster/setup/access-rules.ts';
 import {withShortSetups} from '../../source/cluster/setup/recorded-setups.ts';
-import type {Certificate, Client} from '../../source/cluster/setup/setup-reading.ts';
+import type {Certificate, Client, UserMapping} from '../../source/cluster/setup/setup-reading.ts';
 import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import {type Changes, checksOf, cluster} from '../actions/situation.ts';
 import {accessRules, data, parameter, type SetupChanges, setupReading} from '../snapshots/setup.ts';
@@ -289,5 +289,42 @@ describe('hints for a cluster that works', () => {
     expect(finding(setUp({1: {server: {defaultEncoding}}}), 'sql-ascii')?.title).toMatch(/^a new database/);
     const databases = [{name: 'shop', encoding: 'UTF8'}];
     expect(finding(setUp({1: {server: {defaultEncoding, databases}}}), 'sql-ascii')).toBeUndefined();
+  });
+});
+
+describe('pg_ident.conf', () => {
+  const file = `${data}/pg_ident.conf`;
+  const staff = {file, line: 3, map: 'staff', systemUser: '/^(.*)@example$', role: '\\1'};
+  const wrong = {file, line: 4, map: '', systemUser: '', role: '', error: 'missing entry at end of line'};
+  const mapped = (
+    lines: readonly UserMapping[],
+    method = 'cert map=staff',
+    clients: readonly Client[] = [],
+  ): SetupChanges => ({
+    server: {access: accessRules(`hostssl all all all ${method}`), userMaps: {file, lines}, clients},
+  });
+
+  test('that lacks a line of the primary refuses a switchover', () => {
+    const flawed = setUp({...everywhere(mapped([staff])), 2: mapped([])});
+    expect(warnings(flawed)).toMatchObject([
+      {node: 'pg_node2', remedy: expect.stringContaining(String.raw`$a staff /^(.*)@example$ \\1`)},
+    ]);
+    expect(checksOf(switchover, {}, flawed).failed).toEqual(['setup-clients-pg_node2']);
+  });
+
+  test('with a wrong line refuses a restart', () => {
+    const flawed = setUp({...everywhere(mapped([staff])), 2: mapped([staff, wrong])});
+    expect(warnings(flawed)[0]?.title).toMatch(/line 4 of pg_ident\.conf: missing entry/);
+    expect(checksOf(restart, {node: 'pg_node2'}, flawed).failed).toHaveLength(1);
+  });
+
+  test('without the map of a connected client would lock it out', () => {
+    expect(warnings(setUp({...everywhere(mapped([])), 1: mapped([], undefined, [shop])}))).toMatchObject([
+      {code: 'would-lock-out', node: 'pg_node1'},
+    ]);
+  });
+
+  test('does not count while no rule names a map', () => {
+    expect(warnings(setUp({...everywhere(mapped([staff], 'cert')), 2: mapped([wrong], 'cert')}))).toEqual([]);
   });
 });

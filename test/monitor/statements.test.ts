@@ -1,6 +1,7 @@
 import {readdirSync, readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {describe, expect, test} from 'vitest';
+import {killsLine} from '../../source/docker/container-checks.ts';
 import {diskScript} from '../../source/docker/container-disk.ts';
 import {ownerScript} from '../../source/docker/container-owner.ts';
 import {spaceLine} from '../../source/docker/free-space.ts';
@@ -115,7 +116,7 @@ describe('what pgaf sends by itself', () => {
     expect(calls.filter(name => !notFunctions.includes(name) && !cheapFunctions.includes(name))).toEqual([]);
   });
 
-  test('about the clients reads only catalogs that all databases share, and sequences only on a standby', () => {
+  test('about the clients reads only catalogs that all databases share, and locks sequences only on a standby', () => {
     const sql = Object.values(clientsQueries)
       .join(' ')
       .replaceAll(/'[^']*'/g, '');
@@ -127,12 +128,13 @@ describe('what pgaf sends by itself', () => {
       ]),
     );
     expect(sql).not.toMatch(/\b(?:insert|update|delete|alter|create|drop|lock|nextval|txid_current|pg_locks|query)\b/);
-    expect(sequencesStatement).toMatch(/where pg_is_in_recovery\(\) group by batch/);
+    expect(sequencesStatement).toMatch(/case when pg_is_in_recovery\(\) then pg_sequence_last_value\(id\) else/);
   });
 
   test.each([
     ['disks, memory and certificate', diskScript],
     ['how much room there is', spaceLine],
+    ['how many processes were killed', killsLine],
     ['which node it is', identityScript],
     ['who owns PGDATA', ownerScript],
     ['the errors of PostgreSQL', serverErrorsScript],

@@ -13,13 +13,17 @@ const soonSeconds = 30 * 86_400;
 /** Nothing shows at once that a sequence was repaired. Seconds. */
 const unprovenSeconds = 30;
 
-/** Sequences that run out. Their values are read on the standbys, and the log of the primary shows when inserts fail. */
+/** Sequences that run out. Their values are read on the standbys, or on a primary without one. Its log shows when inserts fail. */
 export function sequenceFindings(served: Served, nodes: readonly NodeEvidence[], now: number): readonly Found[] {
   const {node} = served;
   const [newest] = nodes
     .flatMap(({name, host, postgres}) => {
       const sample = host?.nodeSetup;
-      const reading = postgres?.inRecovery === true ? current(sample) : undefined;
+      const hasVisited =
+        name === node.name
+          ? postgres?.replication.length === 0 || current(sample)?.sequences !== undefined
+          : postgres?.inRecovery === true;
+      const reading = hasVisited ? current(sample) : undefined;
       return sample === undefined || reading === undefined ? [] : [{name, at: sample.at, all: reading.sequences ?? []}];
     })
     .toSorted((one, other) => other.at - one.at);

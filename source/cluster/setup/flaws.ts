@@ -7,6 +7,7 @@ import type {Flaw, Server} from './flaw.ts';
 import {lowValues, newTablespaces, refusedReplication} from './follow-flaws.ts';
 import type {Client, SetupReading} from './setup-reading.ts';
 import {type Demands, startFlaws} from './start-flaws.ts';
+import {userMapFlaws, userMapLockouts} from './user-map-flaws.ts';
 
 export const monitorName = 'the monitor';
 
@@ -26,7 +27,12 @@ export function flawsOf(evidence: Evidence, group: Group): readonly Flaw[] {
   });
   const compared = primary === undefined ? () => [] : comparison(evidence, servers, primary);
   const all = servers.flatMap(server => {
-    const flaws = [...startFlaws(server, demands(server)), ...compared(server), ...lockouts(server)];
+    const flaws = [
+      ...startFlaws(server, demands(server)),
+      ...compared(server),
+      ...lockouts(server),
+      ...userMapLockouts(server),
+    ];
     return flaws.toSorted((one, other) => Number(other.kind === 'start') - Number(one.kind === 'start'));
   });
   const ofPrimary = all.filter(({name, kind}) => name === primary?.name && (kind === 'start' || kind === 'lockout'));
@@ -100,6 +106,7 @@ function comparison(
     return [
       ...following,
       ...accessFlaws(server, primary, {isCompared, addresses}),
+      ...userMapFlaws(server, primary),
       ...clientFlaws(server, primary, {hosts, now: evidence.now}),
     ];
   };

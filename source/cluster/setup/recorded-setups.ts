@@ -22,6 +22,6 @@ function shortened(sample: Sample<SetupReading>): Sample<SetupReading> {
   if ('error' in sample) return sample;
   const {libraries: _libraries, server, ...files} = sample.value;
   if (server === undefined) return sample;
-  const {access: _access, ...rest} = server;
+  const {access: _access, userMaps: _userMaps, ...rest} = server;
   return {...sample, value: {...files, server: {...rest, parameters: {}}}};
 }

@@ -26,7 +26,7 @@ export type SetupReading = {
   certificate?: Certificate;
   /** Why the primary refuses a new replication connection of this standby. */
   replicationRefusal?: string;
-  /** Of a standby: the fullest sequences. They are read here, because this look visits every database anyway. */
+  /** Of a standby, or of a primary without one: the fullest sequences. They are read here, because this look visits every database anyway. */
   sequences?: readonly Sequence[];
   /** Absent while PostgreSQL does not answer. */
   server?: ServerSetup;
@@ -56,6 +56,8 @@ export type ServerSetup = {
   access?: readonly AccessRule[];
   /** The file has changed since PostgreSQL loaded it, so other rules may be in effect. */
   isAccessUnloaded: boolean;
+  /** The lines of pg_ident.conf; absent before PostgreSQL 15, which does not list them. */
+  userMaps?: {file: string; lines: readonly UserMapping[]};
   /** Who is connected, each kind once. */
   clients: readonly Client[];
   /** The databases of applications, with their encodings. */
@@ -78,6 +80,9 @@ export type Parameter = {
 
 /** A line of a file in the container. */
 export type FilePosition = {file: string; line: number};
+
+/** One row of pg_ident_file_mappings. A row with an error has no `map`. */
+export type UserMapping = FilePosition & {map: string; systemUser: string; role: string; error?: string};
 
 export type SettingError = FilePosition & {parameter?: string; error: string};
 

@@ -13,23 +13,30 @@ select s.seqrelid, s.seqstart, a.attrelid, a.attnum, row_number() over () / 25 a
   left join (values (21, 32767), (23, 2147483647)) t(type, most) on t.type = a.atttypid::int
  where not s.seqcycle and least(s.seqmax::numeric - s.seqmin, t.most) < 1e15`;
 
+/**
+ * The value as of the last checkpoint. The file of a sequence is one page with one row, whose first eight bytes are the value, the lowest first.
+ * A page that was never written has only zeros.
+ */
+const inFile = `
+select nullif(($$x$$ || string_agg(substr(bytes, at, 2), $$$$ order by at desc))::bit(64)::bigint, 0)
+  from encode(pg_read_binary_file(pg_relation_filepath(id), current_setting($$block_size$$)::int - 32, 8, true), $$hex$$) bytes,
+       generate_series(1, 15, 2) at where length(bytes) = 16`;
+
 const ofBatch = `
 select $$sequence $$ || jsonb_build_object($$database$$, current_database(), $$name$$, id::regclass, $$first$$, first, $$last$$, last,
     $$value$$, value, $$table$$, owner::regclass, $$column$$, (select quote_ident(attname) from pg_attribute
       where attrelid = owner and attnum = place and atttypid in (21, 23)))::text
-  from unnest(%L::oid[], %L::numeric[], %L::numeric[], %L::oid[], %L::int[]) s(id, first, last, owner, place), pg_sequence_last_value(id) value
+  from unnest(%L::oid[], %L::numeric[], %L::numeric[], %L::oid[], %L::int[]) s(id, first, last, owner, place),
+       lateral (select case when pg_is_in_recovery() then pg_sequence_last_value(id) else (${inFile}) end offset 0) v(value)
  where abs(value - first) * 2 >= abs(last - first)`;
 
 /**
- * psql's input for the sequences of a database that are half used up. To read one takes a lock, which `ALTER SEQUENCE` would wait for. So only
- * standbys are asked, and each transaction reads a few: thousands in one would fill the table of locks.
+ * psql's input for the sequences of a database that are half used up. To ask one for its value takes a lock, which `ALTER SEQUENCE` would wait for.
+ * So a primary reads its file instead. On a standby each transaction asks a few: thousands in one would fill the table of locks.
  */
 export const sequencesStatement =
   `select format('${ofBatch}', array_agg(seqrelid), array_agg(seqstart), array_agg(last),
-  array_agg(attrelid), array_agg(attnum)) from (${narrow}) n where pg_is_in_recovery() group by batch \\gexec`.replaceAll(
-    /\s+/g,
-    ' ',
-  );
+  array_agg(attrelid), array_agg(attnum)) from (${narrow}) n group by batch \\gexec`.replaceAll(/\s+/g, ' ');
 
 const mostKept = 5;
 

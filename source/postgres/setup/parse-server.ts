@@ -25,6 +25,7 @@ export function parseServer(row: JsonObject, wanted: readonly string[]): ServerS
       .filter(({parameter = ''}) => all.get(parameter)?.waitsFor !== 'restart' && !fromCommandLine(row, parameter)),
     accessFile,
     ...('access' in row ? {access: records(row.access).map(each => parseRule(each, accessFile))} : {}),
+    ...parseUserMaps(row),
     isAccessUnloaded: row.access_unloaded === true,
     clients: records(row.clients).map(parseClient),
     databases: records(row.databases).map(each => ({name: text(each.name) ?? '', encoding: text(each.encoding) ?? ''})),
@@ -84,6 +85,22 @@ function parseRule(row: JsonObject, accessFile: string): AccessRule {
     options: texts(row.options),
     ...(error === undefined ? {} : {error}),
   };
+}
+
+function parseUserMaps(row: JsonObject): Pick<ServerSetup, 'userMaps'> {
+  const file = text(row.ident_file);
+  if (file === undefined) return {};
+  const lines = records(row.user_maps).map(each => {
+    const [map = '', systemUser = '', role = '', error] = [
+      each.map_name,
+      each.sys_name,
+      each.pg_username,
+      each.error,
+    ].map(text);
+    const place = {file: text(each.file_name) ?? file, line: number(each.line_number) ?? 0};
+    return {...place, map, systemUser, role, ...(error === undefined ? {} : {error})};
+  });
+  return {userMaps: {file, lines}};
 }
 
 function parseClient(row: JsonObject): Client {

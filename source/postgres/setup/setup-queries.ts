@@ -17,7 +17,7 @@ const isUnloaded = (file: string) => `(pg_stat_file(${file}, true)).modification
 export const stampQuery = `
 select md5(concat(pg_postmaster_start_time(), pg_conf_load_time(), pg_is_in_recovery(),
   (select string_agg(f::text, '') from pg_file_settings f),
-  ${changed(`'.'`)}, ${changed(`current_setting('hba_file')`)},
+  ${changed(`'.'`)}, ${changed(`current_setting('hba_file')`)}, ${changed(`current_setting('ident_file')`)},
   case when current_setting('ssl')::bool then
     concat(${changed(`current_setting('ssl_key_file')`)}, ${changed(`current_setting('ssl_cert_file')`)}) end,
   (select string_agg(a::text, '' order by oid) from pg_authid a where rolreplication),
@@ -52,6 +52,10 @@ const accessQuery = `
 select jsonb_build_object('access', coalesce(jsonb_agg(to_jsonb(r) || jsonb_build_object('options',
     array(select regexp_replace(o, '^(ldapbindpasswd|radiussecrets)=.*', '\\1=***') from unnest(r.options) o))), '[]'))
   from pg_hba_file_rules r`;
+
+/** The view is there since PostgreSQL 15. */
+const userMapsQuery = `
+select jsonb_build_object('ident_file', current_setting('ident_file'), 'user_maps', jsonb_agg(m)) from pg_ident_file_mappings m`;
 
 const serverQuery = `
 select jsonb_build_object(
@@ -94,11 +98,11 @@ const asJson = (query: string) => `select '${setupMark} server ' || (${oneLine(q
 export const setupStatements = [
   // With options of the connection, pg_settings would not show the values that the server has.
   "set statement_timeout = 2000; set lock_timeout = 1000; set search_path = pg_catalog; set lc_messages = 'C';",
-  ...[mistakesQuery, parametersQuery, accessQuery, serverQuery].map(asJson),
+  ...[mistakesQuery, parametersQuery, accessQuery, userMapsQuery, serverQuery].map(asJson),
   `select 'libraries ' || setting from pg_config where name = 'PKGLIBDIR';`,
   `${oneLine(neededFilesQuery)};`,
-  // The name becomes part of psql's input.
-  `select 'database ' || datname from pg_database where pg_is_in_recovery() and datallowconn and not datistemplate and datconnlimit <> -2 and datname ~ '^[[:alnum:]_][[:alnum:]_.-]*$';`,
+  // The name becomes part of psql's input. A primary leaves the visits to its standbys.
+  `select 'database ' || datname from pg_database where (pg_is_in_recovery() or not exists (select from pg_stat_replication where application_name like 'pgautofailover_standby%')) and datallowconn and not datistemplate and datconnlimit <> -2 and datname ~ '^[[:alnum:]_][[:alnum:]_.-]*$';`,
 ].join('\n');
 
 /** The libraries that the functions of a database are in. */

@@ -26,9 +26,14 @@ const calmMs = 300_000;
 const soonMs = 30_000;
 /** A restart takes less. */
 const stoppedMs = 4000;
+/** A look visits every database and every sequence, so the rest after it is this many times as long as the look: 0.2 % of a core at most. */
+const restPerLook = 500;
+const longestRestMs = 1_800_000;
+/** Up to this many databases, a look costs little more than its `docker exec`. */
+const fewDatabases = 5;
 const deadlineMs = 12_000;
 
-/** Reads the setup of a container's PostgreSQL at once, after every change, and every five minutes. One look at a time. */
+/** Reads the setup of a container's PostgreSQL at once, after every change, and every five minutes or less often. One look at a time. */
 export function watchSetup(options: PostgresOptions, listener: (sample: Sample<SetupReading>) => void): SetupWatch {
   const source = `files of ${options.container}@${options.host.name}`;
   const abort = new AbortController();
@@ -73,7 +78,7 @@ export function watchSetup(options: PostgresOptions, listener: (sample: Sample<S
       ? {value: withFirstLooks(sample, outcome.value, at), at, source, tookMs: at - began}
       : failed(sample, outcome.problem, at, source);
     clearTimeout(timer);
-    timer = setTimeout(refresh, isCalm(current(sample)) ? calmMs : soonMs);
+    timer = setTimeout(refresh, restAfter(current(sample), at - began));
     listener(sample);
   };
 
@@ -104,6 +109,13 @@ export function watchSetup(options: PostgresOptions, listener: (sample: Sample<S
       if (isNew) refresh();
     },
   };
+}
+
+function restAfter(reading: SetupReading | undefined, tookMs: number): number {
+  const affordable = Math.min(longestRestMs, tookMs * restPerLook);
+  if (isCalm(reading)) return Math.max(calmMs, affordable);
+  const databases = reading?.server?.databases.length ?? 0;
+  return Math.max(soonMs, Math.min(affordable, (soonMs * databases) / fewDatabases));
 }
 
 function isCalm(reading: SetupReading | undefined): boolean {

@@ -60,7 +60,7 @@ function firstFinding(cause: RegExp): Promise<void> {
 async function keepFiles(undo = async (): Promise<unknown> => undefined): Promise<void> {
   await each(
     lab.nodes,
-    'mkdir -p /tmp/kept; cp -p postgresql.conf postgresql.auto.conf pg_hba.conf server.* /tmp/kept',
+    'mkdir -p /tmp/kept; cp -p postgresql.conf postgresql.auto.conf pg_hba.conf pg_ident.conf server.* /tmp/kept',
   );
   onTestFinished(async () => {
     await each(lab.nodes, 'chmod 700 .; cp -pf /tmp/kept/* .; pg_ctl -s reload');
@@ -168,6 +168,7 @@ it.skipIf(shortLabs)(
     await inData(lab, standby, `rm ${folder}/notes`);
     expect(await recloned()).toEqual({kind: 'done', said: expect.any(String)});
     expect(await inData(lab, standby, 'sql "table kept" orders')).toBe('7');
+    expect(await inData(lab, standby, 'ls ..')).not.toContain('.replaced');
   },
   patience,
 );

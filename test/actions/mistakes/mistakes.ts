@@ -17,6 +17,7 @@ const set = (line: string, file = 'postgresql.conf') => `echo "${line}" >>${file
 const alter = (setting: string) => `sql "alter system set ${setting}"`;
 const reload = 'pg_ctl -s reload';
 const replicator = 'pgautofailover_replicator';
+const mappedRule = set('host orders all 192.0.2.0/24 ident map=staff', 'pg_hba.conf');
 const newKey = 'openssl genrsa -out server.key 2048';
 
 export const mistakes: readonly Mistake[] = [
@@ -191,6 +192,18 @@ export const mistakes: readonly Mistake[] = [
     on: 'primary',
     shell: `sed -i '/^hostssl replication/d' pg_hba.conf; ${reload}`,
     cause: /pg_hba\.conf has no (rule|entry) for .*pgautofailover_replicator/,
+  },
+  {
+    title: 'a user map is added on the primary only',
+    on: 'all',
+    shell: `${mappedRule}; test -e standby.signal || ${set('staff /^(.*)@example$ orders', 'pg_ident.conf')}; ${reload}`,
+    cause: /pg_ident\.conf lacks the line staff \S+ orders/,
+  },
+  {
+    title: 'a line of pg_ident.conf lacks its role',
+    on: 'all',
+    shell: `${mappedRule}; ${set('staff anna', 'pg_ident.conf')}`,
+    cause: /line \d+ of pg_ident\.conf: missing entry at end of line/,
   },
   {
     title: 'the password of replication is changed with ALTER ROLE',

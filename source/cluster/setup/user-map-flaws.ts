@@ -1,0 +1,69 @@
+import {act, advice, inCase} from '../remedies/remedy.ts';
+import {type AccessRule, decidingRules} from './access-rules.ts';
+import {disableLine, type Flaw, inFiles, placeWords, type Server} from './flaw.ts';
+import type {UserMapping} from './setup-reading.ts';
+
+/** After a restart, the pg_ident.conf of a server would refuse clients whom its pg_hba.conf sends there. */
+export function userMapLockouts(server: Server): readonly Flaw[] {
+  const {access = [], clients = [], userMaps} = server.setup.server ?? {};
+  if (userMaps === undefined || mapsOf(access).length === 0) return [];
+  const flaw = {kind: 'lockout', code: 'would-lock-out', name: server.name} as const;
+  const reload = inCase(act('reload', server.name));
+  const wrong = userMaps.lines.find(({map}) => map === '');
+  if (wrong !== undefined)
+    return [
+      {
+        ...flaw,
+        cause: `${placeWords(wrong)}: ${wrong.error ?? 'the line is not valid'}`,
+        evidence: ['PostgreSQL then starts without any line of that file, and its pg_hba.conf needs it'],
+        remedy: advice`Correct that line, or disable it, ${disableLine(server, wrong)}. Then: ${reload}`,
+      },
+    ];
+  const inUse = mapsOf(clients.flatMap(client => decidingRules(access, client).slice(0, 1)));
+  const missing = inUse.find(name => !userMaps.lines.some(({map}) => map === name));
+  if (missing === undefined) return [];
+  return [
+    {
+      ...flaw,
+      cause: `its pg_ident.conf has no map ${missing}`,
+      evidence: ['pg_hba.conf names that map for a client that is connected now'],
+      remedy: advice`Put the lines of that map back into ${userMaps.file}. Then: ${reload}`,
+    },
+  ];
+}
+
+/** A standby lacks lines of the primary's pg_ident.conf that logins from other machines need. */
+export function userMapFlaws(standby: Server, primary: Server): readonly Flaw[] {
+  const [own, serving] = [standby.setup.server?.userMaps, primary.setup.server];
+  if (own === undefined || serving?.userMaps === undefined) return [];
+  const inUse = mapsOf((serving.access ?? []).filter(({type}) => type !== 'local'));
+  const present = own.lines.map(mappingText);
+  const missing = serving.userMaps.lines.filter(
+    each => inUse.includes(each.map) && !present.includes(mappingText(each)),
+  );
+  const [first] = missing;
+  if (first === undefined) return [];
+  const edits = missing.slice(0, mostLines).flatMap(each => ['-e', `$a ${mappingText(each).replaceAll('\\', '\\\\')}`]);
+  return [
+    {
+      ...{kind: 'clients', code: 'differs-from-primary', name: standby.name},
+      cause: `its pg_ident.conf lacks the line ${mappingText(first)}`,
+      evidence: [`that is ${placeWords(first)} on ${primary.name}`],
+      remedy: advice`Copy what it lacks, ${inFiles(standby, ['sed', '-i', ...edits, own.file])}. Then: ${act('reload', standby.name)}`,
+    },
+  ];
+}
+
+/** The finding comes again for the rest. */
+const mostLines = 4;
+
+function mapsOf(rules: readonly AccessRule[]): readonly string[] {
+  return rules.flatMap(({options}) => options.flatMap(option => /^map=(.*)/.exec(option)?.[1] ?? []));
+}
+
+/** As it could stand in pg_ident.conf. */
+function mappingText({map, systemUser, role}: UserMapping): string {
+  return [map, systemUser, role]
+    .map(name => (/[\s,#"]/.test(name) ? `"${name.replaceAll('"', '""')}"` : name))
+    .join(' ');
+}
