@@ -1,13 +1,16 @@
 import {afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
 import type {Assessment} from '../../source/cluster/assessment.ts';
+import {moveText} from '../../source/cluster/remedies/remedy.ts';
 import {current} from '../../source/cluster/sample.ts';
 import {findingLines} from '../../source/cluster/verdict/finding-text.ts';
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';
 import {loadCluster} from '../../source/config/load-cluster.ts';
+import {parseSequences, sequencesStatement} from '../../source/postgres/clients/sequences.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {collect} from '../../source/watch/collect.ts';
 import type {Collector} from '../../source/watch/collector.ts';
+import {runPgaf} from '../commands/run-pgaf.ts';
 import {primaryOf} from '../lab/clients/witness.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {archiveTroubles, type ClientTrouble, clientTroubles} from '../lab/truth/client-troubles.ts';
@@ -34,7 +37,7 @@ beforeEach(async () => {
   await lab.restore();
   shop = await openShop(lab, await primaryOf(lab));
   // What an earlier test has caused stays in the old log.
-  await shop.admin('postgres', 'select pg_rotate_logfile()');
+  await Promise.all(lab.nodes.map(node => sql(lab, node, 'select pg_rotate_logfile()')));
   watching = collect(cluster, edges);
   await said('the application can write', ({verdict}) => verdict.writable === true && verdict.level !== 'changing');
 });
@@ -97,6 +100,7 @@ async function play(trouble: ClientTrouble): Promise<void> {
       followed.add(first.remedy);
       for (const move of first.moves ?? [])
         if (move.kind === 'command') await lab.exec(move.host ?? '', ['sh', '-c', move.line], {timeout: patienceMs});
+        else await runPgaf(...moveText(move).slice(1).split(' '), '--yes', '--config', lab.configFile);
     };
     await follow(findings[0]);
     const isOver = ({findings, verdict}: Assessment) =>
@@ -130,6 +134,23 @@ test('with its address, pgaf logs in as the application and notices a wrong pass
   expect(await withAddress(shop.url.replace(':till@', ':mistyped@'))).toEqual([
     false,
     'the login of the application is refused',
+  ]);
+});
+
+test.skipIf(shortLabs)('a primary tells how full its sequences are without a lock on them', async () => {
+  await shop.admin(
+    'till',
+    'create sequence down as int increment -1',
+    "select setval('till_id_seq', 2040000000), setval('down', -2000000000)",
+    'checkpoint',
+    'create sequence unwritten as int start 2000000000',
+  );
+  await (await shop.open()).query('begin; drop table till');
+  const script = 'printf "%s\\n" "$0" | PGOPTIONS="-c lock_timeout=1000" psql -XqAt -v ON_ERROR_STOP=1 -d till';
+  const printed = await inContainer(lab, shop.primary, 'sh', '-c', script, sequencesStatement);
+  expect(parseSequences(printed.replaceAll(/^sequence /gm, '').split('\n'))).toMatchObject([
+    {name: 'till_id_seq', left: 2 ** 31 - 1 - 2_040_000_000},
+    {name: 'down', left: 2 ** 31 - 2_000_000_000},
   ]);
 });
 

@@ -1,12 +1,13 @@
 import {execFileSync} from 'node:child_process';
 import {describe, expect, test} from 'vitest';
-import type {ClientsReading, Counter, Party} from '../../source/cluster/application/clients-reading.ts';
+import type {ClientsReading, Counter, LoggedMessage, Party} from '../../source/cluster/application/clients-reading.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import type {Sequence} from '../../source/cluster/readings/sequence.ts';
 import type {ServerActivity} from '../../source/cluster/readings/server-activity.ts';
 import type {HostSnapshot, PostgresReading, Snapshot} from '../../source/cluster/snapshot.ts';
+import {accessRules, setupReading} from '../snapshots/setup.ts';
 import {message, sessions} from './example-clients.ts';
-import {cluster, failedSample, host, now, primaryReading, sample} from './example-cluster.ts';
+import {cluster, failedSample, host, monitorNode, now, primaryReading, sample} from './example-cluster.ts';
 
 type Seen = Partial<ClientsReading> & {
   activity?: Partial<ServerActivity>;
@@ -134,6 +135,64 @@ test.each<[string, Seen]>([
   expect(judged(seen).verdict.level).toBe('healthy');
 });
 
+test('a primary that has no connection for its pg_autoctl either is down, and no failover is announced', () => {
+  const hosts = [host(1, {postgres: failedSample('no-free-connection', 'full')}), host(2), host(3)];
+  const nodes = [monitorNode(1, {reportAgeSeconds: 4.2}), monitorNode(2), monitorNode(3)];
+  const {verdict} = assess(cluster({hosts, nodes}), now);
+  expect(verdict).toMatchObject({
+    level: 'down',
+    writable: false,
+    summary: expect.stringContaining('no free connection'),
+  });
+  expect(verdict.countdown).toBeUndefined();
+});
+
+describe('a standby that refuses the login, at which libpq gives up', () => {
+  const open = 'host shop shop samenet scram-sha-256';
+  const setup = (rules: readonly string[], isAccessUnloaded = false) => ({
+    nodeSetup: sample(
+      setupReading(primaryReading().startedAt ?? 0, {
+        server: {access: accessRules('local all all trust', ...rules), isAccessUnloaded},
+      }),
+    ),
+  });
+  const logs = (...messages: readonly LoggedMessage[]) => ({
+    seldom: sample({setupStamp: '', clients: {only: {}, messages}}),
+  });
+  const lacking = {primary: setup([open]), standby: {...setup([]), ...logs(rejected)}};
+
+  test('stops the application, and gets the rule of the primary', () => {
+    const {verdict, first} = judged(lacking);
+    expect(verdict).toMatchObject({level: 'down', writable: false});
+    expect(first).toMatchObject({code: 'logins-refused', node: 'pg_node2'});
+    expect(first?.remedy).toMatch(/host shop shop samenet scram-sha-256.*:reload pg_node2$/);
+  });
+
+  test('may stop only some clients while others are connected to the primary', () => {
+    expect(judged({...lacking, sessions: [sessions()]}).verdict).toMatchObject({level: 'degraded', writable: null});
+  });
+
+  test('does not stop a driver that goes on to the primary', () => {
+    expect(judged({...lacking, sessions: [sessions({newestSeconds: 1})]}).verdict.writable).toBe(true);
+  });
+
+  test('is right to refuse a stranger whom the primary refuses too', () => {
+    expect(judged({primary: setup([open]), standby: {...setup([open]), ...logs(rejected)}}).verdict.level).toBe(
+      'healthy',
+    );
+  });
+
+  test('only needs a reload when its file already has the rule', () => {
+    const {first} = judged({primary: setup([open]), standby: {...setup([open], true), ...logs(rejected)}});
+    expect(first).toMatchObject({code: 'logins-refused', moves: [{action: 'reload', node: 'pg_node2'}]});
+  });
+
+  test('shows a wrong password that never reaches the primary', () => {
+    const {verdict} = judged({standby: logs({...wrongPassword, lastMinute: 9})});
+    expect(verdict).toMatchObject({writable: false, summary: 'pg_node2 refuses the password of the role shop'});
+  });
+});
+
 describe('weeks ahead', () => {
   test('transaction IDs are named with the days that are left and with what holds them back', () => {
     const holder = {kind: 'slot', name: 'debezium', database: 'shop', began: 0, age: 1.1e9} as const;
@@ -148,6 +207,12 @@ describe('weeks ahead', () => {
   test('a young session is not blamed for old transaction IDs', () => {
     const holder = {kind: 'session', name: '7', database: 'shop', began: 0, age: 900} as const;
     expect(judged({counters: [{...counter, holder}]}).first?.remedy).toMatch(/^Vacuum the database/);
+  });
+
+  test('a primary without a standby names its own sequences', () => {
+    const sequences = [{database: 'shop', name: 'orders_id_seq', total: 2e9, left: 1e8}];
+    const nodeSetup = sample(setupReading(0, {server: null, sequences}));
+    expect(judged({primary: {nodeSetup}}).first).toMatchObject({code: 'sequence-runs-out', severity: 'warning'});
   });
 
   test('a sequence that runs fast needs work long before it is full', () => {

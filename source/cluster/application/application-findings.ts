@@ -10,29 +10,35 @@ import {loginFindings} from './login-findings.ts';
 import {readOnlyFindings} from './read-only-findings.ts';
 import {sequenceFindings} from './sequence-findings.ts';
 import {type Served, servedBy, stopsSome} from './served.ts';
+import {standbyRefusalFindings, withRefusalsOf} from './standby-refusals.ts';
 import {wraparoundFindings} from './wraparound-findings.ts';
 
 /** What keeps the application from writing, now or soon, while every machine runs. */
 export function applicationFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {nodes, primary} = situation.group;
-  return nodes.flatMap(node => {
-    const served = servedBy(evidence, node);
-    const isPrimary = node === primary && node.postgres?.inRecovery !== true;
-    return [
-      ...(isPrimary ? ofPrimary(evidence, situation, served) : connectionFindings(served, false)),
-      ...crashFindings(served, evidence.now),
-    ];
-  });
+  const all = nodes.map(node => servedBy(evidence, node));
+  const serving = all.find(({node}) => node === primary && node.postgres?.inRecovery !== true);
+  const standbys = all.filter(each => each !== serving);
+  return all.flatMap(served => [
+    ...(served === serving ? ofPrimary(evidence, situation, served, standbys) : connectionFindings(served, false)),
+    ...crashFindings(served, evidence.now),
+  ]);
 }
 
 /** A cause comes before what follows from it: a queue for a lock uses up the connections. */
-function ofPrimary(evidence: Evidence, {group, blocked}: GroupSituation, served: Served): readonly Found[] {
+function ofPrimary(
+  evidence: Evidence,
+  {group, blocked}: GroupSituation,
+  served: Served,
+  standbys: readonly Served[],
+): readonly Found[] {
   // While commits wait for a standby, locks and connections pile up behind them.
   if (blocked !== undefined) return [];
   const atLogin = [
     ...connectionFindings(served, true),
     ...certificateFindings(served, evidence.now),
-    ...loginFindings(served),
+    ...loginFindings(withRefusalsOf(standbys, served)),
+    ...standbys.flatMap(standby => standbyRefusalFindings(standby, served, evidence.now)),
   ];
   const readOnly = readOnlyFindings(served);
   const works = loginOf(evidence, served)?.result === 'writable';
@@ -46,6 +52,7 @@ function ofPrimary(evidence: Evidence, {group, blocked}: GroupSituation, served:
   if (group.primary?.proof.writable !== true || causes.some(({stops}) => stops === 'all')) return causes;
   const attempts = loginAttemptFindings(evidence, served);
   // Where the refusal is pgaf's own, the log shows it too.
-  const isOwn = ({code}: Found) => code === 'logins-refused' && attempts.some(({severity}) => severity === 'info');
+  const isOwn = ({code, node}: Found) =>
+    code === 'logins-refused' && node === served.node.name && attempts.some(({severity}) => severity === 'info');
   return [...attempts, ...probeFindings(evidence, served), ...causes.filter(each => !isOwn(each))];
 }

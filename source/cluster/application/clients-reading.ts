@@ -41,6 +41,8 @@ export type LoggedMessage = Party & {
   isOfSuperuser: boolean;
   /** The server has loaded its files again since. */
   isBeforeReload: boolean;
+  /** The standby in whose log it stands, where it counts for the primary. */
+  standby?: string;
 };
 
 /** `began`: seconds since 1970. Together with the number of the process, it names one session for all time. */

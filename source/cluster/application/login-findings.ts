@@ -67,7 +67,7 @@ function barrierWords({kind, role, database = ''}: Barrier): {cause: string; see
 }
 
 /** Refusals that may still hold: nobody of them has logged in since. Strangers try the superuser all day, so it counts only where nobody is connected. */
-function refusals(served: Served, kind: LoggedMessage['kind'], seconds?: number): readonly LoggedMessage[] {
+export function refusals(served: Served, kind: LoggedMessage['kind'], seconds?: number): readonly LoggedMessage[] {
   const {sessions = []} = served.clients;
   return logged(served, kind, seconds).filter(
     message =>
@@ -128,7 +128,7 @@ function byPassword(served: Served): readonly Found[] {
         : isRepeated && refusal.agoSeconds <= stillSeconds
           ? harm
           : lesser),
-      title: `${served.node.name} refuses the password of ${partyWords(refusal)}`,
+      title: `${refusal.standby ?? served.node.name} refuses the password of ${partyWords(refusal)}`,
       evidence: [quote(served, refusal)],
       remedy:
         'If this is the application, give it the current password of its role. :explain logins-refused shows how to set one',

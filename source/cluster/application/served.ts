@@ -37,9 +37,9 @@ export function logged(
 }
 
 /** A message as a line of evidence. */
-export function quote({node}: Served, {text, agoSeconds, lastMinute}: LoggedMessage): string {
+export function quote({node}: Served, {text, agoSeconds, lastMinute, standby}: LoggedMessage): string {
   const times = lastMinute > 1 ? `, ${lastMinute} times in a minute` : '';
-  return `log of ${node.name}, ${duration(agoSeconds)} ago${times}: ${text}`;
+  return `log of ${standby ?? node.name}, ${duration(agoSeconds)} ago${times}: ${text}`;
 }
 
 /** Whether these clients may be among those of the party. */

@@ -79,6 +79,21 @@ const checkedWrite =
 const limitMemory = ({lab, primary}: Shop, limit: string) =>
   onHost(lab, primary.host, 'docker', 'update', '--memory', limit, '--memory-swap', limit, primary.container);
 
+const standbyOf = ({lab, primary}: Shop) => lab.nodes.find(({name}) => name !== primary.name) ?? primary;
+
+/** libpq, with a URL that names a standby before the primary. */
+const writeByStandby = (shop: Shop) => {
+  const {lab, primary, url} = shop;
+  const servers = [standbyOf(shop), primary].map(
+    ({host, port}) => `${lab.hosts().find(({name}) => name === host)?.address}:${port}`,
+  );
+  const address = url.replace(/@.*\//, `@${servers.join()}/`);
+  return inContainer(lab, primary, 'psql', address, '-Xqc', 'insert into till default values').then(
+    () => undefined,
+    String,
+  );
+};
+
 export const clientTroubles: readonly ClientTrouble[] = [
   {
     name: 'the database is read-only',
@@ -106,6 +121,18 @@ export const clientTroubles: readonly ClientTrouble[] = [
     name: 'pg_hba.conf rejects the application',
     make: shop => shop.inData("sed -i '1i host till till all reject' pg_hba.conf && pg_ctl -s reload"),
     ...{code: 'logins-refused', writable: false, isShort: true},
+  },
+  {
+    name: 'the first standby of its URL lacks its line of pg_hba.conf',
+    make: shop => shop.inData("sed -i '/^host till /d' pg_hba.conf && pg_ctl -s reload", standbyOf(shop)),
+    write: writeByStandby,
+    ...{code: 'logins-refused', writable: false},
+  },
+  {
+    name: 'the first standby of its URL refuses its expired password, and the primary sees no attempt',
+    make: statement("alter role till valid until '2020-01-01'"),
+    write: writeByStandby,
+    ...{code: 'logins-refused', writable: false},
   },
   {
     name: 'the password of the role has expired',
@@ -241,7 +268,7 @@ export const clientTroubles: readonly ClientTrouble[] = [
       await shop.inData('head -c 1000000000 /dev/zero | tail; true');
     },
     tidy: shop => limitMemory(shop, '64g'),
-    ...{code: 'out-of-memory', writable: true, known: 35, needsWatching: true},
+    ...{code: 'out-of-memory', writable: true, needsWatching: true},
   },
 ];
 

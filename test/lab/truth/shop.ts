@@ -15,8 +15,8 @@ export type Shop = {
   write(): Promise<string | undefined>;
   /** Statements of an administrator on the primary, one after the other. */
   admin(database: string, ...statements: readonly string[]): Promise<string>;
-  /** A script in PGDATA of the primary. */
-  inData(script: string): Promise<string>;
+  /** A script in PGDATA of the primary, or of another node. */
+  inData(script: string, node?: LabServer): Promise<string>;
   remove(): Promise<void>;
 };
 
@@ -51,7 +51,7 @@ export async function openShop(lab: Lab, primary: LabServer): Promise<Shop> {
   await Promise.all(lab.nodes.map(node => inData(`sed -i '1i ${accessLine}' pg_hba.conf && pg_ctl -s reload`, node)));
   const options = {connectMs: 20_000, complain: () => undefined};
   return {
-    ...{lab, primary, admin, inData: script => inData(script)},
+    ...{lab, primary, admin, inData},
     url: `postgres://till:till@${lab.nodes.map(node => `${addressOf(node)}:${node.port}`).join()}/till?target_session_attrs=read-write`,
     async open() {
       const session = await connectTo(login, options);

@@ -1,0 +1,77 @@
+import type {Found} from '../assessment.ts';
+import {act, advice, inCase, type Remedy} from '../remedies/remedy.ts';
+import {accessFlaws} from '../setup/access-flaws.ts';
+import {decidingRules, type Login, ruleText} from '../setup/access-rules.ts';
+import type {Server} from '../setup/flaw.ts';
+import {serverOf} from '../setup/flaws.ts';
+import {certificateFindings} from './certificate-findings.ts';
+import type {LoggedMessage} from './clients-reading.ts';
+import {refusals} from './login-findings.ts';
+import {harmTo, partyWords, quote, type Served, stopsSome} from './served.ts';
+
+// libpq tries the hosts of a URL in their order, and gives up at the first that refuses the login. The primary then sees no attempt at all.
+
+/** Roles, passwords and privileges are the same on every node. */
+const ofCatalogs: readonly LoggedMessage['kind'][] = ['password', 'no-login', 'privilege'];
+
+/** The primary, with the refusals of its standbys that it would have given too. */
+export function withRefusalsOf(standbys: readonly Served[], primary: Served): Served {
+  const others = standbys.flatMap(({node, clients: {messages = []}}) =>
+    messages.filter(({kind}) => ofCatalogs.includes(kind)).map(message => ({...message, standby: node.name})),
+  );
+  const messages = [...(primary.clients.messages ?? []), ...others].toSorted(
+    (one, other) => one.agoSeconds - other.agoSeconds,
+  );
+  return {...primary, clients: {...primary.clients, messages}};
+}
+
+/** Logins that a standby has refused because of its own files. */
+export function standbyRefusalFindings(standby: Served, primary: Served, now: number): readonly Found[] {
+  if (standby.clients.messages === undefined) return [];
+  const {sessions = []} = primary.clients;
+  const served = {
+    ...standby,
+    clients: {...standby.clients, sessions: [...(standby.clients.sessions ?? []), ...sessions]},
+  };
+  const why = `a URL that names ${standby.node.name} before ${primary.node.name} fails: libpq gives up at a refused login`;
+  return [...certificateFindings(served, now), ...byAccessRules(served, primary)].slice(0, 1).map(found => ({
+    ...found,
+    evidence: [...found.evidence, why],
+    // Those who are connected to the primary have another URL, or have not had to connect again.
+    ...(found.stops === 'all' && sessions.length > 0 ? stopsSome : {}),
+  }));
+}
+
+function byAccessRules(served: Served, {node}: Served): readonly Found[] {
+  const [standby, primary] = [serverOf(served.node), serverOf(node)];
+  if (standby === undefined || primary === undefined) return [];
+  return refusals(served, 'access').flatMap(refusal => {
+    const remedy = refusal.isBeforeReload ? undefined : letIn(standby, primary, refusal);
+    if (remedy === undefined) return [];
+    return {
+      ...{code: 'logins-refused', node: standby.name, ...harmTo(served, refusal), remedy},
+      title: `pg_hba.conf of the standby ${standby.name} refuses ${partyWords(refusal)} from ${refusal.address}`,
+      evidence: [quote(served, refusal)],
+    };
+  });
+}
+
+/** undefined: the primary would refuse this client too, so it is a stranger. */
+function letIn(
+  standby: Server,
+  primary: Server,
+  {role = '', database = '', address = ''}: LoggedMessage,
+): Remedy | undefined {
+  const admitting = ({setup}: Server, login: Login) =>
+    decidingRules(setup.server?.access ?? [], login).flatMap(rule => (rule.method === 'reject' ? [] : ruleText(rule)));
+  const logins = [true, false].map(isEncrypted => ({user: role, database, address, isEncrypted}));
+  if (logins.every(login => admitting(primary, login).length === 0)) return undefined;
+  const differs = logins.some(login =>
+    admitting(primary, login).some(rule => !admitting(standby, login).includes(rule)),
+  );
+  const addresses = new Set([standby, primary].flatMap(({host}) => host?.address ?? []));
+  if (differs) return accessFlaws(standby, primary, {isCompared: () => false, addresses})[0]?.remedy;
+  return standby.setup.server?.isAccessUnloaded === true
+    ? advice`Its file has changed since it was loaded. Load it: ${inCase(act('reload', standby.name))}`
+    : undefined;
+}
