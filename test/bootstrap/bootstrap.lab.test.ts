@@ -39,7 +39,7 @@ function start(...more: readonly string[]) {
 
 describe('three bare machines', () => {
   test('a plan changes nothing, and says what would be made', async () => {
-    const {exitCode, stdout} = await ended(start('--plan'));
+    const {exitCode, stdout} = await ended(start('--plan', '--details'));
     expect(exitCode).toBe(0);
     expect(stdout).toContain('vm1: start pg_node1');
     const containers = await lab.exec('vm1', ['docker', 'ps', '--all', '--quiet']);
