@@ -4,8 +4,8 @@ import type {PostgresReading} from '../cluster/snapshot.ts';
 import {configuredData} from '../docker/container-owner.ts';
 import {dataScript} from '../docker/data-directory.ts';
 import {dockerExec} from '../docker/docker.ts';
-import type {AdapterClock} from '../scheduling/back-off.ts';
 import {copyMarks} from '../logs/scripts/postgres-files.ts';
+import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
 /**

@@ -7,7 +7,16 @@ import type {ServerActivity} from '../../source/cluster/readings/server-activity
 import type {HostSnapshot, PostgresReading, Snapshot} from '../../source/cluster/snapshot.ts';
 import {accessRules, setupReading} from '../snapshots/setup.ts';
 import {message, sessions} from './example-clients.ts';
-import {cluster, failedSample, host, monitorNode, now, primaryReading, sample} from './example-cluster.ts';
+import {
+  cluster,
+  failedSample,
+  host,
+  monitorNode,
+  now,
+  primaryReading,
+  sample,
+  standbyReading,
+} from './example-cluster.ts';
 
 type Seen = Partial<ClientsReading> & {
   activity?: Partial<ServerActivity>;
@@ -185,6 +194,12 @@ describe('a standby that refuses the login, at which libpq gives up', () => {
   test('only needs a reload when its file already has the rule', () => {
     const {first} = judged({primary: setup([open]), standby: {...setup([open], true), ...logs(rejected)}});
     expect(first).toMatchObject({code: 'logins-refused', moves: [{action: 'reload', node: 'pg_node2'}]});
+  });
+
+  test('may stop some clients when it has no free connection', () => {
+    const activity = {oldestTransactionSeconds: undefined, baseBackups: 0, ...full};
+    const standby = {postgres: sample(standbyReading({activity})), ...logs(message('full', 'sorry'))};
+    expect(judged({standby}).verdict).toMatchObject({level: 'degraded', writable: null});
   });
 
   test('shows a wrong password that never reaches the primary', () => {

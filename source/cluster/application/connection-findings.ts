@@ -21,11 +21,13 @@ export function connectionFindings(served: Served, isPrimary: boolean): readonly
   const [refusal] = logged(served, 'full');
   const [most] = served.clients.sessions ?? [];
   // A pool may be just as large as the server allows: then nobody is refused.
-  const harm = refusal === undefined ? stopsSome : stopsAll;
+  // libpq gives up at a standby that refuses it, so there only those fail whose URL names it before the primary.
+  const [ofFull, ofRefusing] = isPrimary ? [stopsSome, stopsAll] : [{}, stopsSome];
+  const harm = refusal === undefined ? ofFull : ofRefusing;
   return [
     {
       ...finding,
-      ...(isPrimary && used >= allowed ? harm : {}),
+      ...(used >= allowed ? harm : {}),
       title: used >= allowed ? full : `PostgreSQL of ${name} has only ${allowed - used} free connections`,
       evidence: [
         `${name} itself: ${Math.min(used, allowed)} of ${allowed} connections are in use`,
