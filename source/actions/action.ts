@@ -87,7 +87,7 @@ export type Check = {
   fault?: string;
   /** What to do about it, or what follows from it. */
   remedy?: string;
-  /** Not even `--force` overrides it. */
+  /** Not even `--force` overrides this check. */
   absolute?: true;
 };
 
@@ -110,11 +110,11 @@ export type Step = {
   argv: readonly string[];
   /** What it is for, where the command does not say. */
   title?: string;
-  /** Its standard input: secrets, which are never shown, logged or recorded. */
+  /** The standard input of the command. It holds secrets, so it is never shown, logged or recorded. */
   input?: string;
   /** The step is skipped when this is true: its result is there already. */
   holds?(situation: Situation): boolean;
-  /** It begins only when this is no longer pending: the steps before it may have set something in motion. */
+  /** The step waits while this is pending, because the steps before it may have started a change. */
   ready?(situation: Situation): Progress;
   /** Guards at the moment before it runs; a failed one stops the procedure there. */
   preflight?(situation: Situation): readonly Check[];

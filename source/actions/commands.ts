@@ -34,7 +34,7 @@ export function docker(situation: Situation, place: Place, argv: readonly string
   return harmless.includes(verb) ? step : {...step, proof: now => containerProof(situation, now, place)};
 }
 
-/** These end nothing, and follow where a container may have become another node just before. */
+/** Docker commands that need no proof. They stop nothing, and may come right after a container has become another node. */
 const harmless = ['start', 'run', 'update'];
 
 /** pg_autoctl in the monitor's container; undefined when no host has a monitor. */

@@ -13,7 +13,7 @@ import {type NodeStorage, parseStorage, storageFormat} from './node-storage.ts';
 /** What the hosts and the monitor say of how to connect to a cluster. */
 export type ConnectionFacts = {
   hosts: readonly HostFacts[];
-  /** Its last good reading, also while it is silent. */
+  /** The last good reading of the monitor, also while the monitor is silent. */
   monitor: MonitorReading | undefined;
   /** What `pg_autoctl show uri` prints for the formation, and for the monitor's own database; undefined: it did not answer. */
   formationUri: string | undefined;

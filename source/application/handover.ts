@@ -30,7 +30,7 @@ export type Handover = {
 /** Stands for a user that is not known. */
 const anyUser = 'USER';
 
-/** The same for `pgaf connect`, `:connect`, `:uri` and the end of a bootstrap. */
+/** What an application needs to connect. `pgaf connect`, `:connect`, `:uri` and the end of a bootstrap all show this. */
 export function handoverOf(configuration: ClusterConfiguration, facts: ConnectionFacts, database?: string): Handover {
   const {hosts, bootstrap} = configuration;
   const described = databasesOf(bootstrap).find(({name}) => name === (database ?? name));
@@ -101,7 +101,7 @@ export function urlsOf({nodes, database, user = anyUser, sslMode}: Handover, pas
 
 type Place = DatabaseAddress['nodes'][number];
 
-/** Those that `pgautofailover.formation_uri()` names: of a Citus formation its coordinators. */
+/** The nodes that `pgautofailover.formation_uri()` names. In a Citus formation, these are the coordinators. */
 function registeredNodes(
   monitor: ConnectionFacts['monitor'],
   uri: FormationUri | undefined,

@@ -18,7 +18,7 @@ export async function listBackups(
   const unread: string[] = [];
   for (const name of names.filter(each => !each.endsWith(partialSuffix))) {
     const folder = join(parent, name);
-    // Not before there is a backup: loading its schema holds up a console for 50 ms.
+    // Imported only when there is a backup: loading its schema holds up a console for 50 ms.
     const {readBackup} = await import('./stored-backup.ts');
     const found = await readBackup(folder);
     if (found?.ok === true) backups.push(found.value);

@@ -44,7 +44,7 @@ export async function sendBackup(
   const session = opened.value;
   session.stdout.resume();
   const words = lastWords(session.stderr);
-  // Its input takes bytes also after its end.
+  // The input of the process accepts bytes even after the process has ended.
   let end: ProcessEnd | undefined;
   void session.ended.then(each => {
     end = each;

@@ -25,7 +25,7 @@ export function assess(snapshot: Snapshot, now: number): Assessment {
   return resultOf(assessInSteps(snapshot, now));
 }
 
-/** The same in steps, so that a key need not wait for the assessment of hundreds of nodes. */
+/** `assess` in steps, so that a key need not wait for the assessment of hundreds of nodes. */
 export function* assessInSteps(snapshot: Snapshot, now: number): Steps<Assessment> {
   const evidence = gatherEvidence(withMonitorBehindItsHost(withSilentHosts(snapshot, now)), now);
   yield;

@@ -75,7 +75,7 @@ export type Finding = {
   node: string | null;
   /** In a formation of several groups: the one that it is about, where it is about one. */
   group?: number;
-  /** It keeps the application from writing, although a node may accept writes: all of its writes, or some. */
+  /** The problem stops all or some writes of the application, even if a node accepts writes. */
   stops?: 'all' | 'some';
   title: string;
   evidence: readonly string[];

@@ -3,7 +3,7 @@ export type ClusterTime = {
   at: number;
   /** What its clocks said at that moment, milliseconds since 1970. */
   clock: number;
-  /** Its seconds in a second of this machine. */
+  /** How many simulated seconds pass in one real second. */
   pace: number;
   /** Since then the pace has been so, and no time was left out. */
   steadySince: number;

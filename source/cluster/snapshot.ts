@@ -59,7 +59,7 @@ export type HostSnapshot = {
   identity?: Sample<NodeIdentity>;
   /** psql inside the configured node's container. */
   postgres: Sample<PostgresReading> | undefined;
-  /** The same psql, every few seconds. */
+  /** The catalog reading, which the node's psql session makes every few seconds. */
   seldom?: Sample<SeldomReading>;
   /** How the configured node, and the monitor, are set up. Read after a change, and before an action. */
   nodeSetup?: Sample<SetupReading>;
@@ -106,13 +106,13 @@ export type Container = {
   making?: ContainerMaking;
   /** What `docker exec` needs so that psql and pg_autoctl work in it; absent: nothing. */
   owner?: {user: string | undefined; pgdata: string | undefined};
-  /** Its ports that the host publishes, and the ports of the host that lead there. */
+  /** The published ports: each port in the container, with the port of the host that leads to it. */
   ports?: readonly {inside: number; outside: number}[];
   /** Folders in it that outlive it: volumes, and folders of the host. */
   mounts?: readonly string[];
   /** What Compose made it of: the command with its project and files, where that ran, and the service. */
   compose?: {command: string; directory: string; service: string};
-  /** It ends at every start because of this file, which pg_autoctl's last life left in it (R36). */
+  /** The old pidfile of pg_autoctl that makes the container exit at every start (R36). */
   stalePidfile?: string;
   /** The last errors in its log, where pg_autoctl has ended with one. */
   lastWords?: readonly string[];
@@ -120,7 +120,7 @@ export type Container = {
 
 /** How a container was made, as far as its node can be made anew by it. */
 export type ContainerMaking = {
-  /** Its process: `pg_autoctl create postgres … --run`, `pg_autoctl run`, or a script of its own. */
+  /** What the container runs: `pg_autoctl create postgres … --run`, `pg_autoctl run`, or a script of its own. */
   command: 'create' | 'run' | 'other';
   /** PGDATA. */
   dataDirectory: string | undefined;

@@ -4,7 +4,7 @@ import {explanationPage} from '../console/prompt/explain-command.ts';
 import {paragraph} from '../screens/row.ts';
 import {asTypedInShell} from './io/shell-words.ts';
 
-/** Wider lines are tiring to read. */
+/** The widest line of an explanation. Wider lines are tiring to read. */
 const mostColumns = 100;
 
 /** The text of `pgaf explain`: each code that was asked for, or the list of all. */

@@ -70,7 +70,7 @@ export type BootstrapSettings = {
   /** Lines for pg_hba.conf of the data nodes. */
   hba: readonly string[];
   database?: ApplicationDatabase;
-  /** Those of further applications. */
+  /** The databases of further applications. */
   databases?: readonly ApplicationDatabase[];
   /** How new databases sort and compare text: `de_DE.UTF-8`. */
   locale?: string;
@@ -141,7 +141,7 @@ export type HostConfiguration = {
 
 /** The data node of a host: its container, and the port of its PostgreSQL. */
 export type NodeConfiguration = {
-  /** Its present name. */
+  /** The present name of the container. */
   container: string;
   /** How it is found, where its name changes. */
   pattern?: string;
@@ -158,7 +158,7 @@ export type NodeConfiguration = {
 
 /** The monitor: its container, the port of its database, and what its container cannot tell (`pg_autoctl show uri` says the rest). */
 export type MonitorConfiguration = {
-  /** Its present name. */
+  /** The present name of the container. */
   container: string;
   /** How it is found, where its name changes. */
   pattern?: string;

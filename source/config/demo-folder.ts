@@ -124,7 +124,7 @@ function isAbandoned(folder: string): boolean {
     const pid = Number(/ (\d+)\n$/.exec(text)?.[1]);
     return pid > 0 && text === owner().replace(/\d+\n$/, `${pid}\n`) && !isRunning(pid);
   } catch {
-    // It has just gone, or does not say whose it is.
+    // The folder was just deleted, or does not name its owner.
     return false;
   }
 }

@@ -25,7 +25,7 @@ export function keptConfiguration(folder: string, program: string): KeptConfigur
         const content: ConfigurationFile = JSON.parse(body);
         return content;
       } catch {
-        // Not there yet, or not readable: it is read from the file itself.
+        // The cache is missing or unreadable, so the configuration is parsed again.
         return undefined;
       }
     },

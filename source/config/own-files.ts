@@ -36,7 +36,7 @@ export function replaceFile(file: string, text: string): string | undefined {
     try {
       rmSync(partial);
     } catch {
-      // It was not created.
+      // The temporary file was never created.
     }
     return errorText(error);
   }

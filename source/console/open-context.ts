@@ -26,7 +26,7 @@ export function openContext(
   const collector = open(cluster, {...environment, ask: asking.ask});
   const snapshot = collector.snapshot();
   const usualBindings = clusters === undefined ? bindingsOf(kinds) : withOtherClusters(bindingsOf(kinds));
-  // They were checked together with the key that leads to other clusters, which a console of one cluster does not have.
+  // The keys were validated together with `previous-cluster`, which a console of one cluster does not have.
   const {'previous-cluster': _previous, ...ownKeys} = keys;
   const chosen = withChosenKeys(usualBindings, kinds, clusters === undefined ? ownKeys : keys);
   const bindings = chosen.ok ? chosen.value : usualBindings;

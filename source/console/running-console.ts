@@ -88,7 +88,7 @@ export type ConsoleEnvironment = AdapterClock & {
   handover?: TerminalHandover;
   /** Shows a text in the person's own pager. */
   page?(pieces: Iterable<LogPiece>): Promise<Outcome<void>>;
-  /** These logs are all there is to see: there is no cluster. */
+  /** Saved logs that the console shows in place of a cluster. */
   savedLogs?: SavedLogs;
   /** Absent when the configuration has only this one. */
   clusters?: OtherClusters;

@@ -3,7 +3,7 @@ import type {HostConnection} from '../ssh/host-connection.ts';
 import {dockerProblem} from './docker-problem.ts';
 
 const deadlineMs = 8000;
-/** They tell the containers of one cluster from those of others. */
+/** The labels that tell the containers of one cluster from those of others. */
 const owningLabels = ['com.docker.swarm.service.name', 'com.docker.compose.project'];
 
 /** Whether the configuration does not name a container, but says how to find it: `orders_pg1.*` by its name, `NAME=VALUE` by its label. */

@@ -67,7 +67,7 @@ function parseCertificate(output: string): ContainerChecks['certificate'] {
     const expiresAt = Date.parse(validTo);
     return Number.isFinite(expiresAt) ? {expiresAt, isSelfSigned: issuer === subject} : undefined;
   } catch {
-    // Not a certificate, or cut off.
+    // The text is no certificate, or it is cut off.
     return undefined;
   }
 }

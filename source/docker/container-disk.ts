@@ -29,7 +29,7 @@ ${checksScript}
 true`;
 
 const calmMs = 30_000;
-/** While it fills, and after the first failed look. */
+/** The time until the next reading while the disk fills, and after the first failed reading. */
 const soonMs = 10_000;
 /** A disk that hangs keeps the processes of each look in the container: further looks come ever later. */
 const hangingMs = 300_000;

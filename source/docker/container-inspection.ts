@@ -133,7 +133,7 @@ function commandOf(words: readonly string[]): 'create' | 'run' | 'other' {
   return first === 'run' ? 'run' : 'other';
 }
 
-/** Its command line, also behind a program that changes the user (`gosu postgres pg_autoctl …`), and in a line for a shell. */
+/** The command line of pg_autoctl, also behind a program that changes the user (`gosu postgres pg_autoctl …`) or inside a line for a shell. */
 function wordsOfAutoctl(words: readonly string[]): readonly string[] {
   const at = words.findIndex(isAutoctl);
   if (at >= 0) return words.slice(at);

@@ -110,7 +110,7 @@ const eventNames = [
 ];
 
 const steadyReadMs = 30_000;
-/** Events come in bursts: a restart alone is five. */
+/** The delay between an event and the next listing. Events come in bursts: a restart alone causes five. */
 const burstMs = 150;
 const settleMs = 1000;
 

@@ -25,7 +25,7 @@ export async function askHostPort(
   return outcome.ok && outcome.value.exitCode === 0 ? hostPort(outcome.value.stdout, port) : undefined;
 }
 
-/** The same from what `docker inspect` prints. */
+/** The port of the host that leads to a container's server, from the output of `docker inspect`. */
 export function hostPort(inspected: string, port: number): HostPort | undefined {
   const [network = '', ...parts] = inspected.trim().split('|');
   const [wanted, present, networks] = parts.map(parseObject);

@@ -21,7 +21,7 @@ type KeepRunningOptions = {
   /** How long a start may take. */
   deadlineMs: number;
   stdin?: boolean;
-  /** Its output comes in large pieces. */
+  /** The process writes its output in large pieces. */
   inBulk?: boolean;
   maxBackOffMs?: number;
   /** A process that lived shorter than this counts as one more failure in a row. */

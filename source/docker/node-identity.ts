@@ -34,8 +34,8 @@ echo "${identityMark} node=$(number "$state" d4 24 4) system=$(number "$data/glo
 export const identityScript = `${dataScript}\n${identityLines}`;
 
 /**
- * The same from outside, on the container's host: `docker cp` reads the files of a container that is stopped, paused or does not let
- * anything in, and starts nothing. $1 is the container, $2 its PGDATA, the rest is docker.
+ * A script for the host that prints which node a container is. `docker cp` also reads the files of a stopped or paused container, and starts
+ * nothing. $1 is the container, $2 its PGDATA, the rest is docker.
  */
 export const outsideIdentityScript = `
 container=$1 data=$2; shift 2

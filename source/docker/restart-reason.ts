@@ -5,7 +5,7 @@ import {isInLoop} from './restart-loop.ts';
 
 /** Reading a log is work for the host, so the log of one container is read again only after this time. */
 const restMs = 30_000;
-/** The same where the log has not named a reason yet: pg_autoctl tries for some seconds first. */
+/** The pause between two reads of a log that has not named a reason yet. pg_autoctl tries for some seconds before it gives up. */
 const soonMs = 5000;
 const deadlineMs = 3000;
 /** pg_autoctl tries five times before it ends, and names the reason each time. */

@@ -35,7 +35,7 @@ function portableHost(
   };
 }
 
-/** Its argument is the number of bytes of its input. Prints `written` or `kept`, and the file. */
+/** A script that stores a configuration. Its argument is the size of its input. It prints `written` or `kept`, and the file. */
 const bringScript = [
   'set -e; umask 077; folder=$XDG_CONFIG_HOME; [ -n "$folder" ] || folder=$HOME/.config; file=$folder/pgaf/config.yaml',
   'if [ -e "$file" ] && [ "$(tail -n +2 "$file" | sha256sum | cut -c 1-16)" != "$(head -n 1 "$file" | sed "s/.* //")" ]; then',

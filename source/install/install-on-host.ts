@@ -23,7 +23,7 @@ export type InstallTarget = {
 type Installed = {version: string; command: string; inPath: boolean; otherInPath: string | undefined};
 
 const deadlineMs = 60_000;
-/** Unpacking 130 MB takes a slow disk a while. */
+/** The deadline for unpacking the archive. Its 130 MB take a while on a slow disk. */
 const unpackDeadlineMs = 5 * 60_000;
 /** An archive has 50 MB: a copy that takes longer has stopped. */
 const copyDeadlineMs = 30 * 60_000;

@@ -4,7 +4,7 @@ import {type LogLevel, logLevels} from './severity.ts';
 type EntryFilterOptions = {
   /** This level and those that are worse. */
   level?: LogLevel | undefined;
-  /** Not before this moment; an entry without a time passes. */
+  /** Only entries from this moment on are shown, and those without a time. */
   since?: number | undefined;
   /** Tested on everything that an entry says, its prefix and its further lines too. */
   matches?: ((text: string) => boolean) | undefined;

@@ -40,7 +40,7 @@ function painted(text: string, level: LogEntry['level'], style: EntryFormat['sty
   }
 }
 
-/** The same for programs: one object a line, with the time in UTC. */
+/** An entry as JSON: one object a line, with the time in UTC. */
 export function entryJson(given: LogEntry, source: EntrySource, secrets: boolean): string {
   const {at, origin, severity, level, pid, component, message, lines} = secrets ? given : maskEntry(given);
   const who = {source: origin ?? source.name, host: source.host};

@@ -12,8 +12,8 @@ export type LogEntry = {
   /** Milliseconds since 1970; null where nothing says when it was written. */
   at: number | null;
   /**
-   * Its place in time among the entries of other logs, in milliseconds since 1970: when Docker took it, else its own time, else that of the entry
-   * before it.
+   * The time by which entries of several logs are merged, in milliseconds since 1970: Docker's time, else the entry's own, else that of the
+   * entry before it.
    */
   order: number;
   /** As it stands in the log: `LOG`, `WARN`, `FEHLER`; null for a line without one. */
@@ -26,7 +26,7 @@ export type LogEntry = {
   message: string;
   /** What goes with it: further lines, DETAIL, HINT, CONTEXT, STATEMENT. */
   lines: readonly string[];
-  /** Its first line as it stands in the log; it ends with the message. */
+  /** The first line of the entry as it stands in the log. It ends with the message. */
   text: string;
   /** Of logs that are several in one, such as the output of `docker compose logs`: whose line it is. */
   origin?: string;
@@ -44,7 +44,7 @@ export function searchableText({text, lines, component, message}: LogEntry): str
   return lines.length === 0 ? first : `${first}\n${lines.join('\n')}`;
 }
 
-/** The same entry without the secrets in what it says. One line may tell that another has one: a statement, and its error or parameters. */
+/** An entry with its secrets masked. One line may show that another has a secret, such as a statement and its parameters. */
 export function maskEntry(entry: LogEntry): LogEntry {
   const said = entry.lines.length === 0 ? entry.message : `${entry.message}\n${entry.lines.join('\n')}`;
   const masked = maskPasswords(said);

@@ -10,7 +10,7 @@ export type LogInput = {
   host: string | null;
   /** Only so many of the newest entries that it has at the beginning; undefined: all. */
   newest?: number | undefined;
-  /** It begins with what was written before, so its first entry is worth waiting for. */
+  /** The log begins with old entries, so the merge waits for its first one. */
   hasPast?: boolean;
   start(listener: LogInputListener): RunningInput;
 };

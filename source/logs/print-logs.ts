@@ -28,7 +28,7 @@ const mostWaiting = 40_000;
 const mostOfFlood = 5000;
 const tickMs = 100;
 const usualOpeningMs = 5000;
-/** At the beginning, no longer than this is waited for a log that may have nothing, once the others have told what they had. */
+/** At the start, how long the merge waits for a log that may be empty, once the others have delivered their lines. */
 const quietMs = 400;
 /** The two outputs of a container come side by side. */
 const disorderMs = 50;

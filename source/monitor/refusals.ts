@@ -9,7 +9,7 @@ import {monitorStatements} from './statements.ts';
 
 const restMs = 60_000;
 const deadlineMs = 8000;
-/** If there are more, they have one cause. */
+/** The most nodes that pgaf examines. If the monitor cannot connect to more, they have a common cause. */
 const mostNodes = 3;
 
 /**
@@ -59,7 +59,7 @@ export function watchRefusals(
   };
 }
 
-/** The same connection as the monitor's own health check makes (health_check_worker.c). */
+/** A command that connects to a node as the monitor's own health check does (health_check_worker.c). */
 function healthCheck({host, port}: MonitorNode): string[] {
   const target = `host='${host.replaceAll(/['\\]/g, '\\$&')}' port=${port} user=pgautofailover_monitor dbname=postgres connect_timeout=5`;
   return ['psql', '-X', '-w', '-A', '-t', '-d', target, '-c', monitorStatements.healthCheck];

@@ -64,7 +64,7 @@ export function watchServerErrors(
 
   const read = async () => {
     const errors = await readServerErrors(place, abort.signal);
-    // It may have been repaired in the meantime.
+    // The fault may have been repaired in the meantime.
     if (errors === undefined || since === undefined || abort.signal.aborted) return;
     isKnown = true;
     listener(errors);

@@ -23,7 +23,7 @@ export type ProbeOptions = {
 
 /** A commit that takes longer did not get through. Seconds. */
 const probeSeconds = 3;
-/** Between an answer and the next commit. Milliseconds. */
+/** The time between an answer and the next commit. */
 const periodMs = 500;
 
 /** Commits again and again in a container, one commit at a time, until `close`. Nothing but the WAL is written. */

@@ -1,4 +1,4 @@
-/** The same function, computed once for each object. Only for objects that never change; a result is freed with its object. */
+/** Wraps a function, so that it is computed once for each object. Only for objects that never change; a result is freed with its object. */
 export function memoize<Key extends object, Value>(compute: (key: Key) => Value): (key: Key) => Value {
   const results = new WeakMap<Key, Value>();
   return key => {
@@ -10,7 +10,7 @@ export function memoize<Key extends object, Value>(compute: (key: Key) => Value)
   };
 }
 
-/** The same function, which returns its last result as long as `keyOf` returns the same values. They have to cover all that the result depends on. */
+/** Wraps a function, so that it returns its last result while `keyOf` returns the same values. These have to cover all that the result depends on. */
 export function memoizeLast<Given extends readonly unknown[], Value>(
   keyOf: (...given: NoInfer<Given>) => readonly unknown[],
   compute: (...given: Given) => Value,

@@ -54,7 +54,10 @@ export function onlyShows(words: readonly string[]): boolean {
 
 type Harm = {message: string; instead: string};
 
-/** They call `pgautofailover.synchronous_standby_names()` on the monitor, which takes the head of an empty list (node_active_protocol.c). */
+/**
+ * Commands that can crash the monitor. They call `pgautofailover.synchronous_standby_names()`, which takes the head of an empty list
+ * (node_active_protocol.c).
+ */
 const crashing: readonly (readonly string[])[] = [
   ['show', 'settings'],
   ['show', 'standby-names'],

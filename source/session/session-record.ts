@@ -27,7 +27,7 @@ export function sessionBegins(
   return end => void record({...begun, ended: {at: now(), end}});
 }
 
-/** The same, and why the last record could not be written. */
+/** Wraps the recording of sessions, and remembers why the last record could not be written. */
 export function noticingProblems(record: RecordSession): {record: RecordSession; problem(): Problem | undefined} {
   let problem: Problem | undefined;
   return {

@@ -53,7 +53,7 @@ export type StreamOptions = {
 };
 
 export type RemoteProcess = {
-  /** Both have to be read; what is not read holds the process back. */
+  /** The caller has to read both outputs. Unread output blocks the process. */
   stdout: Readable;
   stderr: Readable;
   write(text: string): void;

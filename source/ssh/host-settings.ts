@@ -45,7 +45,7 @@ export type ConnectionTiming = {
   connectMs: number;
   /** How long the server may be silent from TCP to the verified host key; a person's time to answer does not count. */
   handshakeMs: number;
-  /** The same from there to a session. */
+  /** How long the server may be silent between the verified host key and a session. */
   authenticateMs: number;
   /** A request is sent this often; after `keepaliveMisses` intervals without a byte from the host, the connection is dead. */
   keepaliveMs: number;

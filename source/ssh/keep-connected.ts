@@ -38,7 +38,7 @@ export function openHost(settings: HostSettings, environment: HostEnvironment): 
     if (!up.ok) return up;
     return up.value.sessions.start(script.value, limit, options);
   };
-  /** The same for what lives until it ends, or the caller's signal comes; the deadline is for its start. */
+  /** Starts a process that lives until it exits or the caller aborts it. The deadline covers only its start. */
   const startLasting = async (
     argv: readonly string[],
     wrapped: readonly string[],

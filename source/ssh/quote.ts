@@ -19,13 +19,13 @@ export function quoteArgv(argv: readonly string[]): Outcome<string> {
   return good([quoteCommand(command), ...rest.map(quoteWord)].join(' '));
 }
 
-/** The same for a person to read, without passwords and cut at `most` characters. */
+/** A command line for a person to read, without passwords and cut at `most` characters. */
 export function shownCommand(argv: readonly string[], most = Number.POSITIVE_INFINITY): string {
   const text = pastedCommand(maskArgv(argv));
   return text.length > most ? `${text.slice(0, most - 1)}…` : text;
 }
 
-/** The same for a person to paste, complete. A word that cannot be quoted is at least made visible. */
+/** A complete command line for a person to paste. A word that cannot be quoted is at least made visible. */
 export function pastedCommand(argv: readonly string[]): string {
   const line = quoteArgv(argv);
   return safeMessage(line.ok ? line.value : argv.map(word => JSON.stringify(word)).join(' '));

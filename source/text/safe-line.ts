@@ -17,7 +17,7 @@ export function safeMessage(text: string): string {
   return safeLine(text.slice(0, longestMessage)).trim();
 }
 
-/** The same on as many lines as it has. */
+/** A server's message made safe to print, with its line breaks. */
 export function safeMessageLines(text: string): string {
   return text.slice(0, longestMessage).split('\n').map(safeLine).join('\n').trimEnd();
 }

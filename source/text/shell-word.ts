@@ -5,7 +5,7 @@ export function quoteWord(word: string): string {
   return plainWord.test(word) ? word : quoted(word);
 }
 
-/** The same for a word that means something to a shell without quotes. */
+/** Quotes a word even if it is plain, for a word that has a meaning to the shell. */
 export function quoted(word: string): string {
   // SQL is easier to read so. `!` only means something to an interactive shell, into which a person may paste the line.
   const isPlainInDoubleQuotes = word.includes("'") && !/["$`\\!\n]/.test(word);

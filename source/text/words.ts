@@ -1,4 +1,4 @@
-/** More names than this are counted. */
+/** The most names that a sentence lists. Of more, it gives the number. */
 const mostNames = 8;
 
 /** Names for a sentence, as `vm1, vm2`; of many the first ones and how many more there are. */

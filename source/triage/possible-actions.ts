@@ -22,7 +22,7 @@ const kinds: readonly ActionKind[] = [switchover, containerStart, maintenanceOff
 /** Findings that say that an election would not end. The checks see that only when a node has been silent for some seconds. */
 const blockedElections: readonly FindingCode[] = ['next-failover-blocks', 'R05', 'R06', 'R07'];
 
-/** Checking takes longer with every node, and nobody reads more. */
+/** The most nodes for which an action is checked. Checking takes longer with every node, and nobody would read more. */
 const mostTargets = 8;
 
 /** What may be done now and what may not, by the same checks as those before an action. Changes nothing. */

@@ -29,7 +29,7 @@ const messages: ReadonlyArray<readonly [Layer, RegExp]> = [
   ['route', /no route|unreachable|timeout|timed out/i],
 ];
 
-/** `timeout` ends with it when its time is over. */
+/** The exit status of `timeout` when the time is over. */
 const timedOut = 124;
 
 /** What the end of a try says of the way. */

@@ -106,7 +106,7 @@ export function failoverLines(failover: Failover): readonly string[] {
   ];
 }
 
-/** The same in its parts. */
+/** The summary of a switchover or failover, in its parts. */
 export function failoverWords(failover: Failover): {
   title: string;
   reason: string | null;

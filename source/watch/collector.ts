@@ -18,7 +18,7 @@ export type Collector = {
   subscribe(listener: (urgent: boolean) => void): () => void;
   /** Resolves when every source has answered or failed once, or when the deadline is over. */
   settled(deadlineMs: number): Promise<void>;
-  /** The same, and each container of a node has said which node it is: nothing is changed before. */
+  /** Resolves when all sources have answered, and each container of a node has said which node it is. Nothing is changed before that. */
   identified(deadlineMs: number): Promise<void>;
   /** Attempts that wait for their back-off are made now; `asking` includes those that would ask the person again. */
   retryNow(asking: boolean): void;

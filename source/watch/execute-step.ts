@@ -8,7 +8,7 @@ import type {HostConnection} from '../ssh/host-connection.ts';
 import {safeLine} from '../text/safe-line.ts';
 
 const connectMs = 10_000;
-/** Commands that are fed are short: they write a file or a setting. */
+/** The deadline for a command that gets standard input. Such commands only write a file or a setting. */
 const fedMs = 60_000;
 
 /**

@@ -1,7 +1,7 @@
 /** Time in which the other hosts are left alone, and time in which nothing but the monitor is asked, unless it has answered before. */
 const connectionsMs = 250;
 const commandsMs = 500;
-/** Once its host has accepted the connection, it has this long for the handshake alone: three at once take more than twice as long. */
+/** How long the other hosts wait for the SSH handshake with the monitor's host. Three handshakes at once take more than twice as long as one. */
 const handshakeMs = 500;
 /** From then on, and again once it is connected, the monitor has this long to answer alone. On a slow machine, other commands would delay its answer further. */
 const answerMs = 1500;
@@ -46,7 +46,7 @@ export class HeadStart {
     this.#commandTimer = setTimeout(() => this.monitorSpoke(), answerMs);
   }
 
-  /** Or nothing has to come first. */
+  /** Lets the other hosts begin: the monitor has answered, or nothing has to come first. */
   monitorSpoke(): void {
     this.#end(false);
   }

@@ -32,7 +32,7 @@ export function monitorOptions(
   });
   return {
     host: connection,
-    // Its name may change while the monitor is watched.
+    // The name of the container may change while the monitor is watched.
     get container() {
       return monitor.container;
     },

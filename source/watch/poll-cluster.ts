@@ -35,11 +35,11 @@ export type LightLook = {
 type Seen = {snapshot: Snapshot; assessment: Assessment; at: number; problem?: Problem | undefined};
 type See = (seen: Seen) => void;
 
-/** Between two reads of a monitor that has nothing to report. */
+/** The time between two reads of a monitor that sends no notification. */
 const periodMs = 5000;
-/** Between two looks at the nodes of a cluster whose monitor does not answer. */
+/** The time between two polls of the nodes while the monitor of their cluster does not answer. */
 const nodesMs = 2000;
-/** One failure may be a connection that was just lost. */
+/** After this many failed reads of the monitor, pgaf asks the nodes. A single failure may be just a lost connection. */
 const patience = 2;
 
 /**

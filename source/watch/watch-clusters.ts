@@ -37,13 +37,13 @@ export type ClusterWatch = {
 /** Hears of every look at one cluster, from the first one on. */
 export type HearLook = (look: {snapshot: Snapshot; assessment: Assessment; now: number}) => void;
 
-/** Between two looks at all hosts of a cluster, and of two clusters. */
+/** The pause after pgaf has checked all hosts of one cluster, before it checks the next cluster. */
 const restMs = 10_000;
-/** Each asks a process of its own. */
+/** How many clusters have their hosts resolved at once. Each host starts an `ssh -G`. */
 const resolvedAtOnce = 8;
 /** The pause after such a check of a cluster. Each check logs in to every host of it. */
 const peaceMs = 120_000;
-/** The same pause while something is wrong on the hosts. */
+/** The pause after a check of a cluster that has a problem on its hosts. */
 const soonMs = 30_000;
 
 /**

@@ -3,7 +3,7 @@ import type {Sample} from '../cluster/sample.ts';
 
 const calmMs = 10_000;
 const soonMs = 3000;
-/** Too many wrong passwords can lock a role or an address out. */
+/** The time until the next login after a refused password. Too many wrong passwords can lock out a role or an address. */
 const afterPasswordMs = 60_000;
 
 /** Logs in with the address in an environment variable, again and again unless `once`. Returns what stops it. */

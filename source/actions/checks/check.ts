@@ -25,7 +25,7 @@ export function checkSentence({result, title, evidence, fault}: Omit<Check, 'id'
   return fault ?? `required: ${title}; found: ${evidence}`;
 }
 
-/** The same with what to do about it, for a place that has one line. */
+/** A check and its remedy as one sentence, for a place that has only one line. */
 export function checkWithRemedy(check: Omit<Check, 'id'>): string {
   return check.remedy === undefined ? checkSentence(check) : `${checkSentence(check)}; ${check.remedy}`;
 }

@@ -8,7 +8,7 @@ import {isPrimaryLike, isSecondary, monitorOf, nodeIn, type Place} from './clust
 type Role = NodeIdentity['role'] | undefined;
 
 /**
- * That a container is still the node that it was when the step was planned, and still has the role that the guards of the step have just
+ * A proof that a container is still the node that it was when the step was planned, and has the role that the guards of the step have just
  * seen. The monitor's container must not be a node.
  */
 export function containerProof(
@@ -39,10 +39,7 @@ export function containerProof(
   };
 }
 
-/**
- * The same for an action of one step, with the role that was confirmed: a failover may have made a standby the primary while somebody read what
- * its restart means.
- */
+/** The proof for an action of one step. It expects the role that was confirmed, because a failover may promote a standby while somebody reads the dialog. */
 export function confirmedProof(confirmed: Situation, place: Place): (now: Situation) => Proof {
   const role = place.role === 'monitor' ? undefined : roleOf(confirmed, place);
   return now => containerProof(confirmed, now, place, role);

@@ -33,7 +33,7 @@ export function standbyIsNotNeeded(
   ];
 }
 
-/** That commits on the primary are waiting, and for how long; undefined when they are not, or have only begun to. */
+/** A sentence on how long commits on the primary have been waiting; undefined if they do not wait, or have only just begun to. */
 export function waitingCommits(situation: Situation, primary: MonitorNode | undefined): string | undefined {
   const reading = postgresOf(situation, primary?.name);
   const stalled = reading?.commitsStalledSeconds ?? 0;

@@ -285,7 +285,7 @@ export function withMonitor(
   return reading === undefined ? [monitorSilent] : worstFirst(checks(reading));
 }
 
-/** The same for what concerns one node. */
+/** The checks of one node, or the failed check that the monitor or the node is not known. */
 export function withNode(
   situation: Situation,
   name: string | undefined,

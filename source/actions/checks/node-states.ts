@@ -13,7 +13,7 @@ export function acceptsWrites(node: MonitorNode): boolean {
   );
 }
 
-/** Its commits wait for no standby, because none is there: `wait_primary` and `single`. */
+/** Whether a primary has no standby to wait for: `wait_primary` and `single`. */
 export function isAlone(node: MonitorNode): boolean {
   return acceptsWrites(node) && node.reportedState !== 'primary';
 }

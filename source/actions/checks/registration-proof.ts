@@ -7,9 +7,7 @@ import {literal, monitorQuery} from '../commands.ts';
 /** Goal states of a node that a group cannot lose without an election (R20). */
 const primaryStates = ['single', 'primary', 'wait_primary', 'join_primary', 'apply_settings'];
 
-/**
- * That the node that was confirmed still has its name on the monitor, and has not become the primary.
- */
+/** A proof that the confirmed node still has its name on the monitor, and has not become the primary. */
 export function provenRegistration(situation: Situation, node: MonitorNode): Pick<Step, 'proof'> {
   const {formation} = situation.snapshot.cluster;
   const which = `formationid = ${literal(formation)} and nodename = ${literal(node.name)}`;

@@ -15,7 +15,7 @@ import {groupsIn} from './one-group.ts';
 type Stopping = {
   what: string;
   outage: string;
-  /** It is a restart: the node is back after a few seconds. */
+  /** The stop is part of a restart: the node is back after a few seconds. */
   startsAgain: boolean;
 };
 

@@ -102,7 +102,7 @@ function wasPrimary(situation: Situation, name: string | undefined): boolean {
   return reading !== undefined && node !== undefined && primaryOf(reading, node.group) === node;
 }
 
-/** It is the primary, and the monitor promotes another node when it is gone. */
+/** Whether the node is the primary, and the monitor will promote another node once it is gone. */
 function isReplaced(situation: Situation, name: string | undefined): boolean {
   const reading = monitorOf(situation);
   const node = nodeNamed(situation, name);

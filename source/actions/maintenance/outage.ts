@@ -69,7 +69,7 @@ export const outageEnd: ActionKind = {
   }),
 };
 
-/** What pg_auto_failover itself sets when a second standby joins. */
+/** The number-sync-standbys that pg_auto_failover itself sets when a second standby joins. */
 const usualSyncStandbys = 1;
 
 function known(situation: Situation, {node}: Request) {

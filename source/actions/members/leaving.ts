@@ -112,7 +112,7 @@ function isNotThePrimary(situation: Situation, node: MonitorNode): Check {
   const words = describe(node, monitorAge(situation));
   if (!isPrimaryLike(node)) return check('not-primary', true, title, words);
   const successor = primaryWithout(situation, node);
-  // Its PostgreSQL had stopped, or had not been opened for writes yet, when it was lost on the way.
+  // The node was lost during a change of state, while its PostgreSQL was stopped or not yet open for writes.
   const isOnItsWay =
     ![node.reportedState, node.assignedState].some(canTakeWrites) &&
     monitorOf(situation)?.nodes.some(({assignedState}) => assignedState === 'join_secondary') === false;

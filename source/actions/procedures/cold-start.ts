@@ -220,7 +220,7 @@ function hasReported(before: Situation, now: Situation, place: Place): boolean {
   return node !== undefined && hasReportedSince(before, now, node);
 }
 
-/** Its container runs and its keeper reports. */
+/** Whether the container of a node runs and its keeper reports. */
 function serves(situation: Situation, place: Place): boolean {
   const node = nodeIn(situation, place);
   return node !== undefined && reportsNow(situation, node) && containerOfPlace(situation, place)?.state === 'running';

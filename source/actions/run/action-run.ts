@@ -32,7 +32,7 @@ export type ActionRun = {
   waitingFor: string | undefined;
   /** Seconds without a proven writable primary since the start; null when none was lost. */
   withoutWritesSeconds: number | null;
-  /** There was none at the last look either: the seconds are not all yet. */
+  /** Writes were still impossible at the last poll, so the time without writes is not final. */
   lacksWrites: boolean;
   outcome: ActionOutcome | undefined;
 };

@@ -24,7 +24,7 @@ export function watchDeadlock(before: Situation): (now: Situation) => string | u
   };
 }
 
-/** These say that a machine is away, or what another node does: not why nobody can write. */
+/** Findings that say that a machine is away, or what another node does. They do not explain why nobody can write. */
 const besides: readonly FindingCode[] = ['host-unreachable', 'monitor-unseen', 'not-fenced'];
 
 /** Where nobody can write any more: why, and what to do about it. undefined: that is not so, as far as is known, or the reason is not known. */

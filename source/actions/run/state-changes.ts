@@ -31,7 +31,7 @@ export function writesAreBack(before: Situation, situation: Situation): boolean 
   return situation.assessment.verdict.writable === true || before.assessment.verdict.writable !== true;
 }
 
-/** Nodes are asked once a second, and slowly while they change. Milliseconds. */
+/** How far pgaf's own measurement of the time without writes can be off. It polls the nodes once a second, and they answer slowly during a change. */
 const lookingErrorMs = 3000;
 
 /**

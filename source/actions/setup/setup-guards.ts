@@ -52,7 +52,7 @@ export function wouldStart(
   ];
 }
 
-/** The same for a server that may be stopped now, which is no reason for a warning. */
+/** Checks that a server would start. It may be stopped now, which is no reason for a warning. */
 export function startsNow(situation: Situation, name: string): readonly Check[] {
   const checks = wouldStart(situation, [name]).filter(({result}) => result !== 'warn');
   const isRead = setupsIn(situation).setups.has(name);

@@ -32,7 +32,7 @@ const startDeadlineMs = 300_000;
 const monitorDeadlineMs = 120_000;
 /** Of a first node: there may be data to recover. */
 const nodeDeadlineMs = 3_600_000;
-/** Since something was seen to change: a base backup takes as long as it takes. */
+/** The deadline for the nodes to settle. It counts from the last progress, because a base backup can take any time. */
 const settleDeadlineMs = 300_000;
 
 /** Carries out a plan, one step after the other; stops at the first that fails. A new plan then resumes there. */

@@ -7,7 +7,7 @@ export type TransferProgress = {
   bytes: number;
   totalBytes: number | undefined;
   bytesPerSecond: number | undefined;
-  /** It begins when the checkpoint of the node that it is copied from is complete: that may take most of checkpoint_timeout. */
+  /** The base backup begins only when the checkpoint on its source is complete. That may take most of checkpoint_timeout. */
   waitsForCheckpoint?: boolean;
 };
 

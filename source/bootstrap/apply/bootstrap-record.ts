@@ -7,7 +7,7 @@ import {titleOf} from '../plan/step.ts';
 export type BootstrapRecord = {
   /** What it was told beyond the configuration, as it is typed: `rebuild-monitor`. */
   options: readonly string[];
-  /** It goes on also where it cannot be written down, and while another console acts. */
+  /** The bootstrap continues even if the audit log cannot be written, or another console holds the lock. */
   forced: boolean;
   /** Of the hosts, and of the actions that were asked for with it. */
   checks: readonly (Check & {host?: string})[];

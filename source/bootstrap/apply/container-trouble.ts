@@ -6,7 +6,7 @@ import type {ApplyAdapters} from './edges.ts';
 export type Trouble = {container: string; host: string; words: string; isFinal: boolean};
 
 const deadlineMs = 10_000;
-/** pg_autoctl ends once or twice when the monitor restarts, which a new one does. */
+/** This many restarts are a restart loop. One or two are normal: pg_autoctl exits when a new monitor restarts. */
 const restartsOfLoop = 3;
 /** What pg_autoctl logs after any of its processes has failed. */
 const ofSupervisor =

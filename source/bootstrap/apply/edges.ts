@@ -19,7 +19,7 @@ export type ApplyAdapters = {
   note(step: BootstrapStep, state: 'running' | 'succeeded' | 'failed'): void;
   /** Milliseconds, of a clock that nobody sets. */
   now(): number;
-  /** So many random bytes. */
+  /** Returns this number of random bytes. */
   random(bytes: number): Buffer;
   /** Of the machine that pgaf runs on. */
   ownDocker: Pick<OwnDocker, 'save'>;

@@ -35,7 +35,7 @@ export async function handImageOn(
   say: (bytes: number) => void,
   signal: AbortSignal,
 ): Promise<Outcome<void>> {
-  // Both end with their pipe: there is nothing left to end.
+  // Both processes end when their pipe does, so nothing else has to stop them.
   const ending = AbortSignal.any([signal, AbortSignal.timeout(wholeDeadlineMs)]);
   const options = {deadlineMs: startDeadlineMs, signal: ending, afterLoss: ['true']};
   const source = await from.save(image, ending);

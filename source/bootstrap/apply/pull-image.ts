@@ -6,7 +6,7 @@ import {resumes} from './how-to-resume.ts';
 import {followPull} from './pull-progress.ts';
 
 const startDeadlineMs = 30_000;
-/** Docker tries a download again by itself; without a word for so long it stands still. */
+/** A pull that prints nothing for this long is stuck. Docker retries a failed download automatically. */
 const silenceDeadlineMs = 300_000;
 const sayEveryMs = 5000;
 

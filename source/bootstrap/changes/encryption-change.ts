@@ -155,7 +155,7 @@ const waiting = (query: string, problem: string) => [
   `[ "$left" -gt 0 ] || { echo "${problem}" >&2; exit 1; }; left=$((left - 1)); sleep 1; done`,
 ];
 
-/** Its arguments: the port, the certificate that the server is to have (empty: whichever), and the options of pg_autoctl. */
+/** A script that turns TLS on. Arguments: the port, the certificate that the server should have (empty: any), and the options of pg_autoctl. */
 export const enableScript = [
   'set -e; port=$1; certificate=$2; shift 2;',
   ask,
@@ -166,15 +166,15 @@ export const enableScript = [
   ),
 ].join(' ');
 
-/** Its arguments: connection strings, of the monitor and of what a standby may replicate from. */
+/** A script that tries connections. Arguments: the connection strings of the monitor and of the nodes that a standby may replicate from. */
 const reachScript = [
   'set -e; psql -XAtq -c "select 1" "$1" >/dev/null; shift;',
   'for place do psql -XAtq -c IDENTIFY_SYSTEM "$place" >/dev/null; done',
 ].join(' ');
 
 /**
- * Its arguments: the port, the sslmode, and the options of pg_autoctl. When the monitor cannot be reached with the new URI, pg_autoctl keeps the old one
- * and says so only in its log; and its configuration cannot be read while the keeper rewrites it.
+ * A script that makes a node require TLS. Arguments: the port, the sslmode, and the options of pg_autoctl. If pg_autoctl cannot reach the
+ * monitor with the new URI, it keeps the old one and says so only in its log. Its configuration cannot be read while the keeper rewrites it.
  */
 export const demandScript = [
   'set -e; port=$1; mode=$2; shift 2;',

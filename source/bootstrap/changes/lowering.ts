@@ -81,7 +81,7 @@ function stepsOf(situation: Situation, cluster: DesiredCluster, surveys: readonl
   ];
 }
 
-/** Its keeper has noticed that PostgreSQL is back. Its earlier report would be a reason to promote another node. */
+/** Done when the keeper has reported that PostgreSQL is back. Its earlier report would make the monitor promote another node. */
 function runs(now: Situation, {container}: DesiredNode): Progress {
   const node = nodeNamed(now, container);
   return node?.postgresRunning === true && node.health === 'good'

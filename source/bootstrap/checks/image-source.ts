@@ -4,13 +4,13 @@ import type {HostSurvey} from '../survey/host/facts.ts';
 /** Where a host gets the image from. */
 type ImageSource =
   | {kind: 'there'}
-  /** It pulls it. `unclear`: why that may not work. */
+  /** The host pulls the image. `unclear` says why that may fail. */
   | {kind: 'registry'; unclear: string | undefined}
   /** Another host has it, or has pulled it by then. */
   | {kind: 'host'; from: HostSurvey}
   /** The machine that pgaf runs on has it. */
   | {kind: 'here'; architecture: string}
-  /** It builds pgaf's own image. */
+  /** The host builds pgaf's own image. */
   | {kind: 'build'; own: OwnImage}
   | {kind: 'nowhere'};
 

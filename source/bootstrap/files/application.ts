@@ -95,7 +95,7 @@ export function clusterUrl(
 export function databaseScript({name, user}: ApplicationDatabase, verifier: string, locale: string): string {
   const role = literal(user);
   const database = literal(name);
-  // Not from template1: in an older cluster that has the encoding SQL_ASCII.
+  // template0 is used because template1 of an older cluster has the encoding SQL_ASCII.
   const create = `create database "${name}" template template0 encoding 'UTF8' locale ${literal(locale)} owner "${user}"`;
   const isSuperusers = 'datdba in (select oid from pg_roles where rolsuper)';
   return [

@@ -29,7 +29,7 @@ export function sslOptions({ssl}: Pick<BootstrapSettings, 'ssl'>, mode?: string)
   return `--ssl-mode ${mode ?? ssl} --ssl-ca-file ${authority} --server-cert ${certificate} --server-key ${key}`;
 }
 
-/** The same for a connection string of a program inside of a container. */
+/** The TLS parameters for the connection string of a program in a container. */
 export function sslParameters({ssl}: Pick<BootstrapSettings, 'ssl'>): string {
   const mode = `sslmode=${sslMode(ssl)}`;
   return isVerified(ssl) ? `${mode}&sslrootcert=${inside.authority}` : mode;

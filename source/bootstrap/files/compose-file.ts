@@ -147,7 +147,7 @@ function hashOf(text: string): string {
 
 function monitorService(cluster: DesiredCluster): Service {
   const {network, authentication} = cluster.settings;
-  // It opens the network that its own address is in; behind a bridge that is none of the host's, and it would give up.
+  // pg_autoctl opens pg_hba.conf for the network of its own address. Behind a bridge it finds no such network, and would give up.
   const hba = network === 'host' ? `--auth ${authentication}` : '--skip-pg-hba';
   return service(cluster, cluster.monitor, {PGAF_ROLE: 'monitor', PGAF_HBA: hba});
 }
@@ -158,7 +158,7 @@ function nodeService(cluster: DesiredCluster, node: DesiredNode): Service {
     PGAF_ROLE: 'node',
     PGAF_HBA: network === 'host' ? `--auth ${authentication} --pg-hba-lan` : `--auth ${authentication}`,
     ...(database === undefined ? {} : {PGAF_DATABASE: database.name}),
-    // Not LANG: PostgreSQL would translate its messages, and pgaf and pg_autoctl read them.
+    // LANG stays unset: PostgreSQL would translate its messages, and pgaf and pg_autoctl have to read them.
     ...(locale === undefined ? {} : {LC_COLLATE: locale, LC_CTYPE: locale}),
     PGAF_NAME: node.container,
     PGAF_MONITOR: monitorPlace(cluster),

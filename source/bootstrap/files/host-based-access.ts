@@ -4,7 +4,7 @@ import {receiveFunction} from './write-file.ts';
 
 const begin = '# begin: written by pgaf bootstrap';
 const end = '# end: written by pgaf bootstrap';
-/** Also one that was changed by hand, or by an editor. */
+/** Matches a mark of pgaf, even if a person or an editor has changed it. */
 const isMark = /^\s*#+\s*(begin|end)\b.*written by pgaf bootstrap/i;
 
 /**
@@ -26,7 +26,7 @@ export function hbaLines(cluster: DesiredCluster, {container}: DesiredContainer)
   const isLocal = /^(localhost$|127\.|::1$)/.test(cluster.monitor.address);
   if (network === 'host' && hba.length === 0 && application.length === 0 && !isLocal) return [];
   return [
-    // It has no password, and has to get in with and without TLS.
+    // The monitor's health check has no password, and has to get in with and without TLS.
     ...sources(cluster, [cluster.monitor]).map(from => `host all pgautofailover_monitor ${from} trust`),
     ...sources(cluster, cluster.nodes).map(
       from => `${type} all,replication pgautofailover_replicator ${from} ${authentication}`,
@@ -54,7 +54,7 @@ export function accessIn(line: string): {name: string; user: string; from: strin
 /** The lines of initdb that let every account of a VM in without a password, whatever the role. sed reads the same pattern with more backslashes. */
 const trustedLoopback = String.raw`^(host +(all|replication) +all +(127\.0\.0\.1/32|::1/128) +)trust *$`;
 
-/** Those lines of a pg_hba.conf. */
+/** The lines of a pg_hba.conf that trust loopback. */
 export function trustedLoopbackIn(hba: string): readonly string[] {
   const pattern = new RegExp(trustedLoopback);
   return hba.split('\n').flatMap(line => (pattern.test(line) ? [line.replaceAll(/ +/g, ' ')] : []));
@@ -106,7 +106,7 @@ export function markMistake(hba: string): {evidence: string; remedy: string} | u
       };
 }
 
-/** The same as it stands in the file. */
+/** pgaf's lines of pg_hba.conf with their marks, as they stand in the file. */
 export function hbaBlock(lines: readonly string[]): string {
   return lines.length === 0 ? '' : `${[begin, ...lines, end].join('\n')}\n`;
 }
@@ -141,7 +141,7 @@ export function writeHba(
   return {argv: ['sh', '-c', writeHbaScript, 'hba', ...words], input};
 }
 
-/** Its arguments: the port, a database, what has to succeed there first, the bytes of its input, and what sed changes. */
+/** A script that writes pg_hba.conf. Arguments: the port, a database, what has to succeed there first, the size of the input, and the changes for sed. */
 export const writeHbaScript = [
   receiveFunction,
   'set -e',

@@ -8,7 +8,7 @@ export const passwordFileName = 'pgpass';
 /** Where containers have it. */
 export const mountedPasswordFile = '/pgaf/pgpass';
 
-/** The same for Compose. */
+/** The mount of the password file, as Compose writes it. */
 export const passwordMount = `./${passwordFileName}:${mountedPasswordFile}:ro`;
 
 /**

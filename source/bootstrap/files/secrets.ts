@@ -6,10 +6,10 @@ export type Passwords = {monitorPassword: string; replicationPassword: string};
 /** `next`: those that a rotation is changing to. They are written down before the first is used, so that it can be gone on with. */
 export type Secrets = Passwords & {next?: NextPasswords};
 
-/** That of the application is kept in a file of its own, by which it connects; here only while it changes. */
+/** The new passwords during a rotation. Outside a rotation, the application's password is only in the application's own file. */
 export type NextPasswords = Passwords & {applicationPassword?: string};
 
-/** Those for a cluster that has none yet, and one for its application. */
+/** The passwords for a new cluster and its application. */
 export type FreshSecrets = Passwords & {applicationPassword: string};
 
 /** The file on each host that holds them, beside the Compose file; nobody but its owner may read it. */

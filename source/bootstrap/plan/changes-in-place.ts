@@ -55,7 +55,7 @@ export function moveNodeSteps(
       ],
       ...(isPrimary ? {serves: node.container} : {}),
     },
-    // It hangs in connections that it made from the old address. A primary is left alone: the first it reported could be an election.
+    // A standby hangs in connections that it opened from the old address. The primary is not restarted, because that could start an election.
     ...(isPrimary ? [] : restartSteps(docker(node.host), node, row, primary, 'so that it reconnects')),
   ];
 }
@@ -127,7 +127,7 @@ const untilItStreams = [
 export const letMonitorIn = [
   'rules="$PGDATA/pg_hba.conf"',
   'if ! grep -F pgautofailover_monitor "$rules" | grep -qF " $2 "; then',
-  // Its last line may have no end.
+  // The last line of the file may lack its line break.
   '  cp -p "$rules" "$rules.new"; [ -z "$(tail -c 1 "$rules")" ] || echo >>"$rules.new"',
   '  echo "host all pgautofailover_monitor $2 trust # by pgaf bootstrap" >>"$rules.new"',
   '  mv "$rules.new" "$rules"; pg_ctl reload -s',

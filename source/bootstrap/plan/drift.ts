@@ -101,7 +101,7 @@ function movedNodes(
   });
 }
 
-/** Those that cannot be taken back while a standby follows. */
+/** The parameters that cannot be reset while a standby follows. */
 function keptParameters(
   {nodes, settings}: DesiredCluster,
   surveys: readonly HostSurvey[],

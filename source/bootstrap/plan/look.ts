@@ -63,7 +63,7 @@ export function checksAndPlan(
   const down = downNodeChecks(cluster, surveys, monitor);
   const plan = planBootstrap(cluster, surveys, monitor, docker, fresh, rebuildMonitor ? withoutMonitor : []);
   const stuck = neverStarted(cluster, surveys, monitor);
-  /** That of a host where a server is still to be created, or may move. Behind a bridge, no container has it on an interface. */
+  /** The address of a host where a server will be created, or may move. Behind a bridge, no container has this address on an interface. */
   const newAddresses = ({host, containers}: HostSurvey) =>
     [cluster.monitor, ...cluster.nodes]
       .filter(each => each.host === host && cluster.settings.network === 'host')

@@ -35,7 +35,7 @@ export function checkMatrix(checks: readonly HostCheck[], hosts: readonly string
   ];
 }
 
-/** The same, where the checks that passed on every host share one row. */
+/** The table of checks and hosts, in which the checks that passed on every host share one row. */
 export function shortMatrix(checks: readonly HostCheck[], hosts: readonly string[]): readonly string[] {
   const wrong = titlesOf(checks.filter(({result}) => result !== 'pass'));
   const others = titlesOf(checks).length - wrong.length;

@@ -11,7 +11,7 @@ const foreignSettings =
   'synchronous_standby_names|default_transaction_read_only|primary_conninfo|primary_slot_name|restore_command|recovery_[a-z_]+|' +
   'archive_(mode|command|library|cleanup_command)';
 
-/** Those that initdb writes. pg_autoctl and the bootstrap add theirs, and the bootstrap then asks for passwords on loopback. */
+/** The lines that initdb writes into pg_hba.conf. pg_autoctl and the bootstrap add theirs, and the bootstrap then requires passwords on loopback. */
 const firstHbaLines = ['all', 'replication'].flatMap(database => [
   `local ${database} all trust`,
   `host ${database} all 127.0.0.1/32 trust`,

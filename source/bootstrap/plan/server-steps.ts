@@ -50,7 +50,7 @@ const createFormation = `select pgautofailover.create_formation(:'formation', 'p
  where not exists (select from pgautofailover.formation where formationid = :'formation');
 `;
 
-/** Its arguments: the port of the monitor, the formation and its database. A monitor that was just created restarts its PostgreSQL once. */
+/** A script that creates a formation. Arguments: the port of the monitor, the formation and its database. A new monitor restarts its PostgreSQL once. */
 const createFormationScript = [
   'sql=$(cat) left=120',
   'create() { psql -X -A -t -q -v ON_ERROR_STOP=1 -v "formation=$2" -v "database=$3" -p "$1" -d pg_auto_failover; }',

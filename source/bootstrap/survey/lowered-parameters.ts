@@ -4,7 +4,7 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {HostSurvey} from './host/facts.ts';
 
-/** Those described with less than the primary runs with, while standbys follow it. While nobody knows the primary, it may be any node. */
+/** The parameters that the configuration sets lower than the primary runs with, while standbys follow it. If the primary is unknown, every node counts. */
 export function loweredParameters(
   {nodes, settings}: DesiredCluster,
   surveys: readonly HostSurvey[],

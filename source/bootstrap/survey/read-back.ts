@@ -111,7 +111,7 @@ function sslIn(service: Service): BootstrapSettings['ssl'] {
   return (['verify-ca', 'verify-full'] as const).find(mode => options.includes(mode)) ?? 'self-signed';
 }
 
-/** Those that a bootstrap has set, with the values that they have now. */
+/** The parameters that a bootstrap has set, with their present values. */
 function notedParameters({noted, parameters}: ServerSurvey): readonly (readonly [string, string])[] {
   return [...noted].flatMap(([name, value]) => {
     const now = parameters.get(name);

@@ -39,7 +39,7 @@ export function asRegistered(
   };
   const lost = lostNodes(cluster, surveys, monitor);
   const addressOf = (node: DesiredNode) => {
-    // It joins as a new node, perhaps on another machine.
+    // A lost node joins as a new one, perhaps on another machine.
     if (lost.includes(node)) return node.address;
     return resolve(node, nodeOf(monitor, node.container)?.host ?? createdWith(surveys, node));
   };

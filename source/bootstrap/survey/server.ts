@@ -8,7 +8,7 @@ import {withoutLibraries} from './try-parameters.ts';
 
 /** What the PostgreSQL of a container says of what a bootstrap may have to change there. */
 export type ServerSurvey = {
-  /** Its pg_hba.conf, whole. */
+  /** The whole pg_hba.conf of the server. */
   hba: string;
   /** What ALTER SYSTEM has set, as it is written. */
   parameters: ReadonlyMap<string, string>;

@@ -12,7 +12,7 @@ import {hasStopped} from './writable.ts';
 /** A healthy keeper reports once a second; one that has not for this long is called silent. */
 export const silentAfterSeconds = 4;
 
-/** One whose PostgreSQL does not answer waits for it in each round, and reports in between. */
+/** The allowed silence of a pg_autoctl whose PostgreSQL hangs. It waits for PostgreSQL in each round, so it reports less often. */
 const slowReportSeconds = 12;
 
 /** The monitor is read once a second: with a reading this old, it is pgaf that has heard nothing. */

@@ -9,7 +9,7 @@ export type Election = {
   candidate: GroupNode | undefined;
   /** Quorum nodes whose report is awaited. */
   awaited: readonly GroupNode[];
-  /** Those of them that are silent: the monitor waits for them for ever. */
+  /** The nodes that have to report and are silent. The monitor waits for them for ever. */
   missing: readonly GroupNode[];
   /** Quorum candidates that report, and how many there have to be. */
   candidates: number;

@@ -32,7 +32,7 @@ export type MonitorEvidence = {
 export type NodeEvidence = {
   /** No other node of this evidence has it, and neither has the monitor's container. */
   name: string;
-  /** Its container has said itself that it is this node, or that the monitor has no row for it. */
+  /** The container has confirmed that it is this node, or that the monitor has no row for it. */
   identified: boolean;
   row: MonitorNode | undefined;
   /** The row is what the monitor says now. */
@@ -243,12 +243,12 @@ export function containerWords(container: Container): string {
   return facts.length === 0 ? container.state : `${container.state} (${facts.join(', ')})`;
 }
 
-/** The same as the end of a sentence: `has exited (137)`, `is paused`. */
+/** The state of a container as the end of a sentence: `has exited (137)`, `is paused`. */
 export function containerState(container: Container): string {
   return `${container.state === 'exited' ? 'has' : 'is'} ${containerWords(container)}`;
 }
 
-/** It has ended in good order, as after `docker stop`. */
+/** Whether a container has exited cleanly, as after `docker stop`. */
 export function isStoppedByHand({state, exitCode}: Container): boolean {
   return state === 'exited' && (exitCode === 0 || exitCode === 143);
 }

@@ -6,15 +6,15 @@ import type {HostSnapshot, Snapshot} from '../snapshot.ts';
 /** What an attempt ends with when nobody answers. Every other failure is an answer, and a sign of life. */
 const unanswered: readonly ProblemKind[] = ['timeout', 'unreachable', 'closed', 'not-connected', 'cancelled'];
 
-/** Until the rhythm of answers is known. Seconds. */
+/** The shortest silence after which a machine can count as gone. */
 const soonestSeconds = 2.5;
 
-/** SSH makes a round trip every 5 s, and pg_autoctl reports as seldom while its PostgreSQL hangs. Seconds. */
+/** The shortest such silence for a machine whose PostgreSQL hangs. Then only SSH and pg_autoctl answer, about every 5 s. */
 const roundTripSeconds = 7.5;
-/** psql answers once a second: what was heard this much later has outlived it. Seconds. */
+/** If a machine answered this much later than psql on it, then only PostgreSQL has stopped. psql answers once a second. */
 const outlivesSeconds = 2;
 
-/** By then a primary has ended the connection of a standby that is gone (wal_sender_timeout, which pg_autoctl sets to 30 s): one that shows is alive. */
+/** A standby that the primary still lists after this time is alive. The primary drops a dead one after wal_sender_timeout, which pg_autoctl sets to 30 s. */
 export const connectionProvesSeconds = 36;
 
 /** What the monitor knows now of the node on a machine. Ages in seconds, at `now`. */

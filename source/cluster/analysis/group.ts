@@ -87,7 +87,7 @@ function makeGroup(
   };
 }
 
-/** It accepts writes by its own word, and the monitor is taking it out of service. */
+/** Whether a node reports that it accepts writes while the monitor is taking it out of service. */
 function isLeftOpen({proof, row}: GroupNode): boolean {
   return proof.source === 'node' && proof.writable === null && row !== undefined && isBeingDemoted(row);
 }
@@ -111,7 +111,7 @@ function primaryOf(
   );
 }
 
-/** Its keeper reports to the monitor: not one of a container that has stopped, or of a machine that is gone, however fresh its last report is. */
+/** Whether the keeper of a node reports to the monitor. A fresh report does not count if the container has stopped or the machine is gone. */
 export function reports(node: GroupNode): boolean {
   if (node.gone !== null || hasStopped(node)) return false;
   return node.reportAge !== null && node.reportAge <= freshReportSeconds;

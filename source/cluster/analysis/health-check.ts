@@ -11,9 +11,9 @@ export const stoppedByDesign: readonly string[] = [
   'dropped',
 ];
 
-/** pg_autoctl reports once a second; one that has not for this long may be gone. Seconds. */
+/** A node whose last report is older than this may be gone. pg_autoctl reports once a second. */
 const punctualSeconds = 4;
-/** After a change of its state, the next round of health checks has ended by then. Seconds. */
+/** This long after a node has changed its state, the monitor has completed another round of health checks. */
 const settledSeconds = 15;
 
 /** The monitor cannot connect to PostgreSQL of this node, whose own pg_autoctl reports that it runs (R26). */

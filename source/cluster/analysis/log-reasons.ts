@@ -10,7 +10,7 @@ export const somePrimary = 'the primary';
 type LogReason = {
   code: FindingCode;
   pattern: RegExp;
-  /** It keeps a node from following the primary. In the log of the primary itself the same words mean something else. */
+  /** This error keeps a standby from following the primary. In the log of the primary, the same words mean something else. */
   ofStandby?: true;
   title(name: string, found: readonly (string | undefined)[]): string;
   remedy(node: NodeEvidence, primary: string, found: readonly (string | undefined)[], evidence: Evidence): Remedy;

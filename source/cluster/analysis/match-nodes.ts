@@ -131,7 +131,7 @@ const byEndpoint: Fit = {
   ofRow: row => `${row.host} ${row.port}`,
   ofHost: host => byAddress.ofHost(host).map(address => `${address} ${host.node?.port ?? ''}`),
 };
-/** The same without domains: a node registers under `db1.example.com` where ssh says `db1`. */
+/** Matches a row and a host by name without the domain, and by port. A node registers as `db1.example.com` where ssh says `db1`. */
 const byMachineAndPort: Fit = {
   ofRow: row => `${machineName(row.host)} ${row.port}`,
   ofHost: host => byAddress.ofHost(host).map(address => `${machineName(address)} ${host.node?.port ?? ''}`),

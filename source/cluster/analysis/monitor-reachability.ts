@@ -11,7 +11,7 @@ export type MonitorReachability = {
   state: 'down' | 'unseen';
   problem: Problem | undefined;
   host: HostSnapshot | undefined;
-  /** Its whole machine is. */
+  /** The whole machine of the monitor is gone. */
   isGone?: true;
 };
 

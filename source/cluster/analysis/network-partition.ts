@@ -7,7 +7,7 @@ import {type GroupNode, reports} from './group.ts';
 const wasPrimary: readonly string[] = ['primary', 'wait_primary', 'join_primary', 'apply_settings', 'single'];
 /** A node that is cut off answers pgaf for longer than this after its last report. Seconds. */
 const outlivesReportSeconds = 3;
-/** Where the monitor does not reach its PostgreSQL either, a shorter silence of pg_autoctl is no delay. Seconds. */
+/** A node that also fails the monitor's health check counts as cut off after this much silence. */
 const unheardSeconds = 6;
 
 /**
@@ -31,8 +31,8 @@ export function unheardBy(node: GroupNode, {monitor, snapshot}: Evidence): HostS
 }
 
 /**
- * The same, where pgaf has seen PostgreSQL of the node answer after its last report. Without that, PostgreSQL may have ended first, and a
- * pg_autoctl that hangs looks the same.
+ * The monitor's host, if the network has cut the node off from it. That needs an answer of PostgreSQL after the node's last report: otherwise
+ * a pg_autoctl that hangs looks the same.
  */
 export function cutOffFrom(node: GroupNode, evidence: Evidence): HostSnapshot | undefined {
   return node.lastAnswerAge === null ? undefined : unheardBy(node, evidence);

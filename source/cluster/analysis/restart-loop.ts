@@ -4,7 +4,7 @@ import type {Evidence} from './evidence.ts';
 
 /** A container that has been up for this long is steady. Milliseconds. */
 const steadyMs = 60_000;
-/** One that has served for this long may still end again, but nothing is wrong now. Milliseconds. */
+/** A container that has run for this long has left its restart loop. */
 const servingMs = 15_000;
 
 type Moment = Pick<Evidence, 'monitor' | 'snapshot' | 'now'>;

@@ -64,7 +64,7 @@ export function synchronousReplication(
  */
 const stalledSeconds = 1.9;
 
-/** Its commits have nobody to acknowledge them; false where that is not known. */
+/** Whether no standby is there to acknowledge commits; false if that is not known. */
 export function commitsWait(synchronous: SynchronousReplication | undefined): boolean {
   if (synchronous === undefined) return false;
   const {required, live, waiting} = synchronous;
@@ -72,7 +72,7 @@ export function commitsWait(synchronous: SynchronousReplication | undefined): bo
   return live.length < required || stalled;
 }
 
-/** Its container has stopped or its machine is gone: the primary may go on showing its connection. */
+/** Whether a node's container has stopped or its machine is gone. The primary may still show its connection. */
 export function isLost(node: NodeEvidence | undefined): boolean {
   return node !== undefined && (node.gone !== null || hasStopped(node));
 }

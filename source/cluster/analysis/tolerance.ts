@@ -99,7 +99,7 @@ export function isMissing(node: GroupNode): boolean {
   return !reports(node) || isStopped(node);
 }
 
-/** Its keeper reports a PostgreSQL that does not run, and an election would ask it to report from there. */
+/** Whether a keeper reports that its PostgreSQL does not run, although an election would need its WAL position. */
 function isStopped({row}: GroupNode): boolean {
   if (row === undefined || row.postgresRunning) return false;
   const standby: readonly ReplicationState[] = ['secondary', 'catchingup'];
@@ -114,7 +114,7 @@ function acknowledges(group: Group, node: GroupNode): boolean {
   return reports(node) && (group.synchronous?.live.some(row => row.nodeId === node.row?.id) ?? false);
 }
 
-/** Not proven to be cut off from the primary: by the primary's own word, or by the standby's where that is not heard. */
+/** A standby counts as connected unless the primary reports otherwise. If the primary is silent, the standby's own report decides. */
 export function isConnected(group: Group, node: GroupNode): boolean {
   const reading = group.primary?.postgres;
   if (reading === undefined || reading.inRecovery) {

@@ -57,7 +57,7 @@ function hasNoRoom({host}: NodeEvidence): boolean {
   return current(host?.nodeDisk)?.filesystems.some(({freeBytes}) => freeBytes < fullBytes) === true;
 }
 
-/** Its psql answers, or its keeper has just reported: one late answer is no alarm. */
+/** Whether psql on a node answers, or its keeper has just reported. One late answer is no alarm. */
 function isHeardNow({answersNow, gone, row, rowCurrent, reportAge}: NodeEvidence): boolean {
   if (gone !== null) return false;
   const reports = rowCurrent && row?.postgresRunning === true && reportAge !== null && reportAge <= punctualSeconds;

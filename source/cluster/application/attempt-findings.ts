@@ -71,7 +71,7 @@ export function loginAttemptFindings(evidence: Evidence, served: Served): readon
   ];
 }
 
-/** One commit may fail while a standby connects again. Seconds. */
+/** The probe has to fail for this long before pgaf reports it. A single commit may fail while a standby reconnects. */
 const lastingSeconds = 2;
 
 /** Commits of `:probe` that fail, although nothing else shows why. */

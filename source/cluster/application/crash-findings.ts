@@ -7,7 +7,7 @@ import {advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import {latest} from '../sample.ts';
 import {logged, quote, type Served} from './served.ts';
 
-/** What has crashed once does so again. Seconds. */
+/** How long the finding stays after a crash, because a server that has crashed often crashes again. */
 const toldSeconds = 600;
 /** A container that has never come this close to its limit has got a higher one since. */
 const nearLimit = 0.9;

@@ -4,11 +4,11 @@ import {advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import type {Blocker} from './clients-reading.ts';
 import {endSession, logged, quote, type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
 
-/** No application waits this long for a lock in good times. Seconds. */
+/** A lock wait of this length is a problem for any application. */
 const longSeconds = 10;
-/** From this number on, it is a queue behind one session, and not one slow statement. */
+/** This many waiting statements are a queue behind one session, and not just one slow statement. */
 const manyWaits = 5;
-/** Fewer in a minute are a migration that tries again, as it should. */
+/** This many lock timeouts in a minute are a problem. Fewer are normal for a migration that retries. */
 const manyTimeouts = 5;
 
 /** Statements on the primary that wait for another transaction, or that give up waiting again and again. */

@@ -106,7 +106,7 @@ function letIn({node}: Served, {role = '', database = '', address = ''}: Party):
   return advice`If this is the application, let it in with its password, ${inCase(edit)}. ${others}`;
 }
 
-/** Nothing shows that a password is right again but a later session, which may be too short to be seen. Seconds. */
+/** How long a refused password stays a finding. Only a later session would prove the repair, and that may be too short for pgaf to see. */
 const unprovenSeconds = 30;
 /** An application that is still refused has tried again within this time. Seconds. */
 const stillSeconds = 5;

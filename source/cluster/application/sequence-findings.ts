@@ -10,7 +10,7 @@ import {timeLeftWords} from './wraparound-findings.ts';
 /** Parts of its numbers that a sequence has left when it is named, and when it needs work. */
 const partLeft = {info: 0.25, warning: 0.1};
 const soonSeconds = 30 * 86_400;
-/** Nothing shows at once that a sequence was repaired. Seconds. */
+/** How long an error of a sequence stays a finding. pgaf cannot see at once that the sequence was repaired. */
 const unprovenSeconds = 30;
 
 /** Sequences that run out. Their values are read on the standbys, or on a primary without one. Its log shows when inserts fail. */

@@ -9,7 +9,7 @@ import {endSession, literal, type Served, sqlOn, stopsAll, stopsSome} from './se
 /** To cut empty pages off a table takes a transaction ID, and locks the table. */
 const vacuum = 'vacuum (truncate false)';
 
-/** With fewer left, PostgreSQL itself warns. */
+/** With fewer transaction IDs left than this, PostgreSQL itself warns. */
 const fewLeft = 40_000_000;
 /** A shorter time says nothing about the rate. Seconds. */
 const measurableSeconds = 10;

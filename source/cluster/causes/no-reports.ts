@@ -20,7 +20,7 @@ function secondsWithoutReports({monitor, nodes}: Evidence): number | undefined {
   return shortest > silentAfterSeconds && longest - shortest < togetherSeconds ? shortest : undefined;
 }
 
-/** Nodes that are refused fall silent within this time of each other. Seconds. */
+/** Nodes that fall silent within this time of each other probably have one cause: the monitor refuses them. */
 const togetherSeconds = 5;
 
 /** The monitor runs, and the nodes cannot report to it. pg_autoctl opens a new connection for each report. */

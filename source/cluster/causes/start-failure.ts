@@ -3,14 +3,14 @@ import {maskPasswords} from '../secrets/mask-passwords.ts';
 /** A line of PostgreSQL's log, also where pg_autoctl repeats it in its own. A tab begins a further line of a statement. */
 const entryPattern = /^(?!\t)(.*?)\b(LOG|WARNING|ERROR|FATAL|PANIC|DETAIL|HINT|CONTEXT|STATEMENT|QUERY): {2}(.*)$/;
 
-/** These end one session or one attempt to connect, and never the server. */
+/** Errors that end one session or one attempt to connect, and never the server. */
 const ofOneConnection =
   /^(?:the database system is|terminating |connection to |canceling |could not (?:connect|receive|send|start WAL)|no pg_hba|pg_hba\.conf rejects|\S+ authentication failed|(?:role|database) ".*" (?:does not|is not)|permission denied for|sorry, too many|too many connections|remaining connection|unsupported frontend|no PostgreSQL user|number of requested standby)/;
 
 /** After these, an earlier error is not what keeps the server down. */
 const laterLife = /^(?:received \w+ shutdown request|database system is ready to accept|starting PostgreSQL)/;
 
-/** Before "contains errors" and the like, PostgreSQL names file and line in entries of their own. */
+/** How many log entries explain a failed start. PostgreSQL names the file and the line in the entries before "contains errors". */
 const mostReasons = 3;
 
 type Entry = {prefix: string; level: string; text: string};

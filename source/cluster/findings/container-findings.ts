@@ -136,7 +136,7 @@ function containerEvidence(host: HostSnapshot, container: Container): readonly s
       ? ''
       : ` at ${new Date(finished).toISOString()} (clock of ${host.name})`;
   const restarts = container.restarts > 0 ? [`${container.restarts} restarts`] : [];
-  // That of a node is named by its reason.
+  // Only for the monitor: the last error of a node has a finding of its own.
   const error = container.name === host.monitor?.container ? (container.lastWords ?? []).slice(-1) : [];
   return [
     `docker on ${host.name}: ${containerWords(container)}${when}`,

@@ -50,7 +50,7 @@ const rules: readonly Rule[] = [
   ofGroups(settingsFindings),
 ];
 
-/** These blame a node for its silence, or pgaf's own way to the monitor. While the monitor refuses everybody, they would mislead. */
+/** Findings that blame a node for its silence, or pgaf's own connection to the monitor. They would mislead while the monitor refuses everybody. */
 const ofSilentNodes: readonly FindingCode[] = ['R11', 'R27', 'node-silent', 'next-failover-blocks', 'monitor-unseen'];
 
 /** All that is wrong or worth knowing, worst first. */

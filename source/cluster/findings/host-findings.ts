@@ -18,7 +18,7 @@ import {silentPostgres} from './silent-postgres-findings.ts';
 /** Docker that does not answer, containers that do not run, psql that fails. */
 export function hostFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly Found[] {
   return evidence.snapshot.hosts.flatMap(host => {
-    // Not reached, still being connected to, or a person is being asked: what fails meanwhile is not Docker's fault.
+    // Without an SSH connection to the host, a failed command is not Docker's fault.
     if (current(host.link) === undefined) return [];
     // One cause for all of it: the machine.
     if ((evidence.nodeOn(host)?.gone ?? null) !== null) return [];
@@ -62,7 +62,7 @@ function nodeContainer(
   }
   // Until it is known what is silent, nothing is blamed.
   if (problem === undefined || node.silent === 'unknown') return [];
-  // It has a finding of its own.
+  // A server without free connections has a finding of its own.
   if (problem.kind === 'no-free-connection' && situation !== undefined) return [];
   const member = situation?.group.nodes.find(each => each.name === node.name);
   const hasStartFailure = startFailureAmong(errorsOf(evidence, node)?.lines ?? []).length > 0;

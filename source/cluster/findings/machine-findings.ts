@@ -7,9 +7,9 @@ import {current, type Sample} from '../sample.ts';
 import type {DiskReading, HostSnapshot} from '../snapshot.ts';
 import {readAge} from '../verdict/node-facts.ts';
 
-/** Less free memory than this part, and the kernel soon ends a process. */
+/** With less than this part of the memory free, the kernel will soon kill a process. */
 const littleMemory = 0.04;
-/** That the kernel has ended a process is said for this long. Seconds. */
+/** How long the finding stays after the kernel has killed a process. */
 const toldSeconds = 1800;
 /** Parts of the files that a filesystem can still have. */
 const fewFiles = {warning: 0.05, critical: 0.01};

@@ -70,7 +70,7 @@ function nodesAreLost({nodes}: Evidence, situations: readonly GroupSituation[]):
 const withoutMonitor = 'Only if the data of the monitor is lost for good: :explain R60';
 
 function unseenFinding(evidence: Evidence, {problem, host}: MonitorReachability): readonly Found[] {
-  // Its jump host or its machine has a finding that says what to do.
+  // The finding about the monitor's jump host or machine already says what to do.
   if (problem?.jumpHost !== undefined) return [];
   const where = host === undefined ? '' : ` on ${host.name}`;
   const answers = problemOf(evidence.snapshot.monitor)?.answers;

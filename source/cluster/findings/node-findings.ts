@@ -128,7 +128,7 @@ const silent: Rule = (node, _evidence, {group, change, starting}) => {
   };
 };
 
-/** Work on a machine ends on the same day. Seconds. */
+/** A node that has been in maintenance for more than a day was probably forgotten. */
 const forgottenSeconds = 86_400;
 
 const maintenance: Rule = node => {

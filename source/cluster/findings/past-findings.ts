@@ -31,7 +31,7 @@ const troubledGroups = memoize((events: readonly ClusterEvent[]): ReadonlyMap<nu
 
 const rememberedMs = 1_800_000;
 
-/** Two absences this far apart have nothing to do with each other. Milliseconds. */
+/** Two outages of a node that are further apart than this are unrelated. */
 const apartMs = 300_000;
 /** A node is trusted again when it has been there for this long, or for one and a half times as long as it last lasted. Milliseconds. */
 const steadyMs = 60_000;
@@ -98,7 +98,7 @@ function isLostWhileItRan({container}: GroupNode, events: readonly ClusterEvent[
   return lost.length > 1;
 }
 
-/** Those at the end that follow each other closely. */
+/** The last times of the list, as far back as they follow each other closely. */
 function lastSeries(times: readonly number[]): readonly number[] {
   const begin = times.findLastIndex((at, index) => index > 0 && at - (times[index - 1] ?? at) > apartMs);
   return times.slice(Math.max(0, begin));
@@ -121,7 +121,7 @@ function wasCutOff(node: GroupNode, events: readonly ClusterEvent[], time: numbe
   const isReported = events.some(
     ({at, description}) => at > began.at - 30_000 && at < ended.at && /^New/.test(description),
   );
-  // It gives up a node only when it hears nothing from it either: otherwise its health checks alone have failed.
+  // The monitor gives a node up only if the node has also stopped reporting. Otherwise only health checks have failed.
   const isGivenUp = events.some(
     ({at, description}) => at >= began.at && at <= ended.at && description.includes('became unhealthy'),
   );

@@ -69,7 +69,7 @@ export function withReasons(
       evidence: [...new Set([quote, ...first.evidence])],
       remedy: remedy(node, primary?.name ?? somePrimary, found.found, evidence),
     };
-    // It may be known without the log.
+    // Another finding may already name this reason, without the log.
     explained.set(first, own.some(finding => finding.code === code && !isVague(finding)) ? [] : [cause]);
     for (const other of others) explained.set(other, []);
   }
@@ -80,7 +80,7 @@ export function withReasons(
   );
 }
 
-/** Its container serves again after the restarts: what kept it from starting is repaired, and still the last error in its log. */
+/** Whether a finding is outdated: the container serves again, and the repaired fault is merely the last error in its log. */
 function isOver({code, severity}: Found): boolean {
   return code === 'R12' && severity === 'info';
 }

@@ -70,7 +70,7 @@ function split(evidence: Evidence, {group}: GroupSituation): readonly Found[] {
   return [...unfenced(evidence, group), ...strayFindings(evidence, group, stray)];
 }
 
-/** Its pg_autoctl reports, or only the network keeps it from that. Then it stops PostgreSQL within the time that the monitor gives it. */
+/** Whether pg_autoctl of a node reports, or only the network keeps it from that. It then stops PostgreSQL within the time that the monitor allows. */
 function hasKeeper(evidence: Evidence, node: GroupNode, {settings}: GroupSituation['group']): boolean {
   const isCutOff = cutOffFrom(node, evidence) !== undefined;
   return reports(node) || (isCutOff && (node.stateAge ?? 0) * 1000 < settings.primaryDemoteTimeout);
@@ -244,7 +244,7 @@ function pausedReplay(evidence: Evidence, {group}: GroupSituation): readonly Fou
 /** A promotion has ended after this long. Seconds. */
 const promotionSeconds = 5;
 
-/** Its keeper reports a running PostgreSQL, so the monitor finds nothing wrong with it. */
+/** A primary that runs as a standby. Its keeper reports a running PostgreSQL, so the monitor finds nothing wrong. */
 function primaryInRecovery(evidence: Evidence, {group, change}: GroupSituation): readonly Found[] {
   const {primary} = group;
   const {row, postgres} = primary ?? {};

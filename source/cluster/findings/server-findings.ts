@@ -10,7 +10,7 @@ import {readAge} from '../verdict/node-facts.ts';
 
 /** A transaction this old was forgotten. Seconds. */
 const forgottenSeconds = 3600;
-/** PostgreSQL tries again every minute: an older failure was before a restart or a change of roles. Seconds. */
+/** A failure to archive that is older than this is over: PostgreSQL retries every minute. */
 const retriedSeconds = 180;
 /** A single failure right after a success is repaired by the next attempt. Seconds. */
 const passingSeconds = 60;

@@ -52,7 +52,7 @@ function hangingFinding(
   evidence: Evidence,
   host: HostSnapshot,
   node: NodeEvidence,
-  /** That of its group, if it is the primary. */
+  /** The situation of the node's group, if the node is the primary. */
   ofPrimary: GroupSituation | undefined,
 ): Found {
   const isPrimary = ofPrimary !== undefined;

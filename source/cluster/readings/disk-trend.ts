@@ -6,10 +6,10 @@ import {withKills} from './container-checks.ts';
 const windowMs = 180_000;
 const shortestMs = 15_000;
 
-/** PostgreSQL makes WAL by segments of 16 MiB, and uses them again: one or two more are no trend. */
+/** The least growth that counts as a trend. WAL grows in segments of 16 MiB, and one or two more mean nothing. */
 const leastGrowthBytes = 33_554_432;
 
-/** From here on a disk that fills is worth a forecast; before that a night's backup or a copy for a new standby would cry wolf. */
+/** pgaf forecasts a full disk only if less than this part is free. Otherwise every nightly backup would raise an alarm. */
 const halfFull = 0.5;
 
 /** The sample with the looks of the last minutes at each of its filesystems. Space that was made in between begins anew. */

@@ -19,7 +19,7 @@ function withUsual(sample: Sample<PostgresReading>, value: PostgresReading, seco
   return 'value' in sample ? {...sample, value: {...value, answersEverySeconds: seconds}} : sample;
 }
 
-/** Answers come about once a second: this long without one is more than a delay. And what counts until the rhythm is known. Seconds. */
+/** The shortest time after which an answer counts as late. Answers usually come once a second. */
 const soonestSeconds = 2.5;
 const unknownRhythmSeconds = 3.5;
 const latestSeconds = 10;

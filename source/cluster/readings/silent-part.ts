@@ -4,9 +4,9 @@ import type {HostSnapshot, Snapshot} from '../snapshot.ts';
 /** What does not answer between pgaf and the rows of PostgreSQL: SSH, PostgreSQL itself, or one of them or Docker. */
 export type SilentPart = 'ssh' | 'postgres' | 'unknown';
 
-/** psql is asked again a second after its last answer: what answers later than this has outlived it. Milliseconds. */
+/** If Docker answered this much later than psql, then only PostgreSQL is silent. psql is asked once a second. */
 const outlivesMs = 2000;
-/** Where no answer comes and none is given up, as on a busy machine. Milliseconds. */
+/** psql counts as silent after this time, even if its deadline has not passed. */
 const givenUpMs = 5000;
 /** A round trip is made every 5 s. Milliseconds. */
 const roundTripMs = 7500;

@@ -24,13 +24,13 @@ function isStandbyWithoutKeeper({container, postgres, rowCurrent, reportAge}: No
   return isSilent && container?.state === 'running' && postgres?.inRecovery === true;
 }
 
-/** The same for several nodes, as one list. */
+/** The remedy that brings all of these nodes back, as one list. */
 export function bringAllBack(evidence: Evidence, nodes: readonly GroupNode[]): Remedy {
   if (nodes.length === 0) return 'see which standby is missing: `pgaf triage`';
   return joined(waysBack(evidence, nodes), '; ');
 }
 
-/** The same where one of them is enough. */
+/** The remedy that brings one of these nodes back, where one is enough. */
 export function bringOneBack(evidence: Evidence, nodes: readonly GroupNode[]): Remedy {
   return joined(waysBack(evidence, nodes), '; or ');
 }

@@ -32,7 +32,7 @@ export function psqlCommand(node: NodeEvidence, statements: string | readonly st
   return `${execCommand(node)} psql ${options.join(' ')}`;
 }
 
-/** The same for the monitor, with its host. */
+/** The psql command for a statement on the monitor, with the host on which to type it. */
 export function monitorPsqlCommand({hosts}: Snapshot, statement: string, use: Move['use']): Move {
   const host = hosts.find(({monitor}) => monitor !== undefined);
   const {container: name = 'pg_monitor', port = 5432} = host?.monitor ?? {};

@@ -44,7 +44,7 @@ export function typableNames(...cluster: Parameters<typeof uniqueNames>): (text:
     );
 }
 
-/** The same for the actions in a remedy. */
+/** Rewrites the names in the actions of a remedy, so that they can be typed as they stand. */
 export function typableRemedy(...cluster: Parameters<typeof uniqueNames>): (remedy: Remedy) => Remedy {
   const names = uniqueNames(...cluster);
   return remedy =>

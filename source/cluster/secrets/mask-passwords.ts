@@ -17,13 +17,13 @@ export function maskPasswords(text: string): string {
   return maskAndTell(text, () => undefined);
 }
 
-/** The same, for one who has to know what was masked. */
+/** Masks the secrets in a text, and tells the listener what it has masked. */
 export function maskAndTell(text: string, found: MaskListener): string {
   if (!anyHint.test(text)) return text;
   return secretRules.reduce((masked, rule) => (rule.hint.test(masked) ? maskBy(masked, rule, found) : masked), text);
 }
 
-/** The same for a line of a log. */
+/** Masks the secrets in a line of a log. */
 export const maskLine = maskPasswords;
 
 function maskBy(text: string, {name, before, end}: SecretRule, found: MaskListener): string {
@@ -47,7 +47,7 @@ const assignment = new RegExp(`^(-{0,2}${secretName}=)[\\s\\S]+$`, 'i');
 const option = new RegExp(`^--${secretName}$`, 'i');
 const setting = new RegExp(`^[a-z]\\w*\\.${secretName}$`, 'i');
 
-/** The same for the words of a command, where a password may have blanks without quotes, or be a word of its own. */
+/** Masks the secrets in the words of a command. There, a password may have blanks without quotes, or be a word of its own. */
 export function maskArgv(argv: readonly string[]): readonly string[] {
   return argv.map((word, index) => {
     const previous = argv[index - 1] ?? '';

@@ -9,7 +9,7 @@ export type AccessDifference = {login: Login; rule: AccessRule; instead: AccessR
 /** pg_autoctl writes their rules on each node, and they differ from node to node. */
 const ownRoles = ['pgautofailover_replicator', 'pgautofailover_monitor'];
 const passwordMethods = ['md5', 'scram-sha-256', 'password'];
-/** Each costs a walk through both files. */
+/** The most logins that are compared. Each one costs a pass through both pg_hba.conf files. */
 const mostLogins = 1000;
 const mostExtra = 20;
 

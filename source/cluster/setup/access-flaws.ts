@@ -5,7 +5,7 @@ import {disableLine, type Flaw, inFiles, placeWords, type Server} from './flaw.t
 import type {Client} from './setup-reading.ts';
 import {isFatal} from './start-flaws.ts';
 
-/** More rules than this make a command that nobody reads. The finding comes again for the rest. */
+/** The most rules in one suggested command. Nobody would read a longer one. */
 const mostRules = 4;
 
 /** The pg_hba.conf of a server would refuse a new connection of somebody who is connected to it now. */

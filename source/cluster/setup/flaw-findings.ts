@@ -19,7 +19,7 @@ export function isExplainedPause({code, node}: Found, situations: readonly Group
   return code === 'replay-paused' && situations.some(({flaws}) => flaws.some(explains));
 }
 
-/** Those that wait for the next restart or failover. */
+/** Faults of the setup that will do harm only at the next restart or failover. */
 export function latentFlawFindings(_evidence: Evidence, situation: GroupSituation): readonly Found[] {
   return findingsOf(situation, false);
 }

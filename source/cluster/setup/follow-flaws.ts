@@ -72,7 +72,10 @@ export function isOnVolume({container}: Pick<Server, 'container'>, path: string)
   return container?.mounts?.some(mount => `${path}/`.startsWith(`${mount.replace(/\/$/, '')}/`));
 }
 
-/** Its present connection stays, so nothing shows until the next one. `isAlone`: another standby is let in, so the fault is on this side. */
+/**
+ * A standby that the primary would refuse. Its present connection stays, so nothing shows until it reconnects. `isAlone`: another standby is
+ * let in, so the fault is on this side.
+ */
 export function refusedReplication(
   evidence: Evidence,
   standby: Server & NodeEvidence,

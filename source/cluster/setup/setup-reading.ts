@@ -47,7 +47,7 @@ export type ServerSetup = {
   startedAt: number;
   /** The role that pgaf and pg_autoctl log in as. */
   owner: string;
-  /** Those that rules compare, and those that are written but not in effect. By name, in lower case. */
+  /** The parameters that pgaf compares, and those that are written but not in effect, by their names in lower case. */
   parameters: Readonly<Record<string, Parameter>>;
   /** Lines of its configuration files that it cannot apply. */
   mistakes: readonly SettingError[];

@@ -84,7 +84,7 @@ const faultWords: Readonly<Record<FileFault, string>> = {
 
 function badFile(server: Server, file: BadFile): readonly Flaw[] {
   const {need, path, fault} = file;
-  // These need a look at the primary.
+  // These two kinds of faults can only be judged with the primary's setup.
   if (need === 'function' || need === 'replay') return [];
   if (need === 'leftover') {
     const remedy = advice`Rename it, ${inFiles(server, ['mv', path, `${path}.old`])}`;

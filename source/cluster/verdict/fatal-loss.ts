@@ -19,7 +19,7 @@ export function lossWords({group, redundancy, tolerates}: GroupSituation): strin
   return standbyHurts ? `losing ${others.length === 0 ? standby?.name : 'a standby'} stops writes` : undefined;
 }
 
-/** That one more lost standby would stop writes (R03), where that is so; the names are those that still acknowledge. */
+/** The standbys that still acknowledge commits, if losing one more would stop writes (R03). */
 export function nextStandbyLoss({group, redundancy}: GroupSituation): readonly string[] {
   if (redundancy.quorum === 0 || afterQuorumLoss(redundancy) !== undefined) return [];
   const left = group.nodes.filter(

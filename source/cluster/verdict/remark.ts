@@ -11,7 +11,7 @@ export function remarkOf(node: GroupNode, situation: GroupSituation): string | u
   return identityRemark(node) ?? fenceRemark(node) ?? electionRemark(node, situation) ?? standbyRemark(node, situation);
 }
 
-/** Its host answers, and the container has not said that it is this node. */
+/** A remark for a node whose host answers, and whose container has not confirmed that it is this node. */
 function identityRemark({configured, identified, host}: GroupNode): string | undefined {
   const isAsked = configured && !identified && current(host?.containers) !== undefined;
   return isAsked ? 'its container is not identified' : undefined;

@@ -181,7 +181,7 @@ function shortestSilence({group}: GroupSituation): number | null {
   return Number.isFinite(shortest) && shortest > 10 ? shortest : null;
 }
 
-/** Switching over is quick: what is not over after this long and cannot end by itself is an outage. */
+/** A change that is stuck for this long counts as an outage. A normal switchover is over sooner. */
 const patienceSeconds = 5;
 
 function isStuck({election, change}: GroupSituation): boolean {
@@ -203,7 +203,7 @@ function downWords(situation: GroupSituation, findings: readonly Finding[]): Sai
   return {level: 'down', summary: `${since}${reason}`, sinceSeconds: noWritesSeconds ?? null};
 }
 
-/** That an old primary takes commits which then wait is not what keeps writes from being possible. */
+/** The finding that explains why nobody can write. An old primary whose commits wait is a consequence, and not the cause. */
 function downCause(findings: readonly Finding[]): Finding | undefined {
   const critical = findings.filter(finding => finding.severity === 'critical');
   return critical.find(finding => finding.code !== 'not-fenced') ?? critical[0];
@@ -304,7 +304,7 @@ function withoutProof(situation: GroupSituation, findings: readonly Finding[]): 
   return downWords(situation, findings);
 }
 
-/** pg_autoctl starts a PostgreSQL that has ended again, and reports after three attempts in 20 s that it cannot. */
+/** How long pg_autoctl may be restarting a PostgreSQL that has exited. It reports the failure after three attempts in 20 s. */
 const restartSeconds = 25;
 
 function isRestarting({problem, containerCurrent, lastAnswerAge, reportAge}: GroupNode): boolean {

@@ -121,7 +121,7 @@ async function firstLook(collector: Collector, io: CommandIo): Promise<void> {
   io.signal.removeEventListener('abort', abort);
 }
 
-/** The same way to ask, and whether anything was asked since `forget`. */
+/** Wraps `ask`, and records whether anything was asked since `forget`. */
 function countQuestions(ask: CommandIo['ask']): {ask: CommandIo['ask']; forget(): void; wereAsked(): boolean} {
   let open = 0;
   let asked = false;

@@ -23,7 +23,7 @@ import {unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {transferProgress} from '../io/transfer-progress.ts';
 
-/** Longer than for a look at the cluster: a backup is not in a hurry, and the best source may be slow to answer. */
+/** How long a backup waits for the hosts. That is longer than `pgaf status` waits, because the best standby may answer slowly. */
 const firstLookMs = 60_000;
 const done = 0;
 const failed = 1;

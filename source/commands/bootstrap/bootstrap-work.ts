@@ -30,7 +30,7 @@ export type Work = BootstrapWork & {collector: Collector; record: BootstrapRecor
 
 export type BootstrapRecords = ActRecord & {recordBootstrap(record: BootstrapRecord): Outcome<void>};
 
-/** The same with the data of a backup. */
+/** The work of a bootstrap that starts from the data of a backup. */
 export async function restoring(
   {configuration, collector}: Work,
   found: Inspection,

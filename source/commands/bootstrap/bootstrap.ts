@@ -202,7 +202,7 @@ async function make(
     const status = await run(work, forgetting, io);
     if (status !== done) return status;
   }
-  // These come first: nodes whose keepers wait for their passwords do not get ready, and a standby cannot have less than its primary.
+  // These changes come first. A node that waits for its password does not get ready, and a standby cannot have lower limits than its primary.
   const first = asked.filter(
     change => change === 'lowering' || (change === 'rotation' && rotationIsUnderWay(found.surveys)),
   );

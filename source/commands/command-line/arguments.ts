@@ -75,7 +75,7 @@ function parse<Own extends Options>(argv: readonly string[], own: Own) {
   return meow({importMeta: import.meta, pkg: {name: 'pgaf'}, autoHelp: false, autoVersion: false, argv, flags});
 }
 
-/** That there is no such command, with the closest one, or with those that have this word: `pgaf stop` may mean `pgaf container stop`. */
+/** The error for an unknown command. It suggests the closest one, or those that contain the word: `pgaf stop` may mean `pgaf container stop`. */
 export function unknownCommand(words: readonly string[]): Problem {
   const names = [...new Set(commandList.map(entry => fixedWords(entry.usage).join(' ')))];
   const close = closestWord(words.join(' '), names);

@@ -23,7 +23,7 @@ export type CommandEntry = {
   /** The words after `pgaf`. Capitals are placeholders; brackets enclose optional parts. */
   usage: string;
   help: string;
-  /** Its options beside those that every command takes. */
+  /** The options of this command, beside those that every command takes. */
   options: Options;
   /** One to three. */
   examples: readonly Example[];

@@ -95,7 +95,7 @@ export const bootstrapOptions = {
   ...{yes, force, json},
 };
 
-/** Speeds above this only keep the machine busy. Simulated seconds a second. */
+/** The highest `--speed`, in simulated seconds a second. More would only keep the machine busy. */
 export const mostSpeed = 100;
 
 /** What shapes the simulated cluster. */

@@ -60,7 +60,7 @@ function valueFor(word: string, list: readonly CommandEntry[]): string | undefin
   )?.[1].takes;
 }
 
-/** Those that the words can begin, and of them those that have the words in them as they are: `set sync-standbys` is no node. */
+/** The commands that can begin with these words. A literal match wins over a placeholder: in `set sync-standbys`, the second word is no node. */
 export function mostLiteral(list: readonly CommandEntry[], words: readonly string[]): readonly CommandEntry[] {
   const counted = list.flatMap(entry => {
     const parts = partsOf(entry.usage);
@@ -113,7 +113,7 @@ function optionsOf(entries: readonly CommandEntry[]): readonly (readonly [string
   return [...entries.map(({options}) => options), commonOptions].flatMap((options: Options) => Object.entries(options));
 }
 
-/** Those that begin with what is typed, each once. */
+/** The words that begin with what is typed, without duplicates. */
 function beginning(typed: string, words: readonly CompletionWord[]): readonly CompletionWord[] {
   const found = new Map<string, CompletionWord>();
   for (const each of words) if (each.word.startsWith(typed) && !found.has(each.word)) found.set(each.word, each);

@@ -27,7 +27,7 @@ export type InitEnvironment = HostDiscovery & {
   dialog: Dialog | undefined;
 };
 
-/** As of a program that ctrl-C ended. */
+/** The usual exit status of a program that ctrl-C has ended. */
 const interruptedStatus = 130;
 
 /**

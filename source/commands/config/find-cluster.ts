@@ -23,7 +23,7 @@ export function registeredNodes(hosts: readonly FoundHost[]): readonly MonitorNo
   return monitorsOf(hosts).find(({container}) => container.registered.length > 0)?.container.registered ?? [];
 }
 
-/** Those of them that none of these hosts has. undefined: no monitor has said which there are. */
+/** The nodes that the monitor knows and none of these hosts has; undefined if no monitor has answered. */
 export function missingNodes(hosts: readonly FoundHost[]): readonly MonitorNode[] | undefined {
   const rows = registeredNodes(hosts);
   return rows.length === 0
@@ -31,7 +31,7 @@ export function missingNodes(hosts: readonly FoundHost[]): readonly MonitorNode[
     : rows.filter(row => !hosts.some(host => has(host, row) || isAt(host, row.host)));
 }
 
-/** There are data nodes, but no monitor that can be theirs. */
+/** Whether there are data nodes, but no monitor that they can belong to. */
 export function lacksMonitor(hosts: readonly FoundHost[]): boolean {
   const hasNodes = hosts.some(({nodes, containers = []}) => nodes.length > 0 || containers.length > 0);
   return hasNodes && monitorsOf(hosts).length === 0;
@@ -55,7 +55,7 @@ export function isAt({name, settings, given}: FoundHost, address: string): boole
   return [name, settings?.address, given.address].some(own => own !== undefined && isSameName(own, address));
 }
 
-/** The same name, or one with a domain behind it. `ubuntu24.04-1` and `ubuntu24.04-2` have a dot, and no domain. */
+/** Whether two host names are equal, or differ only by a domain. `ubuntu24.04-1` and `ubuntu24.04-2` have a dot, and no domain. */
 export function isSameName(one: string, other: string): boolean {
   const [short = '', long = ''] = [one, other].map(name => name.toLowerCase()).sort((a, b) => a.length - b.length);
   return (

@@ -34,7 +34,7 @@ export type FoundHost = {
   /** undefined: ssh_config gives no way to it. */
   settings: HostSettings | undefined;
   docker: readonly string[];
-  /** Those of pg_auto_failover; undefined: the host or its Docker did not answer. */
+  /** The containers of pg_auto_failover; undefined if the host or its Docker did not answer. */
   containers: readonly FoundContainer[] | undefined;
   /** The names of all its containers. */
   names: readonly string[];

@@ -23,7 +23,7 @@ export function writeAnswers(file: string, answers: Answers): boolean {
   return replaceFile(file, JSON.stringify([...answers])) === undefined;
 }
 
-/** The same questions, with the answers that there are as defaults. Every new answer is added to them. */
+/** Wraps the questions, so that earlier answers become the defaults. Every new answer is added to `answers`. */
 export function keepAnswers(ask: Questions, answers: Answers): Questions {
   const asked = new Map<string, number>();
   // Two hosts may have containers of the same name, and so the same question.

@@ -2,8 +2,8 @@ import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {ConnectionAdapters} from './connection-adapters.ts';
 
 /**
- * The same adapters with every connection kept until `close`: a host that is tried twice is connected once, and asks for its passphrase once.
- * One that failed is closed at once, and tried again by the next `open`.
+ * Wraps the adapters, so that every connection stays open until `close`. A host that is tried twice then asks for its passphrase once. A
+ * failed connection is closed at once, and the next `open` tries again.
  */
 export function keptConnections(adapters: ConnectionAdapters): {adapters: ConnectionAdapters; close(): Promise<void>} {
   const connections = new Map<string, HostConnection>();
@@ -28,7 +28,7 @@ export function keptConnections(adapters: ConnectionAdapters): {adapters: Connec
           forward: (host, port, deadlineMs) => connection.forward(host, port, deadlineMs),
           close() {
             if (connections.get(key) !== connection || !isDown(connection)) return Promise.resolve();
-            // It would keep trying, and ask its questions between others.
+            // An open connection would keep retrying, and its questions would interrupt those of the dialog.
             connections.delete(key);
             return connection.close();
           },

@@ -119,7 +119,7 @@ async function nodesOfMonitor(container: string, port: number, {connection, sett
   return answer.ok ? answer.value.reading.nodes : [];
 }
 
-/** Those containers of a host that look like pg_auto_failover's, by their image or their name; running ones first. */
+/** The containers of a host that look like pg_auto_failover's, by their image or their name; running ones first. */
 export function candidateContainers(containers: readonly Container[]): Container[] {
   const candidates = containers.filter(
     ({name, image}) => /pg_?auto_?failover|^pgaf-postgres:/i.test(image) || /pg[_-]?(node|monitor|auto|\d)/i.test(name),

@@ -7,7 +7,7 @@ import type {NameResolution} from './portable-address.ts';
 /** A cluster has three data nodes as a rule. Without any containers there, Enter leads to no more hosts than that. */
 export const usualHosts = 3;
 
-/** Each has to be resolved to learn its address. */
+/** The most aliases of ssh_config that are tried. Each has to be resolved to learn its address. */
 const mostAliases = 50;
 
 /**

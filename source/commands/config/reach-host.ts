@@ -49,7 +49,7 @@ async function connect(
   const connection = adapters.open(settings);
   const link = await ask.during(firstLink(connection));
   if (link.ok) return good(connection);
-  // It would keep trying, and ask its questions between others.
+  // An open connection would keep retrying, and its questions would interrupt those of the dialog.
   await connection.close();
   return link;
 }

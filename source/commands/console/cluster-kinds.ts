@@ -19,7 +19,7 @@ export function kindsOfCluster({actions}: Pick<ClusterConfiguration, 'actions'>)
   });
 }
 
-/** The same, with those of the chosen keys that mean something in this cluster. A key that fits no cluster, or two commands, is a problem. */
+/** The actions of a cluster, and those of the chosen keys that apply in it. A key that fits no cluster, or two commands, is a problem. */
 export function kindsWithKeys(
   cluster: Pick<ClusterConfiguration, 'actions'>,
   {keys: all, actions = []}: Pick<ConsoleSettings, 'keys' | 'actions'>,

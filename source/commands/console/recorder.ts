@@ -10,7 +10,7 @@ import {appendRecording, packLines, packLinesSoon, pruneRecordings} from '../../
 
 /** Lines wait this long before they are compressed and written. Milliseconds. */
 const writeMs = 60_000;
-/** After a change of the verdict, somebody may want a report at once. Milliseconds. */
+/** After a change of the verdict, the recording is written this soon, because somebody may want a report at once. */
 const soonMs = 5000;
 
 /** Keeps what a console sees in a folder, for `pgaf replay`; returns what ends it. A full disk ends it too, and never the console. */

@@ -10,7 +10,7 @@ import {pastedCommand} from '../../ssh/quote.ts';
 export type DemoAccess = {
   /** The configuration file, for `pgaf --config FILE`. */
   file: string;
-  /** The same as one word, ready to be pasted; it also works where `pgaf` is not installed. */
+  /** A command that runs pgaf with this configuration, ready to be pasted. It also works where `pgaf` is not installed. */
   command: string;
 };
 

@@ -21,7 +21,7 @@ export function demoCommands({ask, configuration, access}: DemoCluster): readonl
   ];
 }
 
-/** The same for a drill, without the commands that would give the answer away or do the work. */
+/** The commands at the prompt of a drill: those of a demo, without the ones that would give the answer away or do the work. */
 export function drillCommands(
   {ask, configuration, access}: DemoCluster,
   codesShown: () => readonly string[],

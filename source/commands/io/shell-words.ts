@@ -1,6 +1,6 @@
 import {commandList, fixedWords} from '../command-line/command-list.ts';
 
-/** Not those of `pgaf config`: `:config` is another command. */
+/** `pgaf config` is left out, because `:config` is another command. */
 const names = new Set(
   commandList
     .filter(({usage, action}) => action !== undefined || fixedWords(usage).length === 1)

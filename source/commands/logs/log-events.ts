@@ -19,7 +19,7 @@ type EventOptions = {
   clock: AdapterClock;
 };
 
-/** Docker remembers its last 256 events, and nobody asks for older ones. */
+/** How far back pgaf asks for Docker's events. Docker keeps only its last 256 anyway. */
 const pastMs = 7 * 86_400_000;
 
 /** What happens around the logs of these containers: Docker's events on each host, and the monitor's where its log is among them. */

@@ -40,7 +40,7 @@ type LogFlags = {encoding?: string | undefined} & Pick<
 /** The exit status, and what kept the command from beginning. */
 export type LogsResult = {status: number; problem?: Problem};
 
-/** Without --since and --tail, so much of each log. */
+/** The number of lines of each log, without --since and --tail. */
 const usualTail = 1000;
 /** Some of the logs could not be read. */
 const partlyStatus = 1;

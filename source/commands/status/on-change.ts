@@ -19,7 +19,7 @@ type Receiver = {
 
 const commandMs = 30_000;
 const postMs = 10_000;
-/** Changes that wait for a slow receiver. Of more, the oldest are left out. */
+/** The most changes that wait for a slow receiver. Beyond that, the oldest are dropped. */
 const mostWaiting = 20;
 
 /**

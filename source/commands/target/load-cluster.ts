@@ -19,7 +19,10 @@ export async function loadCluster(
   return cluster.ok ? withNamesOfNow(cluster.value, use) : cluster;
 }
 
-/** The same for a cluster that is watched and whose hosts are not resolved yet. While a console has the terminal, only the console can ask what SSH wants to know. */
+/**
+ * Looks up the present names of the containers when the hosts of a watched cluster are resolved. While a console has the terminal, only the
+ * console can ask the questions of SSH.
+ */
 export function withPresentContainers(cluster: OpenedCluster, ask: Ask, open?: OpenHost): OpenedCluster {
   return {
     ...cluster,

@@ -11,7 +11,7 @@ import {unreachableStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {withIncident} from './incident.ts';
 
-/** For all that is read after the first look. A host that has fallen silent costs this once, whatever is asked of it. */
+/** The deadline for reading logs, events and files. They are read in parallel, so a silent host costs this time only once. */
 const readMs = 20_000;
 
 export type ReportOptions = {

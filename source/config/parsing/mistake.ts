@@ -1,7 +1,7 @@
 /** One thing that is wrong in a configuration file: where, and a sentence saying what was found and what was expected. */
 export type Mistake = {line: number; column: number; sentence: string};
 
-/** Nobody reads more of them, and a file that is no configuration can have very many. */
+/** The most mistakes that are listed. A file that is no configuration at all can have thousands. */
 export const mostMistakes = 200;
 
 /** `pgaf.yaml:7:9: unknown key …`, the form that editors and terminals make clickable. */

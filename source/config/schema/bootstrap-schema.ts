@@ -105,7 +105,7 @@ function dockerSize() {
   return z.string().regex(/^\d+[bkmg]$/, {error: 'expected a size such as 2g or 512m'});
 }
 
-/** That section after it was checked. */
+/** The `bootstrap` section after validation. */
 export type BootstrapEntry = z.output<ReturnType<typeof bootstrapSchema>>;
 
 /** An absolute path on a host, of characters that mean nothing to a shell or to Compose. */

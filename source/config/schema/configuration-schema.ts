@@ -9,7 +9,7 @@ export const hostNamePattern = /^[A-Za-z0-9_:][A-Za-z0-9_.:%-]*$/;
 /** Docker's own rule for the names of containers. */
 export const containerNamePattern = /^[A-Za-z0-9][A-Za-z0-9_.-]*$/;
 
-/** The same with `*` for what changes in the name, or a label: `com.docker.swarm.service.name=orders_pg1`. */
+/** A container's name with `*` for the part that changes, or a label: `com.docker.swarm.service.name=orders_pg1`. */
 const containerPattern = /^([A-Za-z0-9*][A-Za-z0-9_.*-]*|[A-Za-z0-9][A-Za-z0-9_./-]*=[A-Za-z0-9_./:-]+)$/;
 
 /**
@@ -36,7 +36,7 @@ export function configurationJsonSchema(): Record<string, unknown> {
   return {...z.toJSONSchema(configurationSchema, {target: 'draft-7', io: 'input'})};
 }
 
-/** The same as text: what config/cluster.schema.json holds and `pgaf config schema` prints. */
+/** The JSON Schema as text: what config/cluster.schema.json holds and `pgaf config schema` prints. */
 export function configurationSchemaText(): string {
   return `${JSON.stringify(configurationJsonSchema(), null, 2)}\n`;
 }

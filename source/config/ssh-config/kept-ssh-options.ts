@@ -13,7 +13,7 @@ export type KeptSshOptions = (
   startClient: () => Promise<SshOptionsReader | undefined>,
 ) => SshOptionsReader;
 
-/** Answers come together, and are written once. */
+/** The cache is written after this delay, so that answers which arrive together cause one write. */
 const writeMs = 100;
 
 /**
@@ -71,7 +71,7 @@ async function readKept(file: string, stamp: string): Promise<Map<string, SshOpt
     const answers: [string, SshOptions][] = sum === digest(stamp, body) ? JSON.parse(body) : [];
     return new Map(answers);
   } catch {
-    // Not there yet, or not readable: ssh is asked.
+    // The cache is missing or unreadable, so pgaf asks ssh.
     return new Map();
   }
 }

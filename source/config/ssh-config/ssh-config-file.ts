@@ -67,7 +67,7 @@ export function sshConfigState(files: SshConfigFiles): string | undefined {
   const collect = (file: string, baseDirectory: string, depth: number) => {
     const found = directives(file);
     const about = statSync(file, {throwIfNoEntry: false});
-    // Also moves when the owner or the mode does, which ssh looks at.
+    // The ctime also changes with the owner and the mode of the file, both of which ssh checks.
     read.push(`${file} ${about?.size} ${about?.ctimeMs}`);
     for (const {keyword, words} of found) {
       isFixed &&= !keyword.startsWith('canonical') && !words.some(word => word.includes('${'));

@@ -21,7 +21,7 @@ export type ActionKeys = {
 
 /** A key that arrives sooner than this after a dialog opened was meant for what was there before. */
 const armMs = 250;
-/** What cannot be taken back is not confirmed in haste. */
+/** A destructive action cannot be confirmed until its dialog has been open for this long. */
 const destructiveArmMs = 3000;
 
 /** Nothing runs but what was shown whole, read, typed and confirmed, by keys and not by a paste. */

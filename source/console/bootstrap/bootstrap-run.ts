@@ -156,7 +156,7 @@ export function unseenSteps(shown: BootstrapPlan, rest: BootstrapPlan): readonly
   const started = shown.steps.flatMap(step => (step.kind === 'container' ? [step.container] : []));
   const sentences = new Set(shown.steps.flatMap(step => planSentences({steps: [step]})));
   return rest.steps.filter(step => {
-    // Its present value could not be read before the monitor ran.
+    // The present value of a setting could not be read before the monitor ran.
     if (
       step.kind === 'setting' &&
       shown.steps.some(each => each.kind === 'setting' && each.what === step.what && each.to === step.to)
@@ -167,7 +167,7 @@ export function unseenSteps(shown: BootstrapPlan, rest: BootstrapPlan): readonly
   });
 }
 
-/** The same host; what the commands of the plan print is passed on, without passwords. */
+/** Wraps a host, so that the output of the plan's commands is passed on, without passwords. */
 export function withOutput(
   host: HostConnection,
   isOfStep: (argv: readonly string[]) => boolean,

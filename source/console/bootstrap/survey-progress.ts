@@ -7,7 +7,7 @@ import type {BootstrapFollower} from './bootstrap-state.ts';
 type HostByName = (name: string) => HostConnection | undefined;
 
 const sayEveryMs = 5000;
-/** Longer than the deadlines of all commands together that a look runs one after the other on a host. */
+/** The deadline for surveying the hosts. It is longer than the deadlines of all commands on one host together. */
 const deadlineMs = 240_000;
 
 /**

@@ -30,7 +30,7 @@ type PastContext = Pick<ConsoleContext, 'store' | 'set' | 'situation' | 'host' |
 export type ReadingPast = {
   /** Tells what is known now. */
   tell(): void;
-  /** The same, and asks the hosts for the rest. */
+  /** Shows what is known now, and asks the hosts for the rest. */
   open(): void;
   /** Logs in from each node to each other. */
   logIn(): Promise<readonly Reach[]>;
@@ -48,9 +48,9 @@ const tellsSeconds = 24 * 3600;
 const deadlineMs = 6000;
 /** A login may take 3 s, and a busy machine starts it late. */
 const loginMs = 15_000;
-/** Within this time, the earlier reading is shown again. */
+/** If the story was read less than this long ago, it is shown again without asking the hosts. */
 const freshMs = 2000;
-/** While somebody looks and the monitor says something new, the hosts are asked again, at most this often. */
+/** While the story is on the screen and the monitor has new events, the hosts are asked again at most this often. */
 const againMs = 15_000;
 
 /**

@@ -73,7 +73,7 @@ function clashOf(bindings: readonly Binding[], names: readonly string[]): Return
   return undefined;
 }
 
-/** The same key press as pgaf's own code knows it: a chosen key as the usual one, and a key that was given up as none. */
+/** Translates a key press into pgaf's default keys: a chosen key becomes the default one, and a default that was replaced becomes no key. */
 export function asUsual(event: KeyEvent, bindings: readonly Binding[], screen: Screen['name']): KeyEvent {
   if (event.kind !== 'key') return event;
   const here = bindings.filter(binding => binding.screens.includes(screen));

@@ -18,7 +18,7 @@ type Moved = {
   pane(): LogPane | undefined;
 };
 
-/** Rows of the window that are not the list's or the log's. */
+/** The rows of the window that the header and the footer take. */
 const furnitureRows = 4;
 
 /** What down, up, the page keys and the ends do on each screen. */

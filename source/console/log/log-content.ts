@@ -59,7 +59,7 @@ export class LogContent {
     return first;
   }
 
-  /** The same entries by their time, with those that come until this resolves; undefined when they are in order, or are too many. */
+  /** The entries sorted by time, including those that arrive during the sort; undefined if they are in order already, or are too many. */
   async inOrder(): Promise<LogContent | undefined> {
     const {ring} = this;
     const {first, end} = ring;

@@ -39,13 +39,13 @@ export type LogFeed = {
 const pastLines = {together: 20_000, most: 5000, least: 100};
 /** The log begins with Docker's events of this last time. Milliseconds. */
 const pastEventsMs = 3_600_000;
-/** PostgreSQL's files are looked at twice a second: shorter, and its entries would come too late for their place. */
+/** How long the merge waits for a slower log. PostgreSQL's files are polled twice a second, so it cannot be shorter. */
 const patienceMs = 600;
 /** A busy host may send what was written before seconds after the others: a person sees those first. */
 const openingMs = 2000;
-/** In this time its entries are put in their place when they come; later they are marked. */
+/** For this long after a log is opened, late entries are sorted into their place. After that, they are marked as late. */
 const sortingMs = 60_000;
-/** They come by the hundred, and are sorted together. */
+/** The pause between two sorts. Late entries arrive by the hundred, and are sorted together. */
 const sortPauseMs = 500;
 
 export function usualBegin(containers: number): {lines: number} {
@@ -56,7 +56,7 @@ export function usualBegin(containers: number): {lines: number} {
 /** Whose an entry is, and how its time is corrected. */
 type LogOrigin = {sourceOf(entry: LogEntry): number; offsetMs: number; container: LogContainer | undefined};
 
-/** Both logs of each container. Of one the two are a source each, of several each container is one. */
+/** The two logs of each container. With one container, each log is a source. With several, each container is one source. */
 export function containerLogs(
   containers: readonly LogContainer[],
   {follow, begin, clock}: {follow: boolean; begin: LogBegin; clock: AdapterClock},

@@ -7,7 +7,7 @@ import {LogContent} from './log-content.ts';
 import {containerLogs, type LogBegin, type LogContainer} from './log-feed.ts';
 import type {LogPane} from './log-pane.ts';
 
-/** Entries that are looked at between two keys. */
+/** The number of entries that are processed before pgaf checks for keys again. */
 const atOnce = 5000;
 
 /**

@@ -37,7 +37,7 @@ export type LogKeys = {
 type LogContext = LogScreenContext &
   Pick<ConsoleContext, 'cluster' | 'store' | 'set' | 'selected' | 'host' | 'docker' | 'clock'>;
 
-/** What shows before a moment that somebody goes to. */
+/** When the person goes to a moment, the log is read from this long before it. */
 const beforeMs = 600_000;
 
 export function logKeys(context: LogContext): LogKeys {

@@ -53,7 +53,7 @@ export class LogPane {
     });
   }
 
-  /** Its container was replaced by one of another name. */
+  /** Follows a container that was replaced by one of another name. */
   rename(container: string): void {
     this.#subject.container = container;
     this.#changed(true);
@@ -303,7 +303,7 @@ export class LogPane {
     return true;
   }
 
-  /** The same for a log that is still being read. */
+  /** Goes to a moment in a log that is still being read. */
   goWhenRead(at: number): void {
     this.#awaited = at;
     this.#goToAwaited();

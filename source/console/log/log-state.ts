@@ -12,7 +12,7 @@ export type LogPaneState = {
   /** Empty when the logs are of several containers. */
   host: string;
   container: string;
-  /** They are files, or come through a pipe. */
+  /** The logs are files, or come through a pipe. */
   isSaved?: boolean;
   /** In the order of their keys, 1 to 9. */
   sources: readonly {name: string; isShown: boolean}[];
@@ -43,7 +43,7 @@ export type LogPaneState = {
   late: number;
   /** Entries that are left out, because others say the same. */
   repeated: number;
-  /** There are entries, and none of them passes what the person has chosen. */
+  /** The log has entries, and the filters hide all of them. */
   hidesAll: boolean;
   /** Why nothing comes at the moment. */
   connection: string | undefined;

@@ -10,7 +10,7 @@ export type PromptCommand = {
   parameters: string;
   /** A short phrase. */
   help: string;
-  /** Its forms, where there are several: a line of the help and of the list above the prompt each. */
+  /** The forms of a command that has several. Each is a line of the help, and of the list above the prompt. */
   usages?: readonly PaletteEntry[];
   /** Why it does nothing now. */
   unavailable?: string;

@@ -96,7 +96,7 @@ export function containerSessions(context: ConsoleContext): ContainerSessions {
         tell();
       }
     }
-    // Its last moments, in which the program itself may have done it, are in the next reading only.
+    // The program may have changed the cluster in its last moments. Only the next reading shows that.
     if (verdict.meanwhile() === undefined && (await isReadAgain(store, endedAt)) && verdict.meanwhile() !== undefined)
       tell();
     verdict.unwatch();

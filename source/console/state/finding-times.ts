@@ -5,7 +5,7 @@ import type {ConsoleState} from '../store.ts';
 
 type Seen = Pick<ConsoleState, 'assessment' | 'snapshot' | 'now'>;
 
-/** What holds this soon after the console was opened has held before. Milliseconds. */
+/** A finding that appears this soon after the console opened probably began before that. */
 const openingMs = 15_000;
 
 /** When each finding that shows was first seen, by the cluster's clock: the logs around that moment say why. */

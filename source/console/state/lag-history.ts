@@ -3,7 +3,7 @@ import type {LagPoint} from '../store.ts';
 
 /** A mark of a chart stands for 10 s or more, so one point can hold the samples of this time. */
 const pointMs = 5000;
-/** Ten minutes. */
+/** The number of points in ten minutes. */
 const maximumPoints = 120;
 
 /** Adds the present lag of every node that has one, or is a standby whose lag is not known; forgets nodes that are gone. */

@@ -12,7 +12,7 @@ export type ProbeState = {
   last: {at: number; latencyMs: number; node: string} | undefined;
   /** Why the newest one did not. */
   failure: string | undefined;
-  /** The same for the verdict: since when they fail on the node that is asked now. */
+  /** Since when commits have failed on the node that is probed now. The verdict uses this. */
   failing?: ProbeFailure | undefined;
   /** The longest time between two commits that got through. */
   longestGapMs: number;
@@ -33,5 +33,5 @@ export function stalledMs({last, startedAt}: ProbeState, now: number): number | 
   return since > usualMs ? since : undefined;
 }
 
-/** From one commit to the next there are half a second, the commit itself, and the way to the host and back. */
+/** The longest normal time between two commits of the probe: half a second, the commit itself, and a round trip to the host. */
 const usualMs = 1500;

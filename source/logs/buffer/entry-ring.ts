@@ -159,7 +159,7 @@ export class EntryRing {
     return low;
   }
 
-  /** It is there until the next call. */
+  /** The returned block is valid only until the next call. */
   #blockToSearch(part: Part): EntryBlock {
     const known = this.#searched?.first === part.first ? this.#searched.block : this.#loaded.get(part.first);
     if (known !== undefined) return known;

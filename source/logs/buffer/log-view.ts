@@ -119,7 +119,7 @@ export class LogView {
     }
   }
 
-  /** The same among the `width` nearest ones; `next` is where to continue, undefined at the end. */
+  /** Searches only the `width` nearest entries. `next` is where to continue, undefined at the end. */
   findNear(
     from: number,
     step: 1 | -1,

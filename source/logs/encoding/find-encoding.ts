@@ -26,7 +26,7 @@ export function findEncoding(name: string): Outcome<string> {
     try {
       return good(new TextDecoder(label).encoding);
     } catch {
-      // It has no such name: the next one may do.
+      // Node does not know this name. The next one may work.
     }
   }
   const close = closestWord(name, encodings);

@@ -36,10 +36,10 @@ export function guessEncoding(text: Uint8Array): EncodingGuess {
   return {encoding: first.encoding, isCertain: first.words > 0 && isClear, next: next.encoding};
 }
 
-/** Encodings in which PostgreSQL's words are looked for. */
+/** In how many of the likeliest encodings pgaf looks for PostgreSQL's own words. */
 const likely = 6;
 
-/** One is twenty thousand times as likely as the other. */
+/** The lead in price from which one encoding clearly wins. It is then twenty thousand times as likely as the next. */
 const clear = 10;
 
 /** The bytes beyond ASCII with their neighbours, as many as are enough. */

@@ -1,5 +1,5 @@
 const dayMs = 86_400_000;
-/** Two processes write at once, and the later line may have the earlier time, also around midnight. */
+/** A time that goes back by less than this is not the next day. When two processes write at once, the later line may have the earlier time. */
 const disorderMs = 60_000;
 
 /**

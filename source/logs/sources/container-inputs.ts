@@ -27,7 +27,7 @@ type ContainerInputOptions = {
 };
 
 const longestLine = 1024 * 1024;
-/** More than a clock is ever set back. Milliseconds. */
+/** An entry that is this much older than the newest one is stale. No clock is set back that far. */
 const staleMs = 12 * 3_600_000;
 
 /** What pg_autoctl and everything before it writes: `docker logs`. */

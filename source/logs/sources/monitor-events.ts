@@ -12,7 +12,7 @@ type MonitorEventsOptions = MonitorOptions & {
   hostTime(at: number): number;
 };
 
-/** Without an answer, the other logs are not held back for longer. */
+/** How long the other logs wait for the monitor's events. */
 const answerMs = 5000;
 
 /** The monitor's events, read from the monitor itself: the last 500, and with `follow` all that come, with what it says on its channel `log`. */

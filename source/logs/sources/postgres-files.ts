@@ -200,7 +200,7 @@ class FilePieces {
         const [, offset, length, copied, sum = '0', file] =
           /^(\d+) (\d+) (\d+) (\d+) (.*)$/.exec(this.#rest.toString('utf8', 0, end)) ?? [];
         this.#rest = this.#rest.subarray(end + 1);
-        // Not of the script: a greeting, for example.
+        // This line does not come from the script. It may be a greeting of the shell.
         if (file === undefined) continue;
         if (Number(length) === 0) {
           this.#onPresentEnd();

@@ -25,7 +25,7 @@ export const partOfOutputScript = 'part=$1 most=$2; shift 2; "$@" | "$part" -c "
 /** Oldest first. `copiedAt`: when they came from another node with PGDATA; 0: they did not. */
 type StoppedFiles = {files: readonly ArchivedFile[]; copiedAt: number};
 
-/** Docker copies the whole folder to find its end. */
+/** The deadline for `docker cp`. Docker has to copy the whole folder before pgaf gets its end. */
 const deadlineMs = 60_000;
 
 /** Where PGDATA may be when neither the environment nor the command of the container says it. */
@@ -85,7 +85,7 @@ type BeginOfFiles = {file: string; offset: number} | {lines: number} | {since: n
 /** The clocks of the machines may differ by as much: a file too many does no harm. */
 const clockMs = 300_000;
 
-/** That part of the files, in whole lines. */
+/** The requested part of the files, in whole lines. */
 export function partOfFiles(files: readonly ArchivedFile[], begin: BeginOfFiles): readonly ArchivedFile[] {
   const parts =
     'lines' in begin

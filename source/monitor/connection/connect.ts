@@ -21,8 +21,8 @@ export async function connectMonitor(
 }
 
 /**
- * The same without waiting for the proof of Docker. There are three ways, tried in this order: the monitor's port through its own host, `docker exec`
- * in its container, and its port through another host of the cluster. When none works, the problem is that of its own host.
+ * Connects without waiting for Docker to confirm the monitor's identity. Three ways are tried in this order: the monitor's port through its
+ * own host, `docker exec` in its container, and its port through another host. If none works, the problem is that of its own host.
  */
 export async function connectUnproven(
   options: MonitorOptions,

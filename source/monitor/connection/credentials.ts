@@ -60,19 +60,19 @@ export async function passwordInContainer(
   const files = ['/var/lib/postgres', '/var/lib/postgresql', '/home/postgres', '/root'].map(home => `${home}/.pgpass`);
   const words = ['sed', '-n', 's/^[^#]*:autoctl_node://p;T;q', ...files];
   const outcome = await host.run(dockerExec(docker, container, words), {deadlineMs});
-  // Its exit status is that of the files that are not there.
+  // The exit status is ignored: the script fails whenever one of the files is missing.
   const password = outcome.ok ? outcome.value.stdout.trim() : '';
   return password === '' ? undefined : password.replaceAll(/\\(.)/g, '$1');
 }
 
-/** Its argument is the container. The files are those of `pgaf bootstrap`, in its default folders. */
+/** A script that prints the monitor's password from the default folders of `pgaf bootstrap`. Its argument is the container. */
 const keptPasswordScript = [
   'for folder in "$HOME"/pgaf/* /opt/pgaf; do',
   '  grep -qsxF "    container_name: $1" "$folder/docker-compose.yml" && sed -n "s/^PGAF_MONITOR_PASSWORD=//p" "$folder/secrets.env"',
   'done',
 ].join('\n');
 
-/** The same password as a bootstrap keeps it on the host. It needs no Docker, which may be what is down. */
+/** Reads the monitor's password from the file that a bootstrap keeps on the host. This needs no Docker, which may be down. */
 export async function passwordOnHost(host: HostConnection, container: string): Promise<string | undefined> {
   const outcome = await host.run(['sh', '-c', keptPasswordScript, 'password', container], {deadlineMs});
   return outcome.ok ? /^[A-Za-z0-9]{16,}$/m.exec(outcome.value.stdout)?.[0] : undefined;

@@ -145,7 +145,7 @@ export async function connectThroughOwnHost(
       : better(first, await tryInside(first.problem, {...plain, route: inside}, tryAll));
   }
   const secret = password ?? credentials.value.password ?? kept ?? (await passwordInContainer(host, docker, container));
-  // Its own port is the one inside the container. On the host, the monitor of another cluster may have that number.
+  // The monitor knows only its port inside the container. On the host, the monitor of another cluster may have that number.
   const isKnown = (hostPort ?? found) !== undefined;
   const target = {...credentials.value, password: secret, ...(isKnown ? {port: options.port} : {})};
   const second = better(again, await tryAll(waysOf(target, options, port)));

@@ -3,7 +3,7 @@ import type {Route} from './attempt.ts';
 import {type ServerContainer, streamIntoContainer} from './container-stream.ts';
 
 const tunnelMs = 3500;
-/** On a busy host, Docker takes seconds to start a program. */
+/** The deadline for a stream into a container. On a busy host, Docker takes seconds to start a program. */
 const containerMs = 8000;
 
 /** The monitor's port, through its own host. Loopback means nothing to a reader: there the host's name stands for it. */

@@ -1,7 +1,7 @@
 /** A wait for one of these is a wait for another transaction. Advisory locks are left out: applications wait for them on purpose. */
 export const waitsForLock = `wait_event_type = 'Lock' and wait_event in ('relation', 'transactionid', 'tuple', 'object')`;
 
-/** Not pgaf, and not pg_autoctl, which logs in as pgaf does. */
+/** Matches sessions of clients. It leaves out pgaf, and pg_autoctl, which logs in as pgaf does. */
 const isClient = `backend_type = 'client backend' and application_name not like 'pgaf%' and usename not like 'pgautofailover%'
   and (client_addr is not null or usename <> session_user)`;
 

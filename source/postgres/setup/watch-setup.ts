@@ -22,7 +22,7 @@ export type SetupWatch = {
 
 /** The stamp does not show every change, such as a library that is installed. */
 const calmMs = 300_000;
-/** While something is wrong that a repair would not move the stamp for. */
+/** The time until the next reading while the setup has a fault, because its repair may not change the hash of the files. */
 const soonMs = 30_000;
 /** A restart takes less. */
 const stoppedMs = 4000;

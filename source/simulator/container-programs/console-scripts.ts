@@ -84,7 +84,7 @@ export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
       return createShell(programs, prompt)({...process, argv: ['bash']}, place);
     }
     if (script === postgresFilesScript) {
-      // There is no such file here, now or later.
+      // A simulated container never has log files of PostgreSQL.
       if (parameters[1] !== '1') return 0;
       await out('0 0 0 0 \n');
       await takeLines(process, outputOf(process), () => undefined);

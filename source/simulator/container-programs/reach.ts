@@ -5,7 +5,7 @@ import {waitFor} from '../shell/wait.ts';
 import {openServer} from './find-server.ts';
 import {noAnswer} from './sql-server.ts';
 
-/** As long as the script tries a way on which nothing comes back. */
+/** How long the real script waits for an address that does not answer. */
 const triesMs = 3000;
 
 /** What the script prints that tries whether other servers answer: its arguments are the mode, the role and the targets. */

@@ -14,7 +14,7 @@ export type SqlServer = {
   relations: readonly {schema: string; name: string}[];
   run(statement: string): StatementResult;
   transaction(): 'I' | 'T' | 'E';
-  /** It takes the statement, and does not answer. */
+  /** Whether the server accepts a statement and never answers. */
   hangs?(): boolean;
   /** The server went away since the session began: what psql says then. */
   lost(): string | undefined;

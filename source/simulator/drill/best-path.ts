@@ -6,7 +6,7 @@ import type {Scenario} from '../scenarios/scenario.ts';
 import {recordDrill} from './record-drill.ts';
 import {type Score, scoreOf} from './score.ts';
 
-/** From the last fault and the diagnosis to the first command of somebody who knows the answer. Simulated milliseconds. */
+/** The simulated time that an expert needs from the last fault to the first command. */
 const reactionMs = 5000;
 const longestMs = 900_000;
 

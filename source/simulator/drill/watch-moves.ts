@@ -2,7 +2,7 @@ import type {DockerCommands, World} from '../model/world.ts';
 import type {MonitorCall} from '../monitor-functions/answer.ts';
 import type {Moved} from './record-drill.ts';
 
-/** The same world for those who serve it to a person: `moved` hears of everything that the person changes, and why it was refused. */
+/** Wraps a world, so that `moved` hears of every change that the person makes, and of the reason if it is refused. */
 export function watchMoves(world: World, moved: Moved): World {
   const {monitor, docker} = world;
   /** Does it with the docker of the world, and again with that of another one. */

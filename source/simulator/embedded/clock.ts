@@ -13,7 +13,7 @@ type Clock = {
   close(): void;
 };
 
-/** Between two looks at the machine's clock: as fine as simulated time can get at speed 1. */
+/** The real time between two steps of the simulation. */
 const tickMs = 25;
 /** Simulated time passes in pieces of at most this length, so that what listens is never far behind. */
 const pieceMs = 50;

@@ -28,12 +28,12 @@ type Stage = {
 /** A settled cluster has stood still for so long when it is first looked at. Simulated milliseconds. */
 const restMs = 20_000;
 
-/** So often the time is told. This machine's milliseconds. */
+/** How often the thread reports the simulated time, in real milliseconds. */
 const tellMs = 1000;
 
 /** Sets the scene. `say` gets what the person should hear of. */
 export function setStage(setup: Setup, timer: Timer, say: (message: FromThread) => void): Stage {
-  // Their sshds listen at these addresses for as long as the thread runs.
+  // The simulated sshds listen at these addresses for as long as the thread runs.
   const addresses = setup.scenario.begin === 'empty' ? 'loopback' : 'private';
   const makeWorld = ({begin = 'settled'}: Scenario, more: {startAt?: number} = {}) => {
     const {seed, nodesPerGroup, groups, startAt} = {...setup, ...more};

@@ -8,7 +8,7 @@ type LaneOptions = {
   delayMs: () => number;
   /** Takes what has arrived; null is the end. */
   deliver: (chunk: Buffer | null) => void;
-  /** There is room again for more. */
+  /** Called when there is room for more data again. */
   drained: () => void;
 };
 

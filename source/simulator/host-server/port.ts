@@ -15,11 +15,11 @@ type Port = {
   close(): Promise<void>;
 };
 
-/** On loopback an answer takes less than a millisecond, and longer only while the machine is busy. */
+/** A connection on loopback that takes longer than this was not answered. An answer usually takes less than a millisecond. */
 const answerMs = 200;
 const mostAttempts = 100;
 const againMs = 50;
-/** Far more than any system lets wait behind a queue of one. */
+/** The most connections that are opened to fill a listen queue of one. Every system needs far fewer. */
 const mostWaiting = 200;
 
 /** Opens a port that is free. `take` gets each connection. */

@@ -53,7 +53,7 @@ export async function serveHost(options: HostServerOptions): Promise<HostServer>
   };
 
   const ssh = new ssh2.Server(
-    // Not a real sshd's habit: it would end a connection that a frozen host is to keep.
+    // No keepalive: it would end a connection that a frozen host has to keep.
     {hostKeys: [options.hostKey], ident: 'OpenSSH_9.2p1 Debian-2+deb12u3', keepaliveInterval: aDayMs},
     connection => {
       // Every session and tunnel listens for its end.

@@ -12,7 +12,7 @@ export type OptionTable = {
   flags: readonly string[];
   valued: readonly string[];
   short?: Readonly<Record<string, string>>;
-  /** Those with a value that is a whole number. */
+  /** The options whose value is a whole number. */
   numbers?: readonly string[];
   /** What follows the first word belongs to it. */
   stopAtWord?: boolean;

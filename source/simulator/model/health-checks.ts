@@ -4,7 +4,7 @@ import {routeBetween} from './machines/network.ts';
 import {whenThawed} from './machines/pause.ts';
 import type {DataNode, Simulation} from './simulation.ts';
 
-/** What a machine's neighbours take to say that it does not answer. */
+/** The time until a connection to a dead machine in the same network fails with "no route to host". */
 const unreachableAfter = 3100;
 
 /** Begins a round of health checks: all nodes at once; the next one follows a pause after the last has its verdict. */
@@ -41,7 +41,7 @@ function check(simulation: Simulation, row: MonitorRow, attempt: number, judged:
   const timeout = database.setting('health_check_timeout');
   const takes =
     route === 'open' && !hangs ? 0 : route !== 'unreachable' ? timeout : Math.min(timeout, unreachableAfter);
-  // Also after the last one the worker pauses before it judges (health_check_worker.c).
+  // The health check worker also pauses after its last attempt, before it judges (health_check_worker.c).
   afterwards(simulation, takes + database.setting('health_check_retry_delay'), () => {
     const known = database.node(row.nodeid) === row;
     if (known && attempt <= database.setting('health_check_max_retries')) {

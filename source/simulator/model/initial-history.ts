@@ -16,7 +16,7 @@ import {
 import {recallLine} from './log-lines.ts';
 import type {ContainerState, DataNode, Simulation} from './simulation.ts';
 
-/** Only the groups that a person may look at have a past: a cluster of hundreds is there for its size. */
+/** Only the first groups get past events and logs. A cluster of hundreds of nodes is simulated only for its size. */
 const groupsWithPast = 5;
 
 const minute = 60_000;

@@ -33,7 +33,7 @@ export type Observer = {look(): Snapshot; close(): void};
 /** `jumpHost`: every other host is reached through this one. */
 export type ObserverOptions = {jumpHost?: string};
 
-/** As many of the newest events and messages are kept. */
+/** How many of the newest events and messages are kept. */
 const kept = 500;
 
 /** psql is given up after this long without an answer. */
@@ -195,7 +195,7 @@ function readPostgres(
   );
 }
 
-/** It changes only when PostgreSQL starts or stops. */
+/** The setup changes only when PostgreSQL starts or stops. */
 function readSetup(
   world: World,
   host: string,

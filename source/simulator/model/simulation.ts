@@ -23,7 +23,7 @@ export type Simulation = {
 export type Host = {
   name: string;
   address: string;
-  /** It runs; false while it boots as well. */
+  /** The machine runs; false also while it boots. */
   powered: boolean;
   bootedAt: number;
   booting: ScheduledCall | undefined;
@@ -50,9 +50,9 @@ export type ContainerState = {
   startedAt: number | undefined;
   finishedAt: number | undefined;
   restartPolicy: 'no' | 'always' | 'unless-stopped';
-  /** Its /tmp is in memory; otherwise it is on the disk, and outlives every process. */
+  /** /tmp of the container is in memory. Otherwise it is on the disk, and survives a restart. */
   tmpfs: boolean;
-  /** It ended at its last start because of an old pidfile. */
+  /** The container exited at its last start because of an old pidfile. */
   heldByPidfile: boolean;
   /** Stopped by a person: `unless-stopped` does not start it again. */
   stoppedByHand: boolean;
@@ -78,13 +78,13 @@ export type Monitor = {
   name: string;
   port: number;
   answers: boolean;
-  /** Its Postgres has crashed: it takes no sessions until it has read its WAL again. */
+  /** PostgreSQL has crashed, and accepts no sessions until it has replayed its WAL. */
   recovers: boolean;
   /** Changes whenever its Postgres starts or crashes: sessions and health checks of an earlier life are over. */
   life: number;
   /** When the host or the container was last seen to end: what it had begun is void. */
   round: ScheduledCall | undefined;
-  /** Its health checks fail and succeed in turn. */
+  /** The health checks of this node fail and succeed in turn. */
   flapping: {verdictsPerSecond: number; next: ScheduledCall} | undefined;
 };
 
@@ -144,7 +144,7 @@ export type Branch = {
 
 export type Postgres = {
   running: boolean;
-  /** Its processes stand still: it takes connections, and answers nothing. */
+  /** The processes of PostgreSQL stand still: it accepts connections, and answers nothing. */
   hangs: boolean;
   startedAt: number;
   /** standby.signal exists. */

@@ -87,7 +87,7 @@ export type ContainerView = Container & {
   /** The port it listens on, at the host's address. */
   port: number;
   restartPolicy: 'no' | 'always' | 'unless-stopped';
-  /** Its process number on the host; 0 while it does not run. */
+  /** The process ID on the host; 0 while the container does not run. */
   pid: number;
   command: readonly string[];
   environment: readonly string[];
@@ -104,9 +104,9 @@ type MonitorView = {
   container: string;
   port: number;
   version: string;
-  /** Its Postgres takes connections (its container runs and has started). */
+  /** Whether PostgreSQL of the monitor accepts connections. */
   answers(): boolean;
-  /** Its Postgres has crashed and is not back yet: it refuses sessions with words of its own. */
+  /** Whether PostgreSQL of the monitor has crashed and is still recovering. It then refuses sessions with a message of its own. */
   recovers(): boolean;
   startedAt(): number;
   nodes(formation?: string): readonly MonitorRow[];
@@ -127,7 +127,7 @@ type MonitorView = {
 };
 
 export type PostgresView = PostgresReading & {
-  /** It runs, and whoever asks it gets no answer. */
+  /** PostgreSQL runs, and does not answer. */
   hangs: boolean;
   port: number;
   dataDirectory: string;
@@ -191,7 +191,7 @@ export type NewContainer = {
   labels?: Readonly<Record<string, string>>;
   volume?: string;
   environment?: readonly string[];
-  /** Its process starts as root, and PGDATA is only in its command. */
+  /** The container's process starts as root, and only its command names PGDATA. */
   startsAsRoot?: boolean;
   /** What it starts with, where that is not pg_autoctl itself. */
   entrypoint?: readonly string[];
@@ -223,7 +223,7 @@ export type Faults = {
   hang(node: string, hangs: boolean): void;
   /** A replication slot that nobody reads is made there, or dropped; it belongs to no node. */
   slot(container: string, name: string, exists: boolean): void;
-  /** Its /tmp is on the disk from now on, as of a Compose file without `tmpfs`: a pidfile survives a power cut. */
+  /** Puts /tmp of a container on the disk, as a Compose file without `tmpfs` does. A pidfile then survives a power cut. */
   withoutTmpfs(container: string): void;
   slow(host: string, milliseconds: number): void;
   /** Transactions a second that the application writes; 0 ends it. */

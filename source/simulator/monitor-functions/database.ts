@@ -43,7 +43,7 @@ export type Database = {
   record(row: MonitorRow, description: string): void;
   /** An event row of the past, which nobody hears of. */
   recall(row: MonitorRow, at: number, description: string): void;
-  /** Its data is deleted, and another monitor begins in its place. */
+  /** Deletes the monitor's data, as when a new monitor replaces it. */
   clear(): void;
   /** Assigns a state, with its event (SetNodeGoalState). */
   assign(row: MonitorRow, state: ReplicationState, description: string): void;

@@ -8,7 +8,7 @@ import {type MonitorSession, openMonitorSession} from './monitor-session.ts';
 import {createProtocol, type Protocol} from './protocol.ts';
 import {BodyReader, ClientReader, errorMessage, int32, message, noticeMessage} from './wire.ts';
 
-/** More unread bytes than this end the connection: PostgreSQL would hold back, a simulation can not wait for its audience. */
+/** A client with more unread bytes than this is disconnected. PostgreSQL would wait for it, but a simulation cannot. */
 const mostUnread = 32 * 1024 * 1024;
 
 const sslRequest = 80_877_103;
@@ -37,7 +37,7 @@ export function serveMonitor(world: World, stream: Duplex): void {
   let protocol: Protocol | undefined;
   let silent = false;
   let gone = false;
-  /** It is about to answer a message. */
+  /** The session is about to answer a message. */
   let working = false;
 
   // As PostgreSQL does: what is said in one go is sent in one piece.

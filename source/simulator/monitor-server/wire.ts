@@ -4,7 +4,7 @@ import {type Failure, printed, type SqlType, type Table} from '../sql/table.ts';
 /** One message of a client: its type ('' for the startup packet) and its body, without the length. */
 type ClientMessage = {type: string; body: Buffer};
 
-/** More than any message of a client is long; a stream that says so speaks another protocol. */
+/** The longest message of a client. A stream that announces a longer one speaks another protocol. */
 const longest = 16 * 1024 * 1024;
 
 /** Cuts a stream of bytes into the client's messages (PostgreSQL's protocol 3.0: type, length that counts itself, body). */

@@ -26,7 +26,7 @@ function withCarriageReturns(text: string): string {
   return text.replaceAll(/\r?\n/g, '\r\n');
 }
 
-/** The same for a piece of an output. Byte by byte, as characters may be cut between two pieces. */
+/** Converts the line ends in a piece of output for a terminal. It works on bytes, because a character may be cut between two pieces. */
 export function terminalBytes(chunk: Buffer): Buffer {
   return Buffer.from(withCarriageReturns(chunk.toString('latin1')), 'latin1');
 }

@@ -22,7 +22,7 @@ export const tools: Readonly<Record<string, ContainerProgram>> = {
   ...textTools,
 };
 
-/** The same programs; on a terminal, Ctrl-C ends them. */
+/** Wraps programs, so that Ctrl-C ends them on a terminal. */
 export function interruptibleTools(
   programs: Readonly<Record<string, ContainerProgram>>,
 ): Readonly<Record<string, ContainerProgram>> {

@@ -14,7 +14,7 @@ const speakEnglish = 'test -z "$LC_ALL" || LANG=$LC_ALL; export LANG LC_ALL= LC_
 /** Restores the script and runs it in the same shell. */
 const runScript = 'eval "$(printf %b "$@")"';
 
-/** Old C shells accept no longer words than 1024 characters. An escape has five. */
+/** The most characters in one part of a script. Old C shells accept words of up to 1024 characters, and an escape takes five. */
 const longestPart = 200;
 
 /**

@@ -34,7 +34,7 @@ export function remoteProcess(
     exited = true;
     exitCode = code;
     signal = name ?? null;
-    // Not at once: start, output and end may come in one packet, before anyone could begin to read.
+    // The output is passed on later: start, output and end may come in one packet, before anybody has begun to read.
     setImmediate(() => {
       if (stderr.readableFlowing === null) stderr.resume();
     });

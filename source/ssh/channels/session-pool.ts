@@ -4,7 +4,7 @@ import type {RemoteProcess, Session} from '../host-connection.ts';
 import type {SshConnection} from '../transport/connection.ts';
 import {execute, sessionLimit} from './open-channel.ts';
 
-/** sshd allows ten sessions a connection (MaxSessions); two are left to the person's own use of the same limit and to races. */
+/** The most sessions on one connection. sshd allows ten (MaxSessions); two are left as a margin. */
 const usualLimit = 8;
 /** Sessions that last, such as a followed log, leave this number free for short commands. */
 const keptForShort = 3;

@@ -1,6 +1,6 @@
 import type {Duplex} from 'node:stream';
 
-/** Long enough for 30 MB a second, short enough that nobody notices it when a key waits. */
+/** How long a socket is read without a pause. That allows 30 MB a second, and does not delay a key noticeably. */
 const turnMs = 8;
 
 /**

@@ -23,7 +23,7 @@ export async function readKnownHosts(files: readonly string[]): Promise<Outcome<
 
 const joinedBefore = new Map<string, {parts: readonly (readonly KnownHostLine[])[]; lines: readonly KnownHostLine[]}>();
 
-/** The same list as long as no file has changed: what was found in it is then still right. */
+/** Joins the lines of all files. It returns the same array while no file has changed, so that cached lookups stay valid. */
 function joined(files: string, parts: readonly (readonly KnownHostLine[])[]): readonly KnownHostLine[] {
   const before = joinedBefore.get(files);
   if (before?.parts.length === parts.length && parts.every((part, index) => part === before.parts[index]))

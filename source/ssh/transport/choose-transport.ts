@@ -10,7 +10,7 @@ type Hop = {
   settings: HostSettings;
   /** Opens a stream to its sshd. */
   open: OpenWay;
-  /** It is a plain TCP connection, which ssh makes as well. */
+  /** The way to the host is a plain TCP connection, which ssh can open itself. */
   isPlain: boolean;
   /** Speaks SSH over that stream by the library. `keysOnly`: nobody is asked for a password. */
   start(socket: Duplex, keysOnly: boolean): Promise<Outcome<SshConnection>>;

@@ -229,7 +229,7 @@ function startSession(
           hostVerifier,
           authHandler: (accepted: readonly string[] | null, _partial, use) => void nextMethod(accepted, use),
         });
-        // Not earlier: the library has to get the first bytes.
+        // This listener is added only now, because the library has to get the first bytes.
         socket.on('data', heard);
       } catch (error) {
         fail(bad('internal', `connecting to ${settings.name} failed: ${safeMessage(errorText(error))}`).problem);

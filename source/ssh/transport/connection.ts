@@ -10,7 +10,7 @@ export type SshConnection = {
   remarks: readonly string[];
   /** Resolves once, with the reason why it is down. Never rejects. */
   closed: Promise<Problem>;
-  /** The same reason, as soon as it is known. */
+  /** The reason why the connection is down, as soon as it is known. */
   lost(): Problem | undefined;
   /** Milliseconds of the last round trip; undefined until the first answer. */
   roundTripMs(): number | undefined;

@@ -51,7 +51,7 @@ export function watchLife(
         for (const listener of listeners) listener();
       });
     } catch {
-      // Not connected any more: the connection's own 'close' says so, with the reason.
+      // The connection is gone. Its own 'close' event reports that, with the reason.
       waiting = false;
     }
   };

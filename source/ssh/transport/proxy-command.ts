@@ -6,7 +6,7 @@ import {safeMessage, safeMessageLines} from '../../text/safe-line.ts';
 import {commandOf, type HostSettings} from '../host-settings.ts';
 import {ChildStream, errorWords} from './child-stream.ts';
 
-/** Tunnels of cloud providers sign in before they connect. ssh itself sets no limit. */
+/** The deadline for a ProxyCommand. It is long, because the tunnels of cloud providers sign in before they connect. */
 export const proxyDeadlineMs = 20_000;
 
 /**

@@ -1,7 +1,7 @@
 import type {Duplex} from 'node:stream';
 import type {Client} from 'ssh2';
 
-/** By then sshd has sent its host keys and its remarks on the login, and has opened the first channels. */
+/** The number of reads that are acknowledged at once. By then sshd has sent its host keys, and has opened the first channels. */
 const firstReads = 6;
 
 /**

@@ -26,9 +26,9 @@ const bridge = 'const s=require("node:net").connect(process.argv[1]);process.std
 const removeAfter = 'folder=$1; shift; "$@"; status=$?; rm -rf "$folder"; exit $status';
 
 /**
- * The same connection as `connect` makes, by the ssh program of this machine: it knows certificates, security keys and algorithms that the
- * SSH library does not. One process keeps the connection, and small ones use it through a socket in a private folder. `way` is given where
- * ssh is not to connect by itself; `lacks` says what the library cannot use.
+ * Connects with the ssh program of this machine, which knows certificates, security keys and algorithms that the SSH library does not. One
+ * master process keeps the connection, and others use it through a socket in a private folder. `way` is given if pgaf opens the stream for
+ * ssh. `lacks` says what the library cannot use.
  */
 export async function connectBySystem(
   settings: HostSettings,
@@ -47,7 +47,7 @@ export async function connectBySystem(
     ...options(settings, timing, way === undefined ? undefined : path.join(folder, 'w')).flatMap(each => ['-o', each]),
     ...settings.identityFiles.flatMap(file => ['-i', file]),
     ...['-l', settings.user, '-p', String(settings.port), '--', settings.name],
-    // It answers every line, and ends with pgaf: then its input ends.
+    // `cat` answers every line, and exits when pgaf does, because its input then ends.
     lineForLoginShell('exec cat', false),
   ];
   const master = spawn('/bin/sh', ['-c', removeAfter, 'sh', folder, program, ...argv], {
@@ -114,7 +114,7 @@ function endGroup({pid, exitCode, signalCode}: ChildProcessWithoutNullStreams): 
   try {
     process.kill(-pid, 'SIGTERM');
   } catch {
-    // It has ended a moment ago.
+    // The process has just ended.
   }
 }
 

@@ -32,7 +32,7 @@ type Given = {
   jump?: readonly string[] | undefined;
 };
 
-/** The same as settings of the host `name`. `jumps`: jump hosts lead to it. `expand` replaces the tokens of a path. */
+/** The transport settings of the host `name`. `jumps`: jump hosts lead to it. `expand` replaces the tokens of a path. */
 export function transportSettings(
   options: WayOptions,
   name: string,

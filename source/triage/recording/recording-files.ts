@@ -20,7 +20,7 @@ export function packLines(lines: readonly string[]): Buffer {
   return gzipSync(`${lines.join('\n')}\n`);
 }
 
-/** The same without holding up the console: the lines are compressed beside it. */
+/** Compresses lines asynchronously, so that the console is not held up. */
 export function packLinesSoon(lines: readonly string[]): Promise<Buffer> {
   return promisify<string, Buffer>(gzip)(`${lines.join('\n')}\n`);
 }

@@ -9,7 +9,7 @@ export type Observation = {at: number; snapshot: Snapshot; level?: Level | undef
 /** The newest recorded observation, and since when its level has been the same. Milliseconds. */
 export type Recorded = {at: number; level: Level; since: number};
 
-/** Between two recorded observations while nothing changes, and in the first minutes after a change. Milliseconds. */
+/** The time between two recorded observations while nothing changes, and in the first minutes after a change. */
 const calmMs = 10_000;
 const closeMs = 900;
 const eventfulMs = 300_000;
@@ -58,7 +58,7 @@ export function levelOfLine(line: string): Level | undefined {
   return levels.find(level => level === named);
 }
 
-/** The same of a line in which no event and no message is new. */
+/** The level of a recorded line that has no new event and no new message. */
 export function levelOfQuietLine(line: string): Level | undefined {
   const isQuiet = line.includes('"events":[]') && line.includes('"monitorMessages":[]') && line.endsWith('}}');
   return isQuiet ? levelOfLine(line) : undefined;
@@ -87,7 +87,7 @@ export class ObservationReader {
   }
 }
 
-/** As many as the console itself keeps. */
+/** The number of events that a replay keeps, the same as in a live console. */
 const kept = 2000;
 
 function parseObservation(line: string): Observation | undefined {

@@ -112,7 +112,7 @@ function phaseLines({from, phases}: Failover): readonly string[] {
   return [plain(`The time after ${from} in parts: ${parts}.`)];
 }
 
-/** Around a failover the logs say why; this long before and after it. Milliseconds. */
+/** The report has the log entries from this long before a failover until this long after it. */
 const aroundMs = 30_000;
 const mostEntries = 150;
 

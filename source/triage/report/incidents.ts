@@ -19,7 +19,7 @@ export type Incident = {first: Occurrence; all: readonly Occurrence[]; from: num
 
 type IncidentSources = {story: Story; gaps: readonly WriteGap[]; audit: readonly AuditEntry[]; now: number};
 
-/** What follows an interruption this soon is a part of it. Milliseconds. */
+/** An interruption that begins this soon after another belongs to the same incident. */
 const soonMs = 120_000;
 /** The sources tell of the same moment this far apart. Milliseconds. */
 const marginMs = 15_000;

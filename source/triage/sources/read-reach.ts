@@ -18,7 +18,7 @@ type ReadReachOptions = {
   login?: boolean;
 };
 
-/** Who is connected now needs no question. Seconds. */
+/** A report or a health check that is younger than this many seconds proves the connection. */
 const lately = 10;
 
 /** What the monitor's reading proves: it logs in to every node for its health checks, and every node logs in to it to report. */

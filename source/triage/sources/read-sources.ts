@@ -43,7 +43,7 @@ export type ReadSources = {
   since: number;
 };
 
-/** Lines of each log, and entries that are kept of it. */
+/** The number of lines that are read of each log. */
 const mostLines = 3000;
 
 /** A part of what is read, which arrives by itself. */
@@ -217,7 +217,7 @@ function rememberedEvents(host: HostSnapshot, clocks: Clocks, assessment: Assess
   return containers.flatMap(lastEventsOf).flatMap(event => named(event, host, clocks, namesOn(host, assessment)));
 }
 
-/** Docker gives the same moment twice, with some milliseconds between. */
+/** Two equal events of Docker within this time are the same one. Their times can differ by some milliseconds. */
 const sameMs = 2000;
 
 function isSame({name, event}: NamedContainerEvent, other: NamedContainerEvent): boolean {

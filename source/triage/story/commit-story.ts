@@ -7,7 +7,7 @@ import type {StoryLine, Told} from './story-line.ts';
 const waiting = 'commits wait: no standby acknowledges them';
 const waitedFor = 'commits get through again, after ';
 
-/** What is over sooner is not worth telling. Milliseconds. */
+/** The story leaves out commits that waited for less than this. */
 const briefMs = 2000;
 
 /** When commits waited for a standby, as a console saw it. The monitor and the logs say nothing of it. */
@@ -45,7 +45,7 @@ export class CommitStory {
 /** A console may be open for months. */
 const mostTold = 500;
 
-/** The same of what a console has recorded. All times are by the clock of its machine. */
+/** When commits waited for a standby, according to a recording. All times are by the clock of the recording machine. */
 export function commitStory(observations: readonly Observation[]): readonly Told[] {
   const story = new CommitStory();
   for (const {at, level, snapshot} of observations) {

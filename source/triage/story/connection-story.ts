@@ -30,7 +30,7 @@ export class ConnectionStory {
 /** A console may be open for months. */
 const mostTold = 500;
 
-/** The same of what a console has recorded. */
+/** When connections to hosts were lost and came back, according to a recording. */
 export function connectionStory(observations: readonly Observation[]): readonly Told[] {
   const story = new ConnectionStory();
   for (const {at, snapshot} of observations) story.see(() => at, snapshot.hosts);

@@ -4,7 +4,7 @@ import type {StoryLine, StorySource} from './story-line.ts';
 /** A change of the primary summed up, with what led to it in the words of the story; null: nobody tells. */
 export type Failover = SummedUp & {reason: string | null};
 
-/** What is said this long before writes ended can be why they did. Milliseconds. */
+/** A log message from up to this long before writes ended can explain why they did. */
 const beforeMs = 15_000;
 
 /** Whoever is nearest to the cause comes first: the others only notice that a node is gone. */

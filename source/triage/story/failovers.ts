@@ -77,7 +77,7 @@ function summedUp(
 
 /** A primary that stopped this long before the monitor acted is why it acted. Milliseconds. */
 const noticedWithinMs = 90_000;
-/** One that was back for this long had recovered. Milliseconds. */
+/** A node that was back for this long had recovered. */
 const recoveredMs = 10_000;
 
 /** When the container of the old primary ended, if that is why there were no writes. */
@@ -113,7 +113,7 @@ function lastCommitAt({to, beganAt, endedAt, writesEndedAt}: AnyOutage, told: re
   return at !== undefined && at <= writesEndedAt && writesEndedAt - at <= unnoticedMs ? at : undefined;
 }
 
-/** These actions move the primary once, and do nothing else that stops writes. */
+/** The actions that move the primary once, and do nothing else that stops writes. */
 const switchovers = ['switchover', 'promote', 'maintenance-on'];
 
 /** The seconds without writes that the action has shown and recorded. */
@@ -150,5 +150,5 @@ function phasesOf({from, to, writesEndedAt, beganAt, endedAt}: AnyOutage, during
   });
 }
 
-/** Seconds. */
+/** A phase of a failover that takes fewer seconds than this is not shown. */
 const shortestPhase = 0.05;

@@ -19,7 +19,7 @@ export type StoryLine = {
 export type Told = Omit<StoryLine, 'until' | 'times'> & {
   /** The role of primary moves here: what repeats before and after it is not the same. */
   isTurn?: true;
-  /** It happens in every election, and is worth telling only when it lasts for so long. Milliseconds. */
+  /** This step happens in every election. The story shows it only if it lasts for this many milliseconds. */
   lastsMs?: number;
   /** When the last commit that a promoted node has received was made. */
   committedAt?: number;

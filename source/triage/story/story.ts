@@ -60,7 +60,7 @@ function openedAgain(failover: SummedUp): readonly Told[] {
   return [{at: endedAt, source: 'monitor', about: to, text, tone: 'good', isTurn: true}];
 }
 
-/** The same is told once for this long after it last happened. Milliseconds. */
+/** A message that repeats within this time is folded into one line. */
 const foldedMs = 600_000;
 
 /** What repeats becomes one line, at its first time. A line from before a change of the primary is not continued after it. */

@@ -16,7 +16,7 @@ export type WriteGap = {
   why: string | null;
 };
 
-/** Between two looks that are further apart, no console was open. Milliseconds. */
+/** If two observations are further apart than this, no console was open between them. */
 const unwatchedMs = 30_000;
 /** An open console may not have written its newest looks yet. Milliseconds. */
 const unwrittenMs = 90_000;
@@ -76,7 +76,7 @@ function lastWriteAt({hosts}: Snapshot, at: number): number {
   return times.length === 0 ? at : Math.min(at, Math.max(...times));
 }
 
-/** The same of what consoles have recorded. */
+/** The times without writes, according to the recordings of consoles. */
 export function writeGapsOf(
   observations: readonly Observation[],
   corrected: (at: number) => number,

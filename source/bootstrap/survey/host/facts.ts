@@ -11,7 +11,7 @@ import type {HiddenFile} from './read-host-file.ts';
 
 /** How a container encrypts, as its PostgreSQL and its pg_autoctl say. */
 export type Encryption = {
-  /** Its PostgreSQL takes connections with TLS. */
+  /** PostgreSQL in the container accepts connections with TLS. */
   isOn: boolean;
   /** The file of the certificate of its PostgreSQL. */
   certificate: string;
@@ -32,14 +32,14 @@ export type HostSurvey = {
   memoryBytes: number | undefined;
   /** On the file system that holds Docker's volumes. */
   freeBytes: number | undefined;
-  /** That of the host minus that of this machine, give or take half the round trip. */
+  /** The host's clock minus this machine's, exact to half a round trip. */
   clockSkewSeconds: number | undefined;
   listeningPorts: readonly number[];
   /** Who has a port that a container of the cluster needs; absent: nobody, or not known. */
   listeners?: ReadonlyMap<number, string>;
-  /** Its own IP addresses, without those of the loopback interface. */
+  /** The IP addresses of the host, without those of the loopback interface. */
   addresses: readonly string[];
-  /** The same with the lengths of their networks: `10.0.0.11/24`. */
+  /** The addresses of the host with the lengths of their networks: `10.0.0.11/24`. */
   networks?: readonly string[];
   /** undefined: the host did not say. */
   folder: FolderSurvey | undefined;

@@ -26,7 +26,7 @@ import {surveyStorage} from './storage.ts';
 const fileNames = ['docker-compose.yml', 'gate.sh'] as const;
 
 const deadlineMs = 15_000;
-/** Compose v1 takes long to start on a busy host. */
+/** The deadline for `compose version`. Compose v1 starts slowly on a busy host. */
 const composeDeadlineMs = 60_000;
 
 /** Learns everything about one host that a plan needs; nothing there is changed. */
@@ -126,7 +126,7 @@ export async function surveyHost(
   };
 }
 
-/** Those of the host that data is to go to, and what is above of them where they are not there yet. */
+/** The folders of the host that will hold data, and their parents where they do not exist yet. */
 function storageFolders(here: readonly DesiredContainer[]): readonly string[] {
   return here.flatMap(({storage}) => {
     if ('volume' in storage) return [];

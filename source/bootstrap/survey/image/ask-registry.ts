@@ -4,7 +4,7 @@ import type {HostConfiguration} from '../../../config/configuration.ts';
 import type {CommandResult, HostConnection} from '../../../ssh/host-connection.ts';
 import {architecturesIn, isLocalRegistry, type RegistryAnswer, refusedAnswer, registryOf} from './registry-answer.ts';
 
-/** Far from the registry a list of many architectures takes dozens of round trips. */
+/** The deadline for a question to a registry. The list of an image's architectures takes dozens of round trips. */
 const deadlineMs = 20_000;
 
 const daemonInfo = z.object({

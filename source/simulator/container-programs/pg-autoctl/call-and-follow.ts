@@ -29,7 +29,7 @@ export async function callAndFollow(command: AutoctlCommand, followed: FollowedC
       for (const [level, text] of refused) await command.log(level, text);
       return refusedStatus;
     }
-    // It is so already: nothing will happen.
+    // The cluster is in the requested state already, so nothing will happen.
     if (answer.value === false) return exitCode.ok;
     if (waiting !== undefined) await command.log('INFO', waiting);
     const end = await follower.until(reached, waitMs);

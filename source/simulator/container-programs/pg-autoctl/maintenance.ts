@@ -3,7 +3,7 @@ import {type AutoctlCommand, exitCode} from './autoctl-command.ts';
 import {callAndFollow, type FollowedCall} from './call-and-follow.ts';
 import {monitorReached} from './monitor-link.ts';
 
-/** What pg_autoctl always waits here; there is no --wait. */
+/** How long pg_autoctl waits for a maintenance. This command has no --wait. */
 const waitMs = 60_000;
 
 /** `enable maintenance`, on the node itself. */

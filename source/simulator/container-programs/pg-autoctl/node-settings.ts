@@ -87,7 +87,7 @@ export async function setNumberSyncStandbys(command: AutoctlCommand): Promise<nu
     await command.log('ERROR', `Failed to set "number-sync-standbys" to "${standbys}".`);
     return exitCode.monitor;
   }
-  // It knows no node, so it waits for none.
+  // The real command knows no node here, so it waits for none.
   const names = await askStandbyNames(command, 0);
   if (names !== undefined) await command.log('INFO', `primary node has now set synchronous_standby_names = '${names}'`);
   if (command.json) {

@@ -27,7 +27,7 @@ export async function readComposeFile(
   };
 }
 
-/** Those that a service may have, as far as anybody here writes them. */
+/** The keys of a service that pgaf's Compose files use. */
 const known = [
   ...[
     'cap_add',

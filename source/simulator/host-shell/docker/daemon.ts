@@ -53,7 +53,7 @@ export function findContainer(world: World, host: string, name: string): Contain
   );
 }
 
-/** The same, for commands that can not go on without it. */
+/** Finds a container for a command that cannot continue without it. */
 export function containerOf(world: World, host: string, name: string): ContainerView {
   const container = findContainer(world, host, name);
   if (container === undefined) throw new DockerFailure(`Error response from daemon: No such container: ${name}`);

@@ -20,7 +20,7 @@ export async function dockerStats(process: SimulatedProcess, place: HostPlace, o
   const {world, host} = place;
   for (const name of options.words) containerOf(world, host, name);
   for (;;) {
-    // Its numbers are of a second that passes meanwhile.
+    // `docker stats` measures for one second before it answers.
     if (!(await waitFor(world, 1000, process.signal))) return 130;
     const shown =
       options.words.length > 0

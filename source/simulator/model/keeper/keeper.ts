@@ -15,7 +15,7 @@ const sleepTime = 1000;
 const partitionTimeout = 20_000;
 /** Each round asks Postgres two or three things, and waits 2 s for an answer to each. */
 const unanswered: readonly [number, number] = [4000, 6000];
-/** So often Postgres must fail to start before the keeper says that it does not run. */
+/** How often PostgreSQL has to fail to start before the keeper reports that it does not run. */
 const startRetries = 3;
 /** What a start of Postgres takes (ms): the first one after the container's, and later ones. */
 const firstStart: readonly [number, number] = [1100, 1900];
@@ -33,7 +33,7 @@ export function beginLoop(simulation: Simulation, node: DataNode, ended: () => v
   write(simulation, node, runningLines(node.keeper.pid, node.state?.role ?? 'init'));
 }
 
-/** The same for a keeper that has run for long: it starts nothing anew, and says nothing of it. */
+/** Starts the loop of a keeper that has been running for long. It starts nothing, and logs nothing. */
 export function resumeLoop(simulation: Simulation, node: DataNode, ended: () => void): void {
   const {keeper} = node;
   keeper.running = true;

@@ -40,7 +40,7 @@ export function createNode(simulation: Simulation, node: DataNode, ended: (statu
   }
   const {life} = node.container;
   const before = node.state;
-  // It may be a secondary a moment after it has begun to catch up.
+  // The node may be a secondary a moment after it has begun to catch up.
   const hasData = () => node.state !== before && ['catchingup', 'secondary'].includes(node.state?.role ?? '');
   let status: number | undefined;
   join(simulation, node, code => {

@@ -8,12 +8,12 @@ import {startMonitor, stopMonitor} from '../monitor.ts';
 import {crashPostgres, stopPostgres} from '../postgres/postgres.ts';
 import {type ContainerState, type DataNode, nextPid, type Simulation} from '../simulation.ts';
 
-/** Docker starts a container anew after it ended by itself: at first after this time, then after twice as long, up to a minute. */
+/** Docker's first delay before it restarts a container that has exited. The delay doubles, up to a minute. */
 const firstBackOff = 100;
 const longestBackOff = 60_000;
 /** A container that ran for so long begins at the first back-off again. */
 const settledAfter = 10_000;
-/** `docker stop` waits so long before it kills. */
+/** How long `docker stop` waits before it kills. */
 const stopTimeout = 10_000;
 
 /** Starts a container; what is in it begins a moment later. Docker counts only its own restarts, and begins again at a start by hand. */

@@ -3,7 +3,7 @@ import type {DiskReading} from '../../../cluster/snapshot.ts';
 import type {World} from '../world.ts';
 import {dataDirectory, homeDirectory} from './places.ts';
 
-/** PostgreSQL keeps so much WAL for standbys that come back (wal_keep_size of pg_auto_failover), and one segment that it writes. */
+/** The WAL that PostgreSQL keeps for standbys that come back (wal_keep_size of pg_auto_failover), and the segment that it writes. */
 const walKept = 8 * 1024 ** 3;
 const walSegment = 16 * 1024 ** 2;
 
@@ -35,7 +35,7 @@ function containerChecks(world: World, host: string, container: string): Contain
   return {memory, keepsState: true, ...(view === undefined ? {} : {keepsPidfile: !view.tmpfs})};
 }
 
-/** The same as the console's script prints it. */
+/** The checks of a container, as the console's script prints them. */
 export function checksText(world: World, host: string, container: string): string {
   const {keepsPidfile} = containerChecks(world, host, container);
   return [

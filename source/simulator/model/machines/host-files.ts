@@ -1,6 +1,6 @@
 import type {Host} from '../simulation.ts';
 
-/** It is there once Docker has the image of pg_auto_failover. */
+/** This folder exists once Docker has the image of pg_auto_failover. */
 export const imageFolder = '/var/lib/docker/image';
 
 /** What the disk of a host has on it from its installation; without a text it is a folder. */

@@ -18,7 +18,7 @@ export type SimulatedProcess = {
   stdin: Readable;
   /** Honours backpressure: `write` returns false, and 'drain' follows. */
   stdout: Writable;
-  /** The same stream as stdout with a terminal. */
+  /** With a terminal, this is the same stream as stdout. */
   stderr: Writable;
   terminal?: SimulatedTerminal;
   signal: AbortSignal;

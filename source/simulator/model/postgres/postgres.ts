@@ -63,7 +63,7 @@ export function startPostgres(simulation: Simulation, node: DataNode): string | 
 export function stopPostgres(simulation: Simulation, node: DataNode): void {
   const {postgres} = node;
   if (!postgres.running) return;
-  // It does not hear that it should stop, and is killed.
+  // A hanging PostgreSQL ignores the request to stop, and is killed.
   if (postgres.hangs) {
     crashPostgres(simulation, node);
     return;
@@ -98,7 +98,7 @@ export function promotePostgres(simulation: Simulation, node: DataNode): void {
   setStandbyNames(postgres, '');
   forkHistory(node.group, node);
   writeGap(postgres, promotionBytes);
-  // Its standbys connect again, to the new timeline.
+  // The standbys of this node connect again, to the new timeline.
   endDownstream(simulation, node);
 }
 

@@ -56,7 +56,7 @@ export function leaveStream(simulation: Simulation, node: DataNode): void {
   const stalledAt = stream.stalledAt ?? simulation.engine.now();
   const ghost = {...stream, stalledAt};
   node.postgres.ghost = ghost;
-  // Its sender counts from the last it heard, not from when the standby let go.
+  // The WAL sender counts its timeout from the last message, not from when the standby gave up.
   simulation.engine.after(Math.max(0, stalledAt + senderTimeout - simulation.engine.now()), () => {
     if (node.postgres.ghost === ghost) node.postgres.ghost = undefined;
   });

@@ -4,10 +4,10 @@ import type {Branch, DataNode, Postgres, ReplicationGroup, Simulation} from '../
 /** WAL of one transaction of the application. */
 export const bytesPerTransaction = 200;
 
-/** Connections of the application: so many commits can wait at once. */
+/** The number of connections of the application, and so of commits that can wait at once. */
 const connections = 8;
 
-/** What a standby can receive, bytes a second, unless a fault slows it. */
+/** The bytes a second that a standby can receive, unless a fault slows it. */
 const unhindered = 200_000_000;
 
 /** Lets WAL flow in a group up to now: conditions have not changed since it was last settled. Call before anything changes. */
