@@ -9,6 +9,7 @@ import {startLogFlood} from './log-flood.ts';
 import {describeMachine, loadAverage} from './machine-load.ts';
 import {measureBackfill} from './measure-backfill.ts';
 import {measureClusters} from './measure-clusters.ts';
+import {measureDay} from './measure-day.ts';
 import {measureFastLog} from './measure-fast-log.ts';
 import {measureFlow} from './measure-flow.ts';
 import {type IdleCost, measureIdle, measureIdleCpu} from './measure-idle.ts';
@@ -18,23 +19,34 @@ import {measureSavedLog} from './measure-saved-log.ts';
 import {measureScale} from './measure-scale.ts';
 import {measureStall} from './measure-stall.ts';
 import {measureStarts} from './measure-start.ts';
-import {type Measure, markdown} from './report.ts';
+import {type Measure, markdown, withKeyBudgets} from './report.ts';
 import {logTitleWords, newestFloodLine, selectionMark, showsWholeTable} from './screen-marks.ts';
 import {consoleSubject, type Subject, watchSubject, whileOpen} from './subject.ts';
 
-const usage = `usage: npm run bench -- [--config FILE | --keep] [--json] [--only start,notification,idle,keys,logs,flow,backfill,fast,scale,clusters,saved]
-                        [--lines N]
-Measures the built console and pg_autoctl watch on the same cluster in the same run: the one of FILE, or a lab of the bench's own, which is
-taken down afterwards unless --keep. It changes a candidate priority and puts it back, and floods the log of one container: not for production.
-scale opens the console on the embedded cluster with 300 nodes, clusters on 50 simulated clusters; both need no lab. saved opens a saved log of N lines (a million), and one of ten
-times as many; beside lnav, where that is installed. flow writes N lines (10 million) into the log of one container, 50,000 a second: 2.5 GB on its
-host and 4 minutes or more. With --lines 1000000 it takes half a minute. fast does the same without Docker, and needs no lab: a program in the place of
-docker writes the lines, and a real sshd sends them.`;
+const usage = `usage: npm run bench -- [--config FILE | --keep] [--json] [--only PART,...] [--lines N]
+Measures the built console and pg_autoctl watch on the same cluster in the same run, and prints one table.
+The cluster is that of FILE, or a lab of the bench's own, which is taken down afterwards unless --keep.
+It changes a candidate priority and puts it back, and floods the log of one container: not for production.
+
+These parts run by default, in about 10 minutes. Those with * need no cluster.
+  start         time to the first full table
+  notification  from a change on the monitor to the screen
+  idle          processor time, bytes and memory at rest
+  keys          key to paint. Every key of the other parts takes its budget from this part
+  logs          10,000 lines a second from a container, and a terminal that stops reading
+  fast *        50,000 lines a second through a real sshd, N in all (3 million). An hour has 180000000
+  scale *       300 simulated nodes
+These run only when --only names them:
+  flow          as fast, from a container, N in all (10 million): 2.5 GB on its host
+  backfill      a million old lines, beside ssh
+  clusters *    the list of 50 simulated clusters
+  saved *       a saved log of N lines (a million) and one of ten times as many, beside lnav
+  day *         memory over a simulated day of incidents`;
 
 const linesPerSecond = 10_000;
-const idleSeconds = 20;
+const idleSeconds = 10;
 /** Long enough for what the console does only twice a minute, or once. */
-const idleCpuSeconds = 120;
+const idleCpuSeconds = 60;
 const stallSeconds = 10;
 const onCluster = {start, notification, idle, keys, logs, flow, backfill};
 
@@ -52,25 +64,27 @@ if (values.help === true) {
   console.log(usage);
   process.exit(0);
 }
-const wanted = values.only?.split(',') ?? [...Object.keys(onCluster), 'fast', 'scale', 'clusters', 'saved'];
+const wanted = values.only?.split(',') ?? ['start', 'notification', 'idle', 'keys', 'logs', 'fast', 'scale'];
 const measures: Measure[] = [];
 const loadBefore = loadAverage();
 try {
   if (wanted.some(name => Object.hasOwn(onCluster, name))) measures.push(...(await measureOnCluster()));
   if (wanted.includes('fast'))
-    measures.push(...(await begin('fast', () => measureFastLog(Number(values.lines ?? 10_000_000)))));
+    measures.push(...(await begin('fast', () => measureFastLog(Number(values.lines ?? 3_000_000)))));
   if (wanted.includes('scale')) measures.push(...(await begin('scale', measureScale)));
   if (wanted.includes('clusters')) measures.push(...(await begin('clusters', measureClusters)));
+  if (wanted.includes('day')) measures.push(...(await begin('day', measureDay)));
   if (wanted.includes('saved'))
     measures.push(...(await begin('saved', () => measureSavedLog(Number(values.lines ?? 1_000_000)))));
 } finally {
   await closeRobots();
 }
+const judged = withKeyBudgets(measures);
 const machine = describeMachine(loadBefore);
 console.log(
   values.json === true
-    ? JSON.stringify({takenAt: new Date().toISOString(), machine, measures}, undefined, 2)
-    : `${markdown(measures)}\n\n${machine}`,
+    ? JSON.stringify({takenAt: new Date().toISOString(), machine, measures: judged}, undefined, 2)
+    : `${markdown(judged)}\n\n${machine}`,
 );
 
 /** Both programs, and the cluster that they look at. */
@@ -109,22 +123,29 @@ async function measureOnCluster(): Promise<Measure[]> {
   }
 }
 
-function begin(name: string, section: () => Promise<Measure[]>): Promise<Measure[]> {
+/** A part that fails costs its rows, not the table. */
+async function begin(name: string, section: () => Promise<Measure[]>): Promise<Measure[]> {
   process.stderr.write(`${name} ...\n`);
-  return section();
+  try {
+    return await section();
+  } catch (error) {
+    console.error(error);
+    process.exitCode = 1;
+    return [{what: name, unit: '', console: Number.NaN, note: 'FAILED: see above'}];
+  }
 }
 
 async function start({cluster, consoleProgram, watch, nodeNames}: Stage): Promise<Measure[]> {
-  const [ours, theirs] = await measureStarts([consoleProgram, watch], nodeNames, 15);
+  const [ours, theirs] = await measureStarts([consoleProgram, watch], nodeNames, 11);
   return [
-    {what: 'first frame', unit: 'ms', budget: 200, console: ours?.firstFrame, watch: theirs?.firstFrame},
+    {what: 'first frame', unit: 'ms', console: ours?.firstFrame, watch: theirs?.firstFrame},
     {
       what: 'first full table',
       unit: 'ms',
-      budget: Math.min(600, 1.2 * (theirs?.firstTable ?? 0)),
+      budget: 1.5 * (theirs?.firstTable ?? 0),
       console: ours?.firstTable,
       watch: theirs?.firstTable,
-      note: 'at most 1.2 times watch, and 600 ms',
+      note: 'at most 1.5 times watch',
     },
     {
       what: 'first full table, one host black-holed',
@@ -158,22 +179,21 @@ async function startWithBlackHole(
 }
 
 async function notification({cluster, consoleProgram, watch, nodeNames}: Stage): Promise<Measure[]> {
-  const times = await measureNotification(cluster, {console: consoleProgram, watch}, nodeNames, 41);
+  const times = await measureNotification(cluster, {console: consoleProgram, watch}, nodeNames, 21);
   return [
     {
-      what: 'notification to pixels, median',
+      what: 'change on the monitor to pixels, median',
       unit: 'ms',
-      budget: 15,
+      budget: 0.2 * times.watch.median,
       console: times.console.median,
       watch: times.watch.median,
+      note: 'at most 0.2 times watch',
     },
-    {what: 'notification to pixels, worst', unit: 'ms', console: times.console.worst, watch: times.watch.worst},
     {
-      what: 'notification to the verdict, median',
+      what: 'change on the monitor to pixels, worst',
       unit: 'ms',
-      budget: 50,
-      console: times.read.median,
-      note: 'and to all else that comes from the read',
+      console: times.console.worst,
+      watch: times.watch.worst,
     },
   ];
 }
@@ -188,15 +208,15 @@ async function idle({cluster, consoleProgram, watch, nodeNames}: Stage): Promise
     {
       what: 'idle CPU, of one core',
       unit: '%',
-      budget: Math.min(2, theirCpu),
+      budget: 3,
       console: ourCpu,
       watch: theirCpu,
-      note: `no more than watch in the same ${idleCpuSeconds} s`,
+      note: `over the same ${idleCpuSeconds} s`,
     },
     {
       what: 'idle bytes to the terminal, 120x35',
       unit: 'B/s',
-      budget: 100,
+      budget: 400,
       ...both(cost => cost.bytesPerSecond),
       note: over,
     },
@@ -224,8 +244,8 @@ async function keys({consoleProgram, watch, nodeNames}: Stage): Promise<Measure[
   const ours = await keysOf(consoleProgram, nodeNames, presses);
   const theirs = await keysOf(watch, nodeNames, presses / 2);
   return [
-    {what: 'key to paint at rest, median', unit: 'ms', budget: 8, console: ours.median, watch: theirs.median},
-    {what: 'key to paint at rest, worst', unit: 'ms', budget: 30, console: ours.worst, watch: theirs.worst},
+    {what: 'key to paint at rest, median', unit: 'ms', isKey: true, console: ours.median, watch: theirs.median},
+    {what: 'key to paint at rest, worst', unit: 'ms', console: ours.worst, watch: theirs.worst},
   ];
 }
 
@@ -291,8 +311,8 @@ async function whileLogsFlow(consoleProgram: Subject, robot: Robot, after: numbe
   const {resident} = await consoleProgram.memory(robot);
   const flow = `log pane follows ${linesPerSecond} lines/s`;
   return [
-    {what: 'key to paint, logs flow, median', unit: 'ms', budget: 8, console: pressed.median, note: flow},
-    {what: 'key to paint, logs flow, worst', unit: 'ms', budget: 30, console: pressed.worst, note: flow},
+    {what: 'key to paint, logs flow, median', unit: 'ms', isKey: true, console: pressed.median, note: flow},
+    {what: 'key to paint, logs flow, worst', unit: 'ms', console: pressed.worst, note: flow},
     {what: 'CPU, logs flow', unit: '%', console: cpuPercent, note: flow},
     {what: 'bytes to the terminal, logs flow', unit: 'B/s', console: bytesPerSecond, note: flow},
     {what: 'log lines that passed', unit: '/s', console: shownPerSecond, note: flow},

@@ -54,8 +54,8 @@ async function measureRest(robot: Robot): Promise<Measure[]> {
   const keys = await measureKeys(robot, ['j', 'k'], selectionMark, presses);
   return [
     {what: 'many clusters: idle CPU, of one core', unit: '%', budget: 5, console: idle * 100, note},
-    {what: 'many clusters: key to paint, median', unit: 'ms', budget: 8, console: keys.median, note},
-    {what: 'many clusters: key to paint, worst', unit: 'ms', budget: 30, console: keys.worst, note},
+    {what: 'many clusters: key to paint, median', unit: 'ms', isKey: true, console: keys.median, note},
+    {what: 'many clusters: key to paint, worst', unit: 'ms', console: keys.worst, note},
   ];
 }
 

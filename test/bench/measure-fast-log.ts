@@ -32,7 +32,9 @@ export async function measureFastLog(lines: number): Promise<Measure[]> {
         robot.press(...':logs pg_node1', 'enter');
         const flood = {
           after: 0,
-          written: waitUntil('all lines are written', 1_000_000, () => existsSync(written)).then(() => {
+          written: waitUntil('all lines are written', 600_000 + (4000 * lines) / perSecond, () =>
+            existsSync(written),
+          ).then(() => {
             const [count = 0, seconds = 0] = readFileSync(written, 'utf8').split(' ').map(Number);
             return {lines: count, seconds};
           }),

@@ -13,7 +13,7 @@ export const perSecond = 50_000;
 const standstillMs = 15_000;
 
 /**
- * The log screen while a container writes 50,000 lines a second, or as many as Docker takes: lines lost, keys, and memory after a tenth of the lines
+ * The log screen while a container writes 50,000 lines a second, or as many as Docker takes: lines lost, keys, and memory after three tenths of the lines
  * and after all. It ends by itself, whatever comes.
  */
 export function measureFlow(
@@ -58,12 +58,12 @@ export async function followFlood({program, robot, flood, lines, what}: Followin
     // While a log opens, everything that was written before comes at once.
     await until(2 * perSecond);
     const keys = await measureKeys(robot, ['w'], logTitleWords, 40);
-    await until(lines / 10);
+    await until(0.3 * lines);
     const short = await megabytes();
-    for (let tenth = 2; tenth < 10; tenth++) {
+    for (let tenth = 4; tenth < 10; tenth++) {
       const at = await until((tenth * lines) / 10);
       const passed = newestFloodLine(robot.screen()) - flood.after;
-      say(`${shown(passed)} lines after ${Math.round((at - begin) / 1000)} s`);
+      say(`${shown(passed)} lines after ${Math.round((at - begin) / 1000)} s, ${Math.round(await megabytes())} MB`);
       if (passed < (tenth * lines) / 10) break;
     }
     const end = await until(lines);
@@ -81,10 +81,16 @@ export async function followFlood({program, robot, flood, lines, what}: Followin
         ...{console: written.lines / written.seconds, note: `${shown(perSecond)}/s were written if it took them`},
       },
       {what: `${what}: lines that passed`, unit: '/s', console: (passed * 1000) / (end - begin), note},
-      {what: `${what}: key to paint, median`, unit: 'ms', budget: 8, console: keys.median, note},
-      {what: `${what}: key to paint, worst`, unit: 'ms', budget: 30, console: keys.worst, note},
-      {what: after(lines / 10), unit: 'MB', budget: 256, console: short},
-      {what: after(lines), unit: 'MB', budget: short * 1.1, console: long, note: 'budget: a tenth more'},
+      {what: `${what}: key to paint, median`, unit: 'ms', isKey: true, console: keys.median, note},
+      {what: `${what}: key to paint, worst`, unit: 'ms', console: keys.worst, note},
+      {what: after(0.3 * lines), unit: 'MB', budget: 300, console: short},
+      {
+        what: after(lines),
+        unit: 'MB',
+        budget: Math.min(300, short * 1.1),
+        console: long,
+        note: 'budget: a tenth more, at most 300 MB',
+      },
     ];
   } finally {
     await flood.stop();

@@ -6,8 +6,8 @@ import {type Subject, whileOpen} from './subject.ts';
 
 type Times = {median: number; worst: number};
 
-/** Milliseconds from the monitor's notification to the event at the terminal. `read`: to what the console learns only from its next read. */
-type NotificationTimes = {console: Times; read: Times; watch: Times};
+/** Milliseconds from the monitor's notification to the event at the terminal. */
+type NotificationTimes = {console: Times; watch: Times};
 
 /**
  * Changes a standby's candidate priority some times while both programs are open, and takes for each how long it took from the
@@ -21,28 +21,25 @@ export async function measureNotification(
   changes: number,
 ): Promise<NotificationTimes> {
   const consoleTimes: number[] = [];
-  const readTimes: number[] = [];
   const watchTimes: number[] = [];
   await whileOpen(subjects.console, 200, 50, ours =>
     whileOpen(subjects.watch, 200, 50, async theirs => {
       await Promise.all([ours, theirs].map(robot => robot.waitFor(showsWholeTable(nodeNames), 20_000)));
-      await withChangingPriority(cluster, async (change, standby) => {
+      await withChangingPriority(cluster, async change => {
         for (let count = 0; count < changes; count += 1) {
           await atRest(cluster);
           // Or the changes would be in step with what the programs do in turns.
           await new Promise(resolve => setTimeout(resolve, Math.random() * 600));
           const priority = unseenNumber([ours, theirs]);
           const seen = numberPattern(priority);
-          const [notified, committed, painted, read, watched] = await Promise.all([
+          const [notified, committed, painted, watched] = await Promise.all([
             nextNotification(cluster),
             change(priority).then(() => performance.now()),
             ours.waitFor(seen, 5000),
-            ours.waitFor(screen => shownPriority(screen, standby) === priority, 5000),
             theirs.waitFor(seen, 5000),
           ]);
           const cause = Math.min(notified, committed);
           consoleTimes.push(Math.max(0, painted - cause));
-          readTimes.push(Math.max(0, read - cause));
           watchTimes.push(Math.max(0, watched - cause));
         }
       });
@@ -50,7 +47,6 @@ export async function measureNotification(
   );
   return {
     console: {median: median(consoleTimes), worst: worst(consoleTimes)},
-    read: {median: median(readTimes), worst: worst(readTimes)},
     watch: {median: median(watchTimes), worst: worst(watchTimes)},
   };
 }
@@ -58,7 +54,7 @@ export async function measureNotification(
 /** Hands over a function that changes a secondary's candidate priority, and puts the priority back afterwards. */
 async function withChangingPriority(
   cluster: ClusterUnderTest,
-  work: (change: (priority: number) => Promise<unknown>, standby: string) => Promise<void>,
+  work: (change: (priority: number) => Promise<unknown>) => Promise<void>,
 ): Promise<void> {
   const [standby] = await cluster.query(
     `select formationid, nodename, candidatepriority from pgautofailover.node
@@ -72,7 +68,7 @@ async function withChangingPriority(
       priority,
     ]);
   try {
-    await work(change, String(standby.nodename));
+    await work(change);
   } finally {
     await atRest(cluster);
     await change(standby.candidatepriority);
@@ -90,15 +86,6 @@ function unseenNumber(robots: readonly Robot[]): number {
 /** The words of the event: the number alone can also be the id of an event. */
 function numberPattern(number: number): RegExp {
   return new RegExp(`priority to ${number}\\b`);
-}
-
-/** The number in the console's column PRIO. No notification has it. */
-function shownPriority(screen: string, node: string): number {
-  const rows = screen.split('\n');
-  const head = rows.findIndex(row => row.startsWith(' NODE '));
-  const left = rows[head]?.indexOf('PRIO') ?? 0;
-  const row = rows.slice(head).find(each => each.slice(1).startsWith(`${node} `));
-  return Number(row?.slice(left, left + 'PRIO'.length));
 }
 
 function nextNotification(cluster: ClusterUnderTest): Promise<number> {

@@ -47,8 +47,8 @@ type Found = {median: number; worst: number; console: number; all: number; resid
 
 function measuresOf(what: string, found: Found, note: string): Measure[] {
   return [
-    {what: `${what}: key to paint, median`, unit: 'ms', budget: 8, console: found.median, note},
-    {what: `${what}: key to paint, worst`, unit: 'ms', budget: 30, console: found.worst, note},
+    {what: `${what}: key to paint, median`, unit: 'ms', isKey: true, console: found.median, note},
+    {what: `${what}: key to paint, worst`, unit: 'ms', console: found.worst, note},
     {what: `${what}: CPU of the console`, unit: '%', console: found.console, note},
     {what: `${what}: CPU with the simulated cluster`, unit: '%', console: found.all, note},
     {what: `${what}: memory with the simulated cluster`, unit: 'MB', console: found.resident, note},

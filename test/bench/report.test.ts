@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
 import {cpuSeconds, memoryBytes} from './process-usage.ts';
-import {isWithinBudget, markdown} from './report.ts';
+import {isWithinBudget, markdown, withKeyBudgets} from './report.ts';
 import {median, worst} from './statistics.ts';
 
 test('the table has every number beside its budget', () => {
@@ -23,6 +23,13 @@ test('what was not measured is not within its budget', () => {
   expect(isWithinBudget({what: '', unit: 'ms', budget: 8, console: Number.NaN})).toBeUndefined();
   expect(isWithinBudget({what: '', unit: 'ms', budget: 8, console: 8})).toBe(true);
   expect(isWithinBudget({what: '', unit: 'ms', budget: 8, console: 8.1})).toBe(false);
+});
+
+test('every key may take 0.7 times as long as the key of watch at rest', () => {
+  const key = {what: '', unit: 'ms', isKey: true} as const;
+  const budgets = withKeyBudgets([key, {...key, watch: 40}, {what: '', unit: 'ms'}]).map(({budget}) => budget);
+  expect(budgets).toEqual([28, 28, undefined]);
+  expect(withKeyBudgets([key])).toEqual([key]);
 });
 
 test('median and worst', () => {

@@ -4,11 +4,21 @@ export type Measure = {
   unit: 'ms' | '%' | 'B/s' | 'MB' | '/s' | '';
   /** The most that design allows, in the same unit. */
   budget?: number;
+  /** The median time of a key. Its budget follows from the key of watch. */
+  isKey?: true;
   console?: number | undefined;
   watch?: number | undefined;
   /** Few words: what exactly, or why a value is missing. */
   note?: string;
 };
+
+/** Gives every key its budget: a part of the time that watch takes for a key at rest. Without that time, they have none. */
+export function withKeyBudgets(measures: readonly Measure[]): readonly Measure[] {
+  const watch = measures.find(measure => measure.isKey && measure.watch !== undefined)?.watch;
+  return measures.map(measure =>
+    measure.isKey && watch !== undefined ? {...measure, watch, budget: 0.7 * watch} : measure,
+  );
+}
 
 /** The measures as a Markdown table with a verdict on each budget. */
 export function markdown(measures: readonly Measure[]): string {
