@@ -4,7 +4,7 @@ import {isAbsolute, join} from 'node:path';
 /** Where the backups of a cluster are by default: `$XDG_DATA_HOME/pgaf/backups/CLUSTER`, by default under ~/.local/share. */
 export function backupsFolder(cluster: string, environment: Readonly<Record<string, string | undefined>>): string {
   const given = environment.XDG_DATA_HOME;
-  // The XDG specification: a relative path is to be ignored.
+  // The XDG specification: a relative path should be ignored.
   const data = given !== undefined && isAbsolute(given) ? given : join(homedir(), '.local', 'share');
   return join(data, 'pgaf', 'backups', cluster.replaceAll('/', '_'));
 }

@@ -16,7 +16,7 @@ export type BackupNode = {
 export type BackupSource = {from: BackupNode; primary: BackupNode | undefined; others: readonly BackupNode[]};
 
 /**
- * The healthy standby that lags least; of equals the one that is least likely to be promoted meanwhile. The primary only where there is no healthy
+ * The healthy standby that lags least; of equals the one that is least likely to be promoted in the meantime. The primary only where there is no healthy
  * standby.
  */
 export function chooseSource(snapshot: Snapshot, {nodes}: Assessment): Outcome<BackupSource> {

@@ -127,7 +127,7 @@ async function copyBase(
   );
 }
 
-/** tar says with 1 that a file has changed meanwhile, as the newest WAL file does. */
+/** tar says with 1 that a file has changed in the meantime, as the newest WAL file does. */
 const walScript =
   'cd "$PGDATA/pg_wal" && set -- $(ls | awk -v from="$1" -v to="$2" \'/\\.history$/ || ' +
   '(length($0) == 24 && substr($0, 9) >= from && substr($0, 9) <= to)\') && { tar -cf - "$@" || [ $? = 1 ]; }';

@@ -118,7 +118,7 @@ export type Container = {
   lastWords?: readonly string[];
 };
 
-/** How a container was made, as far as its node can be made anew by it. */
+/** How a container was made, as far as its node can be made again by it. */
 export type ContainerMaking = {
   /** What the container runs: `pg_autoctl create postgres … --run`, `pg_autoctl run`, or a script of its own. */
   command: 'create' | 'run' | 'other';
@@ -220,7 +220,7 @@ export type ClusterEvent = {
 /** What the monitor said; `at` is this machine's clock. */
 export type MonitorMessage = {at: number; text: string};
 
-/** One look of psql inside a data node's container. */
+/** One reading of psql inside a data node's container. */
 export type PostgresReading = {
   inRecovery: boolean;
   /** `default_transaction_read_only` of the whole server: on while a promoted standby waits for the old primary's fence. */

@@ -30,7 +30,7 @@ type SessionArguments = {
   timeoutMs: number;
 };
 
-/** The exit status and, unless it is the program's own, what is to be said about it. */
+/** The exit status and, unless it is the program's own, what should be said about it. */
 type SessionResult = {status: number; problem?: Problem};
 
 /**
@@ -176,7 +176,7 @@ async function onPipes(
     ending.abort();
   };
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, end);
-  // A terminal that goes away may say so twice, and the end has to be written down.
+  // A terminal that goes away may say so twice, and the end has to be recorded.
   process.on('SIGHUP', end);
   onOutputClosed(() => end('SIGPIPE'));
 

@@ -114,7 +114,7 @@ export const defaultBootstrap: BootstrapSettings = {
   patienceSeconds: 60,
 };
 
-/** A command that a team runs often: shown, guarded and written down like the actions of pgaf itself. */
+/** A command that a team runs often: shown, guarded and recorded like the actions of pgaf itself. */
 export type CustomAction = {
   name: string;
   /** A capital letter. */

@@ -111,7 +111,7 @@ function namesIn(folder: string): readonly string[] {
   try {
     return readdirSync(folder);
   } catch {
-    // What can not be read can not be written either: that is said when the keys are.
+    // What cannot be read cannot be written either: that is said when the keys are.
     return [];
   }
 }

@@ -51,7 +51,7 @@ async function firstPresent(candidates: readonly string[]): Promise<Outcome<stri
 /** `$XDG_CONFIG_HOME/pgaf/config.yaml`, by default under ~/.config. */
 export function personalConfiguration(places: Pick<ConfigurationPlaces, 'homeDirectory' | 'environment'>): string {
   const configured = places.environment.XDG_CONFIG_HOME;
-  // The XDG specification: a relative path is to be ignored.
+  // The XDG specification: a relative path should be ignored.
   const base =
     configured !== undefined && path.isAbsolute(configured) ? configured : path.join(places.homeDirectory, '.config');
   return path.join(base, 'pgaf', 'config.yaml');

@@ -128,7 +128,7 @@ export async function openConfiguration(options: LoadOptions): Promise<Outcome<O
 /** What the configuration file says, as far as no ssh_config is needed for it. */
 export type OpenedConfiguration = Omit<Configuration, 'clusters'> & {clusters: readonly OpenedCluster[]};
 
-/** The hosts that are resolved: that of the monitor is enough for a first look. */
+/** The hosts that are resolved: that of the monitor is enough for a first reading. */
 type WantedHosts = 'all' | 'monitor';
 
 export type OpenedCluster = {

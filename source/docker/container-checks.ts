@@ -4,7 +4,7 @@ import {stateLines} from './node-identity.ts';
 
 /**
  * Prints facts about a container whose PGDATA is `data`: the memory of its machine and its own limit (cgroup 2 or 1), where pg_autoctl keeps its state and its pidfile, and the
- * certificate of PostgreSQL. Each line begins with its own word. It only reads, and starts no program of PostgreSQL or pg_auto_failover.
+ * certificate of PostgreSQL. Each line begins with its own report. It only reads, and starts no program of PostgreSQL or pg_auto_failover.
  */
 export const checksScript = `
 sed -n -e 's/^MemTotal: */memory /p' -e 's/^MemAvailable: */available /p' /proc/meminfo

@@ -31,11 +31,11 @@ true`;
 const calmMs = 30_000;
 /** The time until the next reading while the disk fills, and after the first failed reading. */
 const soonMs = 10_000;
-/** A disk that hangs keeps the processes of each look in the container: further looks come ever later. */
+/** A disk that hangs keeps the processes of each reading in the container: further readings come ever later. */
 const hangingMs = 300_000;
 const deadlineMs = 8000;
 
-/** A look at the disk below a container's PGDATA, again and again. */
+/** A reading of the disk below a container's PGDATA, again and again. */
 export type DiskWatch = {
   close(): void;
   refresh(): void;
@@ -43,7 +43,7 @@ export type DiskWatch = {
   see(space: Space): void;
 };
 
-/** Looks at the disk below a container's PGDATA at once and every 30 s, more often while it is low or fills. One look at a time. */
+/** Looks at the disk below a container's PGDATA at once and every 30 s, more often while it is low or fills. One reading of a time. */
 export function watchDisk(
   {
     host,
@@ -104,7 +104,7 @@ export function watchDisk(
   };
 }
 
-/** One look at the disk below a container's PGDATA. */
+/** One reading of the disk below a container's PGDATA. */
 export async function readDisk(
   host: HostConnection,
   docker: readonly string[],

@@ -26,10 +26,10 @@ export function parseSpace(line: string): Space | undefined {
   };
 }
 
-/** A part of the disk, 0 to 1: a smaller change waits for the next look. */
+/** A part of the disk, 0 to 1: a smaller change waits for the next reading. */
 const noteworthyPart = 0.02;
 
-/** Whether a disk is much fuller or much emptier than at the last look at it. */
+/** Whether a disk is much fuller or much emptier than at the last reading of it. */
 export function hasMoved({filesystems}: DiskReading, space: Space): boolean {
   // WAL without a disk of its own is on that of the data.
   const seen = filesystems.find(({holds}) => holds === space.holds) ?? filesystems[0];

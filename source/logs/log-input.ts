@@ -8,7 +8,7 @@ export type LogInput = {
   /** The container, or the file as it was named. */
   name: string;
   host: string | null;
-  /** Only so many of the newest entries that it has at the beginning; undefined: all. */
+  /** Only this many of the newest entries that it has at the beginning; undefined: all. */
   newest?: number | undefined;
   /** The log begins with old entries, so the merge waits for its first one. */
   hasPast?: boolean;

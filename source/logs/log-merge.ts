@@ -48,7 +48,7 @@ export class LogMerge {
     return this.#queues.push({entries: [], head: 0, newest, isOpen: true, offsetMs: Math.round(offsetMs)}) - 1;
   }
 
-  /** Nothing more comes from this log, or for so long that nobody should wait for it. */
+  /** Nothing more comes from this log, or for this long that nobody should wait for it. */
   close(source: number): void {
     const queue = this.#queues[source];
     if (queue !== undefined) queue.isOpen = false;

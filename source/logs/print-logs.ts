@@ -22,7 +22,7 @@ type PrintOptions = {
   signal: AbortSignal;
 };
 
-/** A log is not read on while so many of its entries wait for those of others. */
+/** A log is not read on while this many of its entries wait for those of others. */
 const mostWaiting = 40_000;
 /** A flood does not wait for logs that say nothing: garbage collections would take as long as reading it. */
 const mostOfFlood = 5000;

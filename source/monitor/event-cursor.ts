@@ -2,7 +2,7 @@ import type {ClusterEvent} from '../cluster/snapshot.ts';
 
 /**
  * How long an id stays open after it was read: a transaction that took a smaller one may commit a little later, and what lies before
- * the id from which we go on is never read.
+ * the id from which we continue is never read.
  */
 const settleMs = 1000;
 

@@ -34,7 +34,7 @@ export async function lockFormation(options: MonitorOptions, operator: string): 
     release();
     return {kind: 'taken', by};
   } catch {
-    // The monitor went away meanwhile: what the action's own checks say is the better reason.
+    // The monitor went away in the meantime: what the action's own checks say is the better reason.
     release();
     return {kind: 'unknown'};
   }

@@ -16,7 +16,7 @@ import {type ParsedReading, parseReading} from './reading.ts';
 import {eventPage} from './reading-query.ts';
 import {monitorStatements} from './statements.ts';
 
-/** What one look at the monitor brought: the state, and what happened since the last look. */
+/** What one reading of the monitor brought: the state, and what happened since the last reading. */
 export type MonitorUpdate = {
   reading: Sample<MonitorReading>;
   /** Oldest first, none twice. */
@@ -214,7 +214,7 @@ async function isOtherMonitor({proof, lost}: MonitorConnection): Promise<boolean
   return (await Promise.race([proof, lost.then(() => true)])) === false;
 }
 
-/** One look, one round trip. Problems of the connection are thrown; what the answer lacks is a problem. */
+/** One reading, one round trip. Problems of the connection are thrown; what the answer lacks is a problem. */
 async function readOnce(
   session: MonitorConnection,
   formation: string,

@@ -1,5 +1,5 @@
 /**
- * One look at the monitor in one statement, so one snapshot and one round trip: $1 formation, $2 the event id to go on from (below 0:
+ * One reading of the monitor in one statement, so one snapshot and one round trip: $1 formation, $2 the event id to continue from (below 0:
  * the last 200 events). One column `reading`, JSON. Rows are turned into JSON whole, so that columns are found by name and a newer
  * extension's additions do no harm; ages are computed here, by the monitor's clock. It reads tables only: functions of the extension take
  * locks, and one of them can crash the monitor.

@@ -16,7 +16,7 @@ export const lockHolderQuery = `
 export const monitorStatements = {
   /** What the monitor says of changes. */
   listen: 'listen state; listen log',
-  /** One look; $1 formation, $2 event id. */
+  /** One reading; $1 formation, $2 event id. */
   reading: readingQuery,
   /** The system identifier of the node with the number $1. */
   nodeIdentity: 'select sysidentifier::text as system from pgautofailover.node where nodeid = $1::bigint',

@@ -37,13 +37,13 @@ ${runSetup}
 )
 exit "$status"`.trim();
 
-/** What one look tells. */
+/** What one reading tells. */
 type NodeLook = {
   identity(identity: NodeIdentity): void;
   postgres(sample: Sample<PostgresReading>): void;
   seldom(sample: Sample<SeldomReading>): void;
   setup(sample: Sample<SetupReading>): void;
-  /** Only of a server that is down or receives nothing. It comes before the disk, which ends the look. */
+  /** Only of a server that is down or receives nothing. It comes before the disk, which ends the reading. */
   errors(sample: Sample<readonly string[]>): void;
   disk(sample: Sample<DiskReading>): void;
 };

@@ -14,7 +14,7 @@ export const probeStatement = `select case current_setting('transaction_read_onl
 
 /**
  * Makes one commit for each line that it reads, each in a session of its own. Its arguments: seconds, port, database, statement. The wait for a
- * standby has no timeout in PostgreSQL, and goes on when psql is killed. So psql is interrupted when the time is over: it asks the server to
+ * standby has no timeout in PostgreSQL, and continues when psql is killed. So psql is interrupted when the time is over: it asks the server to
  * cancel, which ends the wait and the session.
  *
  * It does not stay where it could get the process number that a killed PostgreSQL left in its pid file: pg_autoctl would take it for PostgreSQL, and

@@ -16,7 +16,7 @@ select case when s.source not in ('global', 'database', 'user', 'database user')
   from pg_settings s where s.name = 'default_transaction_read_only'`;
 
 /**
- * One look at a server, primary or standby, as one line: mark, number, JSON. Functions that fail in recovery stand behind a CASE. The
+ * One reading of a server, primary or standby, as one line: mark, number, JSON. Functions that fail in recovery stand behind a CASE. The
  * control file lags behind after a promotion, so the timeline comes from where the WAL is written (primary) or received (standby).
  */
 const query = `

@@ -94,7 +94,7 @@ class Lines {
     this.#reader.on('line', line => {
       if (line.trim() !== '') history.push(line);
       this.#typed.push(line);
-      // What follows belongs to the command; readline would go on reading.
+      // What follows belongs to the command; readline would keep reading.
       this.leaveTerminal();
       this.#wake();
     });

@@ -1,7 +1,7 @@
 /** Typed at the beginning of a line, as in ssh, these two keys leave a session whose other side does not answer any more. */
 export const escapeKeys = 'enter ~ .';
 
-/** What becomes of input: bytes for the session, and whether it is to be left. */
+/** What becomes of input: bytes for the session, and whether it should be left. */
 type Escaped = {send: Uint8Array; leave: boolean};
 
 /**

@@ -5,7 +5,7 @@ import {dockerProblem} from '../docker/docker-problem.ts';
 import type {HostConnection, Session, WindowSize} from '../ssh/host-connection.ts';
 import {runsAsOwner, type SessionContainer, type SessionProgram, sessionArgv} from './container-session.ts';
 
-/** How a session is reached and what it is to be. */
+/** How a session is reached and what it should be. */
 type SessionRequest = {
   connection: HostConnection;
   place: SessionContainer;

@@ -78,7 +78,7 @@ const deletion: Harm = {
   instead: 'show file --state --contents --json',
 };
 
-/** What a command does that looks as if it only read. */
+/** The harm of a command that seems to be read-only. */
 function harmOf(words: readonly string[]): Harm | undefined {
   if (crashing.some(known => startsWith(words, known))) return crash;
   // An option may be shortened as long as no other begins like it.

@@ -9,7 +9,7 @@ export type Ask = {
   password(user: string, host: string, again: boolean, refusedKeys?: readonly string[]): Promise<string | undefined>;
   /** What the server wants to know (a one-time code, a PAM password): one answer a prompt. */
   keyboardInteractive(question: InteractiveQuestion): Promise<readonly string[] | undefined>;
-  /** Whether the unknown key of a host is to be trusted from now on. False and undefined refuse it. */
+  /** Whether the unknown key of a host should be trusted from now on. False and undefined refuse it. */
   trustHostKey(question: HostKeyQuestion): Promise<boolean | undefined>;
 };
 

@@ -5,7 +5,7 @@ import {byExitStatus} from '../actions/run/by-exit-status.ts';
 import type {CommandMove} from '../cluster/remedies/remedy.ts';
 import {current} from '../cluster/sample.ts';
 
-/** A command line for a host as an action: shown whole, confirmed, run as it is shown, and written down. `remedy` is the text that names it. */
+/** A command line for a host as an action: shown whole, confirmed, run as it is shown, and recorded. `remedy` is the text that names it. */
 export function commandAction({host, line}: CommandMove, remedy: string): Action | undefined {
   if (host === undefined) return undefined;
   // Containers of several hosts may have the same name, and with it the same command.

@@ -14,7 +14,7 @@ export type ClusterSight = {
   /** Why its monitor cannot be asked. */
   problem?: Problem | undefined;
   /**
-   * What the monitor does not know, such as a full disk: found by the last look at all hosts. `known`: what that look has found of the monitor's own
+   * What the monitor does not know, such as a full disk: found by the last reading of all hosts. `known`: what that reading has found of the monitor's own
    * findings, whose remedies depend on the hosts.
    */
   hidden?: {findings: readonly Finding[]; known: readonly Finding[]; at: number} | undefined;
@@ -50,7 +50,7 @@ export function snapshotOfMonitor(
 /** A cluster that has changed since this many seconds is still full of findings that go by themselves. */
 const settledSeconds = 30;
 
-/** The findings that only a look at all hosts brings; undefined while the cluster changes. */
+/** The findings that only a reading of all hosts brings; undefined while the cluster changes. */
 export function hiddenFindings(snapshot: Snapshot, now: number): ClusterSight['hidden'] {
   const {verdict, findings} = assess(snapshot, now);
   if (verdict.level === 'changing' || (verdict.sinceSeconds ?? settledSeconds) < settledSeconds) return undefined;

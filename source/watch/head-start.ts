@@ -12,7 +12,7 @@ const answerMs = 1500;
  */
 export class HeadStart {
   readonly forConnections: Promise<void>;
-  /** Resolves with true when the collector was closed meanwhile. */
+  /** Resolves with true when the collector was closed in the meantime. */
   readonly forCommands: Promise<boolean>;
   readonly #connect = Promise.withResolvers<void>();
   readonly #command = Promise.withResolvers<boolean>();

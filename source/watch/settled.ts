@@ -7,7 +7,7 @@ import type {Snapshot} from '../cluster/snapshot.ts';
  */
 export const answerMs = 15_000;
 
-/** Whether each source has said something, good or bad, for a first look. */
+/** Whether each source has said something, good or bad, for a first reading. */
 export function isSettled(snapshot: Snapshot): boolean {
   const hosts = snapshot.hosts.every(host => {
     if (host.link === undefined) return false;

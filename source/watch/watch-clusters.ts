@@ -34,7 +34,7 @@ export type ClusterWatch = {
   close(): Promise<void>;
 };
 
-/** Hears of every look at one cluster, from the first one on. */
+/** A listener for every assessment of one cluster, from the first one on. */
 export type HearLook = (look: {snapshot: Snapshot; assessment: Assessment; now: number}) => void;
 
 /** The pause after pgaf has checked all hosts of one cluster, before it checks the next cluster. */

@@ -93,7 +93,7 @@ export type Place = {
 
 /**
  * The container behind a name: of a node as the table calls it, or of the monitor. `CONTAINER@HOST` names one whatever the monitor has
- * registered meanwhile.
+ * registered in the meantime.
  */
 export function placeOf(situation: Situation, name: string | undefined): Place | undefined {
   if (name === undefined) return undefined;

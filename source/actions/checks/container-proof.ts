@@ -45,7 +45,7 @@ export function confirmedProof(confirmed: Situation, place: Place): (now: Situat
   return now => containerProof(confirmed, now, place, role);
 }
 
-/** What its PostgreSQL does: by its own word, else by the monitor's where that is clear. */
+/** What its PostgreSQL does: by its own report, else by the monitor's where that is clear. */
 function roleOf(situation: Situation, place: Place): Role {
   const host = situation.snapshot.hosts.find(each => each.name === place.host.name);
   const postgres = host?.postgres !== undefined && 'value' in host.postgres ? host.postgres.value : undefined;

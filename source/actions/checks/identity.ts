@@ -16,7 +16,7 @@ export function formationIdentity(situation: Situation): string {
 
 /**
  * Proves which node is meant: its id, system identifier, host and container, and what the container says it is. Not its role, which a failover
- * may change meanwhile.
+ * may change in the meantime.
  */
 export function nodeIdentity(situation: Situation, name: string | undefined): string {
   const node = nodeNamed(situation, name);

@@ -302,7 +302,7 @@ function untilSettled(
   return promise;
 }
 
-/** Whether a look at the monitor began late enough after a command to show what followed from it, or none may come any more. */
+/** Whether a reading of the monitor began late enough after a command to show what followed from it, or none may come any more. */
 function isHeard(since: number, {snapshot: {monitor}, now}: Situation): boolean {
   if (now - since >= silenceMs) return true;
   if (monitor === undefined) return false;

@@ -18,7 +18,7 @@ export type TransferProgress = {
 export const baseBackupQuery =
   "select application_name, backup_streamed, coalesce(backup_total::text, ''), phase from pg_stat_progress_basebackup join pg_stat_activity using (pid)";
 
-/** The base backups that the query found; `before` are those of the last look, which was so many seconds ago. A standby goes by its node's name. */
+/** The base backups that the query found; `before` are those of the last reading, which was this many seconds ago. A standby goes by its node's name. */
 export function parseBaseBackups(
   output: string,
   reading: MonitorReading | undefined,

@@ -3,7 +3,7 @@ import {good, type Outcome} from '../../cluster/problem.ts';
 import type {BootstrapStep} from '../plan/step.ts';
 import {titleOf} from '../plan/step.ts';
 
-/** A bootstrap that is made, was made or was refused, as it is written down. Times are in ms. */
+/** A bootstrap that is made, was made or was refused, as it is recorded. Times are in ms. */
 export type BootstrapRecord = {
   /** What it was told beyond the configuration, as it is typed: `rebuild-monitor`. */
   options: readonly string[];
@@ -18,7 +18,7 @@ export type BootstrapRecord = {
 
 /**
  * Follows a bootstrap from before its first step to its end, and writes it down at both; without a step there is nothing to write. One that is
- * refused is written down once, whatever it would have made.
+ * refused is recorded once, whatever it would have made.
  */
 export function recordSteps(
   {steps, ...what}: Pick<BootstrapRecord, 'options' | 'forced' | 'checks'> & {steps: readonly BootstrapStep[]},

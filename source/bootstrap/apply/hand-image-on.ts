@@ -27,7 +27,7 @@ export function imageOn(host: HostConnection, docker: readonly string[]): ImageW
 }
 
 /**
- * `docker save` where the image is, `docker load` where it shall be, through this machine; `say` hears of so many bytes. An image that is not complete is
+ * `docker save` where the image is, `docker load` where it shall be, through this machine; `say` hears of this many bytes. An image that is not complete is
  * not loaded: Docker takes it whole or not at all.
  */
 export async function handImageOn(

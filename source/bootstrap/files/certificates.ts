@@ -20,7 +20,7 @@ export function certificatesIn(mounts: readonly string[]): Certificates | undefi
 
 /**
  * The options of `pg_autoctl create` and `enable ssl` that say how connections are encrypted; `mode`: the sslmode of those that it makes, where
- * that is to be less than what its server has.
+ * that should be less than what its server has.
  */
 export function sslOptions({ssl}: Pick<BootstrapSettings, 'ssl'>, mode?: string): string {
   if (ssl === 'none') return '--no-ssl';
@@ -133,7 +133,7 @@ export function parseCertificateFacts(output: string): CertificateSurvey {
   if (!lines.includes('seen')) return {mistakes: ['not-seen'], ends};
   const found = lines.filter(isMistake);
   const unreadable = found.filter(mistake => /^(unreadable|not-pem) /.test(mistake));
-  // What follows from a file that can not be read says nothing more.
+  // What follows from a file that cannot be read says nothing more.
   return {mistakes: unreadable.length > 0 ? unreadable : found, ends};
 }
 

@@ -7,7 +7,7 @@ import {mountedPasswordFile} from './password-file.ts';
  *
  * Safe means that nothing is ever acknowledged by one node alone. Without the monitor the last primary runs only with its synchronous standbys
  * named, so that a commit waits for one that follows it, and only when it sees a standby. With the monitor but without the primary, a standby
- * runs only when it sees another one. Two of three nodes are needed on either side of a broken network, so that two sides never both go on.
+ * runs only when it sees another one. Two of three nodes are needed on either side of a broken network, so that two sides never both continue.
  */
 export const gateScript = `#!/bin/sh
 # The gate of a container of pg_auto_failover, written by \`pgaf bootstrap\`: waits for its turn, then becomes pg_autoctl.

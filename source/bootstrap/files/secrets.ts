@@ -3,7 +3,7 @@ import {createHash, createHmac, pbkdf2Sync} from 'node:crypto';
 /** The passwords of a cluster that asks for them: of autoctl_node on the monitor, and of the nodes' replication role. */
 export type Passwords = {monitorPassword: string; replicationPassword: string};
 
-/** `next`: those that a rotation is changing to. They are written down before the first is used, so that it can be gone on with. */
+/** `next`: those that a rotation is changing to. They are recorded before the first is used, so that it can be gone on with. */
 export type Secrets = Passwords & {next?: NextPasswords};
 
 /** The new passwords during a rotation. Outside a rotation, the application's password is only in the application's own file. */
@@ -15,7 +15,7 @@ export type FreshSecrets = Passwords & {applicationPassword: string};
 /** The file on each host that holds them, beside the Compose file; nobody but its owner may read it. */
 export const secretsFileName = 'secrets.env';
 
-/** Made of random bytes; `random` gives so many of them. Letters and digits only: they go through files, URIs and environments unquoted. */
+/** Made of random bytes; `random` gives this many of them. Letters and digits only: they go through files, URIs and environments unquoted. */
 export function makeSecrets(random: (bytes: number) => Buffer): FreshSecrets {
   const password = () => random(24).toString('base64url').replaceAll(/[-_]/g, '0');
   return {monitorPassword: password(), replicationPassword: password(), applicationPassword: password()};

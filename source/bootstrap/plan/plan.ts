@@ -24,9 +24,9 @@ import type {BootstrapStep, WaitsFor} from './step.ts';
 export type BootstrapPlan = {
   exists: readonly string[];
   steps: readonly BootstrapStep[];
-  /** What takes effect only when a container is made anew: nothing but `--rolling` stops one that runs. */
+  /** What takes effect only when a container is made again: nothing but `--rolling` stops one that runs. */
   renewals: readonly Renewal[];
-  /** What is otherwise than described and left alone, each with what would mend it. */
+  /** What is otherwise than described and left alone, each with what would repair it. */
   drift: readonly string[];
   /** What a person has to know before the steps begin, and after them. */
   notes?: readonly string[];
@@ -34,7 +34,7 @@ export type BootstrapPlan = {
 
 /**
  * The plan that leads from what was found to what is described; the same facts give the same plan, so that an apply can be resumed.
- * `withoutMonitor`: nodes that have to be registered with a monitor that is made anew. Encryption that is not there yet is none of it.
+ * `withoutMonitor`: nodes that have to be registered with a monitor that is made again. Encryption that is not there yet is none of it.
  */
 export function planBootstrap(
   wanted: DesiredCluster,
@@ -169,7 +169,7 @@ export function planBootstrap(
   };
 }
 
-/** The node that takes the writes, or is to be the first to. */
+/** The node that accepts writes, or should be the first to. */
 function primaryAmong(
   cluster: DesiredCluster,
   monitor: MonitorReading | undefined,

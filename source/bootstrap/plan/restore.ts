@@ -34,7 +34,7 @@ export function backupId({description}: StoredBackup): string {
 }
 
 /**
- * The checks and the plan of a cluster that is to be made with the data of a backup: the first node gets it before anything starts, and the rest is the
+ * The checks and the plan of a cluster that should be made with the data of a backup: the first node gets it before anything starts, and the rest is the
  * plan of every new cluster. Once the data is there, the same command continues that plan.
  */
 export function withRestore<Found extends {checks: readonly HostCheck[]; plan: BootstrapPlan}>(

@@ -10,7 +10,7 @@ import {configurationLines} from '../survey/try-parameters.ts';
 import {abandonedParameters, alterSystem, changedParameters, restartForParametersScript} from './server-parameters.ts';
 import type {BootstrapStep} from './step.ts';
 
-/** What is already so, and what is to be done for the rest. */
+/** What is already so, and what should be done for the rest. */
 export type Part = {exists: readonly string[]; steps: readonly BootstrapStep[]};
 
 /** What was found, and how docker is called on each host. */

@@ -58,7 +58,7 @@ function electionChange(
   // The old primary's fence may take all of the demote timeout; a failover always has to count with it.
   const fenced = kind === 'failover' || group.nodes.some(node => isIn(node, ['demote_timeout', 'stop_replication']));
   const wait = fenced ? group.settings.primaryDemoteTimeout / 1000 : 0;
-  // As long as nodes change their states it goes on, however slowly.
+  // As long as nodes change their states it continues, however slowly.
   const idle = Math.min(...group.nodes.map(node => node.stateAge ?? 0));
   return {
     kind,

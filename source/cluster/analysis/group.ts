@@ -22,7 +22,7 @@ export type Group = {
   open: readonly GroupNode[];
   /** Nodes in the configuration that the monitor does not know. */
   strangers: readonly GroupNode[];
-  /** Nodes that go on acknowledging writes by their own word, or may, although they are not, or not any more, the monitor's primary. */
+  /** Nodes that keep acknowledging writes by their own report, or may, although they are not, or not any more, the monitor's primary. */
   unfenced: readonly GroupNode[];
   numberSyncStandbys: number;
   settings: MonitorSettings;

@@ -4,13 +4,13 @@ import type {ClusterEvent} from '../snapshot.ts';
 
 /** What the monitor's events tell about the group's primary. Times are the monitor's clock, milliseconds since 1970. */
 export type History = {
-  /** The outage of writes that goes on at the end of the events. */
+  /** The outage of writes that continues at the end of the events. */
   outage: Outage | undefined;
   /** The last one that has ended. */
   lastOutage: EndedOutage | undefined;
 };
 
-/** From the event after which no node could take writes. */
+/** From the event after which no node could accept writes. */
 export type Outage = {
   /** The event that took the primary out of service. */
   beganAt: number;

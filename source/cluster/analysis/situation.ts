@@ -106,7 +106,7 @@ function toleratedNow(group: Group, redundancy: Redundancy): number | null {
 /** An idle primary sends a message every 15 s, and it ends a connection only after 30 s of silence. Seconds. */
 const heardSeconds = 20;
 
-/** A state that has just changed is settled within this time; standbys reconnect meanwhile. */
+/** A state that has just changed is settled within this time; standbys reconnect in the meantime. */
 const settlingSeconds = 3;
 
 function blockedOf(group: Group): Blocked | undefined {
@@ -126,7 +126,7 @@ function blockedOf(group: Group): Blocked | undefined {
 }
 
 /**
- * Without the primary's own word: its keeper reports `unknown` when no standby is connected (R30), and standbys that are
+ * Without the primary's own report: its keeper reports `unknown` when no standby is connected (R30), and standbys that are
  * neither heard nor reached acknowledge nothing. A primary that cannot finish applying a setting (R04) is in the same place.
  */
 function blockedByMonitor(group: Group): Blocked | undefined {
@@ -151,7 +151,7 @@ function blockedByMonitor(group: Group): Blocked | undefined {
   return {waiting: 0, required, live: 0, stalledSeconds: 0, unless, source: 'monitor'};
 }
 
-/** A node that was dropped by force goes on following, and acknowledges as long as the primary still names it: only a stopped one does not. */
+/** A node that was dropped by force keeps following, and acknowledges as long as the primary still names it: only a stopped one does not. */
 function mayFollow({postgres, proof}: GroupNode): boolean {
   return postgres === undefined ? proof.writable !== false : postgres.inRecovery;
 }

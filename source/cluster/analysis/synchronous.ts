@@ -18,7 +18,7 @@ export function parseSynchronousStandbyNames(text: string): SynchronousStandbys 
   return {required: list === null ? 1 : Number(list[1]), names};
 }
 
-/** Synchronous replication as the primary itself sees it; undefined without its own word. */
+/** Synchronous replication as the primary itself sees it; undefined without its own report. */
 export type SynchronousReplication = {
   /** Acknowledgements that a commit waits for; 0: asynchronous. */
   required: number;

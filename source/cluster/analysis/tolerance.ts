@@ -8,13 +8,13 @@ export type Redundancy = {
   quorum: number;
   /** Healthy standbys outside the quorum that may be promoted. */
   asynchronous: number;
-  /** Standbys that acknowledge commits and cannot be promoted now (in maintenance: they go on streaming). */
+  /** Standbys that acknowledge commits and cannot be promoted now (in maintenance: they keep streaming). */
   acknowledging: number;
   /** Quorum standbys that cannot report a position: an election would wait for each of them for ever. */
   missing: number;
   /** Of the standbys that are counted, those that may be promoted at all. */
   candidates: number;
-  /** The primary's keeper, which lets commits go on without a synchronous standby when the monitor says so, is there. */
+  /** The primary's keeper, which lets commits continue without a synchronous standby when the monitor says so, is there. */
   primaryReports: boolean;
   /** The states of the primary are ones from which the monitor fails over. */
   failsOver: boolean;

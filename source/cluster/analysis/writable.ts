@@ -14,7 +14,7 @@ const silentAfterSeconds = 4;
 /** A report no older than this is the usual one. */
 const punctualSeconds = 2.5;
 
-/** Whether a node takes writes: proven (true), proven not (false), or not known (null); and from what that was concluded. */
+/** Whether a node accepts writes: proven (true), proven not (false), or not known (null); and from what that was concluded. */
 export type WriteProof = {writable: boolean | null; reason: string; source: 'node' | 'monitor' | null};
 
 /**
@@ -121,7 +121,7 @@ export function hasStopped({configured, container, containerCurrent, postgres}: 
 /** Proof from the node's own side that its PostgreSQL does not run. */
 function stoppedFor(node: NodeEvidence): string | undefined {
   if (!node.containerCurrent || !node.configured) return undefined;
-  // A keeper that goes on reporting runs somewhere: then the configuration has the wrong name, which stops nobody's writes.
+  // A keeper that keeps reporting runs somewhere: then the configuration has the wrong name, which stops nobody's writes.
   const reports = node.rowCurrent && node.reportAge !== null && node.reportAge <= silentAfterSeconds;
   if (node.problem?.kind === 'container-missing') return reports ? undefined : 'no container';
   if (node.container !== undefined && hasStopped(node)) return `container ${node.container.state}`;

@@ -146,7 +146,7 @@ function stuckSettings(evidence: Evidence, {group}: GroupSituation): readonly Fo
   ];
 }
 
-/** R21 and single nodes: writes go on with nobody to acknowledge them. */
+/** R21 and single nodes: writes continue with nobody to acknowledge them. */
 function asynchronous(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {group, change} = situation;
   const {primary} = group;

@@ -25,14 +25,14 @@ export function standingFindings(evidence: Evidence, isCalm: boolean): readonly 
   ];
 }
 
-/** A container of the cluster, with what the last look into it has shown. */
+/** A container of the cluster, with what the last reading of it has shown. */
 type Watched = {
   /** `pg_node1`, or `the monitor`. */
   name: string;
   node: string | null;
   host: HostSnapshot;
   reading: DiskReading;
-  /** From the look at its setup, which follows every change of the file, wherever the configuration names it. */
+  /** From the reading of its setup, which follows every change of the file, wherever the configuration names it. */
   certificate: DiskReading['certificate'];
   isDown: boolean;
   /** Writes stop while its container is created again. */

@@ -5,7 +5,7 @@ import type {PostgresReading} from '../snapshot.ts';
 const furthestApart = 5000;
 
 /**
- * The sample with the time for which commits have waited and no synchronous standby has acknowledged anything, and since each of them has: the primary goes on
+ * The sample with the time for which commits have waited and no synchronous standby has acknowledged anything, and since each of them has: the primary continues
  * showing a cut-off standby as streaming for wal_sender_timeout (30 s), and only that it gets no further tells. Both times of sampling
  * are this machine's clock.
  */
@@ -43,7 +43,7 @@ function flushedAgo(old: PostgresReading, now: PostgresReading, apart: number): 
   return ages;
 }
 
-/** A standby that had flushed everything at the last look owed nothing then, however long ago its position advanced. */
+/** A standby that had flushed everything at the last reading owed nothing then, however long ago its position advanced. */
 function owed(old: PostgresReading, now: PostgresReading, apart: number): ReadonlyMap<string, number> {
   const before = acknowledged(old);
   const ages = new Map<string, number>();

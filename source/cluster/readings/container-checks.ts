@@ -1,4 +1,4 @@
-/** What a look into a container tells beside its disks. What is absent is not known. */
+/** Facts about a container beside its disks, such as its memory and certificate. An absent field is not known. */
 export type ContainerChecks = {
   memory?: MachineMemory;
   /** Absent without a limit. */
@@ -14,7 +14,7 @@ export type ContainerChecks = {
 /** Processes that the kernel has ended because no memory was left. */
 type Kills = {
   killed: number;
-  /** When there were more of them than at the look before; this machine's clock. */
+  /** When there were more of them than at the reading before; this machine's clock. */
   killedAt?: number;
 };
 

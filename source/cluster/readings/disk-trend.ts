@@ -12,7 +12,7 @@ const leastGrowthBytes = 33_554_432;
 /** pgaf forecasts a full disk only if less than this part is free. Otherwise every nightly backup would raise an alarm. */
 const halfFull = 0.5;
 
-/** The sample with the looks of the last minutes at each of its filesystems. Space that was made in between begins anew. */
+/** The sample with the readings of the last minutes at each of its filesystems. Space that was made in between begins again. */
 export function withTrend(
   before: Sample<DiskReading> | undefined,
   after: {value: DiskReading; at: number; source: string},
@@ -49,7 +49,7 @@ export function fillRate({trend = []}: Filesystem): number | undefined {
   return growth > leastGrowthBytes ? growth / ((last.at - first.at) / 1000) : undefined;
 }
 
-/** Seconds from its last look until it is full, at the rate of the last minutes; undefined when there is nothing to fear. */
+/** Seconds from its last reading until it is full, at the rate of the last minutes; undefined when there is nothing to fear. */
 export function secondsUntilFull(filesystem: Filesystem): number | undefined {
   const rate = fillRate(filesystem);
   return rate === undefined || freePart(filesystem) > halfFull ? undefined : filesystem.freeBytes / rate;

@@ -6,6 +6,6 @@ export type Sequence = {
   left: number;
   /** The column that it fills, where that is smaller than bigint. */
   narrow?: {table: string; column: string};
-  /** pgaf's first look at it; `at` is this machine's clock. */
+  /** pgaf's first reading of it; `at` is this machine's clock. */
   first?: {at: number; left: number};
 };

@@ -6,7 +6,7 @@ const windowMs = 300_000;
 const stepMs = 10_000;
 const shortestMs = 20_000;
 
-/** The sample with the looks of the last minutes at each slot that nobody reads: how fast the WAL grows that is kept for it. */
+/** The sample with the readings of the last minutes at each slot that nobody reads: how fast the WAL grows that is kept for it. */
 export function withSlotTrends(
   before: Sample<PostgresReading> | undefined,
   after: Sample<PostgresReading>,
@@ -29,7 +29,7 @@ function withTrend(slot: ReplicationSlot, before: ReplicationSlot | undefined, a
   const recent = (before?.trend ?? []).filter(look => at - look.at <= windowMs && look.at <= at);
   const last = recent.at(-1);
   if (last !== undefined && at - last.at < stepMs) return {...slot, trend: recent};
-  // Somebody has read from it meanwhile: what was before says nothing.
+  // Somebody has read from it in the meantime: what was before says nothing.
   const advanced = last !== undefined && slot.retainedBytes < last.bytes;
   return {...slot, trend: [...(advanced ? [] : recent), {at, bytes: slot.retainedBytes}]};
 }

@@ -23,7 +23,7 @@ export type Flaw = {
   remedy: Remedy;
 };
 
-/** A container with the last look at its setup. */
+/** A container with the last reading of its setup. */
 export type Server = Pick<NodeEvidence, 'name' | 'host' | 'container' | 'containerName'> & {setup: SetupReading};
 
 export function placeWords({file, line}: FilePosition): string {

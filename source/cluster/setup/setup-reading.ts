@@ -26,7 +26,7 @@ export type SetupReading = {
   certificate?: Certificate;
   /** Why the primary refuses a new replication connection of this standby. */
   replicationRefusal?: string;
-  /** Of a standby, or of a primary without one: the fullest sequences. They are read here, because this look visits every database anyway. */
+  /** Of a standby, or of a primary without one: the fullest sequences. They are read here, because this reading visits every database anyway. */
   sequences?: readonly Sequence[];
   /** Absent while PostgreSQL does not answer. */
   server?: ServerSetup;

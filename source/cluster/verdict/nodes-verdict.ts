@@ -66,7 +66,7 @@ function provenByNodes(situation: GroupSituation | undefined, trouble: string): 
   const {group, blocked} = situation;
   const {primary, nodes} = group;
   if (primary?.proof.writable === true && blocked !== undefined) {
-    // A node that cannot be seen may have taken over meanwhile.
+    // A node that cannot be seen may have taken over in the meantime.
     const unseen = nodes.filter(node => node.proof.writable === null).map(node => node.name);
     const hidden = unseen.length === 0 ? '' : `, ${unseen.join(', ')} cannot be seen`;
     return {

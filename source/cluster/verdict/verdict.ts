@@ -87,7 +87,7 @@ function groupVerdict(situation: GroupSituation, findings: readonly Finding[], b
   const {group, change, countdown, noWritesSeconds, blocked, tolerates} = situation;
   const said = judge(situation, findings, blindSpots);
   const proof = provenNow(group.primary) ?? (group.nodes.some(node => provenNow(node) === null) ? null : false);
-  // One that was dropped by force goes on as before, seen or not.
+  // One that was dropped by force continues as before, seen or not.
   const elsewhere =
     group.unfenced.length > 0 ||
     (blocked?.unless.length ?? 0) > 0 ||

@@ -2,7 +2,7 @@ import {encodings} from '../../logs/encoding/find-encoding.ts';
 import type {CommandEntry} from '../command-line/command-list.ts';
 import {type CommandOption, commonOptions, type Options, typedAs} from '../command-line/options.ts';
 
-/** What a command line could go on with: words with what they are for, or the names of files, which the shell knows. */
+/** What a command line could continue with: words with what they are for, or the names of files, which the shell knows. */
 type Completion = readonly CompletionWord[] | 'files';
 
 type CompletionWord = {word: string; help: string};

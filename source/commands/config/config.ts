@@ -22,7 +22,7 @@ export async function configCommand(
   command: string,
   flags: Selection & {config?: string | undefined},
 ): Promise<number> {
-  // The terminal of a dialog has to be given back first, so `init` goes on without its listener.
+  // The terminal of a dialog has to be given back first, so `init` continues without its listener.
   onOutputClosed(() => (command === 'config init' ? undefined : process.exit()));
   const load = ownPlaces(flags.config);
   switch (command) {

@@ -9,6 +9,6 @@ export type CommandIo = {
   ask: Ask;
   /** Aborted by ctrl-C, SIGTERM and SIGHUP, and when nobody reads the output any more. */
   signal: AbortSignal;
-  /** Resolves after so many milliseconds, or at once when the signal is aborted. */
+  /** Resolves after this many milliseconds, or at once when the signal is aborted. */
   sleep(ms: number): Promise<void>;
 };

@@ -6,7 +6,7 @@ import type {CommandIo} from './command-io.ts';
 export function processIo(): CommandIo {
   const ending = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => ending.abort());
-  // A terminal that goes away may say so twice, and what is known has to be written down before the end.
+  // A terminal that goes away may say so twice, and what is known has to be recorded before the end.
   process.on('SIGHUP', () => ending.abort());
   onOutputClosed(() => ending.abort());
   // A terminal that is gone takes no words, and what is being done has to be brought to its end all the same.

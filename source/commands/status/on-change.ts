@@ -6,7 +6,7 @@ import type {Snapshot} from '../../cluster/snapshot.ts';
 import {statusDocument} from '../../cluster/status-document.ts';
 import type {ChangeReceiver} from '../../config/configuration.ts';
 
-/** One look of whoever watches. */
+/** One assessed snapshot. */
 type Look = {snapshot: Snapshot; assessment: Assessment; now: number};
 
 /** Who hears of a change, by a name without secrets. `deliver` resolves with why it failed, in words that follow the name. */
@@ -23,7 +23,7 @@ const postMs = 10_000;
 const mostWaiting = 20;
 
 /**
- * Returns a function that takes every look at the cluster. When the verdict has changed, it passes the document of `pgaf status --json` to the
+ * Returns a function that takes every assessed snapshot. When the verdict has changed, it passes the document of `pgaf status --json` to the
  * receiver. It calls `tell` when that fails, and again only when it fails for another reason or after a success.
  */
 export function changeHook(

@@ -19,7 +19,7 @@ type Looked = ListedCluster & {snapshot: Snapshot; at: number};
 
 const resolvedAtOnce = 8;
 
-/** `pgaf status --all`: one look at every cluster, all at the same time. The exit status is that of the worst one. */
+/** `pgaf status --all`: one reading of every cluster, all at the same time. The exit status is that of the worst one. */
 export async function statusOfAll(
   clusters: readonly OpenedCluster[],
   {json, timeout}: {json: boolean; timeout: number},

@@ -15,7 +15,7 @@ const watchMs = 1000;
 /** A container that does not run is asked by its files, after everything else. */
 const identityMs = 5000;
 
-/** `pgaf status`: one look, or one a second with `watch`, or one at every change with `changes`. The exit status is that of the last look (0 healthy … 69 nothing reachable). */
+/** `pgaf status`: one reading, or one a second with `watch`, or one at every change with `changes`. The exit status is that of the last reading (0 healthy … 69 nothing reachable). */
 export async function status(
   cluster: ClusterConfiguration,
   options: {json: boolean; watch: boolean; changes: boolean; readOnly: boolean; timeout: number},

@@ -15,11 +15,11 @@ import {auditFileOf} from '../audit/audit-writer.ts';
 import {withFormerBackup} from '../backup/newest-backup.ts';
 import type {CommandIo} from '../io/command-io.ts';
 
-/** One look at a cluster, and then at what has happened to it. */
+/** One reading of a cluster, and then at what has happened to it. */
 type Incident = {
   snapshot: Snapshot;
   assessment: Assessment;
-  /** This machine's clock at the look. */
+  /** This machine's clock at the reading. */
   now: number;
   docker: ReadonlyMap<string, readonly string[]>;
   isReached: boolean;

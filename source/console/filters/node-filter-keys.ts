@@ -5,7 +5,7 @@ import {fittingNodes} from './node-filter.ts';
 
 /** How a person types which nodes the table shows. */
 export type NodeFilterKeys = {
-  /** Begins to type, or goes on with what was typed before. */
+  /** Begins to type, or continues with what was typed before. */
   edit(): void;
   /** Takes a key while it is typed; false when it is not. */
   press(event: KeyEvent): boolean;

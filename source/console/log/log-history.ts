@@ -49,7 +49,7 @@ async function joined(history: LogContent, pane: LogPane, known: Known): Promise
   pane.keepOrder();
   const {ring} = pane.content;
   let next = ring.first;
-  /** What came since the last look. */
+  /** What came since the last reading. */
   const rest = (most: number) => {
     const found: KeptEntry[] = [];
     for (const end = Math.min(ring.end, next + most); next < end; next++) {

@@ -59,13 +59,13 @@ export class LogPlace {
     this.#hasMoved = other.#hasMoved;
   }
 
-  /** The positions that a window with so many rows shows. */
+  /** The positions that a window with this many rows shows. */
   window(rows: number): {from: number; to: number} {
     this.#rows = Math.max(1, rows);
     return this.#shown;
   }
 
-  /** Moves by so many entries; a page moves the window too. Moving past the end follows again, except when the person has paused. */
+  /** Moves by this many entries; a page moves the window too. Moving past the end follows again, except when the person has paused. */
   move(by: number): void {
     if (this.#last < 0) return;
     const target = this.cursor + by;

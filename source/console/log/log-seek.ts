@@ -8,7 +8,7 @@ export type Sought = {test: EntryTest; hint: EntryHint | undefined};
 /** `looking`: the search continues between key presses, and reports when it ends. */
 export type SeekResult = 'found' | 'none' | 'looking';
 
-/** The most entries that are searched between two looks at the clock; the first few hundred are searched without one. */
+/** The most entries that are searched before the elapsed time is checked again. */
 const mostAtOnce = 1000;
 
 /** Looks for an entry in a log of any length, and goes to it. */

@@ -5,7 +5,7 @@ import type {LogLevel} from '../../logs/severity.ts';
 /** How times are shown: of this machine, UTC, or how long ago. */
 export type LogTime = 'local' | 'utc' | 'relative';
 
-/** What the log screen shows around the entries; `version` moves whenever what is to be drawn has changed. */
+/** What the log screen shows around the entries; `version` moves whenever what should be drawn has changed. */
 export type LogPaneState = {
   /** Whose logs they are: a node, or a word for several. */
   node: string;

@@ -32,7 +32,7 @@ export type PaletteEntry = {
   target?: string;
 };
 
-/** The line that is being typed, the words that it could go on with, and the commands that it may become. */
+/** The line that is being typed, the words that it could continue with, and the commands that it may become. */
 export type PromptState = {
   typed: string;
   candidates: readonly string[];

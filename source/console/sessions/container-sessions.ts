@@ -15,7 +15,7 @@ import type {PromptCommand} from '../prompt/prompt.ts';
 import type {ConsoleState, ConsoleStore} from '../store.ts';
 import type {TerminalHandover} from './terminal-handover.ts';
 
-/** Sessions in containers from the console: the terminal is theirs until they end, then a notice says how, and what happened meanwhile. */
+/** Sessions in containers from the console: the terminal is theirs until they end, then a notice says how, and what happened in the meantime. */
 export type ContainerSessions = {
   /** In the container of the selected node. */
   open(program: SessionProgram): void;
@@ -217,7 +217,7 @@ function endText(program: SessionProgram, {container}: SessionContainer, end: Se
   }
 }
 
-/** Follows the verdict. `meanwhile` says what became of the cluster since; undefined while its verdict has not moved. */
+/** Follows the verdict. `in the meantime` says what became of the cluster since; undefined while its verdict has not moved. */
 function watchVerdict(store: ConsoleStore): {meanwhile(): string | undefined; unwatch(): void} {
   const levels: string[] = [store.getState().assessment.verdict.level];
   const unwatch = store.subscribe(({assessment}) => {

@@ -62,7 +62,7 @@ export function observing({
     set({lagHistory, notice, quitAskedAt}, true);
     clock = nextTick();
   }
-  // A look at many nodes takes its time, and keys are not to wait behind a queue of such looks.
+  // Assessing many nodes takes time, and keys must not wait behind a queue of assessments.
   const promptly = createSchedule(
     () => {
       const urgent = isUrgent;

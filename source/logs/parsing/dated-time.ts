@@ -7,7 +7,7 @@ import {severityWord} from '../severity.ts';
 export class DatedTime {
   /** Milliseconds since 1970; NaN where nobody knows the zone. */
   at = Number.NaN;
-  /** Where the text goes on after it. */
+  /** Where the text continues after it. */
   end = 0;
   /** Whether a zone was there; without one the time is taken for UTC. */
   hasZone: boolean = false;

@@ -253,7 +253,7 @@ export class EntryReader {
     );
   }
 
-  /** A line that goes on with what is before it. */
+  /** A line that continues with what is before it. */
   #further(text: string, takenAt: number): void {
     // What pg_ctl says after its dots.
     const isPgCtl = text === ' done' || text === ' stopped waiting';

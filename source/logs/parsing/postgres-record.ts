@@ -32,7 +32,7 @@ export function beginsCsvRecord(text: string): boolean {
 const csvBeginning =
   /^"?\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(?:\.\d+)? [^,"]{1,12}"?,(?:"(?:[^"]|"")*"|[^",]*),(?:"(?:[^"]|"")*"|[^",]*),"?\d*"?,/;
 
-/** How many quotes a line has, modulo two: a field goes on in the next line where a record has an odd number. */
+/** How many quotes a line has, modulo two: a field continues in the next line where a record has an odd number. */
 export function hasOpenQuote(text: string): boolean {
   let isOpen = false;
   for (let at = text.indexOf('"'); at !== -1; at = text.indexOf('"', at + 1)) isOpen = !isOpen;

@@ -13,7 +13,7 @@ export const replacedStatus = 5;
 export const copyMarks = ['backup_label', 'backup_label.old', 'backup_manifest'];
 
 /**
- * Sends PostgreSQL's own log out of a container: what the logging collector writes into files. $1 is 1 to go on with what is written later; $2
+ * Sends PostgreSQL's own log out of a container: what the logging collector writes into files. $1 is 1 to continue with what is written later; $2
  * and $3 say where to begin: `lines N`, `seconds N` (files that were written to within that time), or `FILE OFFSET COPIED SUM`. Before every piece
  * comes the line `OFFSET LENGTH COPIED SUM FILE`, as a file may end anywhere. A piece without a length follows when everything that there was has been
  * sent. Ends when its standard input does, so that nothing is left of it.

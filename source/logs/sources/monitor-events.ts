@@ -49,7 +49,7 @@ export function monitorEventsInput(options: MonitorEventsOptions): LogInput {
   };
 }
 
-/** A message of the monitor may be an event too: among so many of the newest. */
+/** A message of the monitor may be an event too: among this many of the newest. */
 const newestEvents = 50;
 
 /** What the monitor says and what is no event. */

@@ -12,7 +12,7 @@ import {setupInput, setupScript} from './setup-script.ts';
 export type SetupWatch = {
   close(): void;
   refresh(): void;
-  /** Resolves when a look that began after this call has ended. */
+  /** Resolves when a reading that began after this call has ended. */
   lookAgain(): Promise<void>;
   /** The server has said its stamp: looks at once if that is a new one. */
   see(stamp: string): void;
@@ -26,14 +26,14 @@ const calmMs = 300_000;
 const soonMs = 30_000;
 /** A restart takes less. */
 const stoppedMs = 4000;
-/** A look visits every database and every sequence, so the rest after it is this many times as long as the look: 0.2 % of a core at most. */
+/** A reading visits every database and every sequence, so the rest after it is this many times as long as the reading: 0.2 % of a core at most. */
 const restPerLook = 500;
 const longestRestMs = 1_800_000;
-/** Up to this many databases, a look costs little more than its `docker exec`. */
+/** Up to this many databases, a reading costs little more than its `docker exec`. */
 const fewDatabases = 5;
 const deadlineMs = 12_000;
 
-/** Reads the setup of a container's PostgreSQL at once, after every change, and every five minutes or less often. One look at a time. */
+/** Reads the setup of a container's PostgreSQL at once, after every change, and every five minutes or less often. One reading of a time. */
 export function watchSetup(options: PostgresOptions, listener: (sample: Sample<SetupReading>) => void): SetupWatch {
   const source = `files of ${options.container}@${options.host.name}`;
   const abort = new AbortController();
@@ -102,7 +102,7 @@ export function watchSetup(options: PostgresOptions, listener: (sample: Sample<S
       timer = setTimeout(refresh, stoppedMs);
     },
     see(next) {
-      // The first stamp comes together with the first look.
+      // The first stamp comes together with the first reading.
       const isNew =
         stamp === undefined ? sample !== undefined && current(sample)?.server === undefined : next !== stamp;
       stamp = next;

@@ -169,7 +169,7 @@ async function runInput(
   }
 }
 
-/** As PROMPT1 says, of whose substitutions a command is the role; the usual one for a statement that goes on. */
+/** As PROMPT1 says, of whose substitutions a command is the role; the usual one for a statement that continues. */
 function promptOf(server: SqlServer, pending: string, first: string | undefined, role: () => string): string {
   const mark = pending === '' ? '=' : insideQuote(pending) ? "'" : '-';
   const transaction = {I: '', T: '*', E: '!'}[server.transaction()];

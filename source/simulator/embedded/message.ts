@@ -13,7 +13,7 @@ export type Setup = {
   nodesPerGroup: number;
   groups: number;
   scenario: Scenario;
-  /** The scenario is to be solved, and what is done about it is noted. */
+  /** The scenario should be solved, and what is done about it is noted. */
   drill: boolean;
 };
 

@@ -1,7 +1,7 @@
 import type {Happening} from '../engine/happening.ts';
 import type {World} from '../model/world.ts';
 
-/** A world whose place another can take, while those who serve it go on. */
+/** A world whose place another can take, while those who serve it continue. */
 type ReplaceableWorld = {
   world: World;
   /** Every machine loses its power, and those of the next world are there in its place: no connection and no program outlives that. */

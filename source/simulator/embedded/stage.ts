@@ -25,7 +25,7 @@ type Stage = {
   close(): void;
 };
 
-/** A settled cluster has stood still for so long when it is first looked at. Simulated milliseconds. */
+/** A settled cluster has stood still for this long when it is first looked at. Simulated milliseconds. */
 const restMs = 20_000;
 
 /** How often the thread reports the simulated time, in real milliseconds. */

@@ -10,7 +10,7 @@ export function serveTunnels(connection: Connection, connect: ConnectFromHost): 
   connection.on('tcpip', (accept, reject, info) => {
     const target = connect(info.destIP, info.destPort);
     if (target === 'refused' || target === 'forbidden') return refuse(target, reject);
-    // As with packets that are dropped: sshd goes on trying, for longer than anyone waits.
+    // As with packets that are dropped: sshd keeps trying, for longer than anyone waits.
     if (target === 'silent') return;
     const channel = accept();
     const end = () => {

@@ -2,7 +2,7 @@ import type {Socket} from 'node:net';
 
 /** A connection that nobody answers yet. */
 export type UnansweredSocket = {
-  /** Leaves it to who answers now, with all that was sent meanwhile. */
+  /** Leaves it to who answers now, with all that was sent in the meantime. */
   answer(): void;
 };
 

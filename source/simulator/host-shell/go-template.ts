@@ -1,7 +1,7 @@
 /** A template in the language of `docker … --format`; rendering throws TemplateMistake. */
 type GoTemplate = (data: unknown) => string;
 
-/** What docker says of a template that it can not use. */
+/** What docker says of a template that it cannot use. */
 export class TemplateMistake extends Error {}
 
 type Part =

@@ -26,7 +26,7 @@ export function lifelineCall(argv: readonly string[]): LifelineCall | undefined 
   return input === undefined ? undefined : {argv: wrapped, input};
 }
 
-/** How long a command that reads a stream may go on after the end of it. */
+/** How long a command that reads a stream may continue after the end of it. */
 const graceMs = 5000;
 
 /** Runs what was wrapped as the script would: the end of the session's input ends it, at once or after its grace. */

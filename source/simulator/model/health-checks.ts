@@ -56,7 +56,7 @@ function check(simulation: Simulation, row: MonitorRow, attempt: number, judged:
 /** How often verdicts are given while they flap: several at once, as each would need a timer of its own. Milliseconds. */
 const flapEvery = 10;
 
-/** Lets the health checks of one node after the other fail and succeed in turn, so many verdicts a second, each a transaction; 0 ends it. */
+/** Lets the health checks of one node after the other fail and succeed in turn, this many verdicts a second, each a transaction; 0 ends it. */
 export function flapHealth(simulation: Simulation, verdictsPerSecond: number): void {
   const {monitor, engine} = simulation;
   const {database} = monitor;

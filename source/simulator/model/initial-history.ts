@@ -42,7 +42,7 @@ export function createInitialHistory(simulation: Simulation, {seed, since}: {see
   past.commit();
 }
 
-/** What is remembered, in any order; written down in order of time. */
+/** What is remembered, in any order; recorded in order of time. */
 class Past {
   readonly #simulation: Simulation;
   readonly #lines: {container: ContainerState; at: number; line: ServiceLine}[] = [];

@@ -16,7 +16,7 @@ export function noteWrites(simulation: Simulation, group: ReplicationGroup): voi
   const now = simulation.engine.now();
   if (!group.writesPossible) group.millisecondsWithoutWrites += now - group.countedAt;
   group.countedAt = now;
-  // Of two promotions at once the last need not be the one that stays: the history that goes on is that of the application.
+  // Of two promotions at once the last need not be the one that stays: the history that continues is that of the application.
   if (group.writesTo !== undefined && acknowledges(group.writesTo)) group.main = group.writesTo.postgres.branch;
   const possible = writesPossible(simulation, group);
   if (possible === group.writesPossible) return;
@@ -45,7 +45,7 @@ export function truthOf(simulation: Simulation, group: ReplicationGroup): GroupT
   };
 }
 
-/** After the loss of any one node writes go on or come back: enough standbys stream, and an election would end. */
+/** After the loss of any one node writes continue or come back: enough standbys stream, and an election would end. */
 function isRedundant(simulation: Simulation, primary: DataNode): boolean {
   const {database, answers} = simulation.monitor;
   const rows = database.group(primary.formation, primary.group.number);
@@ -54,7 +54,7 @@ function isRedundant(simulation: Simulation, primary: DataNode): boolean {
   if (routeBetween(simulation, primary, simulation.monitor) !== 'open') return false;
   const synchronous = database.formation(primary.formation)?.number_sync_standbys ?? 0;
   const others = rows.filter(each => each !== row);
-  // Without a standby too many commits wait, unless the monitor lets the primary go on alone, which its keeper has to carry out.
+  // Without a standby too many commits wait, unless the monitor lets the primary continue alone, which its keeper has to carry out.
   const spare = liveSynchronous(primary).length > Math.max(1, synchronous);
   return (
     (spare || (synchronous === 0 && primary.keeper.running)) && wouldElect(simulation, primary, others, synchronous)

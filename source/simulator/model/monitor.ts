@@ -52,7 +52,7 @@ const lostSequenceValues = 32;
 
 /**
  * A backend of the monitor's Postgres has ended by a signal: the server ends all others, recovers from its WAL, and takes connections again.
- * What was committed stays; the server itself has not started anew (pg_postmaster_start_time).
+ * What was committed stays; the server itself has not started again (pg_postmaster_start_time).
  */
 function crashMonitor(simulation: Simulation): void {
   const {monitor, engine} = simulation;

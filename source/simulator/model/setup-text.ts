@@ -10,7 +10,7 @@ const access = [
   },
 ];
 
-/** What the console's look at the setup of a container prints. Every simulated server is set up alike, and correctly. */
+/** What the console's reading of the setup of a container prints. Every simulated server is set up alike, and correctly. */
 export function setupText(world: World, host: string, container: string): string {
   const found = world.postgres(host, container);
   const server = found.ok && {

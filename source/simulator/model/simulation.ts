@@ -203,7 +203,7 @@ export type ReplicationGroup = {
   nodes: DataNode[];
   settledAt: number;
   branches: Branch[];
-  /** The history that goes on: that of the latest promotion. */
+  /** The history that continues: that of the latest promotion. */
   main: Branch;
   /** The node that the application is connected to. */
   writesTo: DataNode | undefined;

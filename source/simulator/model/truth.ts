@@ -22,7 +22,7 @@ export type GroupTruth = {
   /** Writes are possible, and would be again after the loss of any one node. */
   redundant: boolean;
   acknowledgedWrites: number;
-  /** Acknowledged writes that are not in the history that goes on. */
+  /** Acknowledged writes that are not in the history that continues. */
   lostWrites: number;
   /** Seconds without possible writes since the world began. */
   secondsWithoutWrites: number;

@@ -114,7 +114,7 @@ type MonitorView = {
   /** Events with an id above `after`, oldest first. */
   events(after: number): readonly EventRow[];
   lastEventId(): number;
-  /** Another number than before: its Postgres has started or crashed meanwhile, and the sessions with it are over. */
+  /** Another number than before: its Postgres has started or crashed in the meantime, and the sessions with it are over. */
   life(): number;
   /** Calls `pgautofailover.synchronous_standby_names()`. undefined: the call has crashed the monitor's Postgres. */
   synchronousStandbyNames(formation: string, group: number): string | undefined;
@@ -215,7 +215,7 @@ export type Faults = {
   kill(container: string): void;
   stop(container: string): void;
   start(container: string): void;
-  /** pg_autoctl dies inside a container that goes on (Postgres runs); `start` of the container mends it. */
+  /** pg_autoctl dies inside a container that continues (Postgres runs); `start` of the container repairs it. */
   killKeeper(container: string): void;
   /** Makes a container again of the same settings, on its old volume: `docker compose up -d --force-recreate`. */
   recreate(container: string): void;
@@ -234,7 +234,7 @@ export type Faults = {
   fillDisk(host: string, part: number): void;
   growDisk(host: string, bytesPerSecond: number): void;
   skewClock(host: string, milliseconds: number): void;
-  /** The monitor's health checks fail and succeed in turn, one node after the other, so many verdicts a second; 0 ends it. */
+  /** The monitor's health checks fail and succeed in turn, one node after the other, this many verdicts a second; 0 ends it. */
   flapHealth(verdictsPerSecond: number): void;
   /** Ends every fault: machines on, containers started, disks emptied. */
   repair(): void;

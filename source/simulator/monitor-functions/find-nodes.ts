@@ -4,7 +4,7 @@ import type {Database} from './database.ts';
 import {belongsToPrimary, isBeingDemoted, isDemoted, isParticipatingInPromotion} from './node-predicates.ts';
 import type {MonitorRow} from './tables.ts';
 
-/** GetPrimaryNodeInGroup: the first that is assigned a state that takes writes. */
+/** GetPrimaryNodeInGroup: the first that is assigned a state that accepts writes. */
 export function primaryOf(rows: readonly MonitorRow[]): MonitorRow | undefined {
   return rows.find(row => canTakeWrites(row.goalstate));
 }

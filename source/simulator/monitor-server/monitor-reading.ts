@@ -2,10 +2,10 @@ import {eventPage} from '../../monitor/reading-query.ts';
 import type {World} from '../model/world.ts';
 import {type EventRow, lsnText, type MonitorRow} from '../monitor-functions/tables.ts';
 
-/** How many events a first look gets. */
+/** How many events a first reading gets. */
 const firstEvents = 200;
 
-/** The JSON that `readingQuery` gives on the simulated monitor: formation and the event id to go on from are its parameters. */
+/** The JSON that `readingQuery` gives on the simulated monitor: formation and the event id to continue from are its parameters. */
 export function monitorReading(world: World, formation: string, afterEvent: number): unknown {
   const {monitor} = world;
   const now = world.now();

@@ -258,7 +258,7 @@ export class Authentication {
           again,
           refusedKeys,
         );
-        // At once, and not after the success: when the server hung up meanwhile, the next attempt has it.
+        // At once, and not after the success: when the server hung up in the meantime, the next attempt has it.
         if (answer !== undefined) rememberPassword(this.#account, answer);
         return answer;
       }),

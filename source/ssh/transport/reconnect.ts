@@ -27,7 +27,7 @@ const slowBackOff = {firstMs: 30_000, maxMs: 300_000};
 /** A connection that lived shorter than this was one more failure: a server that hangs up at once is not to be hammered. */
 const settledMs = 5000;
 
-/** A host that was reached keeps its turn for so long: its handshake is what takes the time of both machines. */
+/** A host that was reached keeps its turn for this long: its handshake is what takes the time of both machines. */
 const handshakeMs = 4000;
 
 /** Connects to a host, and again whenever the connection is lost, for ever. The SSH library is loaded with the first attempt. */

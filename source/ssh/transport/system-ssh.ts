@@ -22,7 +22,7 @@ export type OpenWay = () => Promise<Outcome<Duplex>>;
 /** Passes bytes between ssh and pgaf, which holds the way. */
 const bridge = 'const s=require("node:net").connect(process.argv[1]);process.stdin.pipe(s).pipe(process.stdout)';
 
-/** Runs ssh and removes its folder, also when pgaf was killed meanwhile. */
+/** Runs ssh and removes its folder, also when pgaf was killed in the meantime. */
 const removeAfter = 'folder=$1; shift; "$@"; status=$?; rm -rf "$folder"; exit $status';
 
 /**

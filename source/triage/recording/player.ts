@@ -122,7 +122,7 @@ export class Player {
     return true;
   }
 
-  /** By so many milliseconds, at least to the next observation or the one before. */
+  /** By this many milliseconds, at least to the next observation or the one before. */
   move(milliseconds: number, now: number): void {
     const wanted = this.#lastUntil(this.#observation.at + milliseconds);
     const index = milliseconds > 0 ? Math.max(wanted, this.#index + 1) : Math.min(wanted, this.#index - 1);

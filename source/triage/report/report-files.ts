@@ -9,7 +9,7 @@ import {redact, type TextFile} from './redact.ts';
 
 /** All that a report can have in it. */
 type ReportSources = ReportFacts & {
-  /** This machine's clock at the look. */
+  /** This machine's clock at the reading. */
   now: number;
   /** `docker` prefix by host name. */
   docker: ReadonlyMap<string, readonly string[]>;

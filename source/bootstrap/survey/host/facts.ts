@@ -102,7 +102,7 @@ export type ContainerSurvey = {
   software?: Software;
 };
 
-/** Where the configuration of a node says that its monitor is (`disabled`: it goes on without one), and whether one answers there. */
+/** Where the configuration of a node says that its monitor is (`disabled`: it continues without one), and whether one answers there. */
 export type Registration = {place: string; answers: boolean};
 
 /** `system identifier` of a PGDATA, when the volume or folder has one. */

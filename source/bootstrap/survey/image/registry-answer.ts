@@ -39,7 +39,7 @@ export function architecturesIn(manifests: string): readonly string[] {
  */
 const firstThat = {seesEveryImage: 23, asksOnlyToRead: 25};
 
-/** What is to be thought of an answer that is none. */
+/** What should be thought of an answer that is none. */
 export function refusedAnswer(words: string, {image, host, clientVersion, hasOwnWay}: Asked): RegistryAnswer {
   const {cause, reason, remedy} = refusalOf(words, image, host);
   const version = Number.parseInt(clientVersion, 10);

@@ -9,7 +9,7 @@ const tries = {refused: {milliseconds: 3700, attempts: 8}, silent: {milliseconds
 /** Errors that stand for themselves: the statement that led to them is not logged (pgsql.c). */
 const plainErrors: readonly string[] = [sqlState.undefinedObject, sqlState.objectNotInPrerequisiteState];
 
-/** Whether the monitor can be reached from the command's container; says so when it can not. */
+/** Whether the monitor can be reached from the command's container; says so when it cannot. */
 export async function monitorReached(command: AutoctlCommand): Promise<boolean> {
   const {place, line, signal} = command;
   const {world, host} = place;
@@ -88,7 +88,7 @@ export async function callMonitor(command: AutoctlCommand, call: MonitorCall): P
 
 /**
  * pg_autoctl 2.0 to 2.2 asks for the nodes of a group that it does not name (pull request 1133 of pg_auto_failover), says that it failed,
- * and goes on.
+ * and continues.
  */
 export async function failToGetNodes(command: AutoctlCommand, group: number): Promise<void> {
   const query = 'SELECT * FROM pgautofailover.get_nodes($1, $2) ORDER BY node_id';

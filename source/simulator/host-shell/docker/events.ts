@@ -10,7 +10,7 @@ import {DockerFailure, daemonAnswers, dockerTime, parseTime} from './daemon.ts';
 
 export const eventsOptions = {flags: [], valued: ['filter', 'format', 'since', 'until'], short: {f: 'filter'}};
 
-/** The daemon keeps so many events for a slow reader, and drops those that come then. */
+/** The daemon keeps this many events for a slow reader, and drops those that come then. */
 const mostWaiting = 1024;
 
 /** `docker events`: what happened to containers since --since, and what happens from now on, for ever; with --until, which is in the past here, no more. */

@@ -274,7 +274,7 @@ function ensureState(
       complain(simulation, node, 'ERROR', problem);
       complain(simulation, node, 'ERROR', 'Failed to restart PostgreSQL, see PostgreSQL logs for instance');
     }
-    // What the monitor said meanwhile is looked at without sleep.
+    // What the monitor said in the meantime is looked at without sleep.
     then(simulation.monitor.database.node(state.nodeId)?.goalstate !== state.assigned);
   });
   return true;

@@ -12,7 +12,7 @@ const attempts = 5;
 const gaveUp = 12;
 
 /**
- * pg_autoctl starts in its container. Before anything else it asks the monitor whether this node was dropped meanwhile: without an
+ * pg_autoctl starts in its container. Before anything else it asks the monitor whether this node was dropped in the meantime: without an
  * answer the node does not come up. `exit` ends the container.
  */
 export function startNode(simulation: Simulation, node: DataNode, exit: (code: number) => void): void {

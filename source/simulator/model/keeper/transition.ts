@@ -13,7 +13,7 @@ import type {KeeperAction} from './keeper-edges.ts';
 /** A timeline fork: starting fails only after Postgres has been waited for. */
 const startTimeout = 10_000;
 
-/** A database that is copied anew: bytes a second of a base backup. */
+/** A database that is copied again: bytes a second of a base backup. */
 const rewindMilliseconds = 900;
 
 /** Does what comes first on an edge, and says how much longer the whole takes than usual (ms). */

@@ -11,7 +11,7 @@ import {type ContainerState, type DataNode, nextPid, type Simulation} from '../s
 /** Docker's first delay before it restarts a container that has exited. The delay doubles, up to a minute. */
 const firstBackOff = 100;
 const longestBackOff = 60_000;
-/** A container that ran for so long begins at the first back-off again. */
+/** A container that ran for this long begins at the first back-off again. */
 const settledAfter = 10_000;
 /** How long `docker stop` waits before it kills. */
 const stopTimeout = 10_000;

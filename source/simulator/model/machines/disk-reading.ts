@@ -56,7 +56,7 @@ export function spaceText(world: World, host: string): string {
     .join('');
 }
 
-/** What the console's look at the disk of a container gives. */
+/** What the console's reading of the disk of a container gives. */
 export function diskReading(world: World, host: string, container: string): DiskReading {
   const {device, total, used, free} = diskKilobytes(world, host);
   const folders = folderKilobytes(world, host, container);

@@ -6,7 +6,7 @@ export function whenThawed(container: ContainerState, run: () => void): void {
   else run();
 }
 
-/** Ends the freezing of what is in a container, and lets it do what it had to meanwhile. */
+/** Ends the freezing of what is in a container, and lets it do what it had to in the meantime. */
 export function thaw(container: ContainerState): void {
   container.state = 'running';
   for (const run of container.held.splice(0)) run();

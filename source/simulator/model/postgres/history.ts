@@ -80,7 +80,7 @@ export function commonPosition(standby: Postgres, upstream: Postgres): number {
   return 0;
 }
 
-/** Acknowledged writes that are not in the history that goes on. */
+/** Acknowledged writes that are not in the history that continues. */
 export function lostWrites(group: ReplicationGroup): number {
   let lost = group.lostSettled;
   for (const branch of group.branches) lost += lostOn(group, branch);
@@ -116,7 +116,7 @@ function forgetOldBranches(group: ReplicationGroup): void {
   for (const node of group.nodes) used.add(node.postgres.branch).add(ownBranch(node.postgres));
   const firstUsed = group.branches.findIndex(branch => used.has(branch));
   const surplus = group.branches.length - keptBranches / 2;
-  // A node that was away for very long is cut off from the histories of the others: it will be copied anew.
+  // A node that was away for very long is cut off from the histories of the others: it will be copied again.
   const cut = group.branches.length > keptBranches * 10 ? surplus : Math.min(firstUsed, surplus);
   const old = group.branches.slice(0, Math.max(0, cut));
   for (const branch of old) group.lostSettled += lostOn(group, branch);

@@ -48,7 +48,7 @@ function endStream(simulation: Simulation, node: DataNode, after: number): void 
   });
 }
 
-/** The standby's Postgres ends. If no packet gets through, its upstream goes on showing it for a while. */
+/** The standby's Postgres ends. If no packet gets through, its upstream keeps showing it for a while. */
 export function leaveStream(simulation: Simulation, node: DataNode): void {
   const {stream} = node.postgres;
   node.postgres.stream = undefined;
