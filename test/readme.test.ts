@@ -39,6 +39,14 @@ describe('the docs', () => {
     expect(broken.map(([link]) => link)).toEqual([]);
   });
 
+  it.each(['ARCHITECTURE.md', 'docs/design.md', 'docs/development.md'])('%s names only files that exist', document => {
+    const paths = [...read(document).matchAll(/`([\w-]+\/[\w./-]+\.tsx?)`/g)].map(([, path = '']) => path);
+    const exists = (path: string) =>
+      ['.', 'source', 'source/simulator'].some(folder => existsSync(join(root, folder, path)));
+    expect(paths.length).toBeGreaterThan(10);
+    expect(paths.filter(path => !exists(path))).toEqual([]);
+  });
+
   it('are all linked from the README', () => {
     const text = read('README.md');
     expect(documents.filter(document => document !== 'README.md' && !text.includes(`](${document})`))).toEqual([]);
