@@ -2,7 +2,7 @@ import type {ApplicationDatabase, BootstrapSettings} from './configuration.ts';
 import type {BootstrapEntry} from './schema/bootstrap-schema.ts';
 import {parameterText} from './schema/server-parameters.ts';
 
-/** What the `bootstrap` section of a cluster comes to. */
+/** The settings that follow from the `bootstrap` section of a cluster. */
 export function bootstrapSettings({
   folder,
   locale,

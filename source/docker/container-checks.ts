@@ -25,7 +25,7 @@ if grep -q "^ssl = '*on" "$settings"; then
   sed -n -e '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' -e '/END CERTIFICATE/q' "$certificate"
 fi`.trim();
 
-/** What the script printed. */
+/** Parses the output of `checksScript`. */
 export function parseChecks(output: string): ContainerChecks {
   const fact = (word: string) => new RegExp(`^${word} (.*)$`, 'm').exec(output)?.[1];
   const [state, pidfile] = [fact('state'), fact('pidfile')];

@@ -132,7 +132,7 @@ export function diskProblem(end: Parameters<typeof dockerProblem>[0], printed: r
   }).problem;
 }
 
-/** What the script printed; undefined when df said nothing of PGDATA. */
+/** Parses the output of `diskScript`; undefined if df said nothing of PGDATA. */
 export function parseDisk(output: string): DiskReading | undefined {
   const lines = output.split('\n');
   const inodes = lines.flatMap(line => inodesOf(line) ?? []);

@@ -59,7 +59,7 @@ export async function containerOwner(
   });
 }
 
-/** For a script that looks for PGDATA: where the configuration says that it is. */
+/** Passes the configured PGDATA to a script that would otherwise search for it. */
 export function configuredData(pgdata: string | undefined): {environment?: Readonly<Record<string, string>>} {
   return pgdata === undefined ? {} : {environment: {PGDATA: pgdata}};
 }

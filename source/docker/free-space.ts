@@ -13,7 +13,7 @@ export const spaceLine = `stat -f -c '${spaceMark} %S %b %f %a %n' "$data" "$dat
 /** How much room a filesystem of PostgreSQL has at this moment. */
 export type Space = Pick<Filesystem, 'holds' | 'totalBytes' | 'usedBytes' | 'freeBytes'>;
 
-/** What one of the lines says; undefined: it is another line. */
+/** Parses a line about free space; undefined for any other line. */
 export function parseSpace(line: string): Space | undefined {
   const match = new RegExp(`^${spaceMark} (\\d+) (\\d+) (\\d+) (\\d+) (/.*)$`).exec(line);
   if (match === null) return undefined;

@@ -53,7 +53,7 @@ system=$(content "$data/global/pg_control" "$@" | number u8 0 8)
 name=$(content "$home/.config/pg_autoctl$data/pg_autoctl.cfg" "$@" | sed -n 's/^name = //p')
 echo "${identityMark} node=$node system=$system role=$role name=$name"`.trim();
 
-/** What the line says; undefined: it is another line. */
+/** Parses the line that says which node a container is; undefined for any other line. */
 export function parseIdentity(line: string): NodeIdentity | undefined {
   const match = new RegExp(`^${identityMark} node=(\\d*) system=(\\d*) role=(primary|standby|stopped) name=(.*)$`).exec(
     line.trim(),

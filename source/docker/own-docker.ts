@@ -15,7 +15,7 @@ export type ImageOutput = Pick<Session, 'stdout' | 'stderr' | 'ended' | 'close'>
 
 const answerMs = 5000;
 
-/** As `docker` finds its daemon by this environment (PATH, DOCKER_HOST, its context). */
+/** The Docker of this machine, as `docker` finds it in this environment (PATH, DOCKER_HOST, its context). */
 export function ownDocker(environment: NodeJS.ProcessEnv): OwnDocker {
   return {
     architectureOf(image) {

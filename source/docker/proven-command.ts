@@ -47,7 +47,7 @@ export function provenCommand(argv: readonly string[], proof: Proof): Outcome<st
 /** How the output of a command begins that was not run because its proof did not hold. */
 export const notRun = 'refused: ';
 
-/** What is said for a line of a command that was not run; undefined: it is a line of a command that was. */
+/** The message for an output line which says that the proof failed and the command did not run; undefined for any other line. */
 export function refusalIn(line: string, proof: Proof): string | undefined {
   if (!line.startsWith(refusedMark)) return undefined;
   return `${notRun}${proof.refusal(parseIdentity(line.slice(refusedMark.length)))}`;

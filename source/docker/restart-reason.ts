@@ -23,8 +23,8 @@ type Reason = {
 };
 
 /**
- * Only the log shows why. pgaf reads it for containers that Docker keeps restarting, or that have ended with an error, and only where pg_autoctl may
- * run: other containers are none of its business.
+ * Finds out from its log why a container ends. pgaf does that for containers that keep restarting or have exited with an error, and only where
+ * pg_autoctl may run.
  */
 export function searchReasons(
   host: Pick<HostConnection, 'run'>,

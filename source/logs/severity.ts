@@ -85,7 +85,7 @@ const label = /\b(fatal|panic|error|warning):\s/i;
 const bad =
   /^(?:Killed$|Aborted\b|Segmentation fault|pg_ctl: could not )|core dumped|Out of memory|oom-kill|No space left on device|Permission denied/;
 
-/** For a line that says neither who wrote it nor how bad it is. */
+/** Guesses the level of a line that names neither its program nor its severity. */
 export function levelOfPlainText(text: string): LogLevel {
   const word = text.includes(':') ? label.exec(text)?.[1]?.toLowerCase() : undefined;
   if (text.startsWith('TRAP: ') || word === 'fatal' || word === 'panic') return 'fatal';

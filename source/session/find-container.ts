@@ -56,7 +56,7 @@ function describe({container, host, role}: SessionContainer, nodes: readonly Kno
   return what === undefined ? `${container} on ${host}` : `${container} on ${host} (${what})`;
 }
 
-/** What can be said for a container, the nodes first. */
+/** The names by which a container can be chosen, those of the nodes first. */
 export function containerNames(
   hosts: readonly HostConfiguration[],
   nodes: readonly KnownNode[] = [],

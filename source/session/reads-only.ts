@@ -46,7 +46,7 @@ const showing: readonly (readonly string[])[] = [
   ['config', 'get'],
 ];
 
-/** By the first words: options of pg_autoctl itself would come before them, and are not looked through. */
+/** Whether a pg_autoctl command only shows something, judged by its first words. A command that begins with an option does not count. */
 export function onlyShows(words: readonly string[]): boolean {
   if (words.length === 0) return true;
   return showing.some(known => startsWith(words, known)) && harmOf(words) === undefined;

@@ -27,7 +27,7 @@ function withLineFeeds(text: string): string {
   return lines.includes('\n') ? lines : lines.replaceAll(/[\u0085\u2028\u2029]/g, '\n');
 }
 
-/** For files in which only ASCII counts and comments may have any encoding, as OpenSSH reads its own: nothing is refused. */
+/** Decodes a file without ever refusing it, as OpenSSH reads its own files. Only their ASCII counts, and comments may have any encoding. */
 export function decodeLeniently(bytes: Uint8Array): string {
   const decoded = decodeText(bytes);
   return decoded.ok ? decoded.text : new TextDecoder('latin1').decode(bytes);

@@ -13,7 +13,7 @@ export function quotedName(name: string): string {
   return /^[\w.-]+$/.test(name) ? name : JSON.stringify(name);
 }
 
-/** With a capital letter, unless it begins with a name, such as pgaf or ssh_config. */
+/** Begins a text with a capital letter, unless it begins with a name, such as pgaf or ssh_config. */
 export function sentence(words: string): string {
   return /^(?:pgaf\b|[^ ]*[_\d])/.test(words) ? words : words.charAt(0).toUpperCase() + words.slice(1);
 }

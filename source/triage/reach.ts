@@ -32,7 +32,7 @@ const messages: ReadonlyArray<readonly [Layer, RegExp]> = [
 /** The exit status of `timeout` when the time is over. */
 const timedOut = 124;
 
-/** What the end of a try says of the way. */
+/** Tells from the exit status and the output of a connection attempt which layer failed. */
 export function reachOf(exitStatus: number, text: string): Pick<Reach, 'state' | 'layer'> {
   if (exitStatus === 0) return {state: 'open', layer: null};
   const found = messages.find(([, pattern]) => pattern.test(text))?.[0];
@@ -62,7 +62,7 @@ function openWords(reach: readonly Reach[]): string {
   return `${ordered.slice(0, -1).join(', ')} and ${ordered.at(-1)} reach each other.`;
 }
 
-/** What a person has to know of it: each connection that fails, and why. */
+/** A line for each connection that fails, with the reason. */
 export function reachLines(reach: readonly Reach[]): readonly string[] {
   const closed = reach.filter(({layer}) => layer !== null);
   if (reach.length === 0) return [];

@@ -40,7 +40,7 @@ export function placesIn({node, monitor}: HostConfiguration): Pick<HostSnapshot,
   };
 }
 
-/** What stands in place of a reading when the configuration names no monitor. */
+/** The sample that stands in for a reading when the configuration names no monitor. */
 export function withoutMonitor(at: number): Sample<MonitorReading> {
   const {problem} = bad('monitor-unknown', 'no host of this cluster has a monitor in the configuration', {
     remedy: 'add `monitor: {container: …, port: …}` to the host that runs it',

@@ -167,7 +167,7 @@ function lookAtHosts(cluster: OpenedCluster, environment: PollEnvironment, see: 
 /** A container that does not run is asked by its files, after everything else. */
 const identityMs = 5000;
 
-/** One reading of all hosts of a cluster, as `pgaf status` has. The signal ends it early. */
+/** Reads all hosts of a cluster once, as `pgaf status` does. The signal ends it early. */
 export async function lookOnce(
   cluster: ClusterConfiguration,
   environment: Omit<PollEnvironment, 'resolving'>,

@@ -58,7 +58,7 @@ export type Following = Pick<ApplyAdapters, 'say' | 'signal'> & {
 /** `refused`: nothing was changed. `left`: what is not in effect yet. */
 type End = {kind: 'done'; left: BootstrapPlan} | {kind: 'failed' | 'refused'; problem: Problem};
 
-/** What the hosts have now, and the plan that follows. */
+/** Surveys the hosts, and makes the plan that follows from what they have. */
 export async function look(
   {cluster: configured, configuration, fresh, choices: lasting, adapters}: BootstrapWork,
   options: BootstrapChoices = noChoices,

@@ -118,7 +118,7 @@ export function allReported(before: Situation, now: Situation): Progress {
     : {state: 'pending', waitingFor: `pg_autoctl of ${silent.name} to report`};
 }
 
-/** Nothing moves, and every standby streams. */
+/** Done when no node changes its state and every standby streams. */
 export function atRest(now: Situation, message: (primary: string) => string): Progress {
   const reading = monitorOf(now);
   if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};

@@ -36,7 +36,7 @@ function versionsOf({postgres, extension, libc, userId, user}: Software): Versio
   return {postgres, extension, libc, userId, user};
 }
 
-/** What the image has that the cluster will get, where that is known before it is on a host. */
+/** The versions in the image that the cluster will get, if they are known before a host has the image. */
 export function expectedVersions({image}: DesiredCluster, surveys: readonly HostSurvey[]): Versions | undefined {
   const [found] = surveys.flatMap(each => (each.image?.software?.ok ? [each.image.software.value] : []));
   return found ?? ownImageNamed(image);

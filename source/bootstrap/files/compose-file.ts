@@ -76,7 +76,7 @@ function fileHead({name}: DesiredCluster, host: string): string {
   return `# ${host} of the cluster ${name}: ${signature} from its configuration. A change made here is shown by \`pgaf bootstrap --plan\`.`;
 }
 
-/** For a comparison: the configuration of a colleague may have another name for the same host. */
+/** Removes the host's name from a text before a comparison. A colleague's configuration may have another name for the same host. */
 export function withoutHostName(text: string): string {
   return text.replace(/^# \S+ (?=of the cluster )/, '# ');
 }

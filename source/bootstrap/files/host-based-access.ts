@@ -60,7 +60,7 @@ export function trustedLoopbackIn(hba: string): readonly string[] {
   return hba.split('\n').flatMap(line => (pattern.test(line) ? [line.replaceAll(/ +/g, ' ')] : []));
 }
 
-/** What sed changes so that they ask for a password. */
+/** The changes for sed that make the loopback lines of pg_hba.conf ask for a password. */
 export function loopbackChange({settings}: DesiredCluster): string {
   return `s,${trustedLoopback.replaceAll(/[()|+]/g, '\\$&')},\\1${settings.authentication},`;
 }

@@ -21,7 +21,7 @@ export function makeSecrets(random: (bytes: number) => Buffer): FreshSecrets {
   return {monitorPassword: password(), replicationPassword: password(), applicationPassword: password()};
 }
 
-/** As Compose's `env_file` takes it. */
+/** The text of secrets.env, in the format of Compose's `env_file`. */
 export function secretsFile({next, ...secrets}: Secrets): string {
   if (next === undefined) return linesOf(secrets, 'PGAF');
   const application =

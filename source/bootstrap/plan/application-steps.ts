@@ -51,7 +51,7 @@ export function databaseSteps(
   return {exists, steps};
 }
 
-/** What the files by which the applications connect lack, where a bootstrap has written them. */
+/** The steps that bring the applications' connection files up to date, where a bootstrap has written them. */
 export function applicationFileSteps(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],

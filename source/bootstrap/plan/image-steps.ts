@@ -6,7 +6,7 @@ import type {HostSurvey} from '../survey/host/facts.ts';
 import {lookIntoImage} from '../survey/image/software.ts';
 import type {BootstrapStep} from './step.ts';
 
-/** What brings the image to the hosts that lack it: it is pulled or built, checked, and then copied to the others. */
+/** The steps that bring the image to the hosts that lack it. It is pulled or built, checked, and then copied to the others. */
 export function imageSteps(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],

@@ -25,7 +25,7 @@ function lossSentences(steps: readonly BootstrapStep[]): readonly string[] {
   );
 }
 
-/** What a bootstrap leaves to another command, which each line names. */
+/** Sentences on the differences that a bootstrap leaves to another command. Each names that command. */
 export function laterSentences({
   renewals,
   drift,

@@ -98,7 +98,7 @@ export function shortPlanLines(plan: BootstrapPlan, hosts?: readonly string[]): 
   ];
 }
 
-/** Of a plan without steps. */
+/** The text for a plan that has no steps. */
 export function nothingToDo({renewals, drift}: BootstrapPlan): string {
   if (renewals.length > 0) return 'Nothing to create. Some changes need new containers: `pgaf bootstrap --rolling`.';
   return drift.length === 0

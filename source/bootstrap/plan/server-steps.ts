@@ -59,7 +59,7 @@ const createFormationScript = [
   'done',
 ].join('\n');
 
-/** What pg_hba.conf of a container lacks. The monitor's is written before it can be asked by way of the network. */
+/** The steps that add the missing lines to pg_hba.conf of a container. The monitor's file is written before anybody can connect to it over the network. */
 export function hbaSteps(cluster: DesiredCluster, container: DesiredContainer, found: SurveyedServers): Part {
   const lines = hbaLines(cluster, container);
   const server = serverOf(found, container);

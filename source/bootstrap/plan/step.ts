@@ -57,7 +57,7 @@ export type BootstrapStep =
 
 export type WaitsFor = 'monitor' | 'primary' | 'node' | 'nothing';
 
-/** One line for a person. */
+/** The title of a step, in one line. */
 export function titleOf(step: BootstrapStep): string {
   switch (step.kind) {
     case 'file':

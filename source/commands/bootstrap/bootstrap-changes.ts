@@ -48,7 +48,7 @@ export async function run({configuration, collector, record}: Work, opened: Acti
 /** Changes of a running cluster. Each is an action, with its checks, its lock and its entry in the audit log. */
 export type BootstrapChange = 'rotation' | 'lowering' | 'rolling' | 'encryption';
 
-/** In this order: encryption needs the certificates that new containers bring. */
+/** The changes that the options ask for. Encryption comes after new containers, because it needs the certificates that they mount. */
 export function changesOf({rolling, rotatePasswords, ssl}: BootstrapOptions): readonly BootstrapChange[] {
   return [
     ...(rotatePasswords ? (['rotation'] as const) : []),

@@ -7,7 +7,7 @@ export function exitStatus(level: Level): number {
   return statuses[level];
 }
 
-/** For a problem that kept a command from doing what it is for: a failure of the program's own parts is not the configuration's. */
+/** The exit status for a problem that stopped a command. A failure inside pgaf has another status than a mistake in the configuration. */
 export function problemStatus({kind}: Problem): number {
   return kind === 'configuration' ? configurationStatus : failedStatus;
 }

@@ -138,7 +138,7 @@ export function wrongUsage(message: string, remedy = 'pgaf --help lists the comm
   return bad('configuration', message, {remedy});
 }
 
-/** As it is typed: `--log-file`. An option that is on by default is typed to turn it off. */
+/** An option as it is typed: `--log-file`. An option that is on by default is typed to turn it off. */
 export function typedAs([key, option]: readonly [string, CommandOption]): string {
   return `--${option.default === true ? 'no-' : ''}${key.replaceAll(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)}`;
 }

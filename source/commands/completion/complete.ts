@@ -17,7 +17,7 @@ type Names = {
   scenarios: readonly string[];
 };
 
-/** What the last of the words, which may be empty, could become. The words are those after `pgaf`, the list has every command and action. */
+/** The completions of the last word, which may be empty. The words are those after `pgaf`, and the list has every command and action. */
 export function complete(words: readonly string[], list: readonly CommandEntry[], names: Names): Completion {
   const last = words.at(-1) ?? '';
   const {plain, open} = withoutOptions(words.slice(0, -1), list);

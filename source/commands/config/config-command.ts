@@ -55,7 +55,7 @@ export function demoConfigCommand(cluster: ClusterConfiguration, {file, command}
   };
 }
 
-/** What a configuration came to. No secrets: how a password is found out is left out too. */
+/** The resolved configuration as lines of text. They have no secrets, and do not say where a password comes from. */
 export function configurationLines(file: string, cluster: ClusterConfiguration): readonly string[] {
   const {name, environment = 'not given', formation, readOnly, hosts} = cluster;
   const width = Math.max(...hosts.map(host => host.name.length), 'environment'.length);

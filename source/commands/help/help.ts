@@ -75,7 +75,7 @@ export function exitRows(): readonly {commands: readonly string[]; exits: string
   return [...rows, {commands: ['all'], exits: listed(commonExits, '; ')}];
 }
 
-/** As it is typed, without what stands for something: `pgaf config check`. */
+/** The name of a command without its placeholders: `pgaf config check`. */
 export function commandName({usage}: {usage: string}): string {
   return ['pgaf', ...fixedWords(usage)].join(' ');
 }
@@ -99,7 +99,7 @@ function table(rows: readonly Row[], columns: number): readonly string[] {
   });
 }
 
-/** With its short form and what its value stands for: `--count, -n N`. */
+/** An option with its short form and its placeholder: `--count, -n N`. */
 export function typedOption([key, option]: readonly [string, CommandOption]): string {
   const short = option.shortFlag === undefined ? '' : `, -${option.shortFlag}`;
   return `${typedAs([key, option])}${short}${option.takes === undefined ? '' : ` ${option.takes}`}`;

@@ -78,7 +78,7 @@ export function askThrough(open: () => Dialog | undefined, interrupted: () => vo
   };
 }
 
-/** What counts as consent; everything else is a no. */
+/** Whether an answer means yes. Everything else is a no. */
 export function isYes(answer: string): boolean {
   return /^y(es)?$/i.test(answer.trim());
 }

@@ -24,7 +24,7 @@ const armMs = 250;
 /** A destructive action cannot be confirmed until its dialog has been open for this long. */
 const destructiveArmMs = 3000;
 
-/** Nothing runs but what was shown whole, read, typed and confirmed, by keys and not by a paste. */
+/** The keys of an action's dialog. An action runs only after it was shown whole and was confirmed by keys, not by a paste. */
 export function actionKeys(context: ConsoleContext): ActionKeys {
   const {store, set, situation, now, collector, environment, notify} = context;
   const showRun = () => context.show({name: 'action'});
@@ -155,7 +155,7 @@ export function canStop(run: ActionRun): boolean {
   return run.phase === 'running' && !run.stopping && run.steps.some(step => step.state === 'waiting');
 }
 
-/** What takes a run that is done back, when there is such an action. */
+/** The action that undoes a completed run, if there is one. */
 export function undoOf({outcome, undo}: ActionRun): Action | undefined {
   if (outcome?.kind !== 'done') return undefined;
   return undo === undefined ? undefined : actionKind(undo.kind)?.of(undo.request);

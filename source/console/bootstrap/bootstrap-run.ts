@@ -151,7 +151,7 @@ function stepsOf({steps}: BootstrapPlan): string {
   return steps.map(titleOf).join('\n');
 }
 
-/** What a plan did not show and changes something else than the containers that it started. */
+/** The steps that the confirmed plan did not show, except those that only concern the containers which it started. */
 export function unseenSteps(shown: BootstrapPlan, rest: BootstrapPlan): readonly BootstrapStep[] {
   const started = shown.steps.flatMap(step => (step.kind === 'container' ? [step.container] : []));
   const sentences = new Set(shown.steps.flatMap(step => planSentences({steps: [step]})));

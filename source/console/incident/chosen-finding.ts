@@ -3,7 +3,7 @@ import type {Assessment, Finding} from '../../cluster/assessment.ts';
 /** The finding that the keys are about. Its words and its place in the list change from second to second. */
 export type ChosenFinding = {key: string; index: number};
 
-/** What stays the same of each finding while it holds. */
+/** A key for each finding that stays the same while the finding holds. */
 export function findingKeys(findings: readonly Finding[]): readonly string[] {
   const seen = new Map<string, number>();
   return findings.map(({code, node, group}) => {

@@ -35,7 +35,7 @@ export function leaving({store, set, now}: ConsoleContext, left: () => void): Le
   };
 }
 
-/** What a person has to know who leaves now; undefined: nothing runs. */
+/** A warning for a person who quits while something runs; undefined if nothing runs. */
 export function whatRuns({
   action,
   bootstrap,

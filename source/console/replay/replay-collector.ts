@@ -10,7 +10,7 @@ import type {ConsoleEnvironment} from '../running-console.ts';
 
 const tickMs = 200;
 
-/** What watchers would give, out of a recording. No host is connected to, and nothing can be changed. */
+/** A collector that plays a recording. It connects to no host, and nothing can be changed. */
 export function replayCollector(player: Player, machineNow: () => number): Collector {
   const listeners = new Set<(urgent: boolean) => void>();
   const tell = () => {

@@ -160,12 +160,12 @@ function withLineFeeds(bytes: Uint8Array): Uint8Array {
   return bytes.map(byte => (byte === carriageReturn ? newline : byte));
 }
 
-/** In these encodings the bytes of a line mean nothing without those before it. */
+/** Whether an encoding has to be decoded as a stream, because a line cannot be decoded without the bytes before it. */
 export function isStream(encoding: string): boolean {
   return /^(?:utf-16|iso-2022)/.test(encoding);
 }
 
-/** What the first four bytes of a log say. In UTF-16 without a mark every other byte of Latin text is zero. */
+/** The encoding that the first four bytes of a log show. In UTF-16 without a mark, every other byte of Latin text is zero. */
 export function encodingOf([first = 0, second = 0, third = 0, fourth = 0]: Uint8Array):
   | 'bytes'
   | 'utf-16le'

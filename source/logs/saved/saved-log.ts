@@ -136,7 +136,7 @@ function startStream(
   };
 }
 
-/** What can be read only once, such as `<(ssh vm1 docker logs pg_node1)` or /dev/stdin. */
+/** Whether a file can be read only once, such as `<(ssh vm1 docker logs pg_node1)` or /dev/stdin. */
 export function isPipe(path: string): boolean {
   const found = statSync(path);
   return !found.isFile() && !found.isDirectory();

@@ -52,7 +52,7 @@ export function monitorEventsInput(options: MonitorEventsOptions): LogInput {
 /** A message of the monitor may be an event too: among this many of the newest. */
 const newestEvents = 50;
 
-/** What the monitor says and what is no event. */
+/** The messages of the monitor that do not repeat one of its events. */
 export function withoutEvents(
   messages: readonly MonitorMessage[],
   events: readonly ClusterEvent[],

@@ -55,7 +55,7 @@ export type MonitorContainer = {host: HostConnection; docker: readonly string[];
 
 const attemptMs = 4000;
 
-/** One way, with libpq's rules for TLS: `prefer` falls back to plain text, `allow` to TLS. */
+/** Tries one way to the monitor, with libpq's rules for TLS: `prefer` falls back to plain text, `allow` to TLS. */
 export async function tryWay(
   monitor: MonitorContainer,
   purpose: Purpose,

@@ -39,7 +39,7 @@ export function lineForLoginShell(script: string, terminal: boolean): string {
   return `${opening(terminal)}'${parts.join("' '")}'`;
 }
 
-/** What the line does, for a server that only plays a host: prints the mark and gives the command line. Other lines stay as they are. */
+/** Plays the login shell for a simulated host: prints the mark, and returns the command line. Other lines stay as they are. */
 export function playLoginShell(line: string, outputs: {stdout: Writable; stderr: Writable}): string {
   const terminal = [true, false].find(each => line.startsWith(opening(each)));
   if (terminal === undefined) return line;

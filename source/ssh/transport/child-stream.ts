@@ -47,7 +47,7 @@ export class ChildStream extends Duplex {
   }
 }
 
-/** What a process says on standard error, the end of it. */
+/** Keeps the end of what a process writes to standard error. */
 export function errorWords(child: Pick<ChildProcess, 'stderr'>): {all(): string; lastLine(): string} {
   let text = '';
   child.stderr?.setEncoding('utf8').on('data', (more: string) => {

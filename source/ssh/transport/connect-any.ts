@@ -81,7 +81,7 @@ function alternating(found: readonly LookupAddress[]): string[] {
     .map(({address}) => address);
 }
 
-/** Where one family has no way out of this machine, what the other one met is the cause. */
+/** Chooses the error to report. If this machine has no route for IPv4 or IPv6, the error of the other family is the cause. */
 export function mostTelling(errors: readonly Error[]): Error {
   const noWay = (error: Error) =>
     'code' in error && /^(ENETUNREACH|EADDRNOTAVAIL|EAFNOSUPPORT)$/.test(String(error.code));

@@ -46,7 +46,7 @@ export function encodeObservation({at, snapshot}: Observation, before: Observati
 
 const levels: readonly Level[] = ['healthy', 'degraded', 'changing', 'blocked', 'down', 'unknown'];
 
-/** When a line is of; undefined: it is none of a recording. */
+/** The time of a line of a recording; undefined for any other line. */
 export function timeOfLine(line: string): number | undefined {
   const time = /^\{"format":1,"at":(\d+)/.exec(line)?.[1];
   return time === undefined ? undefined : Number(time);

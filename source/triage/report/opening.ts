@@ -15,7 +15,7 @@ export function openingOf(incident: Incident | undefined, past: Past): readonly 
   return [`${headlineOf(incident)}.`, writesOf(incident, past.now), lossOf(incident, past)];
 }
 
-/** What happened, and when. */
+/** The headline of an incident: what happened, and when. */
 export function headlineOf({first}: Incident): string {
   return `At ${dayTime(first.from)}, ${whatHappened(first)}`;
 }

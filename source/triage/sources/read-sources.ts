@@ -76,7 +76,7 @@ export async function readSources(options: ReadOptions): Promise<ReadSources> {
   };
 }
 
-/** What a snapshot tells of the past without asking anybody: the monitor's events, and the last start and end of each container. */
+/** The sources of the story that a snapshot already has: the monitor's events, and the last start and end of each container. */
 export function knownSources({snapshot, assessment, clock}: Pick<ReadOptions, 'snapshot' | 'assessment' | 'clock'>) {
   const clocks = clocksOf(snapshot);
   const monitorHost = snapshot.hosts.find(host => host.monitor !== undefined)?.name ?? '';
@@ -124,7 +124,7 @@ export function readPieces(options: Omit<ReadOptions, 'audit'>): readonly PieceT
   });
 }
 
-/** What is missing of a host that pgaf does not reach. */
+/** The entry in the list of missing sources for a host that pgaf does not reach. */
 export function everythingOn({name}: Pick<HostSnapshot, 'name'>): string {
   return `everything on ${name}`;
 }

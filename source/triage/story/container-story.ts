@@ -4,7 +4,7 @@ import type {Told} from './story-line.ts';
 /** An event of Docker, and the node (or the monitor) whose container it is about. */
 export type NamedContainerEvent = {event: ContainerEvent; name: string};
 
-/** What became of the containers. */
+/** The lines of the story about containers that started or ended. */
 export function containerStory(events: readonly NamedContainerEvent[]): readonly Told[] {
   return events.flatMap(({event, name}) => {
     const words = wordsOf(event, name);

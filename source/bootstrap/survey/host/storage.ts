@@ -40,7 +40,7 @@ export function lookInto(storage: Storage, docker: readonly string[]): readonly 
   return [...docker, 'run', '--rm', '--network', 'none', '--mount', `${mount},target=/volume,readonly`];
 }
 
-/** What Docker, or podman, says of a file or folder that it is to mount and that is not there. */
+/** Whether an error of Docker or podman says that a file or folder to mount does not exist. */
 export function isMissingSource(stderr: string): boolean {
   return /bind source path does not exist|no such file/i.test(stderr);
 }

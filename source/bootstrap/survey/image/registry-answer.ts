@@ -27,7 +27,7 @@ export function isLocalRegistry(registry: string): boolean {
   return /^(127\.[\d.]+|localhost|\[::1\])(:\d+)?$/.test(registry);
 }
 
-/** What `docker manifest inspect --verbose` prints: an image, or a list of them with what is only about others (`unknown`). */
+/** The architectures in the output of `docker manifest inspect --verbose`, which describes one image or a list of them. */
 export function architecturesIn(manifests: string): readonly string[] {
   const found = [...manifests.matchAll(/"architecture":\s*"(\w+)"/g)].flatMap(([, name]) => name ?? []);
   return [...new Set(found)].filter(name => name !== 'unknown');
@@ -39,7 +39,7 @@ export function architecturesIn(manifests: string): readonly string[] {
  */
 const firstThat = {seesEveryImage: 23, asksOnlyToRead: 25};
 
-/** What should be thought of an answer that is none. */
+/** Interprets the error with which a registry was asked for an image. */
 export function refusedAnswer(words: string, {image, host, clientVersion, hasOwnWay}: Asked): RegistryAnswer {
   const {cause, reason, remedy} = refusalOf(words, image, host);
   const version = Number.parseInt(clientVersion, 10);
