@@ -92,7 +92,7 @@ export type Check = {
 };
 
 export type Plan = {
-  /** What it will do and mean for clients, a line each. */
+  /** What the action does and what that means for clients, a sentence a line. */
   meaning: readonly string[];
   steps: readonly Step[];
   /** The name that a service action asks to be typed in production. */

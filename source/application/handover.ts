@@ -20,7 +20,7 @@ export type Handover = {
   sslMode: string;
   /** The file with the password and the variables, and the hosts that have it; undefined: none was found. */
   file: {path: string; hosts: readonly string[]} | undefined;
-  /** For those who ask for it. */
+  /** The application's password. It is shown only on request. */
   password: string | undefined;
   data: readonly {host: string; container: string; storage: NodeStorage | undefined}[];
   /** What is not known, or has to be known; a sentence each. */

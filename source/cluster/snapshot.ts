@@ -118,7 +118,7 @@ export type Container = {
   lastWords?: readonly string[];
 };
 
-/** How a container was made, as far as its node can be made again by it. */
+/** How a container was created, as far as pgaf needs that to create its node again. */
 export type ContainerMaking = {
   /** What the container runs: `pg_autoctl create postgres … --run`, `pg_autoctl run`, or a script of its own. */
   command: 'create' | 'run' | 'other';

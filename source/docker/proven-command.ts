@@ -14,7 +14,7 @@ export type Proof = {
   refusal(found: NodeIdentity | undefined): string;
 };
 
-/** The first word of what is printed instead. */
+/** The first word of the line that is printed when the proof fails and the command does not run. */
 export const refusedMark = 'pgaf_refused';
 /** The exit status of a command that was not run. */
 export const refusedStatus = 97;

@@ -50,7 +50,7 @@ async function packageFiles(folder: string): Promise<readonly string[]> {
   return found.toSorted((one, other) => (one < other ? -1 : 1));
 }
 
-/** A file that a build has not finished ends with the number of its process. */
+/** Whether a file belongs in the archive. The name of a file that a build is still writing ends with a process number. */
 function isPartOfIt(name: string): boolean {
   return !/\.\d{2,}$/.test(name);
 }

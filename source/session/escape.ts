@@ -52,7 +52,7 @@ export class EscapeRecogniser {
   }
 }
 
-/** A person's keys come one by one, or a few at once over a slow line; a paste does not. */
+/** More bytes than this at once are a paste. Typed keys come one by one, or a few together over a slow line. */
 const mostTyped = 8;
 const tilde = 0x7e;
 const dot = 0x2e;

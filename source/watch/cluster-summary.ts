@@ -114,7 +114,7 @@ export function troublesOf({assessment, hidden}: ClusterSight): readonly Finding
   return all.toSorted((one, other) => rank(one) - rank(other));
 }
 
-/** The monitor alone cannot tell whether a silent node has to be started, or its machine to be brought back. */
+/** Takes the remedy from the last check of the hosts. The monitor alone cannot tell whether a silent node has to be started, or its machine. */
 function withRemedyOf(finding: Finding, known: readonly Finding[] = []): Finding {
   const whole = known.find(({code, node}) => code === finding.code && node === finding.node);
   if (whole === undefined) return finding;

@@ -1,7 +1,7 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 
 /**
- * The words before `restart postgres`: 2.3 has moved them from `do` to `manual`. pg_autoctl works only with a monitor of its own version
+ * The pg_autoctl command for its services: `do` up to 2.2, `manual` from 2.3 on. pg_autoctl works only with a monitor of its own version
  * (keeper_check_monitor_extension_version in keeper.c), so the monitor tells the version of every node.
  */
 export function serviceCommand(reading: Pick<MonitorReading, 'version'> | undefined): readonly string[] {

@@ -146,7 +146,7 @@ function isReplacedBy(
   );
 }
 
-/** R08: without a primary a priority is only stored. An election without a candidate waits for exactly that. */
+/** Whether an election is waiting for a candidate (R08). Without a primary, the monitor only stores a priority, and that lets the election continue. */
 function electionNeedsIt(situation: Situation, reading: MonitorReading, node: MonitorNode, wanted: number): Check {
   const group = reading.nodes.filter(each => each.group === node.group);
   const candidates = group.filter(each => each.candidatePriority > 0);

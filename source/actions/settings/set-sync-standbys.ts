@@ -119,7 +119,7 @@ function waitsForNobody({nodes}: MonitorReading): boolean {
   return nodes.filter(node => node.assignedState !== 'dropped').length === 1 && nodes[0]?.group !== 0;
 }
 
-/** The monitor looks at group 0 only and counts dead standbys as well, but these acknowledge nothing. */
+/** Checks that enough standbys are healthy. The monitor's own check looks only at group 0, and also counts dead standbys. */
 function enoughAreHealthy(
   situation: Situation,
   reading: MonitorReading,

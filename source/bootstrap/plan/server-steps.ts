@@ -163,7 +163,7 @@ export function isToCome(
 function isAlone({nodes}: DesiredCluster, node: DesiredNode, found: SurveyedServers): boolean {
   const {monitor} = found;
   if (nodes[0]?.container !== node.container) return false;
-  // While the monitor is silent nobody knows who else there is, unless this one is still to be made.
+  // While the monitor is silent, the other nodes are unknown. Then only a node that has yet to be created counts as alone.
   return monitor?.nodes.every(({name}) => name === node.container) ?? serverOf(found, node) === undefined;
 }
 

@@ -53,7 +53,7 @@ export function loginAttemptFindings(evidence: Evidence, served: Served): readon
   if (login === undefined || login.result === 'writable') return [];
   const {result, party = {}, text} = login;
   const isConnected = served.clients.sessions?.some(each => overlaps(party, each)) === true;
-  // The way from this machine, and its line in pg_hba.conf, are not those of the application.
+  // pgaf's login may fail where the application's works: it has another route, and another line in pg_hba.conf.
   const mayBeOurs = result === 'unreached' || result === 'closed' || /pg_hba\.conf/.test(text);
   const harm = mayBeOurs && isConnected ? {severity: 'info' as const} : result === 'unreached' ? stopsSome : stopsAll;
   const age = readAge((evidence.now - (evidence.snapshot.login?.at ?? 0)) / 1000);

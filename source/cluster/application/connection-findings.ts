@@ -4,7 +4,7 @@ import {advice, inCase, look, type Remedy} from '../remedies/remedy.ts';
 import {problemLines} from '../verdict/node-facts.ts';
 import {literal, logged, quote, type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
 
-/** The part of the allowed connections from which on it is said. */
+/** pgaf warns when this part of the allowed connections is in use. */
 const crowded = 0.95;
 
 /** A server with hardly any free connection. Of the primary, it stops the application. */

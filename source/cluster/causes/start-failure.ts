@@ -22,7 +22,7 @@ type Entry = {prefix: string; level: string; text: string};
 export function startFailureIn(log: string): string | undefined {
   const entries = log.split('\n').flatMap((line): readonly Entry[] => {
     const [, prefix = '', level, text = ''] = entryPattern.exec(line) ?? [];
-    // What another server has answered follows other words.
+    // After `failed: ` comes the error of another server, which says nothing about this one.
     return level === undefined || prefix.endsWith('failed: ') ? [] : [{prefix, level, text}];
   });
   const place = entries.findLastIndex(

@@ -241,7 +241,7 @@ function pausedReplay(evidence: Evidence, {group}: GroupSituation): readonly Fou
     }));
 }
 
-/** A promotion has ended after this long. Seconds. */
+/** The longest time that a normal promotion takes. */
 const promotionSeconds = 5;
 
 /** A primary that runs as a standby. Its keeper reports a running PostgreSQL, so the monitor finds nothing wrong. */

@@ -24,7 +24,7 @@ type TeardownOptions = {
 
 const {done, failed, refused} = actionStatus;
 
-/** What it works with: the cluster that is described, and how it is reached. */
+/** What a teardown needs: the configured cluster, and the connections to its hosts. */
 type TeardownWork = {
   cluster: DesiredCluster;
   configuration: ClusterConfiguration;

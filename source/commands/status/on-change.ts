@@ -12,7 +12,7 @@ type Look = {snapshot: Snapshot; assessment: Assessment; now: number};
 /** Who hears of a change, by a name without secrets. `deliver` resolves with why it failed, in words that follow the name. */
 type Receiver = {
   name: string;
-  /** A cluster that flaps must not fill this machine with processes. */
+  /** The most calls that run at once, so that a flapping cluster cannot fill this machine with processes. */
   atOnce: number;
   deliver(look: Look): Promise<string | undefined>;
 };

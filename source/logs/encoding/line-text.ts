@@ -217,7 +217,7 @@ function withoutSurplus(bytes: Buffer, longest: number): Buffer {
   return Buffer.concat(lines).subarray(0, -1);
 }
 
-/** Undefined: it is not UTF-8. */
+/** The text of the bytes; undefined if they are not UTF-8. */
 function decoded(bytes: Buffer): string | undefined {
   if (isAscii(bytes)) return bytes.toString('latin1');
   return isUtf8(bytes) ? bytes.toString('utf8') : undefined;

@@ -52,7 +52,7 @@ async function* growingBytes(
 async function isReplaced(path: string, file: FileHandle, position: number): Promise<boolean> {
   try {
     const [named, own] = await Promise.all([stat(path), file.stat()]);
-    // The old file may have got some more before it lost its name.
+    // The old file may have grown before it was rotated, so it is read to its end first.
     return named.ino === own.ino ? named.size < position : own.size <= position;
   } catch {
     // Between two files of a rotation there may be none of that name.

@@ -142,7 +142,7 @@ export function isPipe(path: string): boolean {
   return !found.isFile() && !found.isDirectory();
 }
 
-/** Node could not end while a stream of a file waits for a pipe. */
+/** Opens a named pipe. An ordinary file stream that waits for a pipe would keep Node from exiting. */
 function openPipe(path: string): Readable {
   if (!statSync(path).isFIFO()) return createReadStream(path);
   return new Socket({fd: openSync(path, constants.O_RDONLY | constants.O_NONBLOCK), writable: false});

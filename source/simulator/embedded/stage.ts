@@ -17,7 +17,7 @@ import {startClock} from './clock.ts';
 import type {FromThread, Reply, Setup, ThreadRequest} from './message.ts';
 import {replaceableWorld} from './replaceable-world.ts';
 
-/** A world with its clock, the scenario that plays in it, and the drill if it is one; without wires. */
+/** A world with its clock, its scenario and perhaps a drill, without the servers that lead to it. */
 type Stage = {
   /** The world for those who serve it. */
   world: World;

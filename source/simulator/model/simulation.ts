@@ -123,7 +123,7 @@ type Keeper = {
   couldContact: boolean;
   /** Failed starts of Postgres in a row. */
   failedStarts: number;
-  /** The last thing it complained about, so that it is not said every second. */
+  /** The keeper's last error, so that it is not logged again every second. */
   complaint: string;
 };
 

@@ -11,7 +11,7 @@ export type GroupTruth = {
   group: number;
   /** Nodes whose Postgres is out of recovery and not read-only. */
   open: readonly string[];
-  /** Of these, the ones on which a commit is acknowledged now. */
+  /** The writable nodes on which a commit is acknowledged now. */
   acknowledging: readonly string[];
   /** An application outside the three hosts can write, and its commit is acknowledged. */
   writesPossible: boolean;

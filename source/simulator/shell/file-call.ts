@@ -13,7 +13,7 @@ export function fileTool(run: (call: FileCall) => Promise<number>): ContainerPro
 export type FileCall = {
   process: SimulatedProcess;
   files: Files;
-  /** Without the name. */
+  /** The arguments, without the name of the program. */
   words: readonly string[];
   flags: string;
   /** Words that are no options. */

@@ -90,7 +90,7 @@ export function timeoutProblem(settings: HostSettings, step: ConnectStep, millis
   }
 }
 
-/** The connection ended while it was in use. */
+/** The problem for a connection that ended while it was in use. */
 export function lostProblem(settings: HostSettings, how: string, kind: 'closed' | 'timeout' = 'closed'): Problem {
   return bad(kind, `the connection to ${hostLabel(settings)} is lost: ${how}`, {
     remedy: 'pgaf reconnects automatically, and shows the reason if that fails',

@@ -22,7 +22,7 @@ const ofPostgres: readonly Meaning[] = [
     name => `a statement on ${name} failed: the shared memory of its container (/dev/shm) is full`,
     'bad',
   ),
-  // Semaphores and shared memory end with the same words. So does a COPY, whose file may be anywhere.
+  // The same words also end errors about semaphores, shared memory and COPY. Those do not mean that the disk of PGDATA is full.
   meaning(
     /^could not (?:write|extend|create|open|close|fsync|flush|rename|truncate|link) (?!semaphore|shared|to COPY).*: No space left on device(?: at character \d+)?$/,
     diskFull,

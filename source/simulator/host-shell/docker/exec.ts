@@ -82,7 +82,7 @@ export async function dockerExec(process: SimulatedProcess, place: HostPlace, op
   }
 }
 
-/** What runc says; docker passes it on as if the program had. */
+/** The error of runc for a program that cannot start. Docker prints it as if it were the program's output. */
 function cannotStart(why: string): DockerFailure {
   return new DockerFailure(`OCI runtime exec failed: exec failed: ${why}: unknown`, 126, 'stdout');
 }

@@ -17,7 +17,7 @@ const partitionTimeout = 20_000;
 const unanswered: readonly [number, number] = [4000, 6000];
 /** How often PostgreSQL has to fail to start before the keeper reports that it does not run. */
 const startRetries = 3;
-/** What a start of Postgres takes (ms): the first one after the container's, and later ones. */
+/** The range of milliseconds that PostgreSQL takes for its first start in a container. */
 const firstStart: readonly [number, number] = [1100, 1900];
 const restart: readonly [number, number] = [250, 700];
 /** Asked for its position some seconds (not at once, not long) after it lost its upstream, a standby takes this much longer. */

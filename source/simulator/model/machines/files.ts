@@ -51,7 +51,7 @@ export function createFiles(now: () => number, content: ReadonlyMap<string, stri
   put('/', undefined, 'root', 0o755);
   for (const [path, text] of content) put(path, text, 'root', text === undefined ? 0o755 : 0o644);
 
-  /** Why nothing can be put there. */
+  /** The error for a path at which no file can be created. */
   const placeComplaint = (path: string): FileComplaint | undefined => {
     const parent = entries.get(parentOf(path));
     if (parent === undefined) return 'No such file or directory';
