@@ -1,7 +1,7 @@
 import {codeListLines} from '../cluster/codes/explanation.ts';
 import {good, type Outcome} from '../cluster/problem.ts';
 import {explanationPage} from '../console/prompt/explain-command.ts';
-import {paragraph} from '../screens/row.ts';
+import {paragraph} from '../terminal/paragraph.ts';
 import {asTypedInShell} from './io/shell-words.ts';
 
 /** The widest line of an explanation. Wider lines are tiring to read. */
@@ -25,6 +25,7 @@ export function explain(codes: readonly string[], columns = mostColumns): Outcom
 function wrapped(line: string, columns: number): readonly string[] {
   if (line.startsWith(' ')) return [line];
   const dash = /^- +/.exec(line)?.[0] ?? '';
-  const rows = paragraph(line.slice(dash.length), columns, ' '.repeat(dash.length));
-  return rows.map((row, index) => (index === 0 ? dash + row.slice(dash.length) : row));
+  return paragraph(line.slice(dash.length), columns - dash.length).map(
+    (row, index) => (index === 0 ? dash : ' '.repeat(dash.length)) + row,
+  );
 }

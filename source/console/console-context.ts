@@ -8,11 +8,11 @@ import type {Navigation} from './keys/navigation.ts';
 import type {LogPiece} from './log/log-texts.ts';
 import type {ConsoleEnvironment} from './running-console.ts';
 import type {Drawing} from './state/state-changes.ts';
-import type {ConsoleStore} from './store.ts';
+import type {ConsoleState, ConsoleStore} from './store.ts';
 
 /** What all parts of a running console share: the cluster, the state, the way through the screens, and the program around it. */
 export type ConsoleContext = Navigation &
-  Drawing & {
+  Drawing<ConsoleState> & {
     cluster: ClusterConfiguration;
     environment: ConsoleEnvironment;
     collector: Collector;
@@ -20,6 +20,8 @@ export type ConsoleContext = Navigation &
     kinds: readonly ActionKind[];
     /** pgaf's own keys; those of the state are the ones that the person has chosen. */
     usualBindings: readonly Binding[];
+    /** The node that the keys are about. */
+    selected(): string | undefined;
     /** What actions see of the cluster. */
     situation(): Situation;
     /** Judges what is known now. */

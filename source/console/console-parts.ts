@@ -6,8 +6,8 @@ import {type NodeFilterKeys, nodeFilterKeys} from './filters/node-filter-keys.ts
 import {hostPage} from './incident/host-page.ts';
 import {type IncidentKeys, incidentKeys} from './incident/incident-keys.ts';
 import {type Pointing, pointing} from './keys/mouse.ts';
-import {type Movement, movement} from './keys/movement.ts';
-import {type Leaving, leaving} from './keys/quitting.ts';
+import {movement} from './keys/movement.ts';
+import {leave} from './keys/quitting.ts';
 import {type LogKeys, logKeys} from './log/log-keys.ts';
 import {connectPage} from './prompt/uri-command.ts';
 import {type ContainerSessions, containerSessions} from './sessions/container-sessions.ts';
@@ -19,11 +19,13 @@ export type ConsoleParts = {
   bootstrap: BootstrapKeys;
   logs: LogKeys;
   incident: IncidentKeys;
-  movement: Movement;
+  /** What down, up, the page keys and the ends do on the screen that shows. */
+  move(by: number): void;
   pointing: Pointing;
   nodeFilter: NodeFilterKeys;
   lineFilter: LineFilterKeys;
-  leaving: Leaving;
+  /** Asks first while an action runs. */
+  leave(): void;
   /** Shows how an application connects. */
   showConnection(): Promise<void>;
 };
@@ -33,8 +35,7 @@ export function consoleParts(context: ConsoleContext, left: () => void): Console
   const actions = actionKeys(context);
   const logs = logKeys(context);
   const incident = incidentKeys(context, actions.start, logs.openAll);
-  const movements = movement(context, {moveFinding: incident.findings.move, pane: logs.pane});
-  const {move} = movements;
+  const move = movement(context, {moveFinding: incident.findings.move, pane: logs.pane});
   const showConnection = hostPage({
     ...context,
     ask: () => connectPage(context),
@@ -42,12 +43,12 @@ export function consoleParts(context: ConsoleContext, left: () => void): Console
   });
   return {
     ...{actions, logs, incident, showConnection},
-    movement: movements,
+    move,
     sessions: containerSessions(context),
     bootstrap: bootstrapKeys(context, () => void showConnection()),
-    pointing: pointing(context, move),
+    pointing: pointing(context, move, name => context.set({selectedNode: name, chosenFinding: undefined}, true)),
     nodeFilter: nodeFilterKeys(context, move),
     lineFilter: lineFilterKeys(context, move),
-    leaving: leaving(context, left),
+    leave: () => leave(context, left),
   };
 }

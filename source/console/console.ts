@@ -5,6 +5,7 @@ import {type ConsoleParts, consoleParts} from './console-parts.ts';
 import type {Binding} from './keys/binding.ts';
 import {commandHandlers} from './keys/command-handlers.ts';
 import {pressing} from './keys/key-handlers.ts';
+import {runBinding} from './keys/window-keys.ts';
 import {openContext} from './open-context.ts';
 import {consoleCommands} from './prompt/console-commands.ts';
 import {promptLine} from './prompt/prompt-line.ts';
@@ -16,28 +17,17 @@ export function startConsole(
   environment: ConsoleEnvironment,
   open = collect,
 ): RunningConsole {
-  const redrawListeners = new Set<() => void>();
   const left = Promise.withResolvers<void>();
   const context = openContext(cluster, environment, open, () => parts.logs.close());
-  const {store, set, selected, notify, showPage, answered, onDraw} = context;
+  const {store, selected, notify, showPage, onDraw, onRedraw, resize, scrolled} = context;
   const parts: ConsoleParts = consoleParts(context, left.resolve);
   const {actions, bootstrap, incident, logs} = parts;
 
-  const prompt = promptLine({
-    state: () => store.getState().prompt,
-    show: state => set({prompt: state}, true),
-    commands: typed => consoleCommands(context, parts, run, typed),
-    ...{selected, answered},
-  });
-  const handlers = commandHandlers(context, parts, {
-    openPrompt: prompt.open,
-    redraw() {
-      for (const listener of redrawListeners) listener();
-    },
-  });
+  const prompt = promptLine(context, selected, typed => consoleCommands(context, parts, run, typed));
+  const handlers = commandHandlers(context, parts, prompt);
   function run(binding: Binding): void {
     const action = actionOf(binding, context.kinds, selected(), context.situation());
-    if (action === undefined) handlers[binding.id]?.();
+    if (action === undefined) runBinding(binding, handlers, context);
     else actions.start(action);
   }
 
@@ -45,20 +35,14 @@ export function startConsole(
   return {
     store,
     logPane: logs.pane,
-    press: pressing(context, parts, prompt, {run, suspend: () => handlers.suspend?.()}),
+    press: pressing(context, parts, prompt, {run, suspend: () => handlers.suspend?.(), quit: left.resolve}),
     armWhen(isShownWhole) {
       actions.armWhen(isShownWhole);
       bootstrap.armWhen(isShownWhole);
     },
     pointWhen: parts.pointing.pointWhen,
     attend: context.attend,
-    resize: (_columns, rows) => parts.movement.resize(rows),
-    onDraw,
-    onRedraw(listener) {
-      redrawListeners.add(listener);
-      return () => redrawListeners.delete(listener);
-    },
-    ...{notify, showPage},
+    ...{notify, showPage, onDraw, onRedraw, resize, scrolled},
     left: left.promise,
     async close() {
       context.stop();

@@ -4,22 +4,23 @@ import {assess} from '../cluster/assess.ts';
 import {type ClusterConfiguration, dockerByHost} from '../config/configuration.ts';
 import type {collect} from '../watch/collect.ts';
 import type {ConsoleContext} from './console-context.ts';
+import {shownNodes} from './filters/node-filter.ts';
 import {bindingsOf} from './keys/bindings.ts';
 import {withChosenKeys} from './keys/key-map.ts';
-import {type NavigationOptions, navigation} from './keys/navigation.ts';
+import {navigation} from './keys/navigation.ts';
 import {withOtherClusters} from './overview-bindings.ts';
 import type {ConsoleEnvironment} from './running-console.ts';
 import {askingWhoIsThere} from './sessions/ssh-questions.ts';
 import {observing} from './state/observing.ts';
 import {type Drawing, drawingOf} from './state/state-changes.ts';
-import {createConsoleStore} from './store.ts';
+import {type ConsoleState, createConsoleStore} from './store.ts';
 
 /** Starts the watchers, and brings what they see into a new store. */
 export function openContext(
   cluster: ClusterConfiguration,
   environment: ConsoleEnvironment,
   open: typeof collect,
-  closeLog: NavigationOptions['closeLog'],
+  closeLog: () => Partial<ConsoleState>,
 ): ConsoleContext {
   const {now, clusters, keys = {}, kinds = actionKinds} = environment;
   const asking = askingWhoIsThere(question => drawing.set({question}, true));
@@ -31,7 +32,7 @@ export function openContext(
   const chosen = withChosenKeys(usualBindings, kinds, clusters === undefined ? ownKeys : keys);
   const bindings = chosen.ok ? chosen.value : usualBindings;
   const store = createConsoleStore(snapshot, assess(snapshot, now()), now(), kinds, bindings);
-  const drawing: Drawing = drawingOf(store);
+  const drawing: Drawing<ConsoleState> = drawingOf(store);
   const {set} = drawing;
   const docker = dockerByHost(cluster);
   const situation = () => situationOf(store.getState(), docker);
@@ -42,6 +43,10 @@ export function openContext(
     ...drawing,
     ...screens,
     observe,
+    selected() {
+      const [top, state] = [screens.screen(), store.getState()];
+      return top.name === 'node' ? top.node : (state.selectedNode ?? shownNodes(state)[0]?.name);
+    },
     attend(isThere) {
       if (asking.attend(isThere)) collector.retryNow(true);
     },

@@ -11,6 +11,7 @@ import type {ReadAudit, ReadRecorded} from '../triage/sources/read-past.ts';
 import type {BootstrapPage, OpenBootstrap} from './bootstrap/bootstrap-state.ts';
 import type {Command} from './keys/binding.ts';
 import type {ChosenKeys} from './keys/key-map.ts';
+import type {Navigation} from './keys/navigation.ts';
 import type {LogPane} from './log/log-pane.ts';
 import type {LogPiece} from './log/log-texts.ts';
 import type {SavedLogs} from './log/saved-logs.ts';
@@ -18,7 +19,8 @@ import type {PromptCommand} from './prompt/prompt.ts';
 import type {TerminalHandover} from './sessions/terminal-handover.ts';
 import type {OpenProbe} from './state/probe-state.ts';
 import type {Urgency} from './state/state-changes.ts';
-import type {ConsoleStore, Notice} from './store.ts';
+import type {ConsoleStore} from './store.ts';
+import type {Notice} from './window-state.ts';
 
 /** The console while it runs: what the screens read, and the keys that they pass on. */
 export type RunningConsole = {
@@ -32,8 +34,8 @@ export type RunningConsole = {
   pointWhen(nodeAt: (row: number) => string | undefined): void;
   /** Told by whoever draws: whether a person sees this console, and can answer what SSH asks. */
   attend(isThere: boolean): void;
-  /** The window's size, told by whoever draws. */
-  resize(columns: number, rows: number): void;
+  resize: Navigation['resize'];
+  scrolled: Navigation['scrolled'];
   onDraw(listener: (urgency: Urgency) => void): () => void;
   onRedraw(listener: () => void): () => void;
   /** Says something at the bottom of the screen. */

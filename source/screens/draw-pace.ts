@@ -17,7 +17,7 @@ const floodMs = 100;
 
 /** Paces `draw`, and tells it what asked for it; nothing runs while nothing asks for it. While the terminal is busy what is calm waits, what is urgent is drawn and left to the screen. */
 export function paceDrawing(
-  draw: (urgent: boolean) => void,
+  draw: (urgent: boolean) => unknown,
   situation: () => {busy: boolean; flooding: boolean},
 ): DrawPace {
   const busy = () => situation().busy;

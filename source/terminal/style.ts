@@ -27,6 +27,16 @@ type Paint = (text: string) => string;
 /** A name of a style, for data that says how it is to look: a cell of a table, the tone of a notice. */
 export type Tone = keyof Style;
 
+/** Several tones at once, the innermost first. `false` and `undefined` are none, so that `[isPrimary && 'bold', 'dim']` works. */
+export type Tones = Tone | false | undefined | readonly Tones[];
+
+/** The text in these tones. */
+export function paint(text: string, tones: Tones, style: Style): string {
+  if (tones === undefined || tones === false) return text;
+  if (typeof tones === 'string') return style[tones](text);
+  return tones.reduce<string>((painted, tone) => paint(painted, tone, style), text);
+}
+
 /**
  * Style for a number of colours. Without colours the attributes stay (NO_COLOR asks for no colour, not for no bold), unless `attributes` is false.
  * `isLight` is asked each time, because a terminal says late what its background is.

@@ -4,7 +4,6 @@ import {type Capabilities, detectCapabilities, type TerminalEnvironment} from '.
 import type {KeyEvent} from './key-decoder.ts';
 import {readKeys} from './keys.ts';
 import {type LentTerminal, lendTerminal} from './lent-terminal.ts';
-import {type Marks, marksFor} from './marks.ts';
 import {guardTerminal} from './restore.ts';
 import {Screen} from './screen.ts';
 import {createSink, openTerminalDevice} from './sink.ts';
@@ -36,7 +35,6 @@ export type Terminal = {
   readonly screen: Screen;
   readonly capabilities: Capabilities;
   readonly style: Style;
-  readonly marks: Marks;
   /** Hands the terminal, in its normal state, to a child or a session; standard input is free to be read. */
   suspend(): void;
   /** Takes it back and draws everything. */
@@ -146,7 +144,6 @@ export function openTerminal(options: TerminalOptions): Terminal | undefined {
     screen,
     capabilities,
     style: createStyle(capabilities.colours, capabilities.attributes, () => isLight),
-    marks: marksFor(capabilities.unicode),
     suspend: giveBack,
     resume: take,
     lend,

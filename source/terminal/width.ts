@@ -3,7 +3,13 @@ import {graphemes} from './graphemes.ts';
 
 /** Columns that a text takes in a terminal. Wide characters count two, combining marks and SGR sequences nothing. */
 export function displayWidth(text: string): number {
-  return singleWidth.test(text) ? text.length : stringWidth(text);
+  const plain = withoutStyles(text);
+  return singleWidth.test(plain) ? plain.length : stringWidth(plain);
+}
+
+/** The text without its SGR sequences. */
+export function withoutStyles(text: string): string {
+  return text.includes('\u001B') ? text.replace(/\u001B\[[\d;:]*m/g, '') : text;
 }
 
 /**

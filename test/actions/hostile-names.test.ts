@@ -5,7 +5,7 @@ import {literal} from '../../source/actions/commands.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
 import {openAction} from '../../source/actions/run/action-run.ts';
 import {assess} from '../../source/cluster/assess.ts';
-import {frameText} from '../screens/fixtures/frame-text.ts';
+import {frameText} from '../screens/fixtures/frame-text.tsx';
 import {consoleState} from '../screens/fixtures/states.ts';
 import {at, host, monitorNode, snapshot, withNodes} from '../snapshots/snapshot.ts';
 import {requestOf} from './request-of.ts';

@@ -1,76 +1,15 @@
 import {expect, test, vi} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
-import {isProduction} from '../../source/cluster/environment.ts';
-import type {MonitorNode, Snapshot} from '../../source/cluster/snapshot.ts';
-import {defaultBootstrap} from '../../source/config/configuration.ts';
-import type {ChosenKeys} from '../../source/console/keys/key-map.ts';
-import {createOverview, type Overview, type OverviewState, shownClusters} from '../../source/console/overview.ts';
-import {clusterAt, helpLimit, overviewLines} from '../../source/screens/draw-overview.ts';
-import {clusterTable} from '../../source/screens/overview-screen.ts';
+import {shownClusters} from '../../source/console/overview.ts';
 import {
   type ClusterSight,
   hiddenFindings,
-  type ListedCluster,
   lacksWrites,
   summaryOf,
   troublesOf,
-  worstFirst,
 } from '../../source/watch/cluster-summary.ts';
 import {at, monitorNode, snapshot, withNodes} from '../snapshots/snapshot.ts';
-
-function cluster(name: string, environment: string, seen: Snapshot | undefined): ListedCluster {
-  const configuration = {
-    ...{name, environment, formation: 'default', image: '', readOnly: false, hosts: [], actions: []},
-    bootstrap: defaultBootstrap,
-  };
-  return {configuration, sight: seen && {assessment: assess(seen, at), at}};
-}
-
-const silent = (...ids: number[]) =>
-  withNodes([1, 2, 3].map((id): MonitorNode => monitorNode(id, ids.includes(id) ? {reportAgeSeconds: 60} : {})));
-const withoutPrimary = withNodes([
-  monitorNode(1, {postgresRunning: false, health: 'bad'}),
-  monitorNode(2),
-  monitorNode(3),
-]);
-const clusters = [
-  cluster('new', 'staging', undefined),
-  cluster('shop', 'staging', snapshot()),
-  cluster('orders', 'production', snapshot()),
-  cluster('people', 'staging', silent(3)),
-  cluster('mail', 'staging', {...withoutPrimary, hosts: []}),
-];
-const sorted = worstFirst(clusters, at, isProduction);
-const names = (list: readonly ListedCluster[]) => list.map(({configuration}) => configuration.name);
-
-const low = {columns: 80, rows: 14};
-
-function open(more: {running?: string; keys?: ChosenKeys} = {}) {
-  const done: string[] = [];
-  let now = at;
-  const overview: Overview = createOverview(sorted, {
-    now: () => now,
-    keys: more.keys ?? {suspend: ['Z']},
-    enter: name => done.push(`enter ${name}`),
-    previous: () => done.push('previous'),
-    quit: () => done.push('quit'),
-    running: () => more.running,
-    retryNow: () => done.push('retry'),
-    redraw: () => undefined,
-    suspend: () => done.push('suspend'),
-    pageRows: () => 3,
-    helpLimit: () => helpLimit(overview.store.getState(), low),
-    clicked: row => done.push(`clicked ${row}`),
-    commands: [],
-  });
-  const press = (...keys: string[]) => {
-    for (const key of keys) {
-      now += 100;
-      overview.press({kind: 'key', key, text: key.length === 1 ? key : ''});
-    }
-  };
-  return {overview, press, done, state: () => overview.store.getState()};
-}
+import {clusters, names, openOverview, silent, sorted} from './listed-clusters.ts';
 
 test('the worst cluster is on top; of equal ones production; one that has not answered is last', () => {
   expect(names(sorted)).toEqual(['mail', 'people', 'orders', 'shop', 'new']);
@@ -121,7 +60,7 @@ test('findings of the hosts do not count right after a change, as most of them d
 });
 
 test('keys select a cluster and open it, also when the order changes meanwhile', () => {
-  const {overview, press, done} = open();
+  const {overview, press, done} = openOverview();
   press('j', 'j');
   overview.see([...sorted].reverse());
   press('enter', 'ctrl-o');
@@ -129,7 +68,7 @@ test('keys select a cluster and open it, also when the order changes meanwhile',
 });
 
 test('the wheel selects the next cluster, and changes nothing in a command that is typed', () => {
-  const {overview, press, done, state} = open();
+  const {overview, press, done, state} = openOverview();
   const turn = () => overview.press({kind: 'wheel', by: 3, text: ''});
   turn();
   press(':', 'down');
@@ -141,7 +80,7 @@ test('the wheel selects the next cluster, and changes nothing in a command that 
 });
 
 test('/ shows only clusters that fit, by name, environment or verdict; escape shows all', () => {
-  const {press, done, state} = open();
+  const {press, done, state} = openOverview();
   press('/', ...'healthy', 'enter', 'j', 'enter');
   expect(names(shownClusters(state()))).toEqual(['orders', 'shop']);
   expect(done).toEqual(['enter shop']);
@@ -150,7 +89,7 @@ test('/ shows only clusters that fit, by name, environment or verdict; escape sh
 });
 
 test(':cluster opens one by its name, and answers a mistyped one with the closest', async () => {
-  const {overview, press, done, state} = open();
+  const {overview, press, done, state} = openOverview();
   const type = (line: string) => {
     press(':');
     overview.press({kind: 'paste', text: line});
@@ -165,10 +104,10 @@ test(':cluster opens one by its name, and answers a mistyped one with the closes
 });
 
 test('q quits at once, but only the second time while an action runs in a cluster', () => {
-  const calm = open();
+  const calm = openOverview();
   calm.press('q');
   expect(calm.done).toEqual(['quit']);
-  const busy = open({running: 'an action still runs in shop'});
+  const busy = openOverview({running: 'an action still runs in shop'});
   busy.press('q');
   expect(busy.done).toEqual([]);
   expect(busy.state().notice?.text).toBe('an action still runs in shop');
@@ -177,7 +116,7 @@ test('q quits at once, but only the second time while an action runs in a cluste
 });
 
 test('ctrl-c twice quits', () => {
-  const {press, done} = open();
+  const {press, done} = openOverview();
   press('ctrl-c', 'j', 'ctrl-c');
   expect(done).toEqual([]);
   press('ctrl-c');
@@ -185,7 +124,7 @@ test('ctrl-c twice quits', () => {
 });
 
 test('a key that was chosen for a command works here too, in place of the usual one', () => {
-  const {press, done} = open();
+  const {press, done} = openOverview();
   press('Z');
   expect(done).toEqual(['suspend']);
 });
@@ -204,86 +143,19 @@ test('a person in another cluster hears of a failover, but not of a switchover',
   expect(lacksWrites({assessment: {...assessment, verdict: {...assessment.verdict, change}}, at})).toBe(false);
 });
 
-const linesOf = (state: OverviewState, columns = 80, rows = 24) =>
-  overviewLines(state, {screen: {columns, rows}, capabilities: {unicode: true}});
-const longNames = Array.from({length: 30}, (_, index) => `orders-europe-west-frankfurt-payments-${index + 10}`);
-const longNamed = longNames.map(name => cluster(name, 'staging', silent(3)));
-
-test('long names give way to the verdict and the worst finding, and keep their ends', () => {
-  const state = {...open().state(), clusters: longNamed};
-  expect(linesOf(state)[3]).toMatch(/orders.*-10 +DEGRADED .* pg_node1 +\S+ \S+ \S+/);
-  expect(linesOf(state, 40)[3]).toMatch(/-10 +DEGRADED/);
-  expect(JSON.stringify(clusterTable(state))).toContain(longNames[0]);
-});
-
-test('a click finds the cluster of its row, also with a shortened name in a scrolled list', () => {
-  const state = {...open().state(), clusters: longNamed, selected: longNames[20]};
-  const lines = linesOf(state);
-  const clicked = (text: string) =>
-    clusterAt(
-      state,
-      {columns: 80, rows: 24},
-      lines.findIndex(line => line.includes(text)),
-    );
-  expect(clicked('-31 ')).toBe(longNames[21]);
-  expect(['CLUSTER', 'more above', '-30: '].map(clicked)).toEqual([undefined, undefined, undefined]);
-});
-
-test('the columns stay in their places while a cluster has no primary', () => {
-  const state = open().state();
-  const drained = withNodes(
-    [1, 2, 3].map(id => monitorNode(id, {reportedState: 'report_lsn', assignedState: 'report_lsn'})),
-  );
-  const heads = [snapshot(), drained].map(seen => linesOf({...state, clusters: [cluster('shop', 'staging', seen)]})[2]);
-  expect(heads[1]).toBe(heads[0]);
-});
-
 test('d that was chosen for moving down does not open a cluster', () => {
-  const {press, done} = open({keys: {node: ['i'], down: ['d']}});
+  const {press, done} = openOverview({keys: {node: ['i'], down: ['d']}});
   press('d', 'enter');
   expect(done).toEqual(['enter people']);
 });
 
-test('a long line of the help continues in its column', () => {
-  const {press, state} = open();
-  press('?');
-  expect(linesOf(state()).join('\n')).toMatch(/^ {3}: {23}type a command.*tab completes\n {27}it$/m);
-});
-
-test('/ in the help shows the keys that fit, and leaves the clusters alone', () => {
-  const {press, state, done} = open();
-  press('?', '/', ...'page', 'enter', 'enter');
-  expect(linesOf(state()).filter(line => line.startsWith('   '))).toEqual([
-    expect.stringContaining('move a page down'),
-    expect.stringContaining('move a page up'),
-  ]);
-  expect(linesOf(state()).at(-1)).toBe(' / filter  esc all lines');
-  press('escape');
-  expect(linesOf(state()).join('\n')).toContain('draw the screen again');
-  press('escape');
-  expect(state()).toMatchObject({help: undefined, filter: undefined});
-  expect(done).toEqual([]);
-});
-
-test('the help scrolls to its last line in a low window, and selects no other cluster', () => {
-  const {press, state} = open();
-  const text = () => overviewLines(state(), {screen: low, capabilities: {unicode: true}}).join('\n');
-  press('?');
-  expect(text()).toMatch(/\d+ more below/);
-  press('G', 'j');
-  expect(text()).toContain('ctrl-c twice quits');
-  press('k');
-  expect(text()).toContain(' 1 more below');
-  expect(state().selected).toBeUndefined();
-});
-
 test('a notice goes with its screen, and the help does not wait behind a cluster', () => {
-  const {overview, press, state} = open();
+  const {overview, press, state} = openOverview();
   press('r', '?');
   expect(state().notice).toBeUndefined();
   press('r');
   overview.leave();
-  expect(state()).toMatchObject({notice: undefined, help: undefined});
+  expect(state()).toMatchObject({notice: undefined, screens: [{name: 'clusters'}]});
 });
 
 test('a cluster is degraded since its node fell silent, not since the last change of a state', () => {

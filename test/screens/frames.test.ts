@@ -6,7 +6,6 @@ import {asBeingCreated} from '../../source/cluster/verdict/nothing-created.ts';
 import type {BootstrapState} from '../../source/console/bootstrap/bootstrap-state.ts';
 import type {PromptState} from '../../source/console/prompt/prompt.ts';
 import {type ConsoleState, createConsoleStore} from '../../source/console/store.ts';
-import type {FrameSize} from '../../source/screens/frame.ts';
 import {at} from '../snapshots/snapshot.ts';
 import {opened, running} from './fixtures/action-runs.ts';
 import {
@@ -19,7 +18,7 @@ import {
   twoWritable,
 } from './fixtures/assessments.ts';
 import {manyGroups, manyNodes, monitorLost, strangeNames} from './fixtures/clusters.ts';
-import {frameText, type Look, styledText} from './fixtures/frame-text.ts';
+import {type FrameSize, frameText, type Look, styledText} from './fixtures/frame-text.tsx';
 import {logOf} from './fixtures/log-lines.ts';
 import {eventful} from './fixtures/past.ts';
 import {connecting, partlyDown, seenWithEvents, withSilentNode} from './fixtures/snapshots.ts';

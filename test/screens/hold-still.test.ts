@@ -1,8 +1,8 @@
 import {expect, test} from 'vitest';
-import type {ConsoleState, Screen} from '../../source/console/store.ts';
-import type {FrameSize} from '../../source/screens/frame.ts';
+import type {Screen} from '../../source/console/screen.ts';
+import type {ConsoleState} from '../../source/console/store.ts';
 import {scenarios} from '../../source/simulator/scenarios/scenarios.ts';
-import {frameLines} from './fixtures/frame-text.ts';
+import {type FrameSize, frameLines} from './fixtures/frame-text.tsx';
 import {clusterRules, commonRules, type Drawing, type Rule} from './layout-rules.ts';
 import {playedScenario} from './played-scenario.ts';
 

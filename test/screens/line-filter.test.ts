@@ -1,7 +1,8 @@
 import {describe, expect, test} from 'vitest';
-import type {ConsoleState, Screen} from '../../source/console/store.ts';
+import type {Screen} from '../../source/console/screen.ts';
+import type {ConsoleState} from '../../source/console/store.ts';
 import {healthy} from './fixtures/assessments.ts';
-import {frameText} from './fixtures/frame-text.ts';
+import {frameText} from './fixtures/frame-text.tsx';
 import {eventful} from './fixtures/past.ts';
 import {seenWithEvents} from './fixtures/snapshots.ts';
 import {consoleState} from './fixtures/states.ts';

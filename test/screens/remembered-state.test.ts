@@ -3,16 +3,14 @@ import {expect, test} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
 import {latest} from '../../source/cluster/sample.ts';
 import {createConsoleStore} from '../../source/console/store.ts';
-import {drawFrame} from '../../source/screens/frame.ts';
 import {withRemembered} from '../../source/screens/remembered-state.ts';
-import {createStyle} from '../../source/terminal/style.ts';
 import {keepLastReading, readLastReading} from '../../source/watch/last-reading.ts';
 import {play} from '../cluster/play.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
+import {frameLines} from './fixtures/frame-text.tsx';
 
 const seen = lastSecond();
 const hourLater = seen.now + 3_600_000;
-const appearance = {style: createStyle(0, false), unicode: true, timeOfDay: () => '', day: () => ''};
 
 function lastSecond() {
   const last = play([], 3).at(-1);
@@ -36,7 +34,8 @@ test('the next console first shows the last answer of the monitor, and calls it 
   kept.see(seen.snapshot);
   kept.end();
   const state = withRemembered(justStarted(), readLastReading(folder));
-  const {header, body} = drawFrame(state, undefined, {columns: 120, rows: 35}, appearance);
+  const lines = frameLines(state, {columns: 120, rows: 35});
+  const [header, body] = [lines.slice(0, 3), lines.slice(3)];
   expect(header.join('\n')).toMatch(/UNKNOWN [\s\S]*the last answer of the monitor is old/);
   expect(header.join('\n')).toMatch(/read 60 min ago/);
   expect(body.join('\n')).toMatch(/pg_node1 .*primary/);

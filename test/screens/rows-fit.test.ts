@@ -6,15 +6,16 @@ import {parseLsn} from '../../source/cluster/lsn.ts';
 import {replicationStates} from '../../source/cluster/replication-state.ts';
 import type {ClusterEvent} from '../../source/cluster/snapshot.ts';
 import {nothingPast} from '../../source/console/incident/past-state.ts';
-import type {ConsoleState, Screen} from '../../source/console/store.ts';
-import {actionFits} from '../../source/screens/action-screen.ts';
-import {drawFrame} from '../../source/screens/frame.ts';
+import type {Screen} from '../../source/console/screen.ts';
+import type {ConsoleState} from '../../source/console/store.ts';
+import {actionFits} from '../../source/screens/action/action-screen.tsx';
+import {screenRoom} from '../../source/screens/app.tsx';
 import {displayWidth} from '../../source/terminal/width.ts';
 import {at, snapshot} from '../snapshots/snapshot.ts';
 import {opened, running} from './fixtures/action-runs.ts';
-import {healthy, node, verdict} from './fixtures/assessments.ts';
+import {healthy, node, twoWritable, verdict} from './fixtures/assessments.ts';
 import {event} from './fixtures/events.ts';
-import {appearance, frameText} from './fixtures/frame-text.ts';
+import {frameLines, frameText} from './fixtures/frame-text.tsx';
 import {logOf} from './fixtures/log-lines.ts';
 import {eventful} from './fixtures/past.ts';
 import {connecting, partlyDown, seenWithEvents} from './fixtures/snapshots.ts';
@@ -96,13 +97,15 @@ const assessments: fc.Arbitrary<Assessment> = fc.record({
   findings,
 });
 
-const events: fc.Arbitrary<readonly ClusterEvent[]> = fc.array(
-  fc.tuple(text, text, fc.nat(100_000)).map(([nodeName, description, seconds]) => ({
-    ...event(1, 1, 'primary', 'draining', seconds, description),
-    nodeName,
-  })),
-  {maxLength: 40},
-);
+const events: fc.Arbitrary<readonly ClusterEvent[]> = fc
+  .array(
+    fc.tuple(text, text, fc.nat(100_000)).map(([nodeName, description, seconds]) => ({
+      ...event(1, 1, 'primary', 'draining', seconds, description),
+      nodeName,
+    })),
+    {maxLength: 40},
+  )
+  .map(all => all.map((each, id) => ({...each, id})));
 
 const screens: fc.Arbitrary<Screen> = fc.oneof(
   fc.constant<Screen>({name: 'cluster'}),
@@ -214,19 +217,14 @@ it('no row is wider than the window, there are never more rows, and nothing but 
       fc.boolean(),
       fc.array(text, {minLength: 1, maxLength: 4}),
       (shown, size, unicode, wrap, texts) => {
-        const frame = drawFrame(
-          shown,
-          logOf({wrap, texts, column: 3}),
-          size,
-          appearance({colours: 16, attributes: true, unicode}),
-        );
-        const rows = [...frame.header, ...frame.body, ...frame.footer];
-        expect(rows.length).toBeLessThanOrEqual(size.rows);
-        for (const pane of frame.panes) {
-          expect(pane.rectangle.top + pane.rectangle.rows).toBeLessThanOrEqual(size.rows);
-          expect(pane.lines.length).toBeLessThanOrEqual(pane.rectangle.rows);
-        }
-        for (const row of [...rows, ...frame.panes.flatMap(pane => pane.lines)]) {
+        const rows = frameLines(shown, size, {
+          colours: 16,
+          attributes: true,
+          unicode,
+          log: logOf({wrap, texts, column: 3}),
+        });
+        expect(rows).toHaveLength(size.rows);
+        for (const row of rows) {
           expect(displayWidth(row)).toBeLessThanOrEqual(size.columns);
           const bare = row.replaceAll(/\u001B\[(?:1|2|4|7|22|24|27|31|32|33|39)m/g, '');
           expect(bare).not.toMatch(/[\u0000-\u001f\u007f-\u009f\u202a-\u202e]/);
@@ -282,16 +280,15 @@ it('an action can be confirmed only in a window that shows all of its dialog', (
         text.filter(words => words.trim() !== ''),
         {minLength: 1, maxLength: 6},
       ),
-      (size, argv) => {
+      fc.constantFrom({}, {assessment: twoWritable}, {notice: {text: 'a notice', tone: 'info', at} as const}),
+      (size, argv, more) => {
         const run = opened(seenWithEvents);
         const step = {host: 'vm3', argv: ['docker', 'exec', ...argv.map(word => word.replaceAll(/[^\w]/g, 'x'))]};
         const shown = {...run, plan: {...run.plan, steps: [step]}};
-        const frame = frameText(
-          consoleState(seenWithEvents, healthy, {screens: [{name: 'action'}], action: shown}),
-          size,
-        );
+        const state = consoleState(seenWithEvents, healthy, {screens: [{name: 'action'}], action: shown, ...more});
+        const frame = frameText(state, size);
         const together = frame.replaceAll(/[\s|]+/g, '');
-        if (actionFits(size.columns, size.rows, shown, seenWithEvents.cluster)) {
+        if (actionFits(shown, screenRoom(state, size))) {
           expect(together).toContain(step.argv.join(''));
           expect(together).toContain('Typepg_node1andpressenter');
         } else {

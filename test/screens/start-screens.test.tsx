@@ -1,12 +1,14 @@
 import {afterEach, expect, it, vi} from 'vitest';
 import {actionKinds} from '../../source/actions/registry.ts';
+import {navigation} from '../../source/console/keys/navigation.ts';
 import type {Question} from '../../source/console/sessions/question.ts';
 import type {Urgency} from '../../source/console/state/state-changes.ts';
 import {type ConsoleState, createConsoleStore} from '../../source/console/store.ts';
-import {startScreens} from '../../source/screens/start-screens.ts';
+import {startScreens, windowLines} from '../../source/screens/start-screens.tsx';
 import {Screen} from '../../source/terminal/screen.ts';
 import type {Sink} from '../../source/terminal/sink.ts';
 import {createStyle} from '../../source/terminal/style.ts';
+import {consoleOnSnapshots} from '../console/console-on-snapshots.ts';
 import {at} from '../snapshots/snapshot.ts';
 import {Emulator} from '../terminal/emulator.ts';
 import {degraded, healthy} from './fixtures/assessments.ts';
@@ -38,14 +40,16 @@ function start(more: Partial<ConsoleState> = {}, size = {columns: 80, rows: 24})
   store.setState(more);
   const draws = new Set<(urgency: Urgency) => void>();
   const redraws = new Set<() => void>();
-  const resized: {columns: number; rows: number}[] = [];
+  const resized: number[] = [];
   screen.enter();
-  const screens = startScreens({
-    console: {
+  const screens = startScreens(
+    {
       store,
       logPane: () => undefined,
       armWhen: () => undefined,
-      resize: (columns, rows) => resized.push({columns, rows}),
+      pointWhen: () => undefined,
+      scrolled: navigation({store, set: more => store.setState(more), now: () => at}).scrolled,
+      resize: rows => resized.push(rows),
       onDraw(listener) {
         draws.add(listener);
         return () => draws.delete(listener);
@@ -55,8 +59,8 @@ function start(more: Partial<ConsoleState> = {}, size = {columns: 80, rows: 24})
         return () => redraws.delete(listener);
       },
     },
-    terminal: {screen, style: createStyle(16), capabilities: {unicode: true, colours: 16, attributes: true}},
-  });
+    {screen, style: createStyle(16), capabilities: {unicode: true, colours: 16, attributes: true}},
+  );
   stop = () => {
     screens.stop();
     screen.close();
@@ -91,7 +95,7 @@ it('draws the state that is there when it starts', async () => {
   const {shows, resized} = start();
   await shows('pg_node1 accepts writes');
   await shows('enter node');
-  expect(resized.at(-1)).toEqual({columns: 80, rows: 24});
+  expect(resized.at(-1)).toBe(24);
 });
 
 it('draws a change when it is told of one, and nothing when no row is different', async () => {
@@ -162,7 +166,7 @@ it('follows the size of the window', async () => {
   emulator.resize(120, 35);
   screen.resize(120, 35);
   await shows('SYNC');
-  expect(resized.at(-1)).toEqual({columns: 120, rows: 35});
+  expect(resized.at(-1)).toBe(35);
 });
 
 it('does not scroll past the end of a page', async () => {
@@ -180,4 +184,14 @@ it('stops listening when it is stopped', async () => {
   stop?.();
   stop = undefined;
   expect(listeners()).toBe(0);
+});
+
+it('the window as text has what it shows, without colours, and without the prompt that copies it', () => {
+  const {running, press} = consoleOnSnapshots();
+  running.notify('a notice', 'info');
+  press(':', ...'cl');
+  const text = windowLines(running, {screen: {columns: 100, rows: 30}, capabilities: {unicode: true}}).join('\n');
+  expect(text).toContain('HEALTHY');
+  expect(text).toMatch(/pg_node2 +secondary/);
+  expect(text).not.toMatch(/\u001B|a notice|:cl/);
 });

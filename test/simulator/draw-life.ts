@@ -1,12 +1,12 @@
 import {actionKinds} from '../../source/actions/registry.ts';
 import {openAction} from '../../source/actions/run/action-run.ts';
+import type {Screen} from '../../source/console/screen.ts';
 import {addLag} from '../../source/console/state/lag-history.ts';
-import type {ConsoleState, LagPoint, Screen} from '../../source/console/store.ts';
-import {drawFrame, type FrameSize} from '../../source/screens/frame.ts';
+import type {ConsoleState, LagPoint} from '../../source/console/store.ts';
 import type {Random} from '../../source/simulator/engine/random.ts';
 import {displayWidth} from '../../source/terminal/width.ts';
 import {requestOf} from '../actions/request-of.ts';
-import {appearance} from '../screens/fixtures/frame-text.ts';
+import {type FrameSize, frameLines} from '../screens/fixtures/frame-text.tsx';
 import {logOf} from '../screens/fixtures/log-lines.ts';
 import {consoleState, logPaneState} from '../screens/fixtures/states.ts';
 import type {Look} from './troubled-life.ts';
@@ -76,9 +76,8 @@ function choose<T>(random: Random, list: readonly T[]): T | undefined {
 
 function misfits(state: ConsoleState, {world}: Look, size: FrameSize): readonly string[] {
   const texts = world.lines('vm1', 'pg_node1').map(line => line.text);
-  const frame = drawFrame(state, logOf(texts.length === 0 ? {} : {texts}), size, appearance());
-  const rows = [...frame.header, ...frame.body, ...frame.footer, ...frame.panes.flatMap(pane => pane.lines)];
-  const height = frame.header.length + frame.body.length + frame.footer.length;
+  const rows = frameLines(state, size, {log: logOf(texts.length === 0 ? {} : {texts})});
+  const height = rows.length;
   const where = `${state.screens.at(-1)?.name} at ${size.columns}x${size.rows}`;
   const wide = rows.filter(row => displayWidth(row) > size.columns).map(row => `${where}: too wide: ${row}`);
   return height > size.rows ? [`${where}: ${height} rows`, ...wide] : wide;

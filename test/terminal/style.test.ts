@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
+import {toAscii} from '../../source/terminal/ascii.ts';
 import {detectCapabilities} from '../../source/terminal/capabilities.ts';
-import {marksFor} from '../../source/terminal/marks.ts';
 import {createStyle} from '../../source/terminal/style.ts';
 import {displayWidth} from '../../source/terminal/width.ts';
 
@@ -69,11 +69,8 @@ test('without colours there is no colour, without attributes nothing', () => {
   expect(createStyle(0, false).bold('x')).toBe('x');
 });
 
-test('every mark is one cell wide, and ASCII where it has to be', () => {
-  for (const unicode of [true, false]) {
-    for (const mark of Object.values(marksFor(unicode)).flat()) {
-      expect(displayWidth(mark)).toBe(1);
-      if (!unicode) expect(mark).toMatch(/^[ -~]$/);
-    }
-  }
+test('every mark is one cell wide, and has a stand-in in ASCII', () => {
+  const marks = '▶→✔✖…·─│┌┐└┘▁▂▃▄▅▆▇█';
+  expect(displayWidth(marks)).toBe(marks.length);
+  expect(toAscii(marks)).toBe('>>+x~.-|++++_.-~=+*#');
 });

@@ -6,7 +6,6 @@ import {forgottenRuns, whatRuns} from '../../console/keys/quitting.ts';
 import {clusterCommand, createOverview, type Overview} from '../../console/overview.ts';
 import type {PromptCommand} from '../../console/prompt/prompt.ts';
 import {askThroughStore, type Question} from '../../console/sessions/question.ts';
-import {clusterAt, drawOverview, helpLimit, overviewLines} from '../../screens/draw-overview.ts';
 import {lacksWrites, summaryOf} from '../../watch/cluster-summary.ts';
 import {isSettled} from '../../watch/settled.ts';
 import {type ClusterWatch, watchClusters} from '../../watch/watch-clusters.ts';
@@ -59,6 +58,7 @@ class ClustersSession {
   #isListed: boolean = false;
   /** Something was asked while the list did not show. */
   #hasQuestions: boolean = false;
+  #lines: () => readonly string[] = () => [];
   #go: (destination: Destination) => void = () => undefined;
 
   constructor(
@@ -88,11 +88,7 @@ class ClustersSession {
       quit: () => this.#go({to: 'end'}),
       running: () => this.#running(),
       retryNow: () => this.#watch.retryNow(),
-      redraw: () => screen.repaint(),
       suspend: () => this.#suspend(),
-      pageRows: () => Math.max(1, Math.floor(screen.rows / 2)),
-      helpLimit: () => helpLimit(this.#overview.store.getState(), this.#seat.terminal.screen),
-      clicked: row => this.#clicked(row),
       commands: [
         copyCommand(
           () => this.#lines(),
@@ -121,7 +117,10 @@ class ClustersSession {
     this.#hasQuestions = false;
     const unsubscribe = this.#watch.subscribe(see);
     const clock = setInterval(see, tickMs);
-    const drawing = drawOverview(this.#overview, terminal);
+    // The connections are on their way while React and Ink load.
+    const {startScreens, windowLines} = await import('../../screens/start-screens.tsx');
+    this.#lines = () => windowLines(this.#overview, terminal);
+    const drawing = startScreens(this.#overview, terminal);
     hear(event => this.#overview.press(event));
     const next = await this.#destination([]);
     clearInterval(clock);
@@ -216,7 +215,7 @@ class ClustersSession {
   /** Questions of SSH wait for each other: one that nobody sees would hold up those of the console on the screen. */
   #askPerson(question: Question | undefined): void {
     if (question === undefined || this.#isListed) {
-      this.#overview.store.setState({question});
+      this.#overview.set({question}, true);
       return;
     }
     this.#hasQuestions = true;
@@ -227,15 +226,6 @@ class ClustersSession {
     const running = this.#running();
     if (running === undefined) this.#seat.terminal.stop();
     else this.#overview.notify('not suspended: an action is running, and it would stand still', 'warning');
-  }
-
-  #lines(): readonly string[] {
-    return overviewLines(this.#overview.store.getState(), this.#seat.terminal);
-  }
-
-  #clicked(row: number): void {
-    const name = clusterAt(this.#overview.store.getState(), this.#seat.terminal.screen, row);
-    if (name !== undefined) this.#overview.select(name);
   }
 
   /** Of an action whose console was left, the end is said where the person is now. */

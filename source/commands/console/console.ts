@@ -148,9 +148,7 @@ export async function openConsole(
     replay === undefined
       ? startConsole(cluster, {...environment, ...ofHosts})
       : startConsole(cluster, environment, replay.open);
-  const {windowLines, nodeInLine} = await import('../../screens/window-text.ts');
-  const lines = () => windowLines(running.store.getState(), running.logPane(), terminal);
-  running.pointWhen(row => nodeInLine(lines()[row] ?? '', running.store.getState().assessment.nodes));
+  const lines = () => windowLines(running, terminal);
   const {store} = running;
   const unhook = callOnChange(cluster, store, ({message}) => {
     log.write('warning', 'onChange', message);
@@ -170,13 +168,13 @@ export async function openConsole(
   // A signal or a crash ends the process without closing the console.
   process.on('exit', saveWhatIsPending);
   // The connections are on their way while React and Ink load.
-  const {startScreens} = await import('../../screens/start-screens.ts');
+  const {startScreens, windowLines} = await import('../../screens/start-screens.tsx');
   return {
     running,
     show() {
       hear(event => running.press(event));
       running.attend(true);
-      const screens = startScreens({console: running, terminal, remembered});
+      const screens = startScreens(running, terminal, remembered);
       const unsignal = signalVerdict(running.store, terminal.screen, {
         bell: cluster.bell,
         windowTitle: cluster.windowTitle === true && hasWindowTitle(process.env),

@@ -72,7 +72,7 @@ export async function openCluster(
   });
   const loading = Promise.all([
     import('../../console/console.ts'),
-    import('../../screens/start-screens.ts'),
+    import('../../screens/start-screens.tsx'),
     import('../../ssh/transport/connect.ts'),
     import('pg'),
   ]);

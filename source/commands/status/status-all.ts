@@ -4,11 +4,10 @@ import {current} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {statusDocument} from '../../cluster/status-document.ts';
 import type {OpenedCluster} from '../../config/load-configuration.ts';
-import {localDay, localTimeOfDay} from '../../console/local-time.ts';
 import {connectionSlots, Slots} from '../../scheduling/slots.ts';
-import {clusterTable} from '../../screens/overview-screen.ts';
-import {rowText} from '../../screens/row.ts';
-import {createStyle} from '../../terminal/style.ts';
+import {clusterColumns, clusterRow} from '../../screens/overview/cluster-columns.ts';
+import {tableLines} from '../../terminal/columns.ts';
+import {widestOf} from '../../terminal/span.ts';
 import {type ListedCluster, snapshotOfMonitor, worstFirst} from '../../watch/cluster-summary.ts';
 import {lookOnce} from '../../watch/poll-cluster.ts';
 import {exitStatus, unreachableStatus} from '../command-line/exit-status.ts';
@@ -66,8 +65,12 @@ function documentOf(clusters: readonly Looked[], now: number) {
 }
 
 function textOf(clusters: readonly Looked[], now: number): string {
-  const plain = {style: createStyle(0, false), unicode: true, timeOfDay: localTimeOfDay, day: localDay};
-  return clusterTable({clusters, now})
-    .map(row => rowText(row, Number.POSITIVE_INFINITY, plain).trimEnd())
+  const rows = clusters.map(cluster => clusterRow(cluster, now));
+  const longest = widestOf(['WORST FINDING', ...rows.map(({trouble}) => trouble)]);
+  const columns = clusterColumns(clusters, Number.POSITIVE_INFINITY).map(column =>
+    column.isProse ? {...column, width: longest} : column,
+  );
+  return tableLines(columns, rows)
+    .map(line => ` ${line}`)
     .join('\n');
 }

@@ -1,10 +1,10 @@
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
-import type {ConsoleContext} from '../console-context.ts';
+import type {WindowContext} from '../keys/navigation.ts';
 import {keyOf, typeInto} from '../keys/typing.ts';
-import type {Screen} from '../store.ts';
+import type {Screen} from '../screen.ts';
 import type {TypedFilter} from './line-filter.ts';
 
-/** How a person types which lines of the events or the help show. */
+/** How a person types which clusters, or which lines of the events or the help show. */
 export type LineFilterKeys = {
   /** Begins to type, or continues with what was typed before. */
   edit(): void;
@@ -12,10 +12,11 @@ export type LineFilterKeys = {
   press(event: KeyEvent): boolean;
 };
 
-export function lineFilterKeys({screen, replace}: ConsoleContext, move: (by: number) => void): LineFilterKeys {
+export function lineFilterKeys({screen, replace}: WindowContext, move: (by: number) => void): LineFilterKeys {
   function show(filter: TypedFilter | undefined): void {
     const top = screen();
-    if (top.name === 'events' || top.name === 'help') replace({...top, scroll: 0, filter});
+    if (top.name === 'clusters') replace({...top, filter});
+    else if (top.name === 'events' || top.name === 'help') replace({...top, scroll: 0, filter});
   }
 
   function filterOf(top: Screen): TypedFilter | undefined {

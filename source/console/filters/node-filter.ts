@@ -1,10 +1,8 @@
 import type {Assessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {parseFilter} from '../../logs/filter.ts';
+import type {TypedFilter} from './line-filter.ts';
 
-/** What is typed to see only some of the nodes. */
-export type NodeFilter = {text: string; editing: boolean};
-
-type FilteredNodes = {assessment: Assessment; nodeFilter: NodeFilter | undefined; selectedNode: string | undefined};
+type FilteredNodes = {assessment: Assessment; nodeFilter: TypedFilter | undefined; selectedNode: string | undefined};
 
 /**
  * The nodes that the table shows: those of which a name, a place, a state or the trouble fits, as `vm7`, `catchingup`, `!secondary`. The

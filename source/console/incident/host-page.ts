@@ -1,7 +1,7 @@
 import {bad, errorText} from '../../cluster/problem.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {PromptAnswer} from '../prompt/prompt.ts';
-import type {Notice} from '../store.ts';
+import type {Notice} from '../window-state.ts';
 
 type HostPage = Pick<ConsoleContext, 'store' | 'set' | 'now' | 'screen' | 'answered'> & {
   /** Asks the hosts, which may take seconds. */

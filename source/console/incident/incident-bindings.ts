@@ -46,7 +46,7 @@ export const incidentBindings: readonly Binding[] = [
     id: 'triage',
     keys: ['t'],
     title: 'show an incident on one page: what is wrong, what to do, what has happened',
-    short: '',
+    short: 'triage',
     screens: ['cluster', 'node'],
     group: 'look',
   },

@@ -1,7 +1,8 @@
 import {fittingLines} from '../filters/line-filter.ts';
 import {dayAndTime} from '../local-time.ts';
+import type {Screen} from '../screen.ts';
 import {itemsBelow} from '../state/reading-position.ts';
-import type {ConsoleState, Screen} from '../store.ts';
+import type {ConsoleState} from '../store.ts';
 import {storyItems} from './story-items.ts';
 
 /** What a person goes through on the screen with the events: the story, or the monitor's events one by one. Newest last. */

@@ -1,3 +1,5 @@
+import type {Screen, ScreenName} from '../screen.ts';
+
 /** A key and what it does on the screens where it works. Footer, help and dispatch use this table. */
 export type Binding = {
   id: Command;
@@ -11,9 +13,12 @@ export type Binding = {
   short: string;
   screens: readonly ScreenName[];
   group: 'move' | 'look' | 'change' | 'general';
+  /** The screen that the key opens. Without it, the key needs a handler in command-handlers.ts. */
+  opens?: Screen;
 };
 
 export type Command =
+  | ScreenName
   | 'down'
   | 'up'
   | 'page-down'
@@ -23,15 +28,11 @@ export type Command =
   | 'left'
   | 'right'
   | 'open'
-  | 'node'
   | 'findings'
   | 'logs'
-  | 'events'
-  | 'triage'
   | 'single-events'
   | 'remedy'
   | 'connect'
-  | 'bootstrap'
   | 'shell'
   | 'psql'
   | 'autoctl'
@@ -42,7 +43,6 @@ export type Command =
   | 'follow'
   | 'pause'
   | 'wrap'
-  | 'help'
   | 'prompt'
   | 'back'
   | 'quit'
@@ -53,11 +53,3 @@ export type Command =
   | `log:${string}`
   | `replay:${string}`
   | `action:${string}`;
-
-/** The screens that show a list or a text to move in. */
-export const lists = ['cluster', 'node', 'finding', 'log', 'events', 'triage', 'help', 'page'] as const;
-/** Every screen of a console. A `Screen` of the store compiles only with a name from this list. */
-export const everywhere = [...lists, 'action', 'bootstrap'] as const;
-export type ScreenName = (typeof everywhere)[number];
-/** The screens on which a node is selected. */
-export const withNode: readonly ScreenName[] = ['cluster', 'node'];

@@ -3,7 +3,8 @@ import {actionKinds} from '../../actions/registry.ts';
 import {incidentBindings} from '../incident/incident-bindings.ts';
 import {logBindings} from '../log/log-bindings.ts';
 import {replayBindings} from '../replay/replay-bindings.ts';
-import {type Binding, type Command, everywhere, lists, type ScreenName, withNode} from './binding.ts';
+import {everywhere, lists, type ScreenName, withNode} from '../screen.ts';
+import type {Binding, Command} from './binding.ts';
 
 /** Commands that are younger than configured actions: an action that had such a key before keeps it. */
 export const youngerCommands: readonly Command[] = [
@@ -148,7 +149,15 @@ function allBindings(kinds: readonly ActionKind[]): readonly Binding[] {
     },
     {id: 'left', keys: ['left', 'h'], title: 'scroll long lines back', short: '', screens: ['log'], group: 'move'},
     {id: 'right', keys: ['right'], title: 'scroll long lines', short: '', screens: ['log'], group: 'move'},
-    {id: 'help', keys: ['?', 'f1'], title: 'show every key', short: 'help', screens: lists, group: 'general'},
+    {
+      id: 'help',
+      keys: ['?', 'f1'],
+      title: 'show every key',
+      short: 'help',
+      screens: lists,
+      group: 'general',
+      opens: {name: 'help', scroll: 0},
+    },
     {
       id: 'prompt',
       keys: [':'],
@@ -179,7 +188,7 @@ function allBindings(kinds: readonly ActionKind[]): readonly Binding[] {
       keys: ['escape'],
       title: 'go back',
       short: 'back',
-      screens: ['node', 'finding', 'log', 'action', 'bootstrap', 'events', 'triage', 'help', 'page'],
+      screens: everywhere.filter(name => name !== 'cluster'),
       group: 'general',
     },
     {

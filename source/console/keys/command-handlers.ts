@@ -1,19 +1,13 @@
 import type {ConsoleContext} from '../console-context.ts';
 import type {ConsoleParts} from '../console-parts.ts';
-import type {Command} from './binding.ts';
+import type {PromptLine} from '../prompt/prompt-line.ts';
 import {whatRuns} from './quitting.ts';
-
-type CommandHandlers = {[command in Command]?: () => void};
+import {type CommandHandlers, windowHandlers} from './window-keys.ts';
 
 /** What each command of the bindings does, except the actions. */
-export function commandHandlers(
-  context: ConsoleContext,
-  parts: ConsoleParts,
-  {openPrompt, redraw}: {openPrompt(): void; redraw(): void},
-): CommandHandlers {
-  const {environment, store, set, screen, show, back} = context;
+export function commandHandlers(context: ConsoleContext, parts: ConsoleParts, prompt: PromptLine): CommandHandlers {
+  const {environment, store, set, show, back} = context;
   const {incident, logs, sessions, nodeFilter, lineFilter} = parts;
-  const {move, page} = parts.movement;
   const {clusters} = environment;
 
   function describe(): void {
@@ -22,6 +16,7 @@ export function commandHandlers(
   }
 
   return {
+    ...windowHandlers(context, prompt, parts.move),
     ...incident.handlers,
     open() {
       if (!incident.findings.open()) describe();
@@ -36,25 +31,21 @@ export function commandHandlers(
     shell: () => sessions.open({kind: 'shell'}),
     psql: () => sessions.open({kind: 'psql', write: false, words: []}),
     autoctl: () => sessions.open({kind: 'autoctl', words: []}),
-    help: () => (screen().name === 'help' ? back() : show({name: 'help', scroll: 0})),
-    back,
     quit() {
       if (store.getState().screens.length > 1) back();
       else if (clusters !== undefined) clusters.overview();
-      else parts.leaving.leave();
+      else parts.leave();
     },
     suspend() {
       if (whatRuns(store.getState()) === undefined) environment.suspend?.();
       else context.notify('not suspended: an action is running, and it would stand still', 'warning');
     },
-    prompt: openPrompt,
     retry() {
       context.collector.retryNow(true);
       context.collector.refresh();
       logs.retryNow();
       context.notify('connecting and reading again', 'info');
     },
-    redraw,
     filter: () => logs.pane()?.search.open(),
     'filter-nodes'() {
       incident.findings.leave();
@@ -72,12 +63,6 @@ export function commandHandlers(
     wrap: () => logs.pane()?.toggleWrap(),
     left: () => logs.pane()?.shift(-8),
     right: () => logs.pane()?.shift(8),
-    down: () => move(1),
-    up: () => move(-1),
-    'page-down': () => move(page()),
-    'page-up': () => move(-page()),
-    top: () => move(Number.NEGATIVE_INFINITY),
-    bottom: () => move(Number.POSITIVE_INFINITY),
     ...environment.handlers,
   };
 }

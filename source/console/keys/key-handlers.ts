@@ -2,24 +2,22 @@ import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {ConsoleParts} from '../console-parts.ts';
 import type {PromptLine} from '../prompt/prompt-line.ts';
-import {answerByKey} from '../sessions/question.ts';
-import type {ConsoleState, Screen} from '../store.ts';
+import type {Screen} from '../screen.ts';
+import type {ConsoleState} from '../store.ts';
 import type {Binding} from './binding.ts';
 import {bindingAmong} from './bindings.ts';
 import {asUsual} from './key-map.ts';
 import {keyOf} from './typing.ts';
-
-/** Takes a key; false: the next handler gets it. */
-type KeyHandler = (event: KeyEvent) => boolean;
+import {type KeyHandler, windowKeys} from './window-keys.ts';
 
 /** What a key does: the first handler that takes it decides. `run` does what a binding says. */
 export function pressing(
   context: ConsoleContext,
   parts: ConsoleParts,
   prompt: PromptLine,
-  {run, suspend}: {run(binding: Binding): void; suspend(): void},
+  {run, suspend, quit}: {run(binding: Binding): void; suspend(): void; quit(): void},
 ): (event: KeyEvent) => void {
-  const {store, set} = context;
+  const {store} = context;
   const isOn = (name: Screen['name']) => context.screen().name === name;
   /** Does something before the handlers that follow, whatever the key is. */
   const first =
@@ -47,16 +45,7 @@ export function pressing(
   const handlers: readonly KeyHandler[] = [
     parts.pointing.press,
     on('ctrl-z', suspend),
-    event => store.getState().question === undefined && prompt.press(event),
-    on('ctrl-c', parts.leaving.interrupt),
-    first(() => {
-      if (store.getState().quitAskedAt !== undefined) set({quitAskedAt: undefined}, true);
-    }),
-    event => {
-      const {question} = store.getState();
-      if (question !== undefined) answerByKey(question, event, typed => set({question: typed}, true));
-      return question !== undefined;
-    },
+    windowKeys(context, prompt, quit),
     event => isOn('log') && parts.logs.press(event),
     event => isOn('cluster') && parts.nodeFilter.press(event),
     parts.lineFilter.press,

@@ -3,7 +3,7 @@ import {readUsage} from '../../actions/usage.ts';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
-import type {Screen} from '../store.ts';
+import type {Screen} from '../screen.ts';
 import type {Binding} from './binding.ts';
 
 /** The keys that a person has chosen, by the names of the commands. */

@@ -2,15 +2,7 @@ import type {ConsoleContext} from '../console-context.ts';
 import {shownNodes} from '../filters/node-filter.ts';
 import {listedEvents} from '../incident/marked-event.ts';
 import type {LogPane} from '../log/log-pane.ts';
-import type {Screen} from '../store.ts';
-
-export type Movement = {
-  move(by: number): void;
-  /** Lines of a page: half a window, as ctrl-d does in less and vi. */
-  page(): number;
-  /** The window's height, told by whoever draws. */
-  resize(rows: number): void;
-};
+import type {Screen} from '../screen.ts';
 
 type Moved = {
   /** Chooses another finding; false: the keys are about the nodes. */
@@ -18,16 +10,11 @@ type Moved = {
   pane(): LogPane | undefined;
 };
 
-/** The rows of the window that the header and the footer take. */
-const furnitureRows = 4;
-
 /** What down, up, the page keys and the ends do on each screen. */
 export function movement(
   {store, set, screen, replace, selected}: ConsoleContext,
   {moveFinding, pane}: Moved,
-): Movement {
-  let windowRows = 24;
-
+): (by: number) => void {
   function move(by: number): void {
     const top = screen();
     switch (top.name) {
@@ -37,6 +24,7 @@ export function movement(
       case 'log':
         moveLog(by);
         return;
+      case 'clusters':
       case 'action':
       case 'bootstrap':
         return;
@@ -69,11 +57,5 @@ export function movement(
     set({selectedNode: names[Math.max(0, Math.min(names.length - 1, at + by))]}, true);
   }
 
-  return {
-    move,
-    page: () => Math.max(1, Math.floor((windowRows - furnitureRows) / 2)),
-    resize(rows) {
-      windowRows = rows;
-    },
-  };
+  return move;
 }

@@ -1,7 +1,8 @@
 import {problemLine} from '../../cluster/problem.ts';
-import {shownNodes} from '../filters/node-filter.ts';
 import type {PromptAnswer} from '../prompt/prompt.ts';
-import type {ConsoleState, ConsoleStore, Notice, Screen} from '../store.ts';
+import {type Screen, type Scrolled, topScreen} from '../screen.ts';
+import type {Drawing} from '../state/state-changes.ts';
+import type {Notice, WindowState} from '../window-state.ts';
 
 /** The way through the screens, and what is said at the bottom of them. */
 export type Navigation = {
@@ -11,8 +12,12 @@ export type Navigation = {
   replace(next: Screen): void;
   /** To the screen before; nothing on the first one. */
   back(): void;
-  /** The node that the keys are about. */
-  selected(): string | undefined;
+  /** The screen that shows has found where it is scrolled to. Only its component knows where it ends, and what is being read. */
+  scrolled(place: Scrolled): void;
+  /** The height of the window, which the screens report. */
+  resize(rows: number): void;
+  /** Lines of a page: half a window, as ctrl-d does in less and vi. */
+  pageRows(): number;
   notify(text: string, tone: Notice['tone'], more?: Pick<Notice, 'stays'>): void;
   /** Shows a page of text, in place of one that shows. */
   showPage(page: {title: string; lines: readonly string[]}): void;
@@ -20,16 +25,23 @@ export type Navigation = {
   answered(answer: PromptAnswer): void;
 };
 
-export type NavigationOptions = {
-  store: ConsoleStore;
-  set(more: Partial<ConsoleState>, urgent: boolean): void;
+type NavigationOptions = {
+  store: {getState(): WindowState; setState(more: Partial<WindowState>): void};
+  set(more: Partial<WindowState>, urgent: boolean): void;
   now(): number;
-  /** Ends the log that shows; returns the state without it. */
-  closeLog(): Partial<ConsoleState>;
+  /** Ends the log that shows. Returns the changes that take it out of the state. */
+  closeLog?(): object;
 };
 
+/** What the keys need that a console and the list of clusters share. */
+export type WindowContext = Navigation & Drawing<WindowState> & Pick<NavigationOptions, 'store' | 'now'>;
+
+/** Rows of the window that are not the list's or the log's. */
+const chromeRows = 4;
+
 export function navigation({store, set, now, closeLog}: NavigationOptions): Navigation {
-  const screen = (): Screen => store.getState().screens.at(-1) ?? {name: 'cluster'};
+  let windowRows = 24;
+  const screen = (): Screen => topScreen(store.getState());
   const show = (next: Screen) => set({screens: [...store.getState().screens, next]}, true);
   const replace = (next: Screen) => set({screens: [...store.getState().screens.slice(0, -1), next]}, true);
   const notify: Navigation['notify'] = (text, tone, more) => set({notice: {text, tone, at: now(), ...more}}, true);
@@ -45,13 +57,17 @@ export function navigation({store, set, now, closeLog}: NavigationOptions): Navi
     back() {
       const {screens} = store.getState();
       if (screens.length > 1)
-        set({screens: screens.slice(0, -1), ...(screen().name === 'log' ? closeLog() : {})}, true);
+        set({screens: screens.slice(0, -1), ...(screen().name === 'log' ? closeLog?.() : {})}, true);
     },
-    selected() {
+    scrolled(place) {
       const top = screen();
-      const state = store.getState();
-      return top.name === 'node' ? top.node : (state.selectedNode ?? shownNodes(state)[0]?.name);
+      // The window shows this place already, so nothing has to be drawn.
+      if ('scroll' in top) store.setState({screens: [...store.getState().screens.slice(0, -1), {...top, ...place}]});
     },
+    resize(rows) {
+      windowRows = rows;
+    },
+    pageRows: () => Math.max(1, Math.floor((windowRows - chromeRows) / 2)),
     answered(answer) {
       if (!answer.ok) {
         notify(problemLine(answer.problem), 'warning');

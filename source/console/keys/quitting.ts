@@ -1,38 +1,18 @@
 import type {ConsoleContext} from '../console-context.ts';
 import type {ConsoleState} from '../store.ts';
 
-/** How a person leaves the console. */
-export type Leaving = {
-  /** Asks first while an action runs. */
-  leave(): void;
-  /** ctrl-c: the second within a moment leaves, whatever runs. */
-  interrupt(): void;
-};
-
-/** A second ctrl-c within this time leaves. */
-export const quitAgainMs = 2000;
-
-export function leaving({store, set, now}: ConsoleContext, left: () => void): Leaving {
-  return {
-    leave() {
-      const lines = whatRuns(store.getState());
-      if (lines === undefined) {
-        left();
-        return;
-      }
-      const answer = (typed: string | undefined) => {
-        set({question: undefined}, true);
-        if (typed?.trim().toLowerCase() === 'yes') left();
-      };
-      set({question: {title: 'Quit?', lines, kind: 'choice', typed: '', answer}}, true);
-    },
-    interrupt() {
-      const {quitAskedAt} = store.getState();
-      const moment = now();
-      if (quitAskedAt !== undefined && moment - quitAskedAt <= quitAgainMs) left();
-      else set({quitAskedAt: moment}, true);
-    },
+/** Leaves the console. While an action runs, it asks first. */
+export function leave({store, set}: ConsoleContext, left: () => void): void {
+  const lines = whatRuns(store.getState());
+  if (lines === undefined) {
+    left();
+    return;
+  }
+  const answer = (typed: string | undefined) => {
+    set({question: undefined}, true);
+    if (typed?.trim().toLowerCase() === 'yes') left();
   };
+  set({question: {title: 'Quit?', lines, kind: 'choice', typed: '', answer}}, true);
 }
 
 /** A warning for a person who quits while something runs; undefined if nothing runs. */

@@ -14,10 +14,10 @@ export function consoleCommands(
   run: (binding: Binding) => void,
   typed = '',
 ): readonly PromptCommand[] {
-  const {actions, leaving, sessions, incident, logs} = parts;
+  const {actions, leave, sessions, incident, logs} = parts;
   const {commands = [], savedLogs} = context.environment;
   const own = ownCommands({
-    ...{run, leave: leaving.leave, showPage: context.showPage},
+    ...{run, leave, showPage: context.showPage},
     screen: context.screen().name,
     bindings: context.store.getState().bindings,
     all: () => consoleCommands(context, parts, run),

@@ -1,6 +1,6 @@
 import {good} from '../../cluster/problem.ts';
 import type {Binding} from '../keys/binding.ts';
-import type {Screen} from '../store.ts';
+import type {Screen} from '../screen.ts';
 import {explainCommand} from './explain-command.ts';
 import type {PromptCommand} from './prompt.ts';
 

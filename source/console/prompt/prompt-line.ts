@@ -1,8 +1,9 @@
 import {bad, errorText} from '../../cluster/problem.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
+import type {WindowContext} from '../keys/navigation.ts';
 import {keyOf, typeInto} from '../keys/typing.ts';
 import {lineOf, paletteFor} from './palette.ts';
-import {completeLine, type PromptAnswer, type PromptCommand, type PromptState, readLine} from './prompt.ts';
+import {completeLine, type PromptCommand, type PromptState, readLine} from './prompt.ts';
 
 /** The prompt behind `:` while a console runs. */
 export type PromptLine = {
@@ -11,20 +12,19 @@ export type PromptLine = {
   press(event: KeyEvent): boolean;
 };
 
-type PromptSurroundings = {
-  state(): PromptState | undefined;
-  show(state: PromptState | undefined): void;
-  /** The node that stands in for one that is left out. */
-  selected(): string | undefined;
-  /** What can be typed now; `typed` is the line until here, which may name the target. */
-  commands(typed?: string): readonly PromptCommand[];
-  answered(answer: PromptAnswer): void;
-};
-
 const mostRemembered = 100;
 
-/** Makes it; up brings back earlier lines, down chooses from the list of what the line may become. */
-export function promptLine({state, show, selected, commands, answered}: PromptSurroundings): PromptLine {
+/**
+ * Up brings back earlier lines, and down chooses from the commands that the line may become. `selected` stands in for a node that is left out.
+ * `commands` gets the line until here, which may name the target.
+ */
+export function promptLine(
+  {store, set, answered}: WindowContext,
+  selected: () => string | undefined,
+  commands: (typed?: string) => readonly PromptCommand[],
+): PromptLine {
+  const state = () => store.getState().prompt;
+  const show = (prompt: PromptState | undefined) => set({prompt}, true);
   const history: string[] = [];
   let at = 0;
 

@@ -3,7 +3,7 @@ import {asBeingCreated} from '../../cluster/verdict/nothing-created.ts';
 import {createSchedule} from '../../terminal/schedule.ts';
 import {isSettled} from '../../watch/settled.ts';
 import type {ConsoleContext} from '../console-context.ts';
-import {quitAgainMs} from '../keys/quitting.ts';
+import {expired} from '../window-state.ts';
 import {type Assessed, assessing} from './assessing.ts';
 import {noteChanges} from './changes.ts';
 import {addLag} from './lag-history.ts';
@@ -13,7 +13,6 @@ import {withProbe} from './probe-state.ts';
 const pastSecondMs = 2;
 /** The clock of a replay can stand still right before a full second. */
 const shortestTickMs = 100;
-const noticeMs = 6000;
 
 /** Brings what the watchers see into the store: what is urgent at once, and the rest once a second. */
 export function observing({
@@ -54,12 +53,7 @@ export function observing({
   function tick(): void {
     void looks.betweenKeys(true);
     const state = store.getState();
-    const isOver = state.notice?.stays !== true && state.now - (state.notice?.at ?? 0) > noticeMs;
-    const notice = isOver ? undefined : state.notice;
-    const lagHistory = addLag(state.lagHistory, state.assessment.nodes, state.now);
-    const quitAskedAt =
-      state.quitAskedAt !== undefined && state.now - state.quitAskedAt > quitAgainMs ? undefined : state.quitAskedAt;
-    set({lagHistory, notice, quitAskedAt}, true);
+    set({lagHistory: addLag(state.lagHistory, state.assessment.nodes, state.now), ...expired(state, state.now)}, true);
     clock = nextTick();
   }
   // Assessing many nodes takes time, and keys must not wait behind a queue of assessments.

@@ -1,18 +1,24 @@
-import {type ConsoleState, type ConsoleStore, isSameScreen} from '../store.ts';
+import type {StoreApi} from 'zustand/vanilla';
+import {isSameScreen} from '../screen.ts';
+import type {WindowState} from '../window-state.ts';
 
 /** When something should be drawn: at once, because a person pressed a key; soon, because something happened; or at the next calm moment. */
 export type Urgency = 'key' | 'soon' | 'calm';
 
 /** Changes of the state, on their way to whoever draws them. */
-export type Drawing = {
-  set(more: Partial<ConsoleState>, urgent: boolean): void;
+export type Drawing<State> = {
+  set(more: Partial<State>, urgent: boolean): void;
   /** Runs what a key does: all that it changes is drawn at once. */
   byKey(work: () => void): void;
   onDraw(listener: (urgency: Urgency) => void): () => void;
+  /** Erases the window and draws it again. */
+  redraw(): void;
+  onRedraw(listener: () => void): () => void;
 };
 
-export function drawingOf(store: ConsoleStore): Drawing {
+export function drawingOf<State extends WindowState>(store: StoreApi<State>): Drawing<State> {
   const listeners = new Set<(urgency: Urgency) => void>();
+  const redrawListeners = new Set<() => void>();
   let isKey = false;
   return {
     set(more, urgent) {
@@ -32,6 +38,13 @@ export function drawingOf(store: ConsoleStore): Drawing {
     onDraw(listener) {
       listeners.add(listener);
       return () => listeners.delete(listener);
+    },
+    redraw() {
+      for (const listener of redrawListeners) listener();
+    },
+    onRedraw(listener) {
+      redrawListeners.add(listener);
+      return () => redrawListeners.delete(listener);
     },
   };
 }

@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest';
 import {scrollTo} from '../../../source/console/incident/marked-event.ts';
-import {frameText} from '../../screens/fixtures/frame-text.ts';
+import {frameText} from '../../screens/fixtures/frame-text.tsx';
 import {eventful} from '../../screens/fixtures/past.ts';
 import {partlyDown} from '../../screens/fixtures/snapshots.ts';
 import {at, container, host, snapshot} from '../../snapshots/snapshot.ts';

@@ -6,7 +6,7 @@ import {reportCommand} from '../../../source/console/incident/triage-page.ts';
 import {bindingFor, bindings} from '../../../source/console/keys/bindings.ts';
 import {remedyOffer} from '../../../source/triage/remedy-action.ts';
 import {cluster, deadHost, host, hostWithStoppedNode, now} from '../../cluster/example-cluster.ts';
-import {frameText} from '../../screens/fixtures/frame-text.ts';
+import {frameText} from '../../screens/fixtures/frame-text.tsx';
 import {partlyDown} from '../../screens/fixtures/snapshots.ts';
 import {consoleOnSnapshots} from '../console-on-snapshots.ts';
 

@@ -3,7 +3,7 @@ import {actionKinds} from '../../../source/actions/registry.ts';
 import {bindings} from '../../../source/console/keys/bindings.ts';
 import {asUsual, commandName, withChosenKeys} from '../../../source/console/keys/key-map.ts';
 import {withOtherClusters} from '../../../source/console/overview-bindings.ts';
-import type {Screen} from '../../../source/console/store.ts';
+import type {Screen} from '../../../source/console/screen.ts';
 
 const usual = withOtherClusters(bindings);
 

@@ -5,7 +5,10 @@ import {Readable} from 'node:stream';
 import {expect, onTestFinished, test, vi} from 'vitest';
 import {openSavedLogs} from '../../../source/console/log/saved-logs.ts';
 import {fileEndInput, fileInput, streamInput} from '../../../source/logs/saved/saved-log.ts';
-import {logTitleRows} from '../../../source/screens/log-title.ts';
+import {healthy} from '../../screens/fixtures/assessments.ts';
+import {frameText} from '../../screens/fixtures/frame-text.tsx';
+import {seenWithEvents} from '../../screens/fixtures/snapshots.ts';
+import {consoleState} from '../../screens/fixtures/states.ts';
 
 test('a long saved log shows its end at once, then all of it, at the same place', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'pgaf-saved-'));
@@ -49,8 +52,10 @@ test('a saved log without a line waits for no host', () => {
     ...{passes: () => true, level: undefined, filter: undefined},
   };
   const {pane, feed} = openSavedLogs(saved, {now: Date.now, random: Math.random}, () => undefined);
-  const title = logTitleRows(pane.state(), 100).flat();
-  expect(title.map(({text}) => text).join('')).not.toContain('host');
+  const state = consoleState(seenWithEvents, healthy, {screens: [{name: 'log'}], logPane: pane.state()});
+  const frame = frameText(state, {columns: 100, rows: 24}, {log: pane});
+  expect(frame).toContain('following');
+  expect(frame).not.toContain('host');
   feed.close();
   pane.close();
 });

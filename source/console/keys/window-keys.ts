@@ -1,0 +1,54 @@
+import type {KeyEvent} from '../../terminal/key-decoder.ts';
+import type {PromptLine} from '../prompt/prompt-line.ts';
+import {answerByKey} from '../sessions/question.ts';
+import {quitAgainMs} from '../window-state.ts';
+import type {Binding, Command} from './binding.ts';
+import type {WindowContext} from './navigation.ts';
+import {keyOf} from './typing.ts';
+
+/** Takes a key; false: the next handler gets it. */
+export type KeyHandler = (event: KeyEvent) => boolean;
+
+export type CommandHandlers = {readonly [command in Command]?: () => void};
+
+/** What comes before the keys of every screen: the prompt, ctrl-c, and an open question. The second ctrl-c calls `quit`, whatever runs. */
+export function windowKeys({store, set, now}: WindowContext, prompt: PromptLine, quit: () => void): KeyHandler {
+  return event => {
+    const {question, quitAskedAt} = store.getState();
+    if (question === undefined && prompt.press(event)) return true;
+    if (keyOf(event) === 'ctrl-c') {
+      if (quitAskedAt !== undefined && now() - quitAskedAt <= quitAgainMs) quit();
+      else set({quitAskedAt: now()}, true);
+      return true;
+    }
+    if (quitAskedAt !== undefined) set({quitAskedAt: undefined}, true);
+    if (question !== undefined) answerByKey(question, event, typed => set({question: typed}, true));
+    return question !== undefined;
+  };
+}
+
+/** The commands that are the same in a console and in the list of clusters. */
+export function windowHandlers(
+  context: WindowContext,
+  prompt: PromptLine,
+  move: (by: number) => void,
+): CommandHandlers {
+  return {
+    back: context.back,
+    prompt: prompt.open,
+    redraw: context.redraw,
+    down: () => move(1),
+    up: () => move(-1),
+    'page-down': () => move(context.pageRows()),
+    'page-up': () => move(-context.pageRows()),
+    top: () => move(Number.NEGATIVE_INFINITY),
+    bottom: () => move(Number.POSITIVE_INFINITY),
+  };
+}
+
+/** Opens the screen of a binding, or calls its handler. On that screen the same key goes back. */
+export function runBinding({id, opens}: Binding, handlers: CommandHandlers, context: WindowContext): void {
+  if (opens === undefined) handlers[id]?.();
+  else if (context.screen().name === opens.name) context.back();
+  else context.show(opens);
+}

@@ -1,0 +1,128 @@
+import type {Check, Step} from '../../actions/action.ts';
+import {checkSentence} from '../../actions/checks/check.ts';
+import {type ActionRun, mayRun} from '../../actions/run/action-run.ts';
+import {paragraph} from '../../terminal/paragraph.ts';
+import {textWidth} from '../../terminal/span.ts';
+import {shellLine} from '../command-line.ts';
+
+/** How much of a confirmation shows. What will run, what is wrong and how to answer always show. */
+type Detail = {
+  hasGaps: boolean;
+  meaning: number;
+  passed: 'evidence' | 'titles' | 'sentence' | 'count';
+  remedyRows: number;
+  /** A long command begins on the row of its host. */
+  isDense?: true;
+};
+
+/** From the richest to the leanest. */
+const details: readonly Detail[] = [
+  {hasGaps: true, meaning: 4, passed: 'evidence', remedyRows: 3},
+  {hasGaps: true, meaning: 3, passed: 'titles', remedyRows: 3},
+  {hasGaps: true, meaning: 3, passed: 'sentence', remedyRows: 3},
+  // Parts that can be told apart at a glance are worth more than the names of checks that passed.
+  {hasGaps: true, meaning: 3, passed: 'count', remedyRows: 3},
+  {hasGaps: true, meaning: 2, passed: 'count', remedyRows: 2},
+  {hasGaps: false, meaning: 3, passed: 'count', remedyRows: 3},
+  {hasGaps: false, meaning: 2, passed: 'count', remedyRows: 2},
+  {hasGaps: false, meaning: 1, passed: 'count', remedyRows: 1},
+  {hasGaps: false, meaning: 1, passed: 'count', remedyRows: 0},
+  {hasGaps: false, meaning: 1, passed: 'count', remedyRows: 0, isDense: true},
+];
+
+/** A command as it will run, never shortened. `first` stands beside the host, `rest` below it. */
+export type CommandLayout = {host: string; first: string; note: string; rest: readonly string[]; indent: number};
+
+/** A check that is wrong, one that passed, or the count of those that passed. */
+export type CheckLayout = {
+  result: Check['result'];
+  isCount: boolean;
+  lines: readonly string[];
+  evidence: string;
+  remedy: readonly string[];
+};
+
+/** A confirmation with its texts wrapped, and the rows that it takes. */
+export type ConfirmationLayout = {
+  gap: number;
+  meaning: readonly (readonly string[])[];
+  commands: readonly CommandLayout[];
+  checks: readonly CheckLayout[];
+  /** Stands in place of the question. */
+  refusal: readonly string[] | undefined;
+  height: number;
+};
+
+/** In a smaller window nothing can be confirmed, because the dialog could not be read. */
+export const smallestWindow = {columns: 60, rows: 16};
+
+/** The richest form that fits `height` rows; the leanest when none does. */
+export function fittingConfirmation(run: ActionRun, columns: number, height: number): ConfirmationLayout {
+  const forms = details.map(detail => layOut(run, columns, detail));
+  return (
+    forms.find(form => form.height <= height) ?? forms.reduce((one, other) => (other.height < one.height ? other : one))
+  );
+}
+
+function layOut(run: ActionRun, columns: number, detail: Detail): ConfirmationLayout {
+  const {plan} = run;
+  const gap = detail.hasGaps ? 1 : 0;
+  const meaning = plan.meaning
+    .slice(0, detail.meaning)
+    .map(line => paragraph(line, columns - 4, detail.meaning === 1 ? 1 : 3));
+  const commands = plan.steps.map(step => layOutCommand(step, columns, detail));
+  const checks = layOutChecks(run.checks, columns, detail);
+  const refusal = mayRun(run) ? undefined : paragraph(refusalWords(run.checks), columns - 2);
+  const height = [
+    plan.change === undefined ? 1 : 2,
+    4 * gap,
+    meaning.flat().length,
+    Math.max(1, commands.flatMap(({first, rest}) => [first, ...rest]).length),
+    checks.flatMap(({lines, remedy}) => [...lines, ...remedy]).length,
+    refusal?.length ?? 1,
+  ].reduce((sum, rows) => sum + rows);
+  return {gap, meaning, commands, checks, refusal, height};
+}
+
+/** What a step is for stands behind it, where there is room. */
+function layOutCommand(step: Step, columns: number, {isDense}: Detail): CommandLayout {
+  const [host, command] = [`on ${step.host}:`, shellLine(step.argv)];
+  const fits = (text: string) => 1 + textWidth(`${host} ${text}`) <= columns;
+  const noteAfter = (text: string) =>
+    step.title !== undefined && fits(`${text}  # ${step.title}`) ? `  # ${step.title}` : '';
+  if (fits(command)) return {host, first: command, note: noteAfter(command), rest: [], indent: 0};
+  const [first = '', ...rest] = paragraph(`${host} ${command}`, columns - 2);
+  if (isDense === true && first.startsWith(host))
+    return {host, first: first.slice(host.length + 1), note: '', rest, indent: 0};
+  return {host, first: '', note: noteAfter(''), rest: paragraph(command, columns - 4), indent: 2};
+}
+
+function layOutChecks(checks: readonly Check[], columns: number, detail: Detail): readonly CheckLayout[] {
+  const wrong = checks
+    .filter(({result}) => result !== 'pass')
+    .map(check => ({
+      ...{result: check.result, isCount: false, evidence: ''},
+      lines: paragraph(checkSentence(check), columns - 4),
+      remedy: check.remedy === undefined ? [] : paragraph(check.remedy, columns - 6, detail.remedyRows),
+    }));
+  const passed = checks.filter(({result}) => result === 'pass');
+  const plain = {result: 'pass', isCount: false, evidence: '', remedy: []} as const;
+  if (passed.length === 0) return wrong;
+  if (detail.passed === 'evidence' || detail.passed === 'titles') {
+    const each = passed.map(({title, evidence}) => ({
+      ...plain,
+      lines: paragraph(title, columns - 4, 1),
+      evidence: detail.passed === 'evidence' ? evidence : '',
+    }));
+    return [...wrong, ...each];
+  }
+  const count = `${passed.length} other check${passed.length === 1 ? '' : 's'} passed`;
+  const words = detail.passed === 'count' ? count : `${count}: ${passed.map(({title}) => title).join('; ')}`;
+  return [...wrong, {...plain, isCount: true, lines: paragraph(words, columns - 4)}];
+}
+
+function refusalWords(checks: readonly Check[]): string {
+  const failed = checks.filter(({result}) => result === 'fail').length;
+  const why = {0: 'there is nothing to run', 1: 'one check failed'}[failed] ?? `${failed} checks failed`;
+  return `Refused: ${why}. Nothing was started; esc goes back.`;
+}

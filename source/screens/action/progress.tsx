@@ -1,0 +1,131 @@
+import type {ReactNode} from 'react';
+import type {ActionOutcome, ActionRun, StepRun} from '../../actions/run/action-run.ts';
+import {isHarmless} from '../../actions/run/harmless-output.ts';
+import {clusterClock} from '../../cluster/cluster-clock.ts';
+import {paragraph} from '../../terminal/paragraph.ts';
+import {type Span, spansWidth} from '../../terminal/span.ts';
+import {Stack, Tail, useColumns, useRows} from '../../widgets/area.tsx';
+import {Label, Line} from '../../widgets/label.tsx';
+import {Hanging, Lines, Paragraph} from '../../widgets/paragraph.tsx';
+import {shellLine} from '../command-line.ts';
+import {useConsole} from '../hooks.tsx';
+import {durationText, stopwatchText} from '../measures.ts';
+import {probeSentence} from '../probe-words.ts';
+import {StatePaths} from './state-paths.tsx';
+
+const outcomeSpans: Readonly<Record<ActionOutcome['kind'], Span>> = {
+  done: {text: '✔ done', tone: 'bold'},
+  failed: {text: '✖ failed', tone: ['bold', 'danger']},
+  refused: {text: '✖ refused', tone: ['bold', 'danger']},
+  unknown: {text: '! outcome not known yet', tone: ['bold', 'warning']},
+};
+
+/** An action that runs or has ended: its stopwatch, what it waits for, each node's states, its commands, and the newest of their output. */
+export function Progress({run}: {run: ActionRun}): ReactNode {
+  const rows = useRows();
+  const {snapshot, now, probe} = useConsole(state => ({snapshot: state.snapshot, now: state.now, probe: state.probe}));
+  const commit = probe === undefined || run.phase !== 'running' ? undefined : probeSentence(probe, now);
+  const gap = rows >= 15 + run.steps.length ? 1 : 0;
+  // Errors that pg_autoctl always prints would look like the cause of a problem.
+  const output = run.steps.flatMap(step => step.output.filter(line => line.trim() !== '' && !isHarmless(line)));
+  return (
+    <>
+      <Stack left={1} right={1}>
+        <Title run={run} now={clusterClock(snapshot, now)} />
+        <Situation run={run} />
+        {run.outcome?.kind !== 'refused' && <Writes run={run} pace={snapshot.time?.pace ?? 1} />}
+        {commit !== undefined && (
+          <Paragraph tone={commit.tone} limit={2}>
+            {commit.text}
+          </Paragraph>
+        )}
+        <Stack top={gap} bottom={gap}>
+          <StatePaths run={run} height={Math.max(3, rows - 9)} />
+        </Stack>
+        {run.steps.map((step, position) => (
+          <Step key={position} step={step} />
+        ))}
+      </Stack>
+      <Tail>
+        {output.slice(-rows).map((line, position) => (
+          <Hanging key={position} lead="│" leadTone="dim" left={1} width={2}>
+            <Line cutsWords>{line}</Line>
+          </Hanging>
+        ))}
+      </Tail>
+    </>
+  );
+}
+
+function Title({run, now}: {run: ActionRun; now: number}): ReactNode {
+  const {outcome, plan} = run;
+  const elapsed = stopwatchText((run.endedAt ?? now) - (run.startedAt ?? now));
+  const state: readonly Span[] =
+    outcome === undefined
+      ? [{text: 'running', tone: ['bold', 'warning']}, {text: ` ${elapsed}`}]
+      : [outcomeSpans[outcome.kind], {text: outcome.kind === 'refused' ? '' : ` after ${elapsed}`}];
+  const title: readonly Span[] = [{text: run.action.title, tone: 'bold'}, {text: '  '}, ...state];
+  const budget = `usually ${durationText(plan.usualSeconds)}, expected within ${durationText(plan.budgetSeconds)}`;
+  const hasRoom = spansWidth(title) + budget.length + 2 <= useColumns();
+  return <Line spans={title} aside={run.phase === 'running' && hasRoom ? budget : ''} />;
+}
+
+/** The outcome, or what the action waits for. The countdown of the monitor explains the wait. */
+function Situation({run: {outcome, waitingFor, phase}}: {run: ActionRun}): ReactNode {
+  const countdown = useConsole(state => state.assessment.verdict.countdown?.text);
+  const waiting = [waitingFor && `waiting for ${waitingFor}`, phase !== 'ended' && countdown]
+    .filter(Boolean)
+    .join('; ');
+  const words = outcome?.message ?? waiting;
+  const isBad = outcome !== undefined && outcome.kind !== 'done';
+  if (words === '') return null;
+  return (
+    <Paragraph tone={isBad && outcomeSpans[outcome.kind].tone} limit={isBad ? 6 : 3}>
+      {words}
+    </Paragraph>
+  );
+}
+
+/** Writes may be back while the action continues, and it may end without them. */
+function Writes({
+  run: {withoutWritesSeconds: lost, lacksWrites, phase},
+  pace,
+}: {
+  run: ActionRun;
+  pace: number;
+}): ReactNode {
+  const ended = phase === 'ended';
+  if (lost === null) return <Line tone="dim">{`writes ${ended ? 'were' : 'are'} possible all the time`}</Line>;
+  const time = `${lost.toFixed(1)} s`;
+  const words = lacksWrites
+    ? `no writes for ${time} ${ended ? 'when this ended' : 'so far'}`
+    : `since this began, writes were blocked for ${time}`;
+  // Each node is asked once a second, so the length of the gap is known to the second.
+  return (
+    <Line>
+      <Label tone={lacksWrites && 'danger'}>{words}</Label>
+      <Label tone="dim">{`, give or take ${Math.max(1, Math.round(pace))} s`}</Label>
+    </Line>
+  );
+}
+
+function Step({step}: {step: StepRun}): ReactNode {
+  const text = {
+    waiting: 'not started',
+    running: 'running',
+    watching: 'watching',
+    skipped: 'already done',
+    succeeded: `exit status ${step.exitCode ?? 0}`,
+    failed: `exit status ${step.exitCode ?? '?'}`,
+    unknown: 'outcome not known',
+  }[step.state];
+  const [first = '', ...rest] = paragraph(`${step.host}: ${shellLine(step.argv)}`, useColumns() - text.length - 3);
+  return (
+    <>
+      <Line aside={[{text, tone: step.state === 'failed' || step.state === 'unknown' ? 'warning' : 'dim'}]}>
+        {first}
+      </Line>
+      <Lines lines={rest} left={2} />
+    </>
+  );
+}

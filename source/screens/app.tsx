@@ -1,0 +1,96 @@
+import {useIsScreenReaderEnabled} from 'ink';
+import type {ReactNode} from 'react';
+import {type Screen, topScreen} from '../console/screen.ts';
+import {Area, useColumns, useRows} from '../widgets/area.tsx';
+import {ActionScreen, type ScreenRoom} from './action/action-screen.tsx';
+import {BootstrapScreen} from './bootstrap/bootstrap-screen.tsx';
+import {Footer} from './chrome/footer.tsx';
+import {Header, headerHeight, TinyWindow} from './chrome/header.tsx';
+import {InputRow, usesInputRow} from './chrome/input-row.tsx';
+import {QuestionDialog} from './chrome/question-dialog.tsx';
+import {ClusterScreen} from './cluster/cluster-screen.tsx';
+import {EventsScreen} from './events/events-screen.tsx';
+import {FindingScreen} from './finding/finding-screen.tsx';
+import {HelpScreen} from './help/help-screen.tsx';
+import {type ShownState, useShown, useWindow} from './hooks.tsx';
+import {LogScreen} from './log/log-screen.tsx';
+import {NodeScreen} from './node/node-screen.tsx';
+import {OverviewScreen} from './overview/overview-screen.tsx';
+import {PageScreen} from './page/page-screen.tsx';
+import {TriageScreen} from './triage/triage-screen.tsx';
+
+/** A smaller window has room for the verdict only. */
+const smallest = {columns: 40, rows: 8};
+/** From this height on the header has room for every summary, and a blank row stands above the footer. */
+const airyRows = 20;
+
+/** The whole window: of a console, a replay, saved logs, or the list of clusters. It fills the `Area` above it. */
+export function App(): ReactNode {
+  const [columns, rows] = [useColumns(), useRows()];
+  const isAsked = useWindow(state => state.question !== undefined);
+  const isTiny = useShown(state => !('clusters' in state)) && (columns < smallest.columns || rows < smallest.rows);
+  // A screen reader would read the whole screen before the question that covers it.
+  const isCovered = useIsScreenReaderEnabled() && isAsked;
+  return (
+    <>
+      {!isCovered && (isTiny ? <TinyWindow /> : <Window />)}
+      <QuestionDialog />
+    </>
+  );
+}
+
+function Window(): ReactNode {
+  const window = {columns: useColumns(), rows: useRows()};
+  const screen = useWindow(topScreen);
+  const {headerRows, rows, inputRows} = useShown(state => screenRoom(state, window));
+  return (
+    <>
+      <Area rows={headerRows}>
+        <Header />
+      </Area>
+      <Area rows={rows}>
+        <Body screen={screen} windowRows={window.rows} />
+      </Area>
+      <InputRow rows={inputRows} headerRows={headerRows} />
+      <Footer />
+    </>
+  );
+}
+
+/** The room that the header, the input row and the footer leave to the screen. */
+export function screenRoom(
+  state: ShownState,
+  {columns, rows: windowRows}: {columns: number; rows: number},
+): ScreenRoom & {headerRows: number; inputRows: number} {
+  const isAiry = windowRows >= airyRows;
+  const headerRows = headerHeight(state, columns, isAiry);
+  const inputRows = usesInputRow(state) || (isAiry && topScreen(state).name !== 'log') ? 1 : 0;
+  return {columns, windowRows, headerRows, inputRows, rows: windowRows - headerRows - inputRows - 1};
+}
+
+function Body({screen, windowRows}: {screen: Screen; windowRows: number}): ReactNode {
+  switch (screen.name) {
+    case 'clusters':
+      return <OverviewScreen />;
+    case 'cluster':
+      return <ClusterScreen />;
+    case 'node':
+      return <NodeScreen screen={screen} />;
+    case 'finding':
+      return <FindingScreen screen={screen} />;
+    case 'events':
+      return <EventsScreen screen={screen} />;
+    case 'triage':
+      return <TriageScreen screen={screen} />;
+    case 'log':
+      return <LogScreen />;
+    case 'action':
+      return <ActionScreen windowRows={windowRows} />;
+    case 'bootstrap':
+      return <BootstrapScreen />;
+    case 'help':
+      return <HelpScreen screen={screen} />;
+    case 'page':
+      return <PageScreen screen={screen} />;
+  }
+}

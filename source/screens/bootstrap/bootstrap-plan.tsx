@@ -1,0 +1,104 @@
+import type {ReactNode} from 'react';
+import {bootstrapConfirmation} from '../../console/bootstrap/bootstrap-keys.ts';
+import {type BootstrapPage, type BootstrapQuestion, refusalOf} from '../../console/bootstrap/bootstrap-state.ts';
+import {paragraph} from '../../terminal/paragraph.ts';
+import type {Tones} from '../../terminal/style.ts';
+import {Area, Stack, useColumns, useRows} from '../../widgets/area.tsx';
+import {Line} from '../../widgets/label.tsx';
+import {Hanging, Lines, Paragraph} from '../../widgets/paragraph.tsx';
+import {ConfirmField} from '../action/confirmation.tsx';
+import {useConsole} from '../hooks.tsx';
+
+const leastColumns = 60;
+
+/** From the richest to the leanest. What would happen, what is wrong and how to answer always show. */
+const forms = [
+  {gap: 1, matrix: 'full'},
+  {gap: 1, matrix: 'short'},
+  {gap: 0, matrix: 'short'},
+  // The steps as one paragraph, below what is wrong.
+  {gap: 0, matrix: undefined},
+] as const;
+
+type PlanLayout = {
+  gap: number;
+  matrix: readonly string[];
+  wrong: readonly {left: number; tone: Tones; lines: readonly string[]}[];
+  steps: readonly {mark: string; lines: readonly string[]}[];
+  /** With the gap above the answer. */
+  height: number;
+};
+
+/** Whether everything shows that has to be read before confirming. */
+export function bootstrapFits(page: BootstrapPage, {columns, rows}: {columns: number; rows: number}): boolean {
+  return columns >= leastColumns && forms.some(form => layOut(page, columns, form).height + 1 <= rows);
+}
+
+/** The checks of the hosts, the steps, and the place to confirm them, or why they cannot start. */
+export function BootstrapPlan({question}: {question: BootstrapQuestion}): ReactNode {
+  const [columns, rows] = [useColumns(), useRows()];
+  const refusal = useConsole(state => refusalOf(question, state.snapshot));
+  const expected = useConsole(state => bootstrapConfirmation(state.snapshot.cluster));
+  const refused = refusal === undefined ? undefined : paragraph(refusal, columns - 2);
+  const room = rows - (refused?.length ?? 1);
+  const fitting = forms.map(form => layOut(question, columns, form)).find(({height}) => height <= room);
+  if (refused === undefined && (fitting === undefined || !bootstrapFits(question, {columns, rows})))
+    return (
+      <Paragraph left={1} right={1} limit={rows} tone="warning">
+        This window is too small to show the whole plan, and nothing can be confirmed here: make it larger, or run `pgaf
+        bootstrap`.
+      </Paragraph>
+    );
+  return (
+    <>
+      <Area rows={fitting?.height ?? room - 1}>
+        <Plan {...(fitting ?? layOut(question, columns, forms[2]))} />
+      </Area>
+      <Stack left={1}>
+        {fitting === undefined && room > 0 && <Line tone="dim">… tab shows all of it</Line>}
+        {refused === undefined ? (
+          <ConfirmField expected={expected} typed={question.typed} idle={question.armed ? '' : '(read it first)'} />
+        ) : (
+          <Lines lines={refused} tone="bold" />
+        )}
+      </Stack>
+    </>
+  );
+}
+
+function Plan({gap, matrix, wrong, steps}: PlanLayout): ReactNode {
+  return (
+    <>
+      <Lines lines={matrix} left={1} />
+      {wrong.map((problem, position) => (
+        <Lines key={position} {...problem} />
+      ))}
+      <Stack top={gap}>
+        {steps.map(({mark, lines}, position) => (
+          <Hanging key={position} lead={mark} leadTone="dim" width={mark.length}>
+            <Lines lines={lines} />
+          </Hanging>
+        ))}
+      </Stack>
+    </>
+  );
+}
+
+function layOut(page: BootstrapPage, columns: number, form: (typeof forms)[number]): PlanLayout {
+  const step = (mark: string, sentence: string) => ({mark, lines: paragraph(sentence, columns - mark.length - 1)});
+  const matrix = form.matrix === undefined ? [] : page.matrix[form.matrix];
+  // What is wrong has the colour of its mark. What to do about it is indented.
+  const wrong = page.wrong.map(line => {
+    const left = line.startsWith(' ') ? 3 : 1;
+    const tone: Tones = line.startsWith('✖') ? 'danger' : line.startsWith('!') && 'warning';
+    return {left, tone, lines: paragraph(line.trim(), columns - 1 - left)};
+  });
+  const steps = [
+    ...(form.matrix === undefined
+      ? [step(' ', page.sentences.join(' '))]
+      : page.sentences.map((sentence, index) => step(`${String(index + 1).padStart(3)}. `, sentence))),
+    ...page.later.map(sentence => step('  -  ', sentence)),
+  ];
+  const height = matrix.length + [...wrong, ...steps].flatMap(({lines}) => lines).length + 2 * form.gap;
+  return {gap: form.gap, matrix, wrong, steps, height};
+}

@@ -1,0 +1,172 @@
+import {situationOf} from '../../actions/context.ts';
+import type {ActionRun} from '../../actions/run/action-run.ts';
+import {problemOf} from '../../cluster/sample.ts';
+import {canStop, undoOf} from '../../console/actions/action-keys.ts';
+import {unavailable} from '../../console/actions/bound-action.ts';
+import {isDone} from '../../console/bootstrap/bootstrap-keys.ts';
+import type {BootstrapState} from '../../console/bootstrap/bootstrap-state.ts';
+import {chosenIndex} from '../../console/incident/chosen-finding.ts';
+import {remedyHere} from '../../console/incident/remedy-here.ts';
+import type {Binding, Command} from '../../console/keys/binding.ts';
+import {type Screen, topScreen} from '../../console/screen.ts';
+import type {ConsoleState} from '../../console/store.ts';
+import {editedFilter, type WindowState} from '../../console/window-state.ts';
+import {remedyOffer} from '../../triage/remedy-action.ts';
+import type {KeyHint} from '../../widgets/key-bar.tsx';
+import type {ShownState} from '../hooks.tsx';
+
+/** The keys that work on the screen that shows, each with its weight in the present state. */
+export function footerHints(state: ShownState): readonly KeyHint[] {
+  const typing = typingHints(state);
+  if (typing !== undefined) return typing;
+  if ('clusters' in state) return bindingHints(state, binding => ({label: binding.short}));
+  return dialogHints(state) ?? bindingHints(state, binding => consoleHint(binding, state));
+}
+
+/** A key as it stands in the footer and the help. */
+export function keyLabel(key: string): string {
+  return {escape: 'esc', pagedown: 'pgdn', pageup: 'pgup', f1: 'F1'}[key] ?? key;
+}
+
+function hint(key: string, label: string): KeyHint {
+  return {key, label};
+}
+
+/** While something is typed, letters are letters: only these keys do something. */
+function typingHints(state: WindowState): readonly KeyHint[] | undefined {
+  if (state.question !== undefined)
+    return [hint('enter', 'answer'), hint('esc', 'do not answer'), hint('ctrl-c ctrl-c', 'quit')];
+  if (state.prompt !== undefined)
+    return [
+      ...[hint('enter', 'run'), hint('tab', 'complete'), hint('down', 'choose')],
+      ...[hint('up', 'earlier lines'), hint('esc', 'leave')],
+    ];
+  if (editedFilter(state) === undefined) return undefined;
+  const items = itemsOf(topScreen(state));
+  const move = items === 'lines' ? 'scroll' : 'select';
+  return [hint('enter', 'keep the filter'), hint('down up', move), hint('esc', `all ${items}`)];
+}
+
+function itemsOf({name}: Screen): string {
+  return name === 'cluster' ? 'nodes' : name === 'clusters' ? 'clusters' : 'lines';
+}
+
+/** Screens that have all keys to themselves. */
+function dialogHints(state: ConsoleState): readonly KeyHint[] | undefined {
+  const {name} = topScreen(state);
+  if (name === 'action') return actionHints(state.action);
+  if (name === 'bootstrap') return bootstrapHints(state.bootstrap);
+  if (name !== 'log' || state.logPane?.editingFilter !== true) return undefined;
+  return state.logPane.draft === undefined
+    ? [hint('enter', 'keep the search'), hint('esc', 'back to where you were'), hint('ctrl-u', 'empty it')]
+    : [hint('enter', 'keep the filter'), hint('esc', 'no filter'), hint('ctrl-u', 'empty it')];
+}
+
+function actionHints(action: ActionRun | undefined): readonly KeyHint[] {
+  if (action === undefined) return [hint('esc', 'back')];
+  if (action.phase === 'confirm') return [hint('esc', 'cancel: nothing was started')];
+  const copy = hint('y', 'copy the command');
+  if (action.phase === 'running') {
+    const stop = canStop(action) ? [hint('c', 'stop before its next step')] : [];
+    return [hint('esc', 'leave it running'), ...stop, hint('w', 'stop watching, so that another can start'), copy];
+  }
+  const undo = undoOf(action);
+  return [hint('esc', 'back'), ...(undo === undefined ? [] : [hint('u', `undo: ${undo.title}`)]), copy];
+}
+
+function bootstrapHints(bootstrap: BootstrapState | undefined): readonly KeyHint[] {
+  switch (bootstrap?.phase) {
+    case 'plan':
+      return [hint('esc', 'leave: nothing was started'), hint('tab', 'files and commands')];
+    case 'running':
+      return [hint('esc', 'leave it running'), hint('tab', 'all lines')];
+    case 'ended':
+      return [
+        ...(isDone(bootstrap) ? [hint('c', 'how to connect')] : []),
+        hint('esc', 'back'),
+        hint('tab', 'all lines'),
+      ];
+    default:
+      return [hint('esc', 'back')];
+  }
+}
+
+/** What stays when the footer is too narrow for all keys. */
+const weights = {wayOut: 3, incident: 2, selection: 1, usual: 0, unavailable: -1} as const;
+
+/** An empty label leaves the key out. */
+type Offer = Omit<KeyHint, 'key'>;
+
+/** The help and the way out always stay. Where `q` and `esc` do the same, they share a label. */
+function bindingHints(state: WindowState, offer: (binding: Binding) => Offer): readonly KeyHint[] {
+  const screen = topScreen(state);
+  const isFirst = state.screens.length <= 1;
+  const here = state.bindings.filter(({screens, keys}) => screens.includes(screen.name) && keys.length > 0);
+  const hints = here.map((binding): KeyHint => {
+    const key = keyLabel(binding.keys[0] ?? '');
+    if (binding.id === 'help') return {key, label: binding.short, weight: weights.wayOut};
+    if (binding.id === 'quit') return {key, label: isFirst ? binding.short : 'back', weight: weights.wayOut};
+    if (binding.id !== 'back' && binding.id !== 'all-nodes') return {key, ...offer(binding)};
+    const isFiltered = 'filter' in screen && screen.filter !== undefined;
+    const usual = isFirst && binding.id === 'back' ? '' : binding.short;
+    return {key, label: isFiltered ? `all ${itemsOf(screen)}` : usual, weight: weights.wayOut};
+  });
+  const shown = hints.filter(({label}) => label !== '');
+  const waysOut = Map.groupBy(
+    shown.filter(({weight}) => weight === weights.wayOut),
+    ({label}) => label,
+  );
+  return [
+    ...shown.filter(({weight}) => weight !== weights.wayOut),
+    ...[...waysOut].map(([label, alike]) => {
+      const keys = alike.map(({key}) => key).toSorted((one, other) => one.length - other.length);
+      return {key: keys.join('/'), label, weight: weights.wayOut};
+    }),
+  ];
+}
+
+/** The keys of the first screen while there is no cluster yet, and while a finding is chosen. */
+const newLabels: Partial<Record<Command, string>> = {bootstrap: 'create the cluster'};
+const findingLabels: Partial<Record<Command, string>> = {
+  ...{open: 'explain', remedy: 'start its action', findings: 'nodes'},
+  ...{logs: 'logs', events: 'events', triage: 'triage'},
+};
+
+function consoleHint(binding: Binding, state: ConsoleState): Offer {
+  const {id, short} = binding;
+  const {verdict, findings} = state.assessment;
+  const {name} = topScreen(state);
+  const when = (matters: boolean, weight: number): Offer => ({label: matters ? short : '', weight});
+  if (name === 'cluster' && verdict.isCreated === false) return {label: newLabels[id] ?? ''};
+  if (name === 'cluster' && chosenIndex(state) !== undefined)
+    return {label: id === 'remedy' && remedyHere(state).action === undefined ? '' : (findingLabels[id] ?? '')};
+  if (id === 'triage')
+    return when(verdict.level !== 'healthy' && state.snapshot.monitor !== undefined, weights.incident);
+  if (id === 'remedy') return when(hasRemedy(state, name), weights.incident);
+  if (id === 'findings') return when(findings.length > 0, weights.selection);
+  // Everything is read once a second anyway.
+  if (id === 'retry') return when(isCutOff(state), weights.usual);
+  if (short === '') return {label: ''};
+  if (unavailable(binding, state) !== undefined) return {label: short, disabled: true, weight: weights.unavailable};
+  return {label: short, weight: suitsSelection(binding, state) ? weights.selection : weights.usual};
+}
+
+/** The usual work on the primary is a switchover, and on a standby its maintenance. */
+function suitsSelection({id}: Binding, {kinds, assessment: {nodes}, selectedNode}: ConsoleState): boolean {
+  const node = nodes.find(({name}) => name === selectedNode) ?? nodes[0];
+  const wanted = node?.name === node?.primary ? 'switchover' : 'maintenance-on';
+  return kinds.some(kind => kind.id === wanted && id === `action:${kind.key}`);
+}
+
+/** Whether `!` starts something worth a place here. On the first screen that is what the worst finding says. */
+function hasRemedy(state: ConsoleState, screen: Screen['name']): boolean {
+  if (screen === 'finding' || screen === 'triage') return remedyHere(state).finding !== undefined;
+  const [worst] = state.assessment.findings;
+  if (screen !== 'cluster' || worst === undefined || worst.severity === 'info') return false;
+  return remedyOffer(situationOf(state), state.kinds, [worst]).finding !== undefined;
+}
+
+/** Whether a host or the monitor does not answer. */
+function isCutOff({snapshot: {hosts, monitor}}: ConsoleState): boolean {
+  return problemOf(monitor) !== undefined || hosts.some(({link}) => problemOf(link) !== undefined);
+}

@@ -1,0 +1,125 @@
+import type {Assessment, Finding, NodeAssessment, Verdict} from '../../cluster/assessment.ts';
+import {clusterClock} from '../../cluster/cluster-clock.ts';
+import {moveText} from '../../cluster/remedies/remedy.ts';
+import {latest, problemOf} from '../../cluster/sample.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
+import {returnWords} from '../../cluster/writes/words.ts';
+import type {ConsoleState} from '../../console/store.ts';
+import {type Span, spansWidth, widestOf} from '../../terminal/span.ts';
+import {counted, durationText, stopwatchText} from '../measures.ts';
+import {probeSpan} from '../probe-words.ts';
+
+/** Something that is known behind the level, in a field as wide as it can become, so that the next one stays where it is. */
+export type Fact = {spans: readonly Span[]; width: number};
+
+/** The most important one first: a narrow window leaves out the last ones. */
+export function factsOf(assessment: Assessment, snapshot: Snapshot): readonly Fact[] {
+  const {verdict, nodes} = assessment;
+  const {groups} = verdict;
+  const known = counted(nodes.length, 'node');
+  if (verdict.isCreated === false) return [fact([{text: `${known} in the configuration`}])];
+  const back = returnWords(verdict);
+  const longestName = widestOf(
+    nodes.map(({name}) => name),
+    2,
+  );
+  return [
+    fact(
+      back === undefined ? primarySpans(verdict) : [{text: back, tone: 'bold'}],
+      (groups === undefined ? 0 : 'group 99 '.length) + 'primary '.length + longestName,
+    ),
+    fact([synchronousSpan(assessment, snapshot)], '2 sync standbys, 1 needed'.length),
+    fact([toleranceSpan(verdict)], 'survives 1 loss'.length),
+    ...(groups === undefined ? [] : [fact([{text: `${known} in ${groups.total} groups`}])]),
+  ];
+}
+
+function fact(spans: readonly Span[], width = 0): Fact {
+  return {spans, width: Math.max(width, spansWidth(spans))};
+}
+
+function primarySpans({primary, level, groups}: Pick<Verdict, 'primary' | 'level' | 'groups'>): readonly Span[] {
+  if (groups?.unwell === 0) return [{text: counted(groups.total, 'group')}];
+  if (groups !== undefined) return [{text: `group ${groups.worst} `}, ...primarySpans({primary, level})];
+  if (primary !== null) return [{text: 'primary '}, {text: primary, tone: 'bold'}];
+  return [level === 'unknown' ? {text: 'primary ?'} : {text: 'no primary', tone: 'danger'}];
+}
+
+function synchronousSpan({nodes, verdict}: Assessment, snapshot: Snapshot): Span {
+  // The names that the monitor computes are those of group 0; that there are some is the same for all.
+  const names = latest(snapshot.monitor)?.value.synchronousStandbyNames;
+  const group = verdict.groups?.worst;
+  if (names === undefined) return {text: '? sync standbys'};
+  if (names === '') return {text: 'asynchronous', tone: nodes.length > 1 && 'warning'};
+  const needed = Number(/^\s*(?:ANY|FIRST)?\s*(\d+)\s*\(/i.exec(names)?.[1] ?? 1);
+  const standbys = nodes.filter(node => node.name !== verdict.primary && (group === undefined || node.group === group));
+  const known = standbys.some(node => node.syncState !== null);
+  // PostgreSQL lists a standby whose machine is gone for another 30 s.
+  const isGone = ({error, reportAgeSeconds}: NodeAssessment) => error !== null && (reportAgeSeconds ?? 0) > 5;
+  const synchronous = standbys.filter(
+    node => (node.syncState === 'sync' || node.syncState === 'quorum') && !isGone(node),
+  ).length;
+  const text = `${known ? synchronous : '?'} sync standby${known && synchronous === 1 ? '' : 's'}, ${needed} needed`;
+  return {text, tone: known && synchronous < needed && 'danger'};
+}
+
+function toleranceSpan({toleratesFailures: tolerates}: Verdict): Span {
+  if (tolerates === null) return {text: 'survives ?'};
+  if (tolerates <= 0) return {text: 'no redundancy', tone: 'warning'};
+  return {text: tolerates === 1 ? 'survives 1 loss' : `survives ${tolerates} losses`};
+}
+
+export type Activity = Pick<ConsoleState, 'snapshot' | 'action' | 'bootstrap' | 'probe' | 'now'>;
+
+/** What runs, whether the console is read-only, and last how old the facts are. `actionWords` names an action that runs. */
+export function activitySpans(
+  {snapshot, action, bootstrap, probe, now}: Activity,
+  actionWords: string,
+): readonly Span[] {
+  const running = action?.phase === 'running' ? action.startedAt : undefined;
+  const timed = (words: string, milliseconds: number): Span => ({
+    text: `${words} ${stopwatchText(milliseconds)}`,
+    tone: 'warning',
+  });
+  return [
+    ...(running === undefined ? [] : [timed(actionWords, clusterClock(snapshot, now) - running)]),
+    ...(bootstrap?.phase === 'running' ? [timed('bootstrap running', now - bootstrap.startedAt)] : []),
+    // The screen of an action shows the probe itself.
+    ...(probe === undefined || running !== undefined ? [] : [probeSpan(probe, now)]),
+    ...(snapshot.cluster.readOnly ? [{text: 'READ-ONLY', tone: 'bold'} as const] : []),
+    ageSpan(snapshot, now),
+  ];
+}
+
+/** The monitor is read once a second: when a reading is older than this, something is slow. */
+const liveMs = 3000;
+
+/** `live`, or when the monitor was last read. */
+function ageSpan({monitor, hosts}: Snapshot, now: number): Span {
+  if (monitor === undefined)
+    return {text: hosts.every(host => host.link === undefined) ? 'connecting' : 'monitor: connecting', tone: 'dim'};
+  const ago = (at: number) => `read ${durationText((now - at) / 1000)} ago`;
+  if ('value' in monitor) return now - monitor.at < liveMs ? {text: 'live'} : {text: ago(monitor.at), tone: 'warning'};
+  if (monitor.last !== undefined) return {text: ago(monitor.last.at), tone: 'danger'};
+  const problem =
+    problemOf(monitor)
+      ?.kind.replace(/^monitor-/, '')
+      .replaceAll('-', ' ') ?? 'no answer';
+  return {text: `monitor: ${problem}`, tone: 'danger'};
+}
+
+/** Nothing is worse than two nodes that accept writes: this takes the place of the summary on every screen. */
+export function alarmOf({findings, verdict}: Assessment): {text: string; remedy: string} | undefined {
+  const split = findings.find(({code}) => code === 'R29');
+  const stray = findings.find(({code, severity}) => code === 'not-fenced' && severity === 'critical');
+  if (split !== undefined)
+    return {text: split.title.replace('two nodes accept writes', 'TWO NODES ACCEPT WRITES'), remedy: stopWords(split)};
+  if (stray === undefined || verdict.writable !== true || verdict.primary === null) return undefined;
+  return {text: `TWO NODES ACCEPT WRITES: ${stray.node} and ${verdict.primary}`, remedy: stopWords(stray)};
+}
+
+/** The header has room for the commands only. The finding has the rest. */
+function stopWords({remedy, moves = []}: Finding): string {
+  const commands = moves.filter(({kind}) => kind === 'command').map(moveText);
+  return commands.length === 0 ? remedy : `Stop the one that is not the primary, ${commands.join('; ')}`;
+}

@@ -1,0 +1,82 @@
+import {Box} from 'ink';
+import {memo, type ReactNode} from 'react';
+import {paragraph} from '../../terminal/paragraph.ts';
+import {useColumns, useRows} from '../../widgets/area.tsx';
+import {Label, Line} from '../../widgets/label.tsx';
+import {Lines, Paragraph} from '../../widgets/paragraph.tsx';
+import {type ShownState, useConsole, useShown} from '../hooks.tsx';
+import {levelSpan} from '../level-tones.ts';
+import {alarmOf} from './header-facts.ts';
+import {Timeline} from './timeline.tsx';
+import {ClustersRow, VerdictRow} from './title-rows.tsx';
+
+const summaryRows = 2;
+
+/** Answers first: the level with the facts behind it, then what is happening. The list of clusters counts their levels. */
+export const Header = memo((): ReactNode => {
+  const subject = useShown(subjectOf);
+  if (subject !== 'cluster') return subject === 'clusters' && <ClustersRow />;
+  return (
+    <>
+      <VerdictRow />
+      <Box flexDirection="column" flexGrow={1}>
+        <Summary />
+      </Box>
+      <Timeline />
+    </>
+  );
+});
+
+/** The rows that the header needs. In an airy window a short summary gets two rows too, so that nothing moves when more words come. */
+export function headerHeight(state: ShownState, columns: number, isAiry: boolean): number {
+  if ('clusters' in state) return 2;
+  if (subjectOf(state) === 'logs') return 0;
+  const alarm = alarmOf(state.assessment);
+  const words = paragraph(alarm?.remedy ?? state.assessment.verdict.summary, columns - 2, summaryRows);
+  const summary = Math.max(isAiry ? summaryRows : 1, words.length + (alarm === undefined ? 0 : 1));
+  return 1 + summary + (state.timeline === undefined ? 0 : 1);
+}
+
+/** Saved logs have no cluster above them. */
+function subjectOf(state: ShownState): 'clusters' | 'cluster' | 'logs' {
+  if ('clusters' in state) return 'clusters';
+  return state.screens[0]?.name === 'log' ? 'logs' : 'cluster';
+}
+
+function Summary(): ReactNode {
+  const alarm = useConsole(state => alarmOf(state.assessment));
+  const {summary, tone} = useConsole(({assessment: {verdict}}) => ({
+    summary: verdict.summary,
+    tone: verdict.level !== 'healthy' && levelSpan(verdict).tone,
+  }));
+  return (
+    <>
+      {alarm !== undefined && (
+        <Line tone={['bold', 'danger', 'inverse']} isFilled cutsWords>{` !! ${alarm.text}`}</Line>
+      )}
+      <Paragraph left={1} right={1} limit={summaryRows} tone={alarm === undefined ? tone : ['bold', 'danger']}>
+        {alarm?.remedy ?? summary}
+      </Paragraph>
+    </>
+  );
+}
+
+/** For a window that has no room for a screen: the level, then what is known. */
+export function TinyWindow(): ReactNode {
+  const [columns, rows] = [useColumns(), useRows()];
+  const assessment = useConsole(state => state.assessment);
+  const alarm = alarmOf(assessment);
+  if (alarm !== undefined)
+    return <Paragraph limit={rows} tone={['bold', 'danger', 'inverse']}>{`${alarm.text}. ${alarm.remedy}`}</Paragraph>;
+  const {text, tone} = levelSpan(assessment.verdict);
+  const [first = '', ...more] = paragraph(`${text} ${assessment.verdict.summary}`, columns, rows);
+  return (
+    <>
+      <Line>
+        <Label tone={['bold', tone]}>{text.slice(0, first.length)}</Label>
+        {first.slice(text.length)}
+      </Line>
+      <Lines lines={more} />
+    </>
+  );
+}

@@ -1,0 +1,106 @@
+import type {ReactNode} from 'react';
+import type {PromptState} from '../../console/prompt/prompt.ts';
+import {editedFilter, type Notice, type WindowState} from '../../console/window-state.ts';
+import {paragraph} from '../../terminal/paragraph.ts';
+import {widestOf} from '../../terminal/span.ts';
+import type {Tones} from '../../terminal/style.ts';
+import {fitTo} from '../../terminal/width.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {Area, Stack, useColumns, useRows} from '../../widgets/area.tsx';
+import {Overlay} from '../../widgets/dialog.tsx';
+import {Line} from '../../widgets/label.tsx';
+import {Lines} from '../../widgets/paragraph.tsx';
+import {TextField} from '../../widgets/text-field.tsx';
+import {useWindow} from '../hooks.tsx';
+
+/** Whether something is typed or said above the footer. */
+export function usesInputRow(state: WindowState): boolean {
+  return [state.prompt, editedFilter(state), state.notice, state.quitAskedAt].some(each => each !== undefined);
+}
+
+/** The row above the footer: the prompt, a filter that is typed, or a notice. What needs more rows covers the screen, so that nothing moves. */
+export function InputRow({rows, headerRows}: {rows: number; headerRows: number}): ReactNode {
+  const windowRows = useRows();
+  const prompt = useWindow(state => state.prompt);
+  const filter = useWindow(state => editedFilter(state)?.text);
+  if (prompt !== undefined)
+    return (
+      <>
+        <Palette prompt={prompt} bottom={windowRows - 2} room={windowRows - headerRows - 4} />
+        <Prompt prompt={prompt} />
+      </>
+    );
+  if (filter !== undefined) return <FilterField label="filter" text={filter} />;
+  return (
+    <>
+      <Area rows={rows} />
+      <NoticeLines bottom={windowRows - 1} />
+    </>
+  );
+}
+
+function Prompt({prompt: {typed, candidates}}: {prompt: PromptState}): ReactNode {
+  const words = candidates.map(word => `  ${word}`).join('');
+  return (
+    <Stack left={1}>
+      <TextField prompt={[{text: ':', tone: 'bold'}]} value={typed} note={{text: words, tone: 'dim'}} />
+    </Stack>
+  );
+}
+
+type FilterFieldProps = {label: string; text: string; help?: string};
+
+/** The line in which a filter or a search is typed. */
+export function FilterField({label, text, help = 'text, /regex/ or !not'}: FilterFieldProps): ReactNode {
+  return (
+    <Stack left={1} right={2}>
+      <TextField prompt={[{text: `${label}: `, tone: 'bold'}]} value={text} help={help} />
+    </Stack>
+  );
+}
+
+const mostEntries = 10;
+/** A longer usage is cut, so that its help has room. */
+const widestUsage = 44;
+
+type PaletteProps = {prompt: PromptState; bottom: number; room: number};
+
+/** The commands that the line may become, with the chosen one in sight. One that does nothing now has the reason. */
+function Palette({prompt: {entries, chosen}, bottom, room}: PaletteProps): ReactNode {
+  const count = Math.max(0, Math.min(mostEntries, room, entries.length));
+  const first = Math.max(0, Math.min((chosen ?? 0) - count + 1, entries.length - count));
+  const shown = entries.slice(first, first + count);
+  const width = widestOf(
+    shown.map(({usage}) => usage),
+    0,
+    widestUsage,
+  );
+  return (
+    <Overlay top={bottom - count} rows={count}>
+      {shown.map(({usage, help, unavailable}, index) => (
+        // One line and not two cells, so that the chosen one is a bar from edge to edge.
+        <Line key={index} isFilled tone={first + index === chosen ? 'inverse' : unavailable !== undefined && 'dim'}>
+          {` :${fitTo(safeLine(usage), width)}  ${unavailable === undefined ? help : `not now: ${unavailable}`}`}
+        </Line>
+      ))}
+    </Overlay>
+  );
+}
+
+const noticeTones: Readonly<Record<Notice['tone'], Tones>> = {info: [], warning: 'warning', danger: ['danger', 'bold']};
+/** A longer notice would hide what it is about. */
+const mostNoticeRows = 3;
+
+function NoticeLines({bottom}: {bottom: number}): ReactNode {
+  const columns = useColumns();
+  const notice = useWindow(state => state.notice);
+  const isQuitAsked = useWindow(state => state.quitAskedAt !== undefined);
+  const text = isQuitAsked ? 'Press Ctrl-C again to quit' : notice?.text;
+  if (text === undefined) return null;
+  const lines = paragraph(text, columns - 2, Math.min(mostNoticeRows, bottom));
+  return (
+    <Overlay top={bottom - lines.length} rows={lines.length}>
+      <Lines left={1} lines={lines} tone={isQuitAsked ? ['bold', 'warning'] : noticeTones[notice?.tone ?? 'info']} />
+    </Overlay>
+  );
+}

@@ -1,0 +1,49 @@
+import type {ReactNode} from 'react';
+import type {Question} from '../../console/sessions/question.ts';
+import {paragraph} from '../../terminal/paragraph.ts';
+import {Stack, useColumns, useRows} from '../../widgets/area.tsx';
+import {Dialog, Overlay} from '../../widgets/dialog.tsx';
+import {Lines} from '../../widgets/paragraph.tsx';
+import {TextField} from '../../widgets/text-field.tsx';
+import {useWindow} from '../hooks.tsx';
+
+const widest = 72;
+/** A smaller window has no room for a box around the words. */
+const smallest = {columns: 16, rows: 5};
+
+/** A question that only the person can answer, above everything else. In a small window its last words and the place to answer stay. */
+export function QuestionDialog(): ReactNode {
+  const [columns, rows] = [useColumns(), useRows()];
+  const question = useWindow(state => state.question);
+  if (question === undefined) return null;
+  if (columns < smallest.columns || rows < smallest.rows) {
+    const all = [question.title, ...question.lines];
+    const lines = all.slice(Math.max(0, all.length - rows + 1));
+    return (
+      <Overlay top={0} rows={lines.length + 1}>
+        <Lines lines={lines} />
+        <Answer question={question} />
+      </Overlay>
+    );
+  }
+  const width = Math.min(widest, columns - 4);
+  const room = rows - 4;
+  const lines = question.lines.flatMap(line => paragraph(line, width)).slice(-room);
+  const [top, bottom] = [room > lines.length ? 1 : 0, room > lines.length + 1 ? 1 : 0];
+  const height = top + lines.length + bottom + 1;
+  return (
+    <Dialog title={question.title} keys="Enter: answer   Esc: reject" columns={width} rows={height} tone="warning">
+      <Stack top={top} bottom={bottom}>
+        <Lines lines={lines} />
+      </Stack>
+      <Answer question={question} />
+    </Dialog>
+  );
+}
+
+function Answer({question: {kind, typed}}: {question: Question}): ReactNode {
+  const text = {secret: 'hidden while you type: ', text: '> ', choice: 'type yes to accept: '}[kind];
+  // The length of a secret does not show either.
+  const value = kind === 'secret' && typed !== '' ? '(typing)' : typed;
+  return <TextField prompt={[{text, tone: 'dim'}]} value={value} />;
+}

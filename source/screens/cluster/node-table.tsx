@@ -1,0 +1,107 @@
+import {memo, type ReactNode, useMemo} from 'react';
+import type {NodeAssessment} from '../../cluster/assessment.ts';
+import {fittingNodes, shownNodes} from '../../console/filters/node-filter.ts';
+import type {ConsoleState} from '../../console/store.ts';
+import {paragraph} from '../../terminal/paragraph.ts';
+import {Area, useColumns} from '../../widgets/area.tsx';
+import {Line} from '../../widgets/label.tsx';
+import {rowsAround, Table} from '../../widgets/table.tsx';
+import {fitWords} from '../fit-words.ts';
+import {useConsole, useReports} from '../hooks.tsx';
+import {counted} from '../measures.ts';
+import {fittingColumns, type NodeRow} from './node-columns.ts';
+
+type TableView = Pick<ConsoleState, 'snapshot' | 'assessment' | 'now' | 'changes' | 'nodeFilter'>;
+type FilterView = Pick<ConsoleState, 'assessment' | 'nodeFilter' | 'selectedNode'>;
+
+/** The nodes in `height` rows. More nodes than that scroll with the selection. If there is room, a line says why a node cannot be reached. */
+export const NodeTable = memo(({height}: {height: number}): ReactNode => {
+  const width = useColumns();
+  const view = useConsole(({snapshot, assessment, now, changes, nodeFilter}) => ({
+    snapshot,
+    assessment,
+    now,
+    changes,
+    nodeFilter,
+  }));
+  const {nodes} = view.assessment;
+  const selected = useConsole(state => state.selectedNode) ?? nodes[0]?.name;
+  const isFocused = useConsole(state => state.chosenFinding === undefined);
+  const {pointWhen} = useReports();
+  const listed = useConsole(shownNodes);
+  const hasProblemRows = useConsole(nodeTableHeight) <= height;
+  const rows = useMemo(() => nodeRows(view, listed), [view, listed]);
+  // The columns stay where they are, whatever is filtered out.
+  const columns = useMemo(() => fittingColumns(nodes, width), [nodes, width]);
+  if (nodes.length === 0)
+    return (
+      <Area rows={height}>
+        <Line left={1} tone="dim">
+          no node is known yet
+        </Line>
+      </Area>
+    );
+  const filter = filterWords(view);
+  const isScrolled = 1 + rows.length + filter.length > height;
+  const at = rows.findIndex(row => row.node.name === selected);
+  const {shown, hidden} = rowsAround(rows, at, isScrolled ? Math.max(1, height - 2) : rows.length);
+  const note = isScrolled
+    ? `… ${[...hidden, ...(view.nodeFilter === undefined ? ['/ filters'] : filter)].join(', ')}`
+    : filter[0];
+  return (
+    <Area rows={height}>
+      <Table ref={pointWhen} columns={columns} rows={shown} keyOf={row => row.node.name} {...{selected, isFocused}} />
+      {hasProblemRows && rows.map(({node}) => <Unreachable key={node.name} node={node} />)}
+      {note !== undefined && (
+        <Line left={3} tone="dim">
+          {note}
+        </Line>
+      )}
+    </Area>
+  );
+});
+
+/** The rows in which every node and every problem would show. */
+export function nodeTableHeight(view: FilterView): number {
+  const nodes = shownNodes(view);
+  const problems = nodes.filter(node => node.error !== null).length;
+  return 1 + Math.max(1, nodes.length) + problems + filterWords(view).length;
+}
+
+/** That the table does not show all nodes, and how to see them again. */
+function filterWords({
+  assessment: {nodes},
+  nodeFilter,
+}: Pick<TableView, 'assessment' | 'nodeFilter'>): readonly string[] {
+  if (nodeFilter === undefined || nodeFilter.text === '') return [];
+  return [`${fittingNodes(nodes, nodeFilter.text).length} of ${counted(nodes.length, 'node')} ${fitWords(nodeFilter)}`];
+}
+
+function nodeRows(view: TableView, nodes: readonly NodeAssessment[]): readonly NodeRow[] {
+  const {snapshot, assessment, now, changes} = view;
+  const hosts = new Map(snapshot.hosts.toReversed().map(host => [host.name, host]));
+  const timelines = new Map(assessment.nodes.map(({name, timeline}) => [name, timeline]));
+  return nodes.map((node, index, all) => ({
+    ...{node, now, changes},
+    host: hosts.get(node.host ?? ''),
+    primaryTimeline: node.primary === null ? null : (timelines.get(node.primary) ?? null),
+    isPrimary: node.name === node.primary || node.writable === true,
+    startsGroup: all[index - 1]?.group !== node.group,
+  }));
+}
+
+const problemIndent = 3;
+
+/** Stands below all nodes, so that none of them moves when it comes and goes. */
+function Unreachable({node: {name, error}}: {node: NodeAssessment}): ReactNode {
+  const columns = useColumns();
+  if (error === null) return null;
+  const [line = ''] = paragraph(`${name}: ${error.message}`, columns - problemIndent, 1);
+  // A reason of which only the first words fit says nothing. The finding has all of it.
+  const end = line.endsWith('…') ? line.lastIndexOf(': ') : -1;
+  return (
+    <Line left={problemIndent} tone="warning">
+      {end > name.length ? `${line.slice(0, end)} …` : line}
+    </Line>
+  );
+}

@@ -1,0 +1,111 @@
+import {type ReactNode, useLayoutEffect} from 'react';
+import {clusterClock} from '../../cluster/cluster-clock.ts';
+import {fittingLines} from '../../console/filters/line-filter.ts';
+import {isReading, type PastState} from '../../console/incident/past-state.ts';
+import {storyItems} from '../../console/incident/story-items.ts';
+import type {ScreenNamed} from '../../console/screen.ts';
+import {itemsBelow} from '../../console/state/reading-position.ts';
+import {Tail, useRows} from '../../widgets/area.tsx';
+import {Label, Line} from '../../widgets/label.tsx';
+import {ScrollTitle} from '../../widgets/scroll-view.tsx';
+import {fitWords} from '../fit-words.ts';
+import {useClock, useConsole, useReports} from '../hooks.tsx';
+import {counted} from '../measures.ts';
+import {EventList, eventText, nodeWidthOf} from './event-list.tsx';
+import {needsDates, StoryEntry} from './story-entry.tsx';
+
+type Props = {screen: ScreenNamed<'events'>};
+
+/** What has happened, newest last: from all sources, or the monitor's events one by one. */
+export function EventsScreen({screen}: Props): ReactNode {
+  const clock = useClock();
+  const {all, now} = useConsole(({snapshot, now}) => ({all: snapshot.events, now: clusterClock(snapshot, now)}));
+  const past = useConsole(state => state.past);
+  const filter = screen.filter?.text === '' ? undefined : screen.filter;
+  const events = fittingLines(all, filter, event => eventText(event, clock));
+  if (screen.isSingle === true) {
+    const [total, isDated, nodeWidth] = [
+      counted(all.length, 'event'),
+      needsDates(all, now, clock),
+      nodeWidthOf(events),
+    ];
+    return (
+      <Chronicle
+        {...{screen, items: events}}
+        keyOf={({id}) => String(id)}
+        what={filter === undefined ? `of the monitor, ${total}` : `${events.length} of ${total} ${fitWords(filter)}`}
+        empty={all.length === 0 ? 'no event has been read yet' : ''}
+      >
+        {(shown, marked) => <EventList events={shown} {...{now, isDated, marked, nodeWidth}} />}
+      </Chronicle>
+    );
+  }
+  const [whole, items] = [storyItems(past.story), storyItems(past.story, filter)];
+  const isDated = needsDates(whole, now, clock);
+  return (
+    <Chronicle
+      {...{screen, items}}
+      keyOf={({key}) => key}
+      what={filter === undefined ? 'of the last 24 hours' : `${items.length} of ${whole.length} ${fitWords(filter)}`}
+      note={isReading(past) ? 'reading the logs, ' : ''}
+      empty={filter === undefined ? nothingWords(past) : nothingFits(events.length)}
+    >
+      {(shown, marked) =>
+        shown.map((item, position) => (
+          <StoryEntry key={position} item={item} isDated={isDated} isMarked={item === marked} />
+        ))
+      }
+    </Chronicle>
+  );
+}
+
+function nothingWords(past: PastState): string {
+  if (isReading(past)) return 'nothing yet: the logs are being read';
+  return past.missing.length === 0
+    ? 'nothing has happened in the last 24 hours'
+    : 'nothing is known of the last 24 hours; :triage says what could not be read';
+}
+
+function nothingFits(events: number): string {
+  if (events === 0) return 'nothing here fits';
+  return `nothing here fits; v shows ${counted(events, 'event')} of the monitor that ${events === 1 ? 'does' : 'do'}`;
+}
+
+type ChronicleProps<Item> = Props & {
+  items: readonly Item[];
+  keyOf(item: Item): string;
+  what: string;
+  note?: string;
+  empty: string;
+  children(shown: readonly Item[], marked: Item | undefined): ReactNode;
+};
+
+/** A list that follows its newest item. Scrolled back, it ends with the marked item, which stays in its place while newer ones come. */
+function Chronicle<Item>({screen, items, keyOf, what, note = '', empty, children}: ChronicleProps<Item>): ReactNode {
+  const room = useRows();
+  const {scrolled} = useReports();
+  const below = itemsBelow(items.map(keyOf), screen);
+  const end = items.length - below;
+  const marked = below === 0 ? undefined : items[end - 1];
+  const key = marked === undefined ? undefined : keyOf(marked);
+  useLayoutEffect(() => {
+    if (screen.scroll !== below || screen.anchor?.key !== key)
+      scrolled({scroll: below, anchor: key === undefined ? undefined : {key, offset: 0, scroll: below}});
+  });
+  return (
+    <>
+      <ScrollTitle note={`${note}${below === 0 ? 'following' : `${below} newer below`}`}>
+        <Label tone="bold">Events</Label>
+        <Label tone="dim">{`  ${what}`}</Label>
+      </ScrollTitle>
+      {items.length === 0 && (
+        <Line left={1} tone="dim">
+          {empty}
+        </Line>
+      )}
+      <Tail after={children(items.slice(end, room), undefined)}>
+        {children(items.slice(Math.max(0, end - room), end), marked)}
+      </Tail>
+    </>
+  );
+}

@@ -1,0 +1,80 @@
+import {Box} from 'ink';
+import {memo, type ReactNode} from 'react';
+import type {StoryItem} from '../../console/incident/story-items.ts';
+import {packed, paragraph} from '../../terminal/paragraph.ts';
+import {textWidth} from '../../terminal/span.ts';
+import type {Tones} from '../../terminal/style.ts';
+import type {Failover} from '../../triage/story/failover-reason.ts';
+import type {StoryLine} from '../../triage/story/story-line.ts';
+import {failoverWords} from '../../triage/triage-text.ts';
+import {Stack, useColumns} from '../../widgets/area.tsx';
+import {Line} from '../../widgets/label.tsx';
+import {Hanging, Paragraph} from '../../widgets/paragraph.tsx';
+import {type Clock, useClock} from '../hooks.tsx';
+
+/** From this width on, the source stands at the end of each line. */
+const wide = 100;
+
+type StoryEntryProps = {item: StoryItem; isDated: boolean; isMarked?: boolean};
+
+/** When something happened, and what. A change of the primary is summed up in a block. `isDated`: with month and day. */
+export const StoryEntry = memo(({item, isDated, isMarked = false}: StoryEntryProps): ReactNode => {
+  const {day, timeOfDay} = useClock();
+  const timeWidth = (isDated ? 'MM-DD HH:MM:SS' : 'HH:MM:SS').length;
+  const time = item.kind === 'failover' ? '' : isDated ? `${day(item.at)} ${timeOfDay(item.at)}` : timeOfDay(item.at);
+  return (
+    <Hanging lead={isMarked ? '>' : ''} leadTone="bold" width={1} right={1}>
+      <Hanging lead={time} leadTone="dim" width={timeWidth + 1}>
+        {item.kind === 'failover' ? <FailoverBlock failover={item.failover} /> : <Sentence line={item.line} />}
+      </Hanging>
+    </Hanging>
+  );
+});
+
+/** Whether some of the items are not of the day of `now`. */
+export function needsDates(items: readonly {at: number}[], now: number, {day}: Clock): boolean {
+  const today = day(now);
+  return items.some(({at}) => Number.isFinite(at) && day(at) !== today);
+}
+
+function Sentence({line: {until, times, text, tone, source}}: {line: StoryLine}): ReactNode {
+  const {timeOfDay} = useClock();
+  const columns = useColumns();
+  const sourceWidth = columns >= wide - 'HH:MM:SS'.length - 3 ? textWidth(source) : 0;
+  const isBad = tone === 'bad';
+  return (
+    <Box>
+      <Stack right={sourceWidth === 0 ? 0 : sourceWidth + 2}>
+        <Hanging lead={isBad ? '!' : ''} leadTone={['bold', 'warning']} width={2}>
+          <Paragraph tone={isBad && 'warning'}>
+            {times === 1 ? text : `${text} (${times} times until ${timeOfDay(until)})`}
+          </Paragraph>
+        </Hanging>
+      </Stack>
+      {sourceWidth > 0 && (
+        <Line left={2} columns={sourceWidth} tone="dim">
+          {source}
+        </Line>
+      )}
+    </Box>
+  );
+}
+
+function FailoverBlock({failover}: {failover: Failover}): ReactNode {
+  const room = useColumns() - 2;
+  const {title, reason, phases, loss} = failoverWords(failover);
+  const inDanger = failover.endedAt === null || failover.dataLoss.possible === true;
+  const heading: Tones = ['bold', inDanger && 'danger'];
+  const titleLines = paragraph(title, room);
+  const lines = [
+    ...titleLines,
+    ...(reason === null ? [] : paragraph(reason, room)),
+    ...packed(phases, ', ', room),
+    ...paragraph(loss, room),
+  ];
+  return lines.map((line, position) => (
+    <Hanging key={position} lead="│" leadTone="dim" width={2}>
+      <Line tone={position < titleLines.length && heading}>{line}</Line>
+    </Hanging>
+  ));
+}

@@ -1,0 +1,52 @@
+import {Box, useIsScreenReaderEnabled} from 'ink';
+import type {ReactNode} from 'react';
+import type {Action} from '../../actions/action.ts';
+import type {Severity} from '../../cluster/assessment.ts';
+import type {Tone} from '../../terminal/style.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {Label, Line} from '../../widgets/label.tsx';
+import {Hanging, Lines} from '../../widgets/paragraph.tsx';
+import {type FindingLayout, findingIndent} from './finding-layout.ts';
+
+/** How a severity looks: a mark that reads without colour, and a colour. */
+export const severityMarks: Readonly<Record<Severity, {mark: string; tone: Tone}>> = {
+  critical: {mark: '!!', tone: 'danger'},
+  warning: {mark: '!', tone: 'warning'},
+  info: {mark: '·', tone: 'plain'},
+};
+
+/** One finding in a list: its mark and title, its evidence, and what to do. */
+export function FindingItem({layout, isChosen = false}: {layout: FindingLayout; isChosen?: boolean}): ReactNode {
+  const {finding, title, note, evidence, remedy} = layout;
+  const {mark, tone} = severityMarks[finding.severity];
+  if (useIsScreenReaderEnabled()) {
+    const words = [`${finding.severity}: ${finding.title}`, note.trim(), remedy.join(' ')].filter(text => text !== '');
+    return <Box aria-role="listitem" aria-state={{selected: isChosen}} aria-label={safeLine(words.join('. '))} />;
+  }
+  const lead = (
+    <>
+      <Label tone="bold">{isChosen ? '▶' : ' '}</Label>
+      <Label tone={['bold', tone]}>{mark}</Label>
+    </>
+  );
+  return (
+    <Hanging lead={lead} width={findingIndent}>
+      <Lines lines={title.slice(0, -1)} tone={tone} />
+      <Line>
+        <Label tone={tone}>{title.at(-1) ?? ''}</Label>
+        <Label tone="dim">{note}</Label>
+      </Line>
+      <Lines lines={evidence} tone="dim" />
+      <Lines lines={remedy} />
+    </Hanging>
+  );
+}
+
+/** The action that `!` starts for a finding. */
+export function RemedyKey({action}: {action: Action}): ReactNode {
+  return (
+    <Hanging lead="!" leadTone="bold" left={findingIndent} width={3}>
+      <Line>{`${action.title}: shows the checks first`}</Line>
+    </Hanging>
+  );
+}

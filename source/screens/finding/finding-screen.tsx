@@ -1,0 +1,61 @@
+import type {ReactNode} from 'react';
+import {situationOf} from '../../actions/context.ts';
+import {clusterClock} from '../../cluster/cluster-clock.ts';
+import {codeNamed} from '../../cluster/codes/codes.ts';
+import {explanationLines} from '../../cluster/codes/explanation.ts';
+import {shownFinding} from '../../console/incident/chosen-finding.ts';
+import type {ScreenNamed} from '../../console/screen.ts';
+import {duration} from '../../text/duration.ts';
+import {remedyOffer} from '../../triage/remedy-action.ts';
+import {Label, Line} from '../../widgets/label.tsx';
+import {Hanging, Paragraph, Section} from '../../widgets/paragraph.tsx';
+import {ScrollView} from '../../widgets/scroll-view.tsx';
+import {useClock, useConsole, useReports} from '../hooks.tsx';
+import {RemedyKey, severityMarks} from './finding-item.tsx';
+import {findingIndent} from './finding-layout.ts';
+
+/** One finding: its evidence, what to do, the action that does it, and what its code means. */
+export function FindingScreen({screen}: {screen: ScreenNamed<'finding'>}): ReactNode {
+  const view = useConsole(({snapshot, assessment, now, kinds}) => ({snapshot, assessment, now, kinds}));
+  const {timeOfDay} = useClock();
+  const {finding, isOver} = shownFinding(view.assessment, screen);
+  const {mark, tone} = severityMarks[finding.severity];
+  const {action} = isOver ? {} : remedyOffer(situationOf(view), view.kinds, [finding]);
+  const code = codeNamed(finding.code);
+  const seconds = Math.max(0, (clusterClock(view.snapshot, view.now) - screen.beganAt) / 1000);
+  return (
+    <ScrollView place={screen} onPlace={useReports().scrolled}>
+      <Hanging lead={mark} leadTone={['bold', tone]} left={1} width={findingIndent - 1} right={1}>
+        <Paragraph tone={['bold', tone]}>{finding.title}</Paragraph>
+        <Line>
+          <Label tone="dim">{`${finding.code}, since ${timeOfDay(screen.beganAt)}`}</Label>
+          <Label tone={isOver ? 'bold' : 'dim'}>{isOver ? ', and no longer so' : `, for ${duration(seconds)}`}</Label>
+        </Line>
+      </Hanging>
+      {finding.evidence.length > 0 && (
+        <Section title="EVIDENCE" top={1}>
+          <Sentences texts={finding.evidence} />
+        </Section>
+      )}
+      {(finding.remedy !== '' || action !== undefined) && (
+        <Section title="TO DO" top={1}>
+          <Sentences texts={finding.remedy === '' ? [] : [finding.remedy]} />
+          {action !== undefined && <RemedyKey action={action} />}
+        </Section>
+      )}
+      {code !== undefined && (
+        <Section title={`${code.code}: ${code.name}`} top={1}>
+          <Sentences texts={explanationLines(code)} />
+        </Section>
+      )}
+    </ScrollView>
+  );
+}
+
+function Sentences({texts}: {texts: readonly string[]}): ReactNode {
+  return texts.map((text, position) => (
+    <Paragraph key={position} left={findingIndent} right={1}>
+      {text}
+    </Paragraph>
+  ));
+}

@@ -1,0 +1,41 @@
+import type {ReactNode} from 'react';
+import {fittingLines} from '../../console/filters/line-filter.ts';
+import type {ScreenNamed} from '../../console/screen.ts';
+import {Label} from '../../widgets/label.tsx';
+import {Hanging, Paragraph, Section} from '../../widgets/paragraph.tsx';
+import {ScrollView} from '../../widgets/scroll-view.tsx';
+import {fitWords} from '../fit-words.ts';
+import {useReports, useShown} from '../hooks.tsx';
+import {helpSections} from './help-sections.ts';
+
+const keyWidth = 24;
+
+/** Every key and every mark that fits the filter. A key that does nothing now is dim, and has the reason. */
+export function HelpScreen({screen}: {screen: ScreenNamed<'help'>}): ReactNode {
+  const {filter} = screen;
+  const sections = helpSections(useShown(state => state))
+    .map(({title, entries}) => ({
+      title,
+      entries: fittingLines(entries, filter, ({keys, meaning}) => `${keys}  ${meaning}`),
+    }))
+    .filter(({entries}) => entries.length > 0);
+  const title = (
+    <>
+      <Label tone="bold">Keys</Label>
+      {filter !== undefined && filter.text !== '' && <Label tone="dim">{`  that ${fitWords(filter)}`}</Label>}
+    </>
+  );
+  return (
+    <ScrollView title={title} place={screen} onPlace={useReports().scrolled}>
+      {sections.map(({title: heading, entries}, index) => (
+        <Section key={heading} title={heading} top={index === 0 ? 0 : 1}>
+          {entries.map(({keys, meaning, isOff}) => (
+            <Hanging key={`${keys} ${meaning}`} lead={keys} leadTone={isOff ? 'dim' : 'bold'} left={3} width={keyWidth}>
+              <Paragraph tone={isOff && 'dim'}>{meaning}</Paragraph>
+            </Hanging>
+          ))}
+        </Section>
+      ))}
+    </ScrollView>
+  );
+}

@@ -1,0 +1,77 @@
+import {unavailable} from '../../console/actions/bound-action.ts';
+import type {Binding} from '../../console/keys/binding.ts';
+import {logCommandHelp} from '../../console/log/log-command-help.ts';
+import type {ConsoleState} from '../../console/store.ts';
+import {keyLabel} from '../chrome/footer-hints.ts';
+import type {ShownState} from '../hooks.tsx';
+
+/** A key or a mark, and what it means. `isOff`: the key does nothing now. */
+type HelpEntry = {keys: string; meaning: string; isOff: boolean};
+type HelpSection = {title: string; entries: readonly HelpEntry[]};
+
+/** The keys in their groups, and what the marks mean. For a person who comes from a log, its keys stand first. */
+export function helpSections(state: ShownState): readonly HelpSection[] {
+  const keys = (title: string, has: (binding: Binding) => boolean): HelpSection => ({
+    title,
+    entries: state.bindings.filter(has).map(binding => entryOf(binding, state)),
+  });
+  const group = (title: string, name: Binding['group']) =>
+    keys(title, binding => binding.group === name && !isOfLog(binding));
+  const before = [group('LOOK', 'look'), group('CHANGE THE CLUSTER', 'change')];
+  const after = [group('MOVE', 'move'), group('GENERAL', 'general')];
+  if ('clusters' in state) return [...before, ...after];
+  const log = [
+    keys('IN THE LOG', isOfLog),
+    sectionOf('TYPE IN THE LOG', typedInLog(state)),
+    sectionOf('MARKS IN THE LOG', logMarks),
+  ];
+  const first = state.screens.at(-2)?.name === 'log' ? [...log, ...before] : [...before, ...log];
+  return [...first, ...after, sectionOf('MARKS', legend)];
+}
+
+function isOfLog({screens}: Binding): boolean {
+  return screens.every(screen => screen === 'log');
+}
+
+function entryOf(binding: Binding, state: ShownState): HelpEntry {
+  const {keys, title, screens} = binding;
+  const reason = 'clusters' in state ? undefined : unavailable(binding, state);
+  // A key that works on one or two screens only says so.
+  const isLocal = !('clusters' in state) && screens.length <= 2 && !screens.includes('cluster') && !isOfLog(binding);
+  const where = isLocal ? `, on the ${screens.join(' and the ')} screen` : '';
+  const meaning = `${title}${where}${reason === undefined ? '' : ` (not now: ${reason})`}`;
+  return {keys: keys.map(keyLabel).join(' '), meaning, isOff: reason !== undefined};
+}
+
+function sectionOf(title: string, marks: Legend): HelpSection {
+  return {title, entries: marks.map(([keys, meaning]) => ({keys, meaning, isOff: false}))};
+}
+
+type Legend = ReadonlyArray<readonly [mark: string, meaning: string]>;
+
+/** Saved logs are of no host. */
+function typedInLog({snapshot}: ConsoleState): Legend {
+  const {at, save, ...ofHosts} = logCommandHelp;
+  const commands = Object.entries(snapshot.hosts.length === 0 ? {at, save} : {at, ...ofHosts, save});
+  return commands.map(([name, {parameters, help}]) => [`:${name} ${parameters}`, help]);
+}
+
+/** What the marks on the screens mean, for who meets one for the first time. */
+const legend: Legend = [
+  ['?', 'not known, which does not mean 0'],
+  ['~ 12 kB', 'lag according to the monitor: older and less exact than from the node'],
+  ['<5 s', 'the node has just reported to the monitor: a healthy node does so once a second'],
+  ['14 s!', 'the last report of the node is this old'],
+  ['4!', 'not the timeline of the primary: the node needs pg_rewind or a new copy'],
+  ['a → b', 'the node reports state a, and the monitor has assigned b; in a narrow window only: → b'],
+  ['ok rw', 'pgaf reaches the node, and it accepts writes'],
+  ['RW TOO', 'accepts writes although another node is the primary: stop this node'],
+  ['which node?', 'pgaf does not know yet which node this container is, and changes nothing in it'],
+  ['underlined', 'changed in the last seconds'],
+];
+
+const logMarks: Legend = [
+  ['+3', 'the entry has 3 more lines, which enter shows'],
+  ['late', 'the line was received after newer ones'],
+  ['repeated 72', '72 lines say the same as an event of the monitor, and are left out'],
+];

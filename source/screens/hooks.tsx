@@ -1,0 +1,85 @@
+import {createContext, type ReactNode, use} from 'react';
+import {type StoreApi, useStore} from 'zustand';
+import {useShallow} from 'zustand/react/shallow';
+import {localDay, localTimeOfDay} from '../console/local-time.ts';
+import type {OverviewState} from '../console/overview.ts';
+import type {ConsoleState} from '../console/store.ts';
+import type {WindowState} from '../console/window-state.ts';
+import type {Place} from '../widgets/scroll-view.tsx';
+import type {KeyAtRow} from '../widgets/table.tsx';
+import type {LogLines} from './log/log-rows.ts';
+
+/** A console's state, with the entries of the log that is open. */
+export type ShownConsole = ConsoleState & {logLines?: LogLines | undefined};
+
+/** What the window shows: one cluster, or the list of all. */
+export type ShownState = ShownConsole | OverviewState;
+
+/** What the screens know only after they are laid out, on its way back to the keys and the mouse. */
+export type Reports = {
+  /** The screen on top shows this place. */
+  scrolled(place: Place): void;
+  /** Which node or cluster is in a row of the window; null when no table shows. */
+  pointWhen(keyAt: KeyAtRow | null): void;
+};
+
+/** How a person reads a moment. */
+export type Clock = {
+  /** `03:12:47` for milliseconds since 1970. */
+  timeOfDay(at: number): string;
+  /** `01-15`, month and day of the same. */
+  day(at: number): string;
+};
+
+type Store = Pick<StoreApi<ShownState>, 'getState' | 'getInitialState' | 'subscribe'>;
+
+const StoreContext = createContext<Store | undefined>(undefined);
+const noReports: Reports = {scrolled: () => undefined, pointWhen: () => undefined};
+const ReportsContext = createContext(noReports);
+export const ClockContext = createContext<Clock>({timeOfDay: localTimeOfDay, day: localDay});
+
+type ProviderProps = {store: Store; reports?: Reports; children: ReactNode};
+
+export function StoreProvider({store, reports = noReports, children}: ProviderProps): ReactNode {
+  return (
+    <StoreContext value={store}>
+      <ReportsContext value={reports}>{children}</ReportsContext>
+    </StoreContext>
+  );
+}
+
+/** Selects from whatever shows. The component is drawn again when the value or one of its fields changes. */
+export function useShown<Selected>(select: (state: ShownState) => Selected): Selected {
+  const store = use(StoreContext);
+  if (store === undefined) throw new Error('a screen needs a StoreProvider above it');
+  return useStore(store, useShallow(select));
+}
+
+/** Selects from what every screen has: the prompt, the notice, the keys. */
+export function useWindow<Selected>(select: (state: WindowState) => Selected): Selected {
+  return useShown(select);
+}
+
+/** Selects from the state of one cluster. */
+export function useConsole<Selected>(select: (state: ShownConsole) => Selected): Selected {
+  return useShown(state => {
+    if ('clusters' in state) throw new Error('this screen needs a cluster');
+    return select(state);
+  });
+}
+
+/** Selects from the state of the list of clusters. */
+export function useOverview<Selected>(select: (state: OverviewState) => Selected): Selected {
+  return useShown(state => {
+    if (!('clusters' in state)) throw new Error('this screen needs the list of clusters');
+    return select(state);
+  });
+}
+
+export function useReports(): Reports {
+  return use(ReportsContext);
+}
+
+export function useClock(): Clock {
+  return use(ClockContext);
+}

@@ -1,0 +1,151 @@
+import type {LogTime} from '../../console/log/log-state.ts';
+import type {KeptEntry} from '../../logs/log-entry.ts';
+import {shortMessage} from '../../logs/short-message.ts';
+import {graphemes} from '../../terminal/graphemes.ts';
+import type {Span} from '../../terminal/span.ts';
+import {displayWidth} from '../../terminal/width.ts';
+import {wordRows} from '../../terminal/word-rows.ts';
+import {safeLine} from '../../text/safe-line.ts';
+
+type Places = readonly (readonly [start: number, end: number])[];
+
+/** The entries of open logs, as the console's LogPane offers them. */
+export type LogLines = {
+  /** Up to `count` entries, oldest first. `cursor` is the index of the marked one, `bookmarks` are those that the person has marked. */
+  window(count: number): {entries: readonly KeptEntry[]; cursor: number | undefined; bookmarks?: ReadonlySet<number>};
+  /** What stands before an entry, by the number of its source; empty when nothing has to. */
+  readonly names: readonly string[];
+  readonly time: LogTime;
+  /** Where a search matches in a text. */
+  places(text: string): Places;
+  /** All of an entry shows, in as many rows as it takes. */
+  readonly wrap: boolean;
+  /** The first column of a message that shows when it is not wrapped. */
+  readonly column: number;
+};
+
+/** A row of a message. `note` stands at the right edge. */
+export type MessageRow = {spans: readonly Span[]; note: string};
+
+/** A row of the log: a new day, or a part of an entry. Only the first row of an entry has `head`. */
+export type LogRow =
+  | {kind: 'day'; day: string}
+  | ({kind: 'entry'; day: string; head: EntryHead | undefined} & MessageRow);
+
+export type EntryHead = {entry: KeptEntry; isMarked: boolean; hasBookmark: boolean};
+
+type Window = {height: number; messageWidth: number; today: string; dayOf(at: number): string};
+
+/** At most `height` rows, the newest last. The day stands where it changes, and on top when it is not today. */
+export function logRows(lines: LogLines, {height, messageWidth, today, dayOf}: Window): readonly LogRow[] {
+  if (height <= 0) return [];
+  const {entries, cursor, bookmarks} = lines.window(height);
+  const rows: LogRow[] = [];
+  let cursorAt: number | undefined;
+  for (const [index, entry] of entries.entries()) {
+    const before = rows.at(-1)?.day;
+    const day = entry.at === null ? (before ?? today) : dayOf(entry.at);
+    if (before !== undefined && day !== before) rows.push({kind: 'day', day});
+    if (index === cursor) cursorAt = rows.length;
+    const head = {entry, isMarked: index === cursor, hasBookmark: bookmarks?.has(index) === true};
+    for (const [part, row] of messageRows(entry, messageWidth, lines).entries())
+      rows.push({kind: 'entry', day, head: part === 0 ? head : undefined, ...row});
+  }
+  // Wrapped entries may need more rows than there are: the marked one stays in sight.
+  const start = Math.max(0, Math.min(rows.length - height, cursorAt ?? rows.length));
+  const shown = rows.slice(start, start + height);
+  const [first] = shown;
+  if (first === undefined || first.kind === 'day' || first.day === today) return shown;
+  const others = shown.length < height ? shown : cursorAt === start ? shown.slice(0, -1) : shown.slice(1);
+  return [{kind: 'day', day: first.day}, ...others];
+}
+
+/** A wrapped entry has no more rows; enter shows all of it. */
+const mostRows = 60;
+/** No window shows more of a line. */
+const longestLine = 8192;
+
+/** What an entry says: in short on one row, or wrapped in its own words with all its lines. */
+function messageRows(entry: KeptEntry, columns: number, lines: LogLines): readonly MessageRow[] {
+  if (entry.component === 'pgaf') return [{spans: [{text: `── ${entry.message} ──`, tone: 'dim'}], note: ''}];
+  if (lines.wrap) {
+    const parts = [entry.message, ...entry.lines.slice(0, mostRows)].flatMap(line =>
+      wrapped(line, Math.max(1, columns), lines),
+    );
+    return parts.slice(0, mostRows).map(spans => ({spans, note: ''}));
+  }
+  const text = safeLine(lineOf(entry, lines));
+  const note = [
+    ...(entry.isLate ? ['late'] : []),
+    ...(entry.lines.length === 0 ? [] : [`+${entry.lines.length}`]),
+  ].join(' ');
+  const places = lines.places(text);
+  const from = indexAtColumn(text, lines.column);
+  const cut = from > 0 ? {begin: 0, rest: from} : aroundMatch(text, places[0], columns - note.length - 1);
+  const begin: readonly Span[] =
+    cut === undefined ? [] : [...piece(text, places, 0, cut.begin), {text: '…', tone: 'dim'}];
+  const rest = cut?.rest ?? 0;
+  // Ink reads every character that it gets. A character on the screen is made of a few at most.
+  return [{spans: [...begin, ...piece(text, places, rest, Math.min(text.length, rest + 4 * columns))], note}];
+}
+
+/** The short form, unless what is searched for is only in what it leaves out. */
+function lineOf(entry: KeptEntry, lines: LogLines): string {
+  const cut = (text: string) => text.slice(0, lines.column + longestLine);
+  const [short, message] = [cut(shortMessage(entry)), cut(entry.message)];
+  const has = (text: string) => lines.places(text).length > 0;
+  if (has(short)) return short;
+  if (has(message)) return message;
+  const further = entry.lines.slice(0, mostRows).map(cut).find(has);
+  return further === undefined ? short : `${short}  ${further}`;
+}
+
+function wrapped(line: string, room: number, lines: LogLines): readonly (readonly Span[])[] {
+  const text = safeLine(line.slice(0, room * mostRows));
+  const found = lines.places(text);
+  let at = 0;
+  return wordRows(text, room).map(part => {
+    const from = at;
+    at += part.length;
+    return piece(text, found, from, from + Math.max(1, part.trimEnd().length));
+  });
+}
+
+/** The part of a text between two indexes, cut into spans where a place that is searched for begins or ends. */
+function piece(text: string, places: Places, from: number, to: number): readonly Span[] {
+  const edges = [from, to, ...places.flat()].filter(edge => edge >= from && edge <= to);
+  const ordered = [...new Set(edges)].sort((one, other) => one - other);
+  return ordered.slice(0, -1).map((start, index) => {
+    const end = ordered[index + 1] ?? to;
+    const isFound = places.some(([first, last]) => first <= start && last >= end);
+    return {text: text.slice(start, end), tone: isFound && 'inverse'};
+  });
+}
+
+/** Leaves out the middle of a line when a match is beyond the edge of the window. */
+function aroundMatch(
+  text: string,
+  match: readonly [number, number] | undefined,
+  room: number,
+): {begin: number; rest: number} | undefined {
+  if (match === undefined || displayWidth(text) <= room) return undefined;
+  const [start, end] = match;
+  const blank = text.indexOf(' ', end);
+  const next = blank === -1 ? text.length : blank;
+  const width = displayWidth(text.slice(0, next));
+  if (width < room - 1) return undefined;
+  const word = text.lastIndexOf(' ', start) + 1;
+  const left = room - displayWidth(text.slice(word, next)) - '… …'.length;
+  if (left <= 0) return {begin: 0, rest: start};
+  return {begin: text.lastIndexOf(' ', indexAtColumn(text, left)) + 1, rest: word};
+}
+
+function indexAtColumn(text: string, column: number): number {
+  if (column === 0 || /^[\x20-\x7e]*$/.test(text)) return Math.min(column, text.length);
+  let width = 0;
+  for (const {segment, index} of graphemes(text)) {
+    if (width >= column) return index;
+    width += displayWidth(segment);
+  }
+  return text.length;
+}

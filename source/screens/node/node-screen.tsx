@@ -1,0 +1,73 @@
+import type {ReactNode} from 'react';
+import type {NodeAssessment} from '../../cluster/assessment.ts';
+import {clusterClock} from '../../cluster/cluster-clock.ts';
+import type {ScreenNamed} from '../../console/screen.ts';
+import {Stack, useColumns} from '../../widgets/area.tsx';
+import {Label, Line} from '../../widgets/label.tsx';
+import {ScrollView} from '../../widgets/scroll-view.tsx';
+import {EventList} from '../events/event-list.tsx';
+import {FindingItem} from '../finding/finding-item.tsx';
+import {layOutFinding} from '../finding/finding-layout.ts';
+import {useConsole, useReports} from '../hooks.tsx';
+import {isMoving, statesText} from '../node-states.ts';
+import {containerSource, diskSource, hostSource, monitorSource, postgresSource} from './node-facts.ts';
+import {Replication} from './replication.tsx';
+import {Heading, SourceSection} from './source-section.tsx';
+
+const shownEvents = 20;
+
+/** Everything that is known of one node, each part with its source and its age. */
+export function NodeScreen({screen}: {screen: ScreenNamed<'node'>}): ReactNode {
+  const columns = useColumns();
+  const {scrolled} = useReports();
+  const view = useConsole(({snapshot, assessment, now, lagHistory}) => ({snapshot, assessment, now, lagHistory}));
+  const {snapshot, assessment, now} = view;
+  const node = assessment.nodes.find(({name}) => name === screen.node);
+  if (node === undefined)
+    return (
+      <Line left={1} tone="warning">{`${screen.node} is not known to the monitor or the configuration any more`}</Line>
+    );
+  const host = snapshot.hosts.find(({name}) => name === node.host);
+  const findings = assessment.findings.filter(finding => finding.node === node.name);
+  const events = snapshot.events.filter(event => event.nodeName === node.name).slice(-shownEvents);
+  return (
+    <ScrollView title={<Title node={node} />} place={screen} onPlace={scrolled}>
+      {findings.length > 0 && (
+        <Stack bottom={1}>
+          <Heading title="FINDINGS" />
+          {findings.map((finding, position) => (
+            <FindingItem key={position} layout={layOutFinding(finding, columns, 'full')} />
+          ))}
+        </Stack>
+      )}
+      <SourceSection {...monitorSource(snapshot, node, now)} />
+      <SourceSection {...postgresSource(host, now)} />
+      <Replication view={view} node={node} />
+      <SourceSection {...containerSource(host, node, now)} />
+      <SourceSection {...diskSource(host, now)} />
+      <SourceSection {...hostSource(host, now)} />
+      <Stack>
+        <Heading title="EVENTS" />
+        {events.length === 0 && (
+          <Line left={3} tone="dim">
+            none that was read
+          </Line>
+        )}
+        <EventList events={events} now={clusterClock(snapshot, now)} />
+      </Stack>
+    </ScrollView>
+  );
+}
+
+function Title({node}: {node: NodeAssessment}): ReactNode {
+  const {name, primary, writable, statesCurrent} = node;
+  const writes =
+    writable === null ? 'not known whether it accepts writes' : writable ? 'accepts writes' : 'accepts no writes';
+  return (
+    <>
+      <Label tone="bold">{name}</Label>
+      <Label tone={[primary === name && 'bold', isMoving(node) && 'warning']}>{`  ${statesText(node)}`}</Label>
+      {useColumns() >= 60 && <Label tone={!statesCurrent && 'dim'}>{`  ${writes}`}</Label>}
+    </>
+  );
+}

@@ -1,0 +1,100 @@
+import {Box} from 'ink';
+import type {ReactNode} from 'react';
+import type {NodeAssessment} from '../../cluster/assessment.ts';
+import {latest} from '../../cluster/sample.ts';
+import type {ReplicationRow} from '../../cluster/snapshot.ts';
+import type {ConsoleState} from '../../console/store.ts';
+import type {Column} from '../../terminal/columns.ts';
+import {widestOf} from '../../terminal/span.ts';
+import {Stack, useColumns} from '../../widgets/area.tsx';
+import {Line} from '../../widgets/label.tsx';
+import {Table} from '../../widgets/table.tsx';
+import {LagChart, worstLag} from '../cluster/lag-charts.tsx';
+import {bytesCell, bytesText, secondsCell} from '../measures.ts';
+import {sourceText} from './node-facts.ts';
+import {labelWidth, SourceSection} from './source-section.tsx';
+
+type Props = {view: Pick<ConsoleState, 'snapshot' | 'assessment' | 'now' | 'lagHistory'>; node: NodeAssessment};
+type Standby = ReplicationRow & {name: string};
+
+/** Replication as the primary sees it: all standbys for the primary, and its own row for a standby. */
+export function Replication({
+  view: {
+    snapshot,
+    assessment: {nodes},
+    now,
+    lagHistory,
+  },
+  node,
+}: Props): ReactNode {
+  const columns = useColumns();
+  const primary = nodes.find(({name}) => name === node.primary);
+  const isPrimary = node === primary;
+  const postgres = snapshot.hosts.find(
+    host => host.name === primary?.host && host.node?.container === primary?.container,
+  )?.postgres;
+  const standbys = (latest(postgres)?.value.replication ?? [])
+    .filter(({nodeId}) => isPrimary || (nodeId !== undefined && nodeId === node.id))
+    .map(row => ({...row, name: nodes.find(({id}) => id !== null && id === row.nodeId)?.name ?? row.applicationName}));
+  const isAlone = primary !== undefined && standbys.length === 0 && postgres !== undefined;
+  const points = isPrimary ? [] : (lagHistory.get(node.name) ?? []);
+  const chartWidth = Math.min(60, columns - 46);
+  return (
+    <SourceSection
+      title={primary === undefined || isPrimary ? 'REPLICATION' : `REPLICATION as ${primary.name} sees it`}
+      source={primary === undefined ? 'no primary known' : sourceText(postgres, now)}
+      problem={undefined}
+      facts={isAlone ? [{label: 'connected', value: isPrimary ? 'no standby' : 'no', tones: ['warning']}] : []}
+    >
+      {standbys.length > 0 && (
+        <Stack left={2}>
+          <Table
+            columns={standbyColumns(standbys, columns)}
+            rows={standbys}
+            keyOf={row => String(standbys.indexOf(row))}
+          />
+        </Stack>
+      )}
+      {points.length > 0 && chartWidth >= 10 && (
+        <Box>
+          <Line left={3} columns={labelWidth} tone="dim">
+            lag, 10 min
+          </Line>
+          <LagChart points={points} columns={chartWidth} now={now} />
+          <Line left={2} columns={columns - 5 - labelWidth - chartWidth} tone="dim">
+            {`max ${bytesText(worstLag(points))}, now ${bytesText(node.lagBytes)}`}
+          </Line>
+        </Box>
+      )}
+    </SourceSection>
+  );
+}
+
+function standbyColumns(standbys: readonly Standby[], columns: number): readonly Column<Standby>[] {
+  const nameWidth = widestOf(
+    standbys.map(({name}) => name),
+    8,
+    20,
+  );
+  const amount = (header: string, text: (row: Standby) => string, gap = 0): Column<Standby> => ({
+    ...{header, gap, width: 7, align: 'right'},
+    cell: row => ({text: text(row)}),
+  });
+  // Without room for all three times, the one that counts for a promotion stays.
+  const hasAllTimes = columns >= nameWidth + 80;
+  const earlierTimes = [
+    amount('WRITE', row => secondsCell(row.writeLagSeconds ?? null), 1),
+    amount('FLUSH', row => secondsCell(row.flushLagSeconds ?? null)),
+  ];
+  return [
+    {header: 'STANDBY', gap: 0, width: nameWidth, cell: ({name}) => ({text: name})},
+    {header: 'STATE', gap: 2, width: 9, cell: ({state}) => ({text: state, tone: state !== 'streaming' && 'warning'})},
+    {header: 'SYNC', gap: 2, width: 9, cell: ({syncState}) => ({text: syncState})},
+    amount('SENT', row => bytesCell(row.sentLagBytes ?? null)),
+    amount('WRITE', row => bytesCell(row.writeLagBytes ?? null)),
+    amount('FLUSH', row => bytesCell(row.flushLagBytes ?? null)),
+    amount('REPLAY', row => bytesCell(row.replayLagBytes ?? null)),
+    ...(hasAllTimes ? earlierTimes : []),
+    amount('REPLAY', row => secondsCell(row.replayLagSeconds ?? null), hasAllTimes ? 0 : 1),
+  ];
+}

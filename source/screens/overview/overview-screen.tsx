@@ -1,0 +1,87 @@
+import type {ReactNode} from 'react';
+import {clusterFilter, selectedCluster, shownClusters} from '../../console/overview.ts';
+import {paragraph} from '../../terminal/paragraph.ts';
+import type {Tones} from '../../terminal/style.ts';
+import {duration} from '../../text/duration.ts';
+import {type ListedCluster, summaryOf, troublesOf} from '../../watch/cluster-summary.ts';
+import {Area, Stack, useColumns, useRows} from '../../widgets/area.tsx';
+import {Line} from '../../widgets/label.tsx';
+import {Lines} from '../../widgets/paragraph.tsx';
+import {rowsAround, Table} from '../../widgets/table.tsx';
+import {fitWords} from '../fit-words.ts';
+import {useOverview, useReports} from '../hooks.tsx';
+import {levelTones} from '../level-tones.ts';
+import {counted} from '../measures.ts';
+import {clusterColumns, clusterRow} from './cluster-columns.ts';
+
+const mostDetails = 8;
+
+/** One line for each cluster, the worst on top, and below them all that is wrong in the selected one. */
+export function OverviewScreen(): ReactNode {
+  const [columns, height] = [useColumns(), useRows()];
+  const {pointWhen} = useReports();
+  const {clusters, now} = useOverview(state => ({clusters: state.clusters, now: state.now}));
+  const fitting = useOverview(shownClusters);
+  const selected = useOverview(selectedCluster);
+  const filter = useOverview(clusterFilter);
+  const isFiltered = filter !== undefined && filter.text !== '';
+  const details = selected === undefined ? [] : detailsOf(selected, now, columns);
+  const room = Math.max(1, height - 1 - (isFiltered ? 1 : 0));
+  // The list comes first. What is wrong in one cluster gets the rows that are left, and two at least.
+  const free = Math.max(room - fitting.length - 1, Math.min(2, room - 4));
+  const below = Math.min(details.flatMap(({lines}) => lines).length, mostDetails, free);
+  const tableRows = Math.max(1, below > 0 ? room - below - 1 : room);
+  const at = fitting.findIndex(({configuration}) => configuration === selected?.configuration);
+  const {shown, hidden} = rowsAround(fitting, at, fitting.length <= tableRows ? tableRows : Math.max(1, tableRows - 1));
+  return (
+    <>
+      <Table
+        ref={pointWhen}
+        columns={clusterColumns(clusters, columns)}
+        rows={shown.map(cluster => clusterRow(cluster, now))}
+        keyOf={({name}) => name}
+        selected={selected?.configuration.name}
+      />
+      <Stack left={3} bottom={1}>
+        {hidden.length > 0 && <Line tone="dim">{hidden.join(', ')}</Line>}
+        {isFiltered && (
+          <Line tone="dim">{`${fitting.length} of ${counted(clusters.length, 'cluster')} ${fitWords(filter)}`}</Line>
+        )}
+      </Stack>
+      <Area rows={below}>
+        {details.map((detail, position) => (
+          <Lines key={position} {...detail} />
+        ))}
+      </Area>
+    </>
+  );
+}
+
+type Detail = {left: number; tone: Tones; lines: readonly string[]};
+
+/** The summary of a cluster, then its findings with what to do. */
+function detailsOf({configuration, sight}: ListedCluster, now: number, columns: number): readonly Detail[] {
+  if (sight === undefined) return [];
+  const detail = (left: number, tone: Tones, text: string) => ({
+    left,
+    tone,
+    lines: paragraph(text, columns - 1 - left, 2),
+  });
+  const {level} = summaryOf(sight, now);
+  const {hidden} = sight;
+  return [
+    detail(
+      1,
+      level !== null && level !== 'healthy' && levelTones[level],
+      `${configuration.name}: ${sight.assessment.verdict.summary}`,
+    ),
+    ...troublesOf(sight).flatMap(finding => {
+      const seen =
+        hidden?.findings.includes(finding) === true ? ` (seen ${duration((now - hidden.at) / 1000)} ago)` : '';
+      return [
+        detail(3, finding.severity === 'critical' && 'danger', `${finding.code}  ${finding.title}${seen}`),
+        detail(5, 'dim', finding.remedy),
+      ];
+    }),
+  ];
+}

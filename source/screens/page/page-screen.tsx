@@ -1,0 +1,47 @@
+import {type ReactNode, useLayoutEffect, useMemo} from 'react';
+import type {ScreenNamed} from '../../console/screen.ts';
+import {paragraph} from '../../terminal/paragraph.ts';
+import {displayWidth} from '../../terminal/width.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {useColumns, useRows} from '../../widgets/area.tsx';
+import {Label, Line} from '../../widgets/label.tsx';
+import {ScrollTitle} from '../../widgets/scroll-view.tsx';
+import {useReports} from '../hooks.tsx';
+
+/** Plain text under a title. It may have thousands of lines, so only the rows in the window become components. */
+export function PageScreen({screen: {title, lines, scroll}}: {screen: ScreenNamed<'page'>}): ReactNode {
+  const [columns, room] = [useColumns(), Math.max(0, useRows() - 2)];
+  const {scrolled} = useReports();
+  const rows = useMemo(() => lines.flatMap(line => wrapped(safeLine(line), columns)), [lines, columns]);
+  const at = Math.max(0, Math.min(scroll, rows.length - room));
+  useLayoutEffect(() => {
+    if (at !== scroll) scrolled({scroll: at});
+  });
+  return (
+    <>
+      <ScrollTitle below={rows.length - at - room}>
+        <Label tone="bold">{title}</Label>
+      </ScrollTitle>
+      {rows.slice(at, at + room).map(({indent, text}, index) => (
+        <Line key={at + index} left={1 + indent}>
+          {text}
+        </Line>
+      ))}
+    </>
+  );
+}
+
+/** A long line continues below its last column. */
+function wrapped(line: string, columns: number): readonly {indent: number; text: string}[] {
+  if (displayWidth(line) + 2 <= columns) return [{indent: 0, text: line}];
+  const before = leadingCells(line, columns);
+  const indent = displayWidth(before);
+  const [first, ...others] = paragraph(line.slice(before.length).trim(), columns - 3 - indent);
+  return [{indent: 0, text: `${before}${first}`}, ...others.map(text => ({indent, text}))];
+}
+
+/** The columns before the last one, which two blanks or more separate. If they take most of the window, only the indentation counts. */
+function leadingCells(line: string, columns: number): string {
+  const all = /^ *(?:\S+(?: \S+)* {2,})*/.exec(line)?.[0] ?? '';
+  return displayWidth(all) * 3 <= columns * 2 ? all : (/^ */.exec(line)?.[0] ?? '');
+}

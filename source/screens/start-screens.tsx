@@ -1,0 +1,94 @@
+import {renderToString, useWindowSize} from 'ink';
+import {type ReactNode, useLayoutEffect} from 'react';
+import {createStore, type StoreApi} from 'zustand/vanilla';
+import type {Sample} from '../cluster/sample.ts';
+import type {MonitorReading} from '../cluster/snapshot.ts';
+import type {Overview} from '../console/overview.ts';
+import type {RunningConsole} from '../console/running-console.ts';
+import {topScreen} from '../console/screen.ts';
+import {createStyle} from '../terminal/style.ts';
+import type {Terminal} from '../terminal/terminal.ts';
+import {type Appearance, AppearanceContext} from '../widgets/appearance.ts';
+import {Area} from '../widgets/area.tsx';
+import {actionFits} from './action/action-screen.tsx';
+import {App, screenRoom} from './app.tsx';
+import {bootstrapFits} from './bootstrap/bootstrap-plan.tsx';
+import {paceDrawing} from './draw-pace.ts';
+import {type Reports, type ShownState, StoreProvider} from './hooks.tsx';
+import {withRemembered} from './remembered-state.ts';
+
+type Shared = 'store' | 'resize' | 'scrolled' | 'pointWhen' | 'onDraw' | 'onRedraw';
+
+/** What the screens show: a console, or the list of clusters. */
+type Subject = Pick<RunningConsole, Shared | 'logPane' | 'armWhen'> | Pick<Overview, Shared>;
+
+type Output = Pick<Terminal, 'screen' | 'style' | 'capabilities'>;
+
+/**
+ * Shows the subject on the terminal until `stop`. The components get a copy of its store, which follows at the pace of `paceDrawing`.
+ * `remembered` is what the monitor said when a console was last open. It shows until the monitor answers.
+ */
+export function startScreens(subject: Subject, terminal: Output, remembered?: Sample<MonitorReading>): {stop(): void} {
+  const {screen} = terminal;
+  const shown = createStore(() => stateOf(subject, remembered));
+  const pace = paceDrawing(
+    // React draws in a microtask. The promise ends after it, so the pace knows how long a frame takes.
+    async () => shown.setState(stateOf(subject, remembered), true),
+    () => ({busy: screen.busy, flooding: topScreen(subject.store.getState()).name === 'log'}),
+  );
+  if ('armWhen' in subject)
+    subject.armWhen(dialog => {
+      const room = screenRoom(shown.getState(), screen);
+      return 'sentences' in dialog ? bootstrapFits(dialog, room) : actionFits(dialog, room);
+    });
+  const reports: Reports = {scrolled: subject.scrolled, pointWhen: keyAt => subject.pointWhen(row => keyAt?.(row))};
+  const appearance = {style: terminal.style, unicode: terminal.capabilities.unicode};
+  screen.show(<Root store={shown} {...{reports, appearance}} onResize={subject.resize} />);
+  const stops = [subject.onDraw(urgency => pace[urgency]()), subject.onRedraw(() => screen.repaint()), pace.stop];
+  return {
+    stop() {
+      for (const stop of stops) stop();
+    },
+  };
+}
+
+function stateOf(subject: Subject, remembered?: Sample<MonitorReading>): ShownState {
+  if (!('logPane' in subject)) return subject.store.getState();
+  return {...withRemembered(subject.store.getState(), remembered), logLines: subject.logPane()};
+}
+
+type RootProps = {store: StoreApi<ShownState>; reports: Reports; appearance: Appearance; onResize(rows: number): void};
+
+function Root({store, reports, appearance, onResize}: RootProps): ReactNode {
+  const {columns, rows} = useWindowSize();
+  useLayoutEffect(() => void onResize(rows), [onResize, rows]);
+  return (
+    <AppearanceContext value={appearance}>
+      <StoreProvider store={store} reports={reports}>
+        <Area columns={columns} rows={rows}>
+          <App />
+        </Area>
+      </StoreProvider>
+    </AppearanceContext>
+  );
+}
+
+type Window = {screen: {columns: number; rows: number}; capabilities: {unicode: boolean}};
+
+/** What the window shows, as plain lines, without the prompt that asks for them and without a notice. */
+export function windowLines(
+  subject: Subject,
+  {screen: {columns, rows}, capabilities: {unicode}}: Window,
+): readonly string[] {
+  const store = createStore((): ShownState => ({...stateOf(subject), prompt: undefined, notice: undefined}));
+  const window = (
+    <AppearanceContext value={{style: createStyle(0, false), unicode}}>
+      <StoreProvider store={store}>
+        <Area columns={columns} rows={rows}>
+          <App />
+        </Area>
+      </StoreProvider>
+    </AppearanceContext>
+  );
+  return renderToString(window, {columns}).split('\n');
+}

@@ -1,0 +1,161 @@
+import {type ReactNode, useMemo} from 'react';
+import {situationOf} from '../../actions/context.ts';
+import type {Verdict} from '../../cluster/assessment.ts';
+import {clusterClock} from '../../cluster/cluster-clock.ts';
+import {findingKeys} from '../../console/incident/chosen-finding.ts';
+import {isReading, type PastState} from '../../console/incident/past-state.ts';
+import {storyItems} from '../../console/incident/story-items.ts';
+import type {ScreenNamed} from '../../console/screen.ts';
+import {packed} from '../../terminal/paragraph.ts';
+import type {Tones} from '../../terminal/style.ts';
+import {type PossibleAction, possibleActions} from '../../triage/possible-actions.ts';
+import {monitorName, mostReached, reachLines} from '../../triage/reach.ts';
+import {remedyOffer} from '../../triage/remedy-action.ts';
+import {answerOf} from '../../triage/triage-text.ts';
+import {witnessesOf} from '../../triage/witnesses.ts';
+import {Stack, useColumns, useRows} from '../../widgets/area.tsx';
+import {Label, Line} from '../../widgets/label.tsx';
+import {Lines, Paragraph, Section} from '../../widgets/paragraph.tsx';
+import {ScrollView} from '../../widgets/scroll-view.tsx';
+import {needsDates, StoryEntry} from '../events/story-entry.tsx';
+import {FindingItem, RemedyKey} from '../finding/finding-item.tsx';
+import {layOutFinding} from '../finding/finding-layout.ts';
+import {useClock, useConsole, useReports} from '../hooks.tsx';
+import {ReachTable, WitnessTable} from './triage-tables.tsx';
+
+/** In a lower window, the tables matter more than what to do about every finding. */
+const roomyHeight = 24;
+const storyMs = 3_600_000;
+
+/**
+ * An incident from the answer to its past: whether the application can write, what is wrong and what to do, what not to do, who says what, who
+ * reaches whom, what has happened. Late answers of the hosts are filled in, and do not move what is being read.
+ */
+export function TriageScreen({screen}: {screen: ScreenNamed<'triage'>}): ReactNode {
+  const [columns, rows, clock] = [useColumns(), useRows(), useClock()];
+  const view = useConsole(({snapshot, assessment, now, kinds}) => ({snapshot, assessment, now, kinds}));
+  const past = useConsole(state => state.past);
+  const {snapshot, assessment} = view;
+  // The checks of all actions take longer than a key may.
+  const actions = useMemo(() => possibleActions(situationOf(view)), [view]);
+  const offer = useMemo(() => remedyOffer(situationOf(view), view.kinds), [view]);
+  const keys = findingKeys(assessment.findings);
+  const isWaiting = isReading(past) || past.asked === undefined;
+  const witnesses = witnessesOf(snapshot, assessment, past.keepers);
+  const reached = [
+    ...assessment.nodes.map(({name}) => name),
+    ...(snapshot.hosts.some(host => host.monitor !== undefined) ? [monitorName] : []),
+  ];
+  const conflicts = [
+    ...witnesses.flatMap(({disagreements}) => disagreements.map(line => `!! ${line}`)),
+    ...reachLines(past.reach.filter(({layer}) => layer !== null)),
+  ];
+  const now = clusterClock(snapshot, view.now);
+  const story = storyItems(past.story).filter(({at}) => at >= now - storyMs);
+  const isDated = needsDates(story, now, clock);
+  const nothing = isWaiting
+    ? 'nothing yet: the logs are being read'
+    : past.missing.length === 0
+      ? 'nothing'
+      : 'nothing is known';
+  return (
+    <ScrollView
+      title={<Label tone="bold">Triage</Label>}
+      note={progressWords(past)}
+      place={screen}
+      onPlace={useReports().scrolled}
+    >
+      <Answer verdict={assessment.verdict} />
+      {assessment.findings.map((finding, index) => (
+        <Stack key={keys[index]} top={index === 0 ? 1 : 0}>
+          <FindingItem
+            layout={layOutFinding(finding, columns, index === 0 ? 'act' : rows < roomyHeight ? 'title' : 'brief')}
+          />
+          {finding === offer.finding && offer.action !== undefined && <RemedyKey action={offer.action} />}
+        </Stack>
+      ))}
+      <Actions title="SAFE NOW" actions={actions} state="safe" />
+      <WitnessTable witnesses={witnesses} isWaiting={isWaiting} />
+      {assessment.nodes.length <= mostReached && (
+        <ReachTable names={reached} reach={past.reach} isWaiting={isWaiting} />
+      )}
+      <Actions title="DO NOT DO THIS NOW" actions={actions} state="refused" />
+      <Actions title="POSSIBLE NOW, BUT READ THIS FIRST" actions={actions} state="warned" />
+      <Sentences title="WHAT DOES NOT FIT" texts={conflicts} tone="danger" />
+      <Section title="WHAT HAS HAPPENED IN THE LAST HOUR" top={1}>
+        {story.length === 0 && (
+          <Line left={1} tone="dim">
+            {nothing}
+          </Line>
+        )}
+      </Section>
+      {[...new Map(story.map(item => [item.key, item]))].map(([key, item]) => (
+        <StoryEntry key={key} item={item} isDated={isDated} />
+      ))}
+      <Sentences title="NOT READ" texts={past.missing.map(({what, problem}) => `${what}: ${problem.message}`)} />
+    </ScrollView>
+  );
+}
+
+function progressWords({asked}: PastState): string | undefined {
+  if (asked === undefined || asked.answered >= asked.of) return undefined;
+  return `asking the hosts: ${asked.of - asked.answered} of ${asked.of} answers to come`;
+}
+
+function Answer({verdict}: {verdict: Verdict}): ReactNode {
+  const {writable, countdown, summary} = verdict;
+  return (
+    <Stack left={1}>
+      <Line tone={['bold', writable === null ? 'warning' : !writable && 'danger']}>{answerOf(verdict)}</Line>
+      {countdown !== undefined && !summary.includes(countdown.text) && (
+        <Paragraph right={1}>{`Next, automatically: ${countdown.text}`}</Paragraph>
+      )}
+    </Stack>
+  );
+}
+
+type ActionsProps = {title: string; actions: readonly PossibleAction[]; state: PossibleAction['state']};
+
+/** The commands in one state. Those with the same reasons stand together. */
+function Actions({title, actions, state}: ActionsProps): ReactNode {
+  const columns = useColumns();
+  const alike = Map.groupBy(
+    actions.filter(action => action.state === state),
+    ({reasons}) => reasons.join('\n'),
+  );
+  if (alike.size === 0) return null;
+  return (
+    <Section title={title} top={1}>
+      {[...alike].map(([key, group]) => (
+        <Stack key={key} left={3} right={1}>
+          <Lines
+            lines={packed(
+              group.map(({command}) => `:${command}`),
+              '   ',
+              columns - 4,
+            )}
+            tone={state === 'refused' && 'danger'}
+          />
+          {group[0]?.reasons.map((reason, position) => (
+            <Paragraph key={position} left={4} tone="dim">
+              {reason}
+            </Paragraph>
+          ))}
+        </Stack>
+      ))}
+    </Section>
+  );
+}
+
+function Sentences({title, texts, tone}: {title: string; texts: readonly string[]; tone?: Tones}): ReactNode {
+  if (texts.length === 0) return null;
+  return (
+    <Section title={title} top={1}>
+      {texts.map((text, position) => (
+        <Paragraph key={position} left={1} right={1} tone={tone}>
+          {text}
+        </Paragraph>
+      ))}
+    </Section>
+  );
+}

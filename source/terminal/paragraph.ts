@@ -1,0 +1,37 @@
+import {safeLine} from '../text/safe-line.ts';
+import {textWidth} from './span.ts';
+import {displayWidth, truncate, withoutStyles, wrapText} from './width.ts';
+
+/** A word that is longer than this is cut in its middle. */
+const longWord = 40;
+
+/** The first whole words of a safe text in at most `columns`, with an ellipsis for the others. SGR sequences are kept. */
+export function cutAtWord(text: string, columns: number, ellipsis = '…'): string {
+  if (displayWidth(text) <= columns) return text;
+  const cut = truncate(withoutStyles(text), columns, ellipsis);
+  const kept = cut.endsWith(ellipsis) ? cut.slice(0, -ellipsis.length) : '';
+  const end = kept.trimEnd().length < kept.length ? kept.length : kept.lastIndexOf(' ') + 1;
+  if (end <= 1 || kept.length - end > longWord) return truncate(text, columns, ellipsis);
+  const mark = ` ${ellipsis}`;
+  return truncate(text, displayWidth(kept.slice(0, end).trimEnd() + mark), mark);
+}
+
+/** A text from outside as safe lines of at most `columns`. After `limit` lines the last one is cut. */
+export function paragraph(text: string, columns: number, limit = Number.POSITIVE_INFINITY): readonly string[] {
+  const width = Math.max(1, columns);
+  const lines = wrapText(safeLine(text), width);
+  if (lines.length <= limit) return lines;
+  return limit <= 0 ? [] : [...lines.slice(0, limit - 1), cutAtWord(lines.slice(limit - 1).join(' '), width)];
+}
+
+/** Lines with as many whole items as fit on each. */
+export function packed(items: readonly string[], separator: string, columns: number): readonly string[] {
+  const lines: string[] = [];
+  for (const item of items) {
+    const last = lines.at(-1);
+    const longer = `${last}${separator}${item}`;
+    if (last !== undefined && textWidth(longer) <= columns) lines[lines.length - 1] = longer;
+    else lines.push(item);
+  }
+  return lines.flatMap(line => paragraph(line, columns));
+}

@@ -1,0 +1,39 @@
+import {expect, test} from 'vitest';
+import {InputRow} from '../../../source/screens/chrome/input-row.tsx';
+import {displayWidth} from '../../../source/terminal/width.ts';
+import {consoleOnSnapshots} from '../../console/console-on-snapshots.ts';
+import {healthy} from '../fixtures/assessments.ts';
+import {show, showRunning} from '../fixtures/show.tsx';
+import {seenWithEvents} from '../fixtures/snapshots.ts';
+import {consoleState} from '../fixtures/states.ts';
+
+test('the end of a long line of the prompt stays in sight, also in wide characters', () => {
+  const prompt = {typed: 'scenario データベースの夜.yaml', candidates: [], entries: [], chosen: undefined};
+  const {text} = show(consoleState(seenWithEvents, healthy, {prompt}), <InputRow rows={1} headerRows={0} />, {
+    columns: 20,
+    rows: 1,
+  });
+  expect(displayWidth(text())).toBeLessThan(20);
+  expect(text()).toMatch(/^ :.*夜\.yaml$/);
+});
+
+test(': opens the prompt below the commands that fit, and esc uncovers the screen again', async () => {
+  const {running, press} = consoleOnSnapshots();
+  const window = showRunning(running);
+  const before = window.text();
+  press(':', ...'maint');
+  await window.shows(/ :maintenance on NODE[\s\S]*\n :maint\n enter run/);
+  press('escape');
+  await window.hides(':maint');
+  expect(window.text()).toBe(before);
+});
+
+test('a notice takes three rows at most, and moves nothing', async () => {
+  const {running} = consoleOnSnapshots();
+  const window = showRunning(running);
+  const before = window.lines();
+  running.notify('word '.repeat(100), 'warning');
+  await window.shows('word …');
+  expect(window.lines().filter(line => line.includes('word'))).toHaveLength(3);
+  expect(window.lines().toSpliced(-4, 3)).toEqual(before.toSpliced(-4, 3));
+});
