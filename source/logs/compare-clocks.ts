@@ -15,3 +15,11 @@ export function compareClocks(offsets: ReadonlyMap<string, number>): {
   const differing = known.map(([host, offset]) => [host, offset - usual] as const);
   return {usual, differing: new Map(differing.filter(([, offset]) => Math.abs(offset) > smallestMs))};
 }
+
+/**
+ * How far a clock is ahead of ours that has said `time` between our `before` and `after`. A busy host answers late in that span, so a time
+ * within it shows no difference.
+ */
+export function offsetOfAnswer(time: number, before: number, after: number): number {
+  return time >= before && time <= after ? 0 : Math.round(time - (before + after) / 2);
+}

@@ -1,5 +1,5 @@
 import {describe, expect, test} from 'vitest';
-import {compareClocks} from '../../source/logs/compare-clocks.ts';
+import {compareClocks, offsetOfAnswer} from '../../source/logs/compare-clocks.ts';
 import {entryJson, entryText} from '../../source/logs/entry-text.ts';
 import {remark} from '../../source/logs/log-input.ts';
 import {secondsSince} from '../../source/logs/since.ts';
@@ -67,4 +67,10 @@ test('clocks are compared with each other, not with ours', () => {
     ['vm4', Number.NaN],
   ]);
   expect(compareClocks(offsets)).toEqual({usual: 60_000, differing: new Map([['vm3', -5000]])});
+});
+
+test('a host that answers slowly is not taken for one with another clock', () => {
+  expect(offsetOfAnswer(12_700, 10_000, 12_800)).toBe(0);
+  expect(offsetOfAnswer(15_050, 10_000, 10_100)).toBe(5000);
+  expect(offsetOfAnswer(Number.NaN, 10_000, 10_100)).toBeNaN();
 });

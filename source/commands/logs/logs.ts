@@ -4,7 +4,7 @@ import {containerAt} from '../../cluster/analysis/evidence.ts';
 import {bad, good, type Problem} from '../../cluster/problem.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
-import {compareClocks} from '../../logs/compare-clocks.ts';
+import {compareClocks, offsetOfAnswer} from '../../logs/compare-clocks.ts';
 import {findEncoding} from '../../logs/encoding/find-encoding.ts';
 import {entryFilter} from '../../logs/entry-filter.ts';
 import {entryJson, entryText} from '../../logs/entry-text.ts';
@@ -254,7 +254,7 @@ async function clockOffset(host: HostConnection, now: () => number): Promise<num
   const outcome = await host.run(['date', '+%s%N'], {deadlineMs: 3000});
   const after = now();
   const time = outcome.ok ? Number(/^(\d{13})\d{6}$/.exec(outcome.value.stdout.trim())?.[1]) : Number.NaN;
-  return Math.round(time - (before + after) / 2);
+  return offsetOfAnswer(time, before, after);
 }
 
 /** Resolves when the host is connected, or the first attempt has failed. */
