@@ -217,7 +217,7 @@ exec psql "$@"`.trim();
  * for pg_autoctl: an empty one means libpq's default. `script` starts psql with its arguments.
  */
 export function psqlArgv(
-  options: PostgresOptions,
+  options: Omit<PostgresOptions, 'host'>,
   owner: ContainerOwner | undefined,
   script: string = psqlScript,
 ): string[] {

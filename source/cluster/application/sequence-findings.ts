@@ -24,7 +24,9 @@ export function sequenceFindings(served: Served, nodes: readonly NodeEvidence[],
           ? postgres?.replication.length === 0 || current(sample)?.sequences !== undefined
           : postgres?.inRecovery === true;
       const reading = hasVisited ? current(sample) : undefined;
-      return sample === undefined || reading === undefined ? [] : [{name, at: sample.at, all: reading.sequences ?? []}];
+      return sample === undefined || reading === undefined
+        ? []
+        : [{name, at: reading.unvisited?.lastAt ?? sample.at, all: reading.sequences ?? []}];
     })
     .toSorted((one, other) => other.at - one.at);
   const failures = logged(served, 'sequence', unprovenSeconds);

@@ -50,7 +50,7 @@ export const applicationCodes: readonly ExplainedCode[] = [
     code: 'sequence-runs-out',
     name: 'a sequence runs out of numbers',
     meaning:
-      'A sequence is near its limit, or near the limit of the type of its column. A column of the type serial ends at 2,147,483,647. pgaf reads the sequences every five minutes, or every half hour where there are thousands. Without a standby it sees their values as of the last checkpoint.',
+      'A sequence is near its limit, or near the limit of the type of its column. A column of the type serial ends at 2,147,483,647. pgaf reads the sequences every five minutes, or up to every half hour where there are more than 10 databases. Without a standby it sees their values as of the last checkpoint.',
     effect: 'Writes work until no number is left. Then inserts into that table fail.',
     whatToDo: [
       'Change the column, and each column that refers to it. This rewrites and locks the table: `alter table TABLE alter COLUMN type bigint`',

@@ -28,6 +28,8 @@ export type SetupReading = {
   replicationRefusal?: string;
   /** Of a standby, or of a primary without one: the fullest sequences. They are read here, because this reading visits every database anyway. */
   sequences?: readonly Sequence[];
+  /** There are too many databases to visit each time. Sequences and the libraries of functions are those of `lastAt`, by this machine's clock. */
+  unvisited?: {lastAt?: number};
   /** Absent while PostgreSQL does not answer. */
   server?: ServerSetup;
 };

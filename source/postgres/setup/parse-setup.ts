@@ -46,6 +46,7 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
     ...(certificate === undefined ? {} : {certificate}),
     ...(replicationRefusal === undefined ? {} : {replicationRefusal}),
     ...(sequences.length === 0 ? {} : {sequences}),
+    ...(lines.includes(`${setupMark} unvisited`) ? {unvisited: {}} : {}),
     ...(server === undefined ? {} : {server}),
   };
 }

@@ -68,6 +68,9 @@ look() {
   esac
 }`;
 
+/** A visit to a hundred databases takes seconds. Where there are more than these, it has to be asked for. */
+const fewDatabases = 10;
+
 /** A standby has the catalogs of its primary, so it can tell itself which libraries it lacks. */
 const ofServer = `
 ${findServingServer}
@@ -83,7 +86,9 @@ printf '%s\\n' ${word(setupStatements)} | (PGOPTIONS=; ask) | {
       needs) look "\${rest%% *}" "\${rest#* }" </dev/null ;;
     esac
   done
-  [ -n "$databases" ] || exit
+  set -- $databases
+  [ $# -gt 0 ] || exit
+  [ $# -le ${fewDatabases} ] || [ -n "$visits_all" ] || { echo '${setupMark} unvisited'; exit; }
   for each in $databases; do
     printf '\\\\connect "%s"\\n%s\\n%s\\n' "$each" ${word(librariesStatement)} ${word(sequencesStatement)}
   done | ask | sort -u | while read -r word rest; do
@@ -112,6 +117,9 @@ echo '${setupMark} end'`.trim();
 
 /** The lines are too long for the command of an SSH session, so they travel as the first line of the input. */
 export const setupInput = `${setupLines.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`;
+
+/** The same, with a visit to every database, however many there are. */
+export const visitingInput = `visits_all=yes; ${setupInput}`;
 
 /** Takes that line from the input, and no more. */
 export const takeSetup = 'IFS= read -r setup';

@@ -1,13 +1,14 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
-import {current, failed, type Sample} from '../../cluster/sample.ts';
+import {current, failed, latest, type Sample} from '../../cluster/sample.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import type {ContainerOwner} from '../../docker/container-owner.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
 import {withFirstLooks} from '../clients/sequences.ts';
 import {parseOwner} from '../owner-only.ts';
 import {type PostgresOptions, psqlArgv} from '../postgres.ts';
 import {parseSetup} from './parse-setup.ts';
-import {setupInput, setupScript} from './setup-script.ts';
+import {setupInput, setupScript, visitingInput} from './setup-script.ts';
 
 export type SetupWatch = {
   close(): void;
@@ -26,30 +27,32 @@ const calmMs = 300_000;
 const soonMs = 30_000;
 /** A restart takes less. */
 const stoppedMs = 4000;
-/** A reading visits every database and every sequence, so the rest after it is this many times as long as the reading: 0.2 % of a core at most. */
-const restPerLook = 500;
+/** The rest after a visit to many databases is this many times as long as the visit: about 0.2 % of a core. */
+const restPerVisit = 500;
 const longestRestMs = 1_800_000;
-/** Up to this many databases, a reading costs little more than its `docker exec`. */
-const fewDatabases = 5;
 const deadlineMs = 12_000;
 
-/** Reads the setup of a container's PostgreSQL at once, after every change, and every five minutes or less often. One reading of a time. */
-export function watchSetup(options: PostgresOptions, listener: (sample: Sample<SetupReading>) => void): SetupWatch {
+/** Reads the setup of a container's PostgreSQL at once, after every change, and every five minutes. One reading at a time. */
+export function watchSetup(
+  options: Omit<PostgresOptions, 'host'> & {host: Pick<HostConnection, 'run' | 'name'>},
+  listener: (sample: Sample<SetupReading>) => void,
+): SetupWatch {
   const source = `files of ${options.container}@${options.host.name}`;
   const abort = new AbortController();
   let sample: Sample<SetupReading> | undefined;
   let owner: ContainerOwner | undefined;
   let stamp: string | undefined;
   let timer: NodeJS.Timeout | undefined;
+  let nextVisitAt = 0;
   let running = Promise.resolve();
   let waiting: Promise<void> | undefined;
 
-  const read = async (): Promise<Outcome<SetupReading>> => {
+  const read = async (stdin: string): Promise<Outcome<SetupReading>> => {
     const {host, docker, container} = options;
     const outcome = await host.run(psqlArgv(options, owner, setupScript), {
       deadlineMs,
       signal: abort.signal,
-      stdin: setupInput,
+      stdin,
     });
     if (!outcome.ok) return outcome;
     const {exitCode, stdout, stderr} = outcome.value;
@@ -57,7 +60,7 @@ export function watchSetup(options: PostgresOptions, listener: (sample: Sample<S
     const other = parseOwner(lines[0] ?? '');
     if (other !== undefined && other.user !== owner?.user) {
       owner = other;
-      return read();
+      return read(stdin);
     }
     const reading = parseSetup(lines);
     if (reading !== undefined) return good(reading);
@@ -66,19 +69,38 @@ export function watchSetup(options: PostgresOptions, listener: (sample: Sample<S
     return bad('command-failed', `${container} on ${host.name} did not report its setup`, {detail: stderr});
   };
 
+  const isVisitDue = () => current(sample)?.unvisited !== undefined && options.clock.now() >= nextVisitAt;
+
+  /** A visit that takes too long must not cost the rest of the reading. */
+  const visit = async (): Promise<Outcome<SetupReading>> => {
+    const began = options.clock.now();
+    const outcome = await read(visitingInput);
+    const at = options.clock.now();
+    nextVisitAt = at + Math.min(longestRestMs, Math.max(soonMs, (at - began) * restPerVisit));
+    return outcome.ok ? outcome : read(setupInput);
+  };
+
   const look = async () => {
     waiting = undefined;
     clearTimeout(timer);
     if (abort.signal.aborted) return;
     const began = options.clock.now();
-    const outcome = await read();
+    const outcome = await (isVisitDue() ? visit() : read(setupInput));
     if (abort.signal.aborted) return;
     const at = options.clock.now();
     sample = outcome.ok
-      ? {value: withFirstLooks(sample, outcome.value, at), at, source, tookMs: at - began}
+      ? {
+          value:
+            outcome.value.unvisited === undefined
+              ? withFirstLooks(sample, outcome.value, at)
+              : withLastVisit(sample, outcome.value),
+          at,
+          source,
+          tookMs: at - began,
+        }
       : failed(sample, outcome.problem, at, source);
     clearTimeout(timer);
-    timer = setTimeout(refresh, restAfter(current(sample), at - began));
+    timer = setTimeout(refresh, isVisitDue() ? 0 : isCalm(current(sample)) ? calmMs : soonMs);
     listener(sample);
   };
 
@@ -95,7 +117,10 @@ export function watchSetup(options: PostgresOptions, listener: (sample: Sample<S
       abort.abort();
       clearTimeout(timer);
     },
-    refresh,
+    refresh() {
+      nextVisitAt = 0;
+      refresh();
+    },
     lookAgain,
     seeStop() {
       clearTimeout(timer);
@@ -111,11 +136,17 @@ export function watchSetup(options: PostgresOptions, listener: (sample: Sample<S
   };
 }
 
-function restAfter(reading: SetupReading | undefined, tookMs: number): number {
-  const affordable = Math.min(longestRestMs, tookMs * restPerLook);
-  if (isCalm(reading)) return Math.max(calmMs, affordable);
-  const databases = reading?.server?.databases.length ?? 0;
-  return Math.max(soonMs, Math.min(affordable, (soonMs * databases) / fewDatabases));
+/** What the last visit to the databases has found stays until the next one. */
+function withLastVisit(before: Sample<SetupReading> | undefined, after: SetupReading): SetupReading {
+  const last = latest(before);
+  if (last === undefined) return after;
+  const {sequences, badFiles, unvisited} = last.value;
+  return {
+    ...after,
+    ...(sequences === undefined ? {} : {sequences}),
+    badFiles: [...after.badFiles, ...badFiles.filter(({need}) => need === 'function')],
+    unvisited: unvisited ?? {lastAt: last.at},
+  };
 }
 
 function isCalm(reading: SetupReading | undefined): boolean {

@@ -1,0 +1,62 @@
+import {afterEach, beforeEach, expect, onTestFinished, test, vi} from 'vitest';
+import {bad, good} from '../../source/cluster/problem.ts';
+import {current, type Sample} from '../../source/cluster/sample.ts';
+import type {SetupReading} from '../../source/cluster/setup/setup-reading.ts';
+import {setupMark} from '../../source/postgres/setup/setup-queries.ts';
+import {visitingInput} from '../../source/postgres/setup/setup-script.ts';
+import {watchSetup} from '../../source/postgres/setup/watch-setup.ts';
+import type {HostConnection} from '../../source/ssh/host-connection.ts';
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+const minutes = 60_000;
+
+/** Watches a server with many databases, to which a visit takes this long. */
+function watchMany(visitMs: number) {
+  const seen: {visits: number; sample?: Sample<SetupReading>} = {visits: 0};
+  const answer = (...lines: readonly string[]) =>
+    good({
+      exitCode: 0,
+      signal: null,
+      stderr: '',
+      stdout: [...lines, 'end'].map(line => `${setupMark} ${line}\n`).join(''),
+    });
+  const run: HostConnection['run'] = async (_argv, {stdin, deadlineMs}) => {
+    if (stdin !== visitingInput) return answer('unvisited');
+    seen.visits += 1;
+    await new Promise(resolve => setTimeout(resolve, Math.min(visitMs, deadlineMs)));
+    if (visitMs > deadlineMs) return bad('timeout', 'it does not answer');
+    return answer(
+      'sequence {"name": "orders_id_seq", "first": 1, "last": 100, "value": 95}',
+      'bad missing function postgis',
+    );
+  };
+  const place = {host: {run, name: 'vm1'}, docker: ['docker'], container: 'pg_node1', port: 5432};
+  const watch = watchSetup({...place, clock: {now: () => Date.now(), random: () => 0}}, sample => {
+    seen.sample = sample;
+  });
+  onTestFinished(watch.close);
+  return {seen, watch};
+}
+
+test('many databases are visited seldom, and what was found there stays in the readings between', async () => {
+  const {seen, watch} = watchMany(2000);
+  await vi.advanceTimersByTimeAsync(15 * minutes);
+  await watch.lookAgain();
+  expect(seen.visits).toBe(1);
+  expect(current(seen.sample)).toMatchObject({sequences: [{left: 5}], badFiles: [{path: 'postgis'}]});
+  await vi.advanceTimersByTimeAsync(5 * minutes);
+  expect(seen.visits).toBe(2);
+  watch.refresh();
+  await vi.advanceTimersByTimeAsync(minutes);
+  expect(seen.visits).toBe(3);
+});
+
+test('a visit that takes too long leaves the rest of the setup known, and is not repeated soon', async () => {
+  const {seen} = watchMany(minutes);
+  await vi.advanceTimersByTimeAsync(13_000);
+  expect(current(seen.sample)).toBeDefined();
+  await vi.advanceTimersByTimeAsync(25 * minutes);
+  expect(seen.visits).toBe(1);
+});
