@@ -154,7 +154,7 @@ function certificateNote({bootstrap, hosts}: ClusterConfiguration, inside: strin
 }
 
 /** What the monitor says in the connection string of a formation, which names every node. */
-export type FormationUri = {
+type FormationUri = {
   nodes: DatabaseAddress['nodes'];
   database: string;
   sslMode: string | undefined;
@@ -162,7 +162,7 @@ export type FormationUri = {
   rootCertificate: string | undefined;
 };
 
-export function parseFormationUri(uri: string): FormationUri | undefined {
+function parseFormationUri(uri: string): FormationUri | undefined {
   const [, hosts, database, query = ''] = /^postgres(?:ql)?:\/\/([^/@]+)\/([^?]+)(?:\?(.*))?$/.exec(uri) ?? [];
   if (hosts === undefined || database === undefined) return undefined;
   const parameters = new URLSearchParams(query);

@@ -8,7 +8,7 @@ import {
   commands,
   commandsCalled,
   fixedWords,
-  youngerWords,
+  overridableWords,
 } from './command-line/command-list.ts';
 import {configurationStatus, problemStatus, usageStatus} from './command-line/exit-status.ts';
 import {simulatedNodes, wrongUsage} from './command-line/options.ts';
@@ -33,7 +33,7 @@ export async function runCommand(line: CommandLine): Promise<number> {
   if (ended !== undefined) return complain(ended, configurationStatus);
   const [entry] = commandsCalled(words);
   const name = entry && fixedWords(entry.usage).join(' ');
-  const isOfTeam = youngerWords.includes(words[0] ?? '') && (await configuredAction(flags, words)) !== undefined;
+  const isOfTeam = overridableWords.includes(words[0] ?? '') && (await configuredAction(flags, words)) !== undefined;
   return isCommandName(name) && !isOfTeam
     ? run(name, line)
     : (await import('./act/action-command.ts')).actionCommand(line);
@@ -156,7 +156,8 @@ async function help(flags: Flags, words: readonly string[]): Promise<number> {
   if (first === undefined) return print((await import('./help/help.ts')).helpText(process.stdout.columns));
   const {commandHelp, commandsMeant} = await import('./help/command-help.ts');
   const own = commandsMeant(words);
-  const ofTeam = own.length === 0 || youngerWords.includes(first) ? await configuredAction(flags, words) : undefined;
+  const ofTeam =
+    own.length === 0 || overridableWords.includes(first) ? await configuredAction(flags, words) : undefined;
   if (ofTeam !== undefined) return print(commandHelp([commandOfTeam({...ofTeam, help: safeLine(ofTeam.help)})]));
   return own.length === 0 ? complain(unknownCommand(words), usageStatus) : print(commandHelp(own));
 }

@@ -7,12 +7,12 @@ import type {Binding} from './keys/binding.ts';
 import type {Navigation} from './keys/navigation.ts';
 import type {LogPiece} from './log/log-texts.ts';
 import type {ConsoleEnvironment} from './running-console.ts';
-import type {Drawing} from './state/state-changes.ts';
+import type {StateUpdates} from './state/state-changes.ts';
 import type {ConsoleState, ConsoleStore} from './store.ts';
 
 /** What all parts of a running console share: the cluster, the state, the way through the screens, and the program around it. */
 export type ConsoleContext = Navigation &
-  Drawing<ConsoleState> & {
+  StateUpdates<ConsoleState> & {
     cluster: ClusterConfiguration;
     environment: ConsoleEnvironment;
     collector: Collector;
@@ -36,7 +36,7 @@ export type ConsoleContext = Navigation &
     /** Shows a text in the person's own pager. */
     page(pieces: Iterable<LogPiece>): void;
     /** Whether a person sees this console. What SSH asks while nobody does stays unanswered, and is asked again when somebody comes. */
-    attend(isThere: boolean): void;
+    setAttended(isThere: boolean): void;
     /** Ends the watching; the collector is closed apart. */
     stop(): void;
   };

@@ -36,12 +36,12 @@ export function startConsole(
     store,
     logPane: logs.pane,
     press: pressing(context, parts, prompt, {run, suspend: () => handlers.suspend?.(), quit: left.resolve}),
-    armWhen(isShownWhole) {
-      actions.armWhen(isShownWhole);
-      bootstrap.armWhen(isShownWhole);
+    setVisibilityCheck(isShownWhole) {
+      actions.setVisibilityCheck(isShownWhole);
+      bootstrap.setVisibilityCheck(isShownWhole);
     },
-    pointWhen: parts.pointing.pointWhen,
-    attend: context.attend,
+    setRowLookup: parts.pointing.setRowLookup,
+    setAttended: context.setAttended,
     ...{notify, showPage, onDraw, onRedraw, resize, scrolled},
     left: left.promise,
     async close() {

@@ -12,7 +12,7 @@ import {withOtherClusters} from './overview-bindings.ts';
 import type {ConsoleEnvironment} from './running-console.ts';
 import {askingWhoIsThere} from './sessions/ssh-questions.ts';
 import {observing} from './state/observing.ts';
-import {type Drawing, drawingOf} from './state/state-changes.ts';
+import {type StateUpdates, stateUpdatesOf} from './state/state-changes.ts';
 import {type ConsoleState, createConsoleStore} from './store.ts';
 
 /** Starts the watchers, and brings what they see into a new store. */
@@ -32,7 +32,7 @@ export function openContext(
   const chosen = withChosenKeys(usualBindings, kinds, clusters === undefined ? ownKeys : keys);
   const bindings = chosen.ok ? chosen.value : usualBindings;
   const store = createConsoleStore(snapshot, assess(snapshot, now()), now(), kinds, bindings);
-  const drawing: Drawing<ConsoleState> = drawingOf(store);
+  const drawing: StateUpdates<ConsoleState> = stateUpdatesOf(store);
   const {set} = drawing;
   const docker = dockerByHost(cluster);
   const situation = () => situationOf(store.getState(), docker);
@@ -47,12 +47,12 @@ export function openContext(
       const [top, state] = [screens.screen(), store.getState()];
       return top.name === 'node' ? top.node : (state.selectedNode ?? shownNodes(state)[0]?.name);
     },
-    attend(isThere) {
-      if (asking.attend(isThere)) collector.retryNow(true);
+    setAttended(isThere) {
+      if (asking.setAttended(isThere)) collector.retryNow(true);
     },
     stop() {
       stop();
-      asking.attend(false);
+      asking.setAttended(false);
     },
     clock: environment,
     host: name => collector.host(name),

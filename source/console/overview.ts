@@ -14,7 +14,7 @@ import {type CommandHandlers, runBinding, windowHandlers, windowKeys} from './ke
 import {overviewBindingsWith} from './overview-bindings.ts';
 import type {PromptCommand} from './prompt/prompt.ts';
 import {promptLine} from './prompt/prompt-line.ts';
-import {type Drawing, drawingOf} from './state/state-changes.ts';
+import {type StateUpdates, stateUpdatesOf} from './state/state-changes.ts';
 import {expired, newWindow, type WindowState} from './window-state.ts';
 
 /** Everything that the list of all clusters draws. */
@@ -42,9 +42,9 @@ type OverviewEnvironment = {
 };
 
 /** The list of all clusters while it shows. */
-export type Overview = Pick<Drawing<OverviewState>, 'set' | 'onDraw' | 'onRedraw'> &
+export type Overview = Pick<StateUpdates<OverviewState>, 'set' | 'onDraw' | 'onRedraw'> &
   Pick<WindowContext, 'notify' | 'resize' | 'scrolled'> &
-  Pick<Pointing, 'pointWhen'> & {
+  Pick<Pointing, 'setRowLookup'> & {
     store: StoreApi<OverviewState>;
     press(event: KeyEvent): void;
     /** Takes what is known now. */
@@ -60,7 +60,7 @@ export function createOverview(clusters: readonly ListedCluster[], environment: 
     ...newWindow({name: 'clusters'}, overviewBindingsWith(environment.keys), now()),
     ...{clusters, selected: undefined},
   }));
-  const drawing = drawingOf(store);
+  const drawing = stateUpdatesOf(store);
   const context = {...drawing, ...navigation({store, set: drawing.set, now}), store, now};
   const {set, screen, notify} = context;
   const select = (name: string) => set({selected: name}, true);
@@ -121,7 +121,7 @@ export function createOverview(clusters: readonly ListedCluster[], environment: 
   const first = [mouse.press, windowKeys(context, prompt, environment.quit), filter.press];
 
   return {
-    ...{...context, select, pointWhen: mouse.pointWhen},
+    ...{...context, select, setRowLookup: mouse.setRowLookup},
     press: event =>
       context.byKey(() => {
         if (first.some(handle => handle(event))) return;
@@ -129,7 +129,7 @@ export function createOverview(clusters: readonly ListedCluster[], environment: 
         if (binding !== undefined) runBinding(binding, handlers, context);
       }),
     see(next) {
-      const levels = (all: readonly ListedCluster[]) => all.map(({sight}) => sight?.assessment.verdict.level).join();
+      const levels = (all: readonly ListedCluster[]) => all.map(({sample}) => sample?.assessment.verdict.level).join();
       const before = store.getState();
       set({clusters: next, now: now(), ...expired(before, now())}, levels(next) !== levels(before.clusters));
     },
@@ -146,8 +146,8 @@ export function shownClusters(state: Pick<OverviewState, 'clusters' | 'screens'>
   return fittingLines(
     state.clusters,
     clusterFilter(state),
-    ({configuration: {name, environment = '', formation}, sight}) =>
-      [name, environment, formation, sight?.assessment.verdict.level, sight?.assessment.verdict.summary].join(' '),
+    ({configuration: {name, environment = '', formation}, sample}) =>
+      [name, environment, formation, sample?.assessment.verdict.level, sample?.assessment.verdict.summary].join(' '),
   );
 }
 

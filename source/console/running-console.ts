@@ -28,12 +28,12 @@ export type RunningConsole = {
   /** The lines of the open log, for the one who paints them. */
   logPane(): LogPane | undefined;
   press(event: KeyEvent): void;
-  /** Told by whoever draws: whether all that has to be read before confirming shows. Until then nothing can be confirmed. */
-  armWhen(isShownWhole: (shown: ActionRun | BootstrapPage) => boolean): void;
-  /** Told by whoever draws: the node in a row of the window. */
-  pointWhen(nodeAt: (row: number) => string | undefined): void;
-  /** Told by whoever draws: whether a person sees this console, and can answer what SSH asks. */
-  attend(isThere: boolean): void;
+  /** The screens give a function that says whether a dialog is completely visible. Until it is, nothing can be confirmed. */
+  setVisibilityCheck(isShownWhole: (shown: ActionRun | BootstrapPage) => boolean): void;
+  /** The screens give a function that finds the node in a row of the window, for the mouse. */
+  setRowLookup(nodeAt: (row: number) => string | undefined): void;
+  /** Sets whether a person sees this console, and can answer what SSH asks. */
+  setAttended(isThere: boolean): void;
   resize: Navigation['resize'];
   scrolled: Navigation['scrolled'];
   onDraw(listener: (urgency: Urgency) => void): () => void;

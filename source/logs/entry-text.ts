@@ -52,7 +52,7 @@ export function entryJson(given: LogEntry, source: EntrySource, secrets: boolean
 let known = {second: Number.NaN, text: ''};
 
 /** A moment as `2026-12-20 10:40:05.123Z`. */
-export function shownTime(at: number): string {
+function shownTime(at: number): string {
   const second = Math.floor(at / 1000);
   if (second !== known.second) {
     known = {second, text: new Date(second * 1000).toISOString().replace('T', ' ').slice(0, -4)};

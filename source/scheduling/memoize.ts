@@ -9,17 +9,3 @@ export function memoize<Key extends object, Value>(compute: (key: Key) => Value)
     return value;
   };
 }
-
-/** Wraps a function, so that it returns its last result while `keyOf` returns the same values. These have to cover all that the result depends on. */
-export function memoizeLast<Given extends readonly unknown[], Value>(
-  keyOf: (...given: NoInfer<Given>) => readonly unknown[],
-  compute: (...given: Given) => Value,
-): (...given: Given) => Value {
-  let last: {key: readonly unknown[]; value: Value} | undefined;
-  return (...given) => {
-    const key = keyOf(...given);
-    if (last?.key.length !== key.length || last.key.some((each, index) => each !== key[index]))
-      last = {key, value: compute(...given)};
-    return last.value;
-  };
-}

@@ -1,4 +1,4 @@
-import {createSchedule} from '../terminal/schedule.ts';
+import {createThrottle} from '../scheduling/throttle.ts';
 
 /** When to draw. */
 type DrawPace = {
@@ -7,24 +7,24 @@ type DrawPace = {
   /** The monitor spoke: also before anything else is read, but at most 50 times a second. */
   soon(): void;
   /** Something was sampled: at once after quiet, else once a second; ten times while log lines flood. */
-  calm(): void;
+  later(): void;
   stop(): void;
 };
 
 const soonMs = 20;
-const calmMs = 1000;
+const laterMs = 1000;
 const floodMs = 100;
 
-/** Paces `draw`, and tells it what asked for it; nothing runs while nothing asks for it. While the terminal is busy what is calm waits, what is urgent is drawn and left to the screen. */
+/** Limits how often `draw` runs, and tells it whether the change is urgent. While the terminal is busy, only urgent changes are drawn. */
 export function paceDrawing(
   draw: (urgent: boolean) => unknown,
   situation: () => {busy: boolean; flooding: boolean},
 ): DrawPace {
   const busy = () => situation().busy;
   // A notification is drawn, and a moment later the read that it has caused.
-  const soon = createSchedule(() => draw(true), {intervalMs: soonMs, rest: 2, inPairs: true});
-  const calm = createSchedule(() => draw(false), {intervalMs: calmMs, busy});
-  const flood = createSchedule(() => draw(false), {intervalMs: floodMs, busy});
+  const soon = createThrottle(() => draw(true), {intervalMs: soonMs, rest: 2, inPairs: true});
+  const later = createThrottle(() => draw(false), {intervalMs: laterMs, busy});
+  const flood = createThrottle(() => draw(false), {intervalMs: floodMs, busy});
   let stopped = false;
   /** One drawing for all that the current work changes, such as the keys of a paste. */
   const afterWork = (run: () => void) => {
@@ -41,13 +41,13 @@ export function paceDrawing(
   return {
     key: afterWork(soon.now),
     soon: afterWork(soon.request),
-    calm() {
+    later() {
       if (situation().flooding) flood.request();
-      else calm.request();
+      else later.request();
     },
     stop() {
       stopped = true;
-      for (const schedule of [soon, calm, flood]) schedule.stop();
+      for (const schedule of [soon, later, flood]) schedule.stop();
     },
   };
 }

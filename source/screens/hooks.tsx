@@ -5,12 +5,12 @@ import {localDay, localTimeOfDay} from '../console/local-time.ts';
 import type {OverviewState} from '../console/overview.ts';
 import type {ConsoleState} from '../console/store.ts';
 import type {WindowState} from '../console/window-state.ts';
-import type {Place} from '../widgets/scroll-view.tsx';
+import type {ScrollPosition} from '../widgets/scroll-view.tsx';
 import type {KeyAtRow} from '../widgets/table.tsx';
 import type {LogLines} from './log/log-rows.ts';
 
 /** A console's state, with the entries of the log that is open. */
-export type ShownConsole = ConsoleState & {logLines?: LogLines | undefined};
+type ShownConsole = ConsoleState & {logLines?: LogLines | undefined};
 
 /** What the window shows: one cluster, or the list of all. */
 export type ShownState = ShownConsole | OverviewState;
@@ -18,9 +18,9 @@ export type ShownState = ShownConsole | OverviewState;
 /** What the screens know only after they are laid out, on its way back to the keys and the mouse. */
 export type Reports = {
   /** The screen on top shows this place. */
-  scrolled(place: Place): void;
+  scrolled(place: ScrollPosition): void;
   /** Which node or cluster is in a row of the window; null when no table shows. */
-  pointWhen(keyAt: KeyAtRow | null): void;
+  setRowLookup(keyAt: KeyAtRow | null): void;
 };
 
 /** How a person reads a moment. */
@@ -34,7 +34,7 @@ export type Clock = {
 type Store = Pick<StoreApi<ShownState>, 'getState' | 'getInitialState' | 'subscribe'>;
 
 const StoreContext = createContext<Store | undefined>(undefined);
-const noReports: Reports = {scrolled: () => undefined, pointWhen: () => undefined};
+const noReports: Reports = {scrolled: () => undefined, setRowLookup: () => undefined};
 const ReportsContext = createContext(noReports);
 export const ClockContext = createContext<Clock>({timeOfDay: localTimeOfDay, day: localDay});
 

@@ -17,10 +17,10 @@ import {paceDrawing} from './draw-pace.ts';
 import {type Reports, type ShownState, StoreProvider} from './hooks.tsx';
 import {withRemembered} from './remembered-state.ts';
 
-type Shared = 'store' | 'resize' | 'scrolled' | 'pointWhen' | 'onDraw' | 'onRedraw';
+type Shared = 'store' | 'resize' | 'scrolled' | 'setRowLookup' | 'onDraw' | 'onRedraw';
 
 /** What the screens show: a console, or the list of clusters. */
-type Subject = Pick<RunningConsole, Shared | 'logPane' | 'armWhen'> | Pick<Overview, Shared>;
+type Subject = Pick<RunningConsole, Shared | 'logPane' | 'setVisibilityCheck'> | Pick<Overview, Shared>;
 
 type Output = Pick<Terminal, 'screen' | 'style' | 'capabilities'>;
 
@@ -36,12 +36,15 @@ export function startScreens(subject: Subject, terminal: Output, remembered?: Sa
     async () => shown.setState(stateOf(subject, remembered), true),
     () => ({busy: screen.busy, flooding: topScreen(subject.store.getState()).name === 'log'}),
   );
-  if ('armWhen' in subject)
-    subject.armWhen(dialog => {
+  if ('setVisibilityCheck' in subject)
+    subject.setVisibilityCheck(dialog => {
       const room = screenRoom(shown.getState(), screen);
       return 'sentences' in dialog ? bootstrapFits(dialog, room) : actionFits(dialog, room);
     });
-  const reports: Reports = {scrolled: subject.scrolled, pointWhen: keyAt => subject.pointWhen(row => keyAt?.(row))};
+  const reports: Reports = {
+    scrolled: subject.scrolled,
+    setRowLookup: keyAt => subject.setRowLookup(row => keyAt?.(row)),
+  };
   const appearance = {style: terminal.style, unicode: terminal.capabilities.unicode};
   screen.show(<Root store={shown} {...{reports, appearance}} onResize={subject.resize} />);
   const stops = [subject.onDraw(urgency => pace[urgency]()), subject.onRedraw(() => screen.repaint()), pace.stop];

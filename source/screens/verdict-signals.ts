@@ -1,6 +1,6 @@
 import type {Level} from '../cluster/assessment.ts';
 import type {ConsoleState, ConsoleStore} from '../console/store.ts';
-import type {Screen} from '../terminal/screen.ts';
+import type {TerminalScreen} from '../terminal/screen.ts';
 
 /**
  * Shows the verdict to a person who looks elsewhere: the title of the window has it, and the bell rings when its level changes. Returns what
@@ -8,7 +8,7 @@ import type {Screen} from '../terminal/screen.ts';
  */
 export function signalVerdict(
   store: ConsoleStore,
-  screen: Pick<Screen, 'ring' | 'setTitle'>,
+  screen: Pick<TerminalScreen, 'ring' | 'setTitle'>,
   {bell = false, windowTitle = false}: {bell?: boolean | undefined; windowTitle?: boolean | undefined},
 ): () => void {
   let known: Level | undefined;

@@ -1,3 +1,4 @@
+import {machineTimer, type Timer} from '../scheduling/timer.ts';
 import {KeyDecoder, type KeyDecoderOptions, type KeyEvent} from './key-decoder.ts';
 
 /** The input of a terminal, as much of process.stdin as is needed; the tests pass a PassThrough. */
@@ -17,7 +18,7 @@ type KeyTiming = {
   readonly sequenceMs?: number;
   readonly pasteMs?: number;
   /** Runs once after a time, returns what cancels it. */
-  readonly after?: (milliseconds: number, run: () => void) => () => void;
+  readonly after?: Timer['after'];
 };
 
 /**
@@ -29,7 +30,7 @@ export function readKeys(
   listener: (event: KeyEvent) => void,
   timing: KeyTiming & KeyDecoderOptions = {},
 ): (keepRaw?: boolean) => void {
-  const {escapeMs = 25, sequenceMs = 1000, pasteMs = 5000, after = realTimer} = timing;
+  const {escapeMs = 25, sequenceMs = 1000, pasteMs = 5000, after = machineTimer.after} = timing;
   const patience = {escape: escapeMs, sequence: sequenceMs, paste: pasteMs};
   const decoder = new KeyDecoder(timing);
   let cancel: (() => void) | undefined;
@@ -67,9 +68,4 @@ export function readKeys(
     input.pause();
     if (input.isTTY === true && !keepRaw) input.setRawMode?.(false);
   };
-}
-
-function realTimer(milliseconds: number, run: () => void): () => void {
-  const timer = setTimeout(run, milliseconds);
-  return () => clearTimeout(timer);
 }

@@ -13,7 +13,7 @@ type ScreenOptions = {
 };
 
 /** The window of the terminal. Ink draws in it. The screen adds what Ink lacks: modes, title, bell and clipboard. */
-export class Screen {
+export class TerminalScreen {
   readonly #sink: Sink;
   readonly #stream: FrameStream;
   readonly #enterSequence: string;
@@ -149,5 +149,5 @@ const enterSequence = `\u001B[?1049h\u001B[?25l\u001B[?7l\u001B[?2004h${erase}`;
 /** Buttons and the wheel, as SGR reports. */
 const mouseOn = '\u001B[?1000h\u001B[?1006h';
 
-/** Undoes everything that a Screen may have switched on. It erases the window, for terminals without an alternate screen (the Linux console). */
+/** Undoes everything that a TerminalScreen may have switched on. It erases the window, for terminals without an alternate screen (the Linux console). */
 const leaveSequence = `${endFrame}${erase}\u001B[?7h\u001B[?2004l\u001B[?1006l\u001B[?1000l\u001B[?25h\u001B[?1049l`;

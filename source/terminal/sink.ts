@@ -1,4 +1,5 @@
 import {closeSync, constants, openSync, writeSync} from 'node:fs';
+import {machineTimer, type Timer} from '../scheduling/timer.ts';
 
 /** Where frames go: at most one is on its way, and writing never waits for the terminal. */
 export type Sink = {
@@ -18,10 +19,9 @@ export type Sink = {
 };
 
 /** What a sink writes with: as writeSync of node:fs on a descriptor that does not block, it throws EAGAIN when the terminal takes nothing. */
-export type SinkDevice = {
+export type SinkDevice = Pick<Timer, 'after'> & {
   write(bytes: Uint8Array, offset: number): number;
   close(): void;
-  after(milliseconds: number, run: () => void): () => void;
   /** Stops the whole program for a moment. */
   pause(milliseconds: number): void;
 };
@@ -38,10 +38,7 @@ export function openTerminalDevice(paths = ['/proc/self/fd/1', '/dev/tty']): Sin
     close: () => {
       if (descriptor !== undefined) closeSync(descriptor);
     },
-    after: (milliseconds, run) => {
-      const timer = setTimeout(run, milliseconds);
-      return () => clearTimeout(timer);
-    },
+    after: machineTimer.after,
     pause: milliseconds => {
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, milliseconds);
     },

@@ -5,7 +5,7 @@ import type {KeyEvent} from './key-decoder.ts';
 import {readKeys} from './keys.ts';
 import {type LentTerminal, lendTerminal} from './lent-terminal.ts';
 import {guardTerminal} from './restore.ts';
-import {Screen} from './screen.ts';
+import {TerminalScreen} from './screen.ts';
 import {createSink, openTerminalDevice} from './sink.ts';
 import {catchStrayOutput} from './stray-output.ts';
 import {createStyle, type Style} from './style.ts';
@@ -32,7 +32,7 @@ type TerminalOptions = {
 
 /** A terminal that this program owns until `close`. */
 export type Terminal = {
-  readonly screen: Screen;
+  readonly screen: TerminalScreen;
   readonly capabilities: Capabilities;
   readonly style: Style;
   /** Hands the terminal, in its normal state, to a child or a session; standard input is free to be read. */
@@ -64,7 +64,7 @@ export function openTerminal(options: TerminalOptions): Terminal | undefined {
   let isLight = theme === 'light' || (theme === 'auto' && isLightByEnvironment(environment));
   const sink = createSink(openTerminalDevice());
   const [columns, rows] = stdout.getWindowSize();
-  const screen = new Screen({sink, columns, rows, mouse});
+  const screen = new TerminalScreen({sink, columns, rows, mouse});
   if (theme === 'auto' && capabilities.colours > 0 && canBeAsked(environment)) screen.ask(backgroundQuestion);
   const onAnswer = (answer: string) => {
     const answered = isLightAnswer(answer);

@@ -7,7 +7,7 @@ import {worseFirst} from '../cluster/verdict/verdict.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 
 /** What is known of one cluster among several. */
-export type ClusterSight = {
+export type ClusterSample = {
   assessment: Assessment;
   /** This machine's clock when the assessment was made. */
   at: number;
@@ -20,8 +20,8 @@ export type ClusterSight = {
   hidden?: {findings: readonly Finding[]; known: readonly Finding[]; at: number} | undefined;
 };
 
-/** A cluster in the list of all: the configuration without its hosts, and what is known; no sight: it has not answered yet. */
-export type ListedCluster = {configuration: ClusterConfiguration; sight: ClusterSight | undefined};
+/** A cluster in the list of all: the configuration without its hosts, and what is known; no sample: it has not answered yet. */
+export type ListedCluster = {configuration: ClusterConfiguration; sample: ClusterSample | undefined};
 
 /** What one line says of a cluster. */
 export type ClusterSummary = {
@@ -51,7 +51,7 @@ export function snapshotOfMonitor(
 const settledSeconds = 30;
 
 /** The findings that only a reading of all hosts brings; undefined while the cluster changes. */
-export function hiddenFindings(snapshot: Snapshot, now: number): ClusterSight['hidden'] {
+export function hiddenFindings(snapshot: Snapshot, now: number): ClusterSample['hidden'] {
   const {verdict, findings} = assess(snapshot, now);
   if (verdict.level === 'changing' || (verdict.sinceSeconds ?? settledSeconds) < settledSeconds) return undefined;
   const known = assess({...snapshot, hosts: []}, now).findings;
@@ -60,25 +60,25 @@ export function hiddenFindings(snapshot: Snapshot, now: number): ClusterSight['h
   return {findings: troubles.filter(each => !isKnown(each)), known: troubles.filter(isKnown), at: now};
 }
 
-export function summaryOf(sight: ClusterSight | undefined, now: number): ClusterSummary {
-  if (sight === undefined)
+export function summaryOf(sample: ClusterSample | undefined, now: number): ClusterSummary {
+  if (sample === undefined)
     return {level: null, isCreated: true, sinceSeconds: null, primary: null, trouble: 'connecting'};
-  const {verdict} = sight.assessment;
-  const [worst] = troublesOf(sight);
+  const {verdict} = sample.assessment;
+  const [worst] = troublesOf(sample);
   const isMoving = verdict.level === 'changing' || verdict.level === 'unknown' || verdict.isCreated === false;
   const level = verdict.level === 'healthy' && worst !== undefined ? 'degraded' : verdict.level;
   // A cluster that is healthy for its monitor has been in trouble for a time that nobody knows.
-  const lasted = level === verdict.level ? lastedSeconds(sight.assessment) : null;
+  const lasted = level === verdict.level ? lastedSeconds(sample.assessment) : null;
   return {
     level,
     isCreated: verdict.isCreated !== false,
-    sinceSeconds: lasted === null ? null : lasted + Math.max(0, now - sight.at) / 1000,
+    sinceSeconds: lasted === null ? null : lasted + Math.max(0, now - sample.at) / 1000,
     primary: verdict.primary,
     trouble:
       level === 'healthy'
         ? ''
         : isMoving
-          ? (sight.problem?.message ?? verdict.summary)
+          ? (sample.problem?.message ?? verdict.summary)
           : (worst?.title ?? verdict.summary),
   };
 }
@@ -97,14 +97,14 @@ function lastedSeconds({verdict, nodes}: Assessment): number | null {
 }
 
 /** Whether nobody can write, and no person has planned that. */
-export function lacksWrites({assessment: {verdict}}: ClusterSight): boolean {
+export function lacksWrites({assessment: {verdict}}: ClusterSample): boolean {
   const isPlanned = verdict.change?.kind === 'switchover' || verdict.change?.kind === 'maintenance';
   const isOut = verdict.writable === false || verdict.noWritesSeconds !== undefined;
   return isOut && verdict.isCreated !== false && !isPlanned;
 }
 
 /** What is wrong in a cluster, the worst first. */
-export function troublesOf({assessment, hidden}: ClusterSight): readonly Finding[] {
+export function troublesOf({assessment, hidden}: ClusterSample): readonly Finding[] {
   const seen = assessment.findings
     .filter(({severity}) => severity !== 'info')
     .map(finding => withRemedyOf(finding, hidden?.known));
@@ -129,9 +129,9 @@ export function worstFirst(
   isProduction: (environment: string | undefined) => boolean,
 ): readonly ListedCluster[] {
   const ranked = clusters.map(cluster => {
-    const {level} = summaryOf(cluster.sight, now);
+    const {level} = summaryOf(cluster.sample, now);
     const rank = level === null ? worseFirst.length : worseFirst.indexOf(level);
-    const [worst] = cluster.sight === undefined ? [] : troublesOf(cluster.sight);
+    const [worst] = cluster.sample === undefined ? [] : troublesOf(cluster.sample);
     const isCritical = worst?.severity === 'critical';
     const isLess = isProduction(cluster.configuration.environment) ? 0 : 1;
     return {cluster, rank: 4 * rank + (isCritical ? 0 : 2) + isLess};

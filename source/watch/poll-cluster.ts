@@ -8,9 +8,9 @@ import type {OpenedCluster} from '../config/load-configuration.ts';
 import {watchMonitor} from '../monitor/monitor.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {Slots} from '../scheduling/slots.ts';
+import {createThrottle} from '../scheduling/throttle.ts';
 import type {Ask} from '../ssh/ask.ts';
 import {openHost} from '../ssh/keep-connected.ts';
-import {createSchedule} from '../terminal/schedule.ts';
 import {snapshotOfMonitor} from './cluster-summary.ts';
 import {collect} from './collect.ts';
 import type {Collector} from './collector.ts';
@@ -129,7 +129,7 @@ function lookAtMonitor(
 function lookAtHosts(cluster: OpenedCluster, environment: PollEnvironment, see: See): LightLook {
   let collector: Collector | undefined;
   let closed = false;
-  const look = createSchedule(
+  const look = createThrottle(
     () => {
       const at = environment.now();
       const snapshot = collector?.snapshot();

@@ -8,7 +8,7 @@ import type {OpenedCluster} from '../config/load-configuration.ts';
 import {connectionSlots, Slots} from '../scheduling/slots.ts';
 import {askNobody} from '../ssh/ask.ts';
 import {
-  type ClusterSight,
+  type ClusterSample,
   hiddenFindings,
   type ListedCluster,
   lacksWrites,
@@ -27,7 +27,7 @@ export type ClusterWatch = {
   subscribe(listener: (name: string) => void): () => void;
   /** A console looks at this cluster from now on, and tells what it sees. */
   leaveTo(name: string): void;
-  tell(name: string, sight: ClusterSight): void;
+  tell(name: string, sample: ClusterSample): void;
   /** The console is closed; this is the last that it saw. */
   takeBack(name: string, snapshot: Snapshot): void;
   retryNow(): void;
@@ -59,7 +59,7 @@ export function watchClusters(
   // Nobody waits for these looks: no host key is shown for them, and no one-time code is asked for.
   const {trustHostKey, keyboardInteractive} = askNobody;
   const askLittle = {...adapters.ask, trustHostKey, keyboardInteractive};
-  const sights = new Map<string, ClusterSight>();
+  const sights = new Map<string, ClusterSample>();
   const looks = new Map<string, LightLook>();
   const lookedAt = new Map<string, number>();
   const listeners = new Set<(name: string) => void>();
@@ -67,10 +67,10 @@ export function watchClusters(
   let timer: NodeJS.Timeout | undefined;
   let order: readonly ListedCluster[] | undefined;
 
-  function note(name: string, sight: ClusterSight): void {
+  function note(name: string, sample: ClusterSample): void {
     if (over.signal.aborted) return;
-    const isNews = newsOf(sights.get(name)) !== newsOf(sight);
-    sights.set(name, sight);
+    const isNews = newsOf(sights.get(name)) !== newsOf(sample);
+    sights.set(name, sample);
     order = undefined;
     if (isNews) for (const listener of listeners) listener(name);
   }
@@ -103,8 +103,8 @@ export function watchClusters(
     const isShutOut = snapshot.hosts.some(isShut);
     // A host that does not let pgaf in is left alone until a person opens its cluster: it might ban this machine.
     if (isShutOut) lookedAt.set(name, Number.POSITIVE_INFINITY);
-    const sight = sights.get(name);
-    if (sight !== undefined) note(name, {...sight, hidden: isShutOut ? undefined : hiddenFindings(snapshot, at)});
+    const sample = sights.get(name);
+    if (sample !== undefined) note(name, {...sample, hidden: isShutOut ? undefined : hiddenFindings(snapshot, at)});
   }
 
   /** One cluster at a time is looked at whole: what its monitor does not know is found here. */
@@ -125,7 +125,7 @@ export function watchClusters(
   return {
     clusters() {
       order ??= worstFirst(
-        configured.map(({configuration}) => ({configuration, sight: sights.get(configuration.name)})),
+        configured.map(({configuration}) => ({configuration, sample: sights.get(configuration.name)})),
         environment.now(),
         isProduction,
       );
@@ -168,13 +168,13 @@ function isShut({link}: HostSnapshot): boolean {
   return problem !== undefined && needsAnswer.includes(problem.kind);
 }
 
-function newsOf(sight: ClusterSight | undefined): string {
-  if (sight === undefined) return '';
-  const {verdict} = sight.assessment;
+function newsOf(sample: ClusterSample | undefined): string {
+  if (sample === undefined) return '';
+  const {verdict} = sample.assessment;
   return [
     verdict.level,
-    lacksWrites(sight),
+    lacksWrites(sample),
     verdict.primary,
-    ...troublesOf(sight).map(({code, node}) => `${code} ${node}`),
+    ...troublesOf(sample).map(({code, node}) => `${code} ${node}`),
   ].join('\n');
 }

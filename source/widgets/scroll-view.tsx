@@ -7,16 +7,16 @@ import {Line, OutOfSight} from './label.tsx';
  * How far a view is scrolled. `anchor` is the part at its top and how many rows of that are above the window. It holds while its own `scroll` is
  * the current one, so that what comes in above does not move what is being read.
  */
-export type Place = {scroll: number; anchor?: {key: string; offset: number; scroll: number} | undefined};
+export type ScrollPosition = {scroll: number; anchor?: {key: string; offset: number; scroll: number} | undefined};
 
 type ScrollViewProps = {
   /** What a `Line` takes. Without it the view has no row for the title. */
   title?: ReactNode;
   /** Stands before the count of the rows below. */
   note?: string | undefined;
-  place: Place;
+  place: ScrollPosition;
   /** Gets the place that shows, when the given one was past the end or has moved. */
-  onPlace(place: Place): void;
+  onPlace(place: ScrollPosition): void;
   /** Each is a part that is measured by itself. Parts that come and go need a key. */
   children: ReactNode;
 };
@@ -84,7 +84,7 @@ type Part = {key: string; start: number; height: number};
 /** The row at the top of the window, and its part. `limit` is undefined until the parts are measured. */
 function topOf(
   parts: readonly Part[],
-  {scroll, anchor}: Place,
+  {scroll, anchor}: ScrollPosition,
   limit: number | undefined,
 ): {at: number; first: Part | undefined; offset: number} {
   const anchored = anchor?.scroll === scroll ? parts.find(({key}) => key === anchor.key) : undefined;

@@ -88,7 +88,7 @@ export function consoleOnSnapshots(
     },
     () => collector,
   );
-  running.armWhen(() => true);
+  running.setVisibilityCheck(() => true);
   // Not waited for: a bootstrap that a test leaves running does not end.
   onTestFinished(() => void running.close());
   return {

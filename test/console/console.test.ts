@@ -166,7 +166,7 @@ describe('a switchover by key', () => {
     [
       'a window too small to show what is confirmed',
       cluster => {
-        cluster.running.armWhen(() => false);
+        cluster.running.setVisibilityCheck(() => false);
         cluster.press('S', 'y', 'enter');
       },
     ],

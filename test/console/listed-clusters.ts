@@ -12,7 +12,7 @@ export function cluster(name: string, environment: string, seen: Snapshot | unde
     ...{name, environment, formation: 'default', image: '', readOnly: false, hosts: [], actions: []},
     bootstrap: defaultBootstrap,
   };
-  return {configuration, sight: seen && {assessment: assess(seen, at), at}};
+  return {configuration, sample: seen && {assessment: assess(seen, at), at}};
 }
 
 export const silent = (...ids: number[]) =>

@@ -2,7 +2,7 @@ import {expect, test, vi} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
 import {shownClusters} from '../../source/console/overview.ts';
 import {
-  type ClusterSight,
+  type ClusterSample,
   hiddenFindings,
   lacksWrites,
   summaryOf,
@@ -16,11 +16,11 @@ test('the worst cluster is on top; of equal ones production; one that has not an
 });
 
 test('a line has the verdict, since when, the primary and the worst finding', () => {
-  expect(summaryOf(clusters[1]?.sight, at + 60_000)).toEqual({
+  expect(summaryOf(clusters[1]?.sample, at + 60_000)).toEqual({
     ...{level: 'healthy', isCreated: true, sinceSeconds: expect.closeTo(3660, 0)},
     ...{primary: 'pg_node1', trouble: ''},
   });
-  expect(summaryOf(clusters[3]?.sight, at)).toMatchObject({
+  expect(summaryOf(clusters[3]?.sample, at)).toMatchObject({
     level: 'degraded',
     trouble: expect.stringContaining('pg_node3'),
   });
@@ -47,7 +47,7 @@ test('the remedy is that of the look at the hosts: a node whose machine is gone 
       : host,
   );
   const alone = {assessment: assess({...seen, hosts: []}, at), at};
-  const remedies = (sight: ClusterSight) => troublesOf(sight).map(({remedy}) => remedy);
+  const remedies = (sample: ClusterSample) => troublesOf(sample).map(({remedy}) => remedy);
   expect(remedies(alone).join()).toContain('Start pg_node3');
   const known = remedies({...alone, hidden: hiddenFindings({...seen, hosts}, at)});
   expect(known.join()).not.toContain('Start pg_node3');
@@ -159,7 +159,7 @@ test('a notice goes with its screen, and the help does not wait behind a cluster
 });
 
 test('a cluster is degraded since its node fell silent, not since the last change of a state', () => {
-  expect(summaryOf(clusters[3]?.sight, at)).toMatchObject({level: 'degraded', sinceSeconds: expect.closeTo(60, 0)});
+  expect(summaryOf(clusters[3]?.sample, at)).toMatchObject({level: 'degraded', sinceSeconds: expect.closeTo(60, 0)});
 });
 
 test('how long a cluster is degraded is not known while no state and no silence shows it', () => {

@@ -77,7 +77,7 @@ it('draws nothing for a key after it was stopped', async () => {
 it('draws samples at once after quiet, then once a second', () => {
   const {pace, drawn} = start();
   for (let times = 0; times < 100; times += 1) {
-    pace.calm();
+    pace.later();
     vi.advanceTimersByTime(10);
   }
   expect(drawn[0]).toBe(0);
@@ -87,7 +87,7 @@ it('draws samples at once after quiet, then once a second', () => {
 it('draws a flood of log lines ten times a second, the first one at once', () => {
   const {pace, drawn} = start({busy: false, flooding: true});
   for (let times = 0; times < 1000; times += 1) {
-    pace.calm();
+    pace.later();
     vi.advanceTimersByTime(1);
   }
   expect(drawn[0]).toBe(0);
@@ -96,7 +96,7 @@ it('draws a flood of log lines ten times a second, the first one at once', () =>
 
 it('prepares no frame while the terminal is busy', () => {
   const {pace, drawn, situation} = start({busy: true, flooding: false});
-  pace.calm();
+  pace.later();
   vi.advanceTimersByTime(1000);
   expect(drawn).toEqual([]);
   situation.busy = false;
@@ -108,7 +108,7 @@ it('draws nothing after it was stopped, and nothing unasked', async () => {
   const {pace, drawn} = start();
   vi.advanceTimersByTime(10_000);
   pace.soon();
-  pace.calm();
+  pace.later();
   pace.stop();
   await nextTick();
   vi.advanceTimersByTime(10_000);

@@ -5,7 +5,7 @@ import type {Question} from '../../source/console/sessions/question.ts';
 import type {Urgency} from '../../source/console/state/state-changes.ts';
 import {type ConsoleState, createConsoleStore} from '../../source/console/store.ts';
 import {startScreens, windowLines} from '../../source/screens/start-screens.tsx';
-import {Screen} from '../../source/terminal/screen.ts';
+import {TerminalScreen} from '../../source/terminal/screen.ts';
 import type {Sink} from '../../source/terminal/sink.ts';
 import {createStyle} from '../../source/terminal/style.ts';
 import {consoleOnSnapshots} from '../console/console-on-snapshots.ts';
@@ -35,7 +35,7 @@ function start(more: Partial<ConsoleState> = {}, size = {columns: 80, rows: 24})
     finish: () => true,
     close: () => undefined,
   };
-  const screen = new Screen({sink, ...size});
+  const screen = new TerminalScreen({sink, ...size});
   const store = createConsoleStore(seenWithEvents, healthy, at, actionKinds);
   store.setState(more);
   const draws = new Set<(urgency: Urgency) => void>();
@@ -46,8 +46,8 @@ function start(more: Partial<ConsoleState> = {}, size = {columns: 80, rows: 24})
     {
       store,
       logPane: () => undefined,
-      armWhen: () => undefined,
-      pointWhen: () => undefined,
+      setVisibilityCheck: () => undefined,
+      setRowLookup: () => undefined,
       scrolled: navigation({store, set: more => store.setState(more), now: () => at}).scrolled,
       resize: rows => resized.push(rows),
       onDraw(listener) {
@@ -81,7 +81,7 @@ function start(more: Partial<ConsoleState> = {}, size = {columns: 80, rows: 24})
     look,
     bytes: () => bytes,
     draw: (urgent: boolean) => {
-      for (const listener of draws) listener(urgent ? 'soon' : 'calm');
+      for (const listener of draws) listener(urgent ? 'soon' : 'later');
     },
     redraw: () => {
       for (const listener of redraws) listener();

@@ -1,7 +1,7 @@
 import {Box, Text, useWindowSize} from 'ink';
 import {expect, onTestFinished, test, vi} from 'vitest';
 import {createStore, type StoreApi, useStore} from 'zustand';
-import {Screen} from '../../source/terminal/screen.ts';
+import {TerminalScreen} from '../../source/terminal/screen.ts';
 import type {Sink} from '../../source/terminal/sink.ts';
 import {Emulator} from './emulator.ts';
 
@@ -36,7 +36,7 @@ function start(text: string, columns = 20, rows = 5) {
   } satisfies Sink;
   const store = createStore(() => ({text}));
   const rendered: string[] = [];
-  const screen = new Screen({sink, columns, rows});
+  const screen = new TerminalScreen({sink, columns, rows});
   onTestFinished(() => {
     screen.close();
     emulator.dispose();

@@ -10,7 +10,7 @@ import {Dialog} from '../../source/widgets/dialog.tsx';
 import {KeyBar} from '../../source/widgets/key-bar.tsx';
 import {Label, Line} from '../../source/widgets/label.tsx';
 import {Hanging, Lines, Paragraph, Section} from '../../source/widgets/paragraph.tsx';
-import {type Place, ScrollView} from '../../source/widgets/scroll-view.tsx';
+import {type ScrollPosition, ScrollView} from '../../source/widgets/scroll-view.tsx';
 import {Sparkline} from '../../source/widgets/sparkline.tsx';
 import {type KeyAtRow, rowsAround, Table} from '../../source/widgets/table.tsx';
 import {TextField} from '../../source/widgets/text-field.tsx';
@@ -168,9 +168,9 @@ test('a table of words wraps its widest column', () => {
   expect(drawn(table, 17, 3)).toEqual(['NODE  SAYS', 'one   accepts no', '      writes']);
 });
 
-function Scrolling({scroll, above, places}: {scroll: number; above: number; places: Place[]}) {
-  const [place, setPlace] = useState<Place>({scroll});
-  const onPlace = (next: Place) => {
+function Scrolling({scroll, above, places}: {scroll: number; above: number; places: ScrollPosition[]}) {
+  const [place, setPlace] = useState<ScrollPosition>({scroll});
+  const onPlace = (next: ScrollPosition) => {
     places.push(next);
     setPlace(next);
   };
@@ -188,14 +188,14 @@ describe('ScrollView', () => {
   test('counts the rows below, and keeps its top row when a part above grows', async () => {
     const view = mount(<Scrolling scroll={3} above={2} places={[]} />);
     await view.shows(/^ Title {5}3 more below\n\nrow 2\nrow 3$/);
-    const places: Place[] = [];
+    const places: ScrollPosition[] = [];
     view.rerender(<Scrolling scroll={3} above={7} places={places} />);
     await expect.poll(() => places.at(-1)?.scroll).toBe(8);
     expect(view.lines().slice(2)).toEqual(['row 2', 'row 3']);
   });
 
   test('stops at its end, and says where that is', async () => {
-    const places: Place[] = [];
+    const places: ScrollPosition[] = [];
     await mount(<Scrolling scroll={999} above={2} places={places} />).shows(/^ Title\n\nrow 5\nrow 6$/);
     expect(places.map(({scroll}) => scroll)).toEqual([6]);
   });

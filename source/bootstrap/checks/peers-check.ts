@@ -93,11 +93,11 @@ export function ownAddressChecks(
 
 /** What the others take a host's address for. */
 function seenAs(address: string | undefined, host: string, surveys: readonly HostSurvey[]): ReadonlySet<string> {
-  const sights = surveys.filter(each => each.host !== host).flatMap(({peers}) => peers);
-  return new Set(sights.filter(sight => sight.address === address).flatMap(({resolved}) => resolved));
+  const views = surveys.filter(each => each.host !== host).flatMap(({peers}) => peers);
+  return new Set(views.filter(view => view.address === address).flatMap(({resolved}) => resolved));
 }
 
-function isElsewhere(seen: ReadonlySet<string>): (sight: PeerView) => boolean {
+function isElsewhere(seen: ReadonlySet<string>): (view: PeerView) => boolean {
   return ({leavesFrom}) => leavesFrom !== undefined && !seen.has(leavesFrom);
 }
 

@@ -94,8 +94,8 @@ function cutRemedy(
 /** What brings the monitor back, where it is down: a standby that is started without it does not come up (R59). */
 function monitorFirst({monitor, snapshot, nodeOn}: Evidence): Remedy | undefined {
   if (monitor?.current === true) return undefined;
-  const sight = monitorReachability(snapshot, nodeOn);
-  return sight.state === 'down' ? startMonitor(sight) : undefined;
+  const reachability = monitorReachability(snapshot, nodeOn);
+  return reachability.state === 'down' ? startMonitor(reachability) : undefined;
 }
 
 function lostRemedy(evidence: Evidence, {group, silence}: GroupSituation, standbys: readonly GroupNode[]): Remedy {

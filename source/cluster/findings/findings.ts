@@ -61,13 +61,13 @@ export function* findingsOf(evidence: Evidence, situations: readonly GroupSituat
     found.push(...rule(evidence, situations).filter(({code}) => !misleading.includes(code)));
     yield;
   }
-  const isCalm = found.every(({severity}) => severity === 'info');
+  const hasNoIncident = found.every(({severity}) => severity === 'info');
   // Clients that refuse a certificate say more than its date.
   const isNew = ({code, node}: Found) =>
     code !== 'certificate-expires' || !found.some(each => each.code === code && each.node === node);
   const standing = [
     ...withGroups(
-      [...standingFindings(evidence, isCalm).filter(isNew), ...setupFindings(evidence, isCalm)],
+      [...standingFindings(evidence, hasNoIncident).filter(isNew), ...setupFindings(evidence, hasNoIncident)],
       situations,
     ),
     ...backupFindings(evidence),

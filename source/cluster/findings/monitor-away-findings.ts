@@ -21,18 +21,21 @@ export function monitorAwayFindings(evidence: Evidence, situations: readonly Gro
       {code: 'configuration', severity: 'critical', node: null, title, evidence: ['the monitor answers'], remedy},
     ];
   }
-  const sight = monitorReachability(evidence.snapshot, evidence.nodeOn);
-  const away = sight.state === 'down' ? downFinding(evidence, situations, sight) : unseenFinding(evidence, sight);
-  return [...fencingFinding(evidence, situations, sight), ...away];
+  const reachability = monitorReachability(evidence.snapshot, evidence.nodeOn);
+  const away =
+    reachability.state === 'down'
+      ? downFinding(evidence, situations, reachability)
+      : unseenFinding(evidence, reachability);
+  return [...fencingFinding(evidence, situations, reachability), ...away];
 }
 
 /** R18: nobody fails over, and a node that starts now does not come up. */
 function downFinding(
   evidence: Evidence,
   situations: readonly GroupSituation[],
-  sight: MonitorReachability,
+  reachability: MonitorReachability,
 ): readonly Found[] {
-  const {problem} = sight;
+  const {problem} = reachability;
   const writable = situations.some(({group}) => group.open.length > 0);
   return [
     {
@@ -49,8 +52,10 @@ function downFinding(
       ],
       remedy: joined(
         [
-          advice`${asSentence(startMonitor(sight))}. Do not restart a node until it answers: the node would not come up`,
-          ...((!writable && sight.isGone === true) || nodesAreLost(evidence, situations) ? [withoutMonitor] : []),
+          advice`${asSentence(startMonitor(reachability))}. Do not restart a node until it answers: the node would not come up`,
+          ...((!writable && reachability.isGone === true) || nodesAreLost(evidence, situations)
+            ? [withoutMonitor]
+            : []),
         ],
         '. ',
       ),
@@ -100,9 +105,9 @@ function unseenFinding(evidence: Evidence, {problem, host}: MonitorReachability)
 function fencingFinding(
   evidence: Evidence,
   situations: readonly GroupSituation[],
-  sight: MonitorReachability,
+  reachability: MonitorReachability,
 ): readonly Found[] {
-  const {state} = sight;
+  const {state} = reachability;
   const alone = situations.find(
     ({group}) => group.primary !== undefined && group.synchronous?.live.length === 0,
   )?.group;
@@ -126,7 +131,7 @@ function fencingFinding(
       // A standby does not start without the monitor (R59).
       remedy: advice`Bring them back at once, in this order: ${joined(
         state === 'down'
-          ? [startMonitor(sight), ...standbys.map(node => inCase(bringBack(node)))]
+          ? [startMonitor(reachability), ...standbys.map(node => inCase(bringBack(node)))]
           : standbys.length === 0
             ? ['a standby, and the way to the monitor']
             : standbys.map(bringBack),

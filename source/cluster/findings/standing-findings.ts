@@ -13,15 +13,15 @@ const day = 86_400;
 
 /**
  * What does no harm today and makes the next incident worse. Only a certificate that others check makes the verdict worse. In an incident
- * (`isCalm` is false) only what a person could do wrong then is said.
+ * (`hasNoIncident` is false) only what a person could do wrong then is said.
  */
-export function standingFindings(evidence: Evidence, isCalm: boolean): readonly Found[] {
+export function standingFindings(evidence: Evidence, hasNoIncident: boolean): readonly Found[] {
   const {hosts} = evidence.snapshot;
   const all = hosts.flatMap(host => containersOf(evidence, host));
   return [
     ...all.flatMap(each => certificate(evidence, each)),
     ...all.flatMap(lostState),
-    ...(isCalm ? [...all.flatMap(keptPidfile), ...sharedMachine(evidence), ...eventTable(evidence)] : []),
+    ...(hasNoIncident ? [...all.flatMap(keptPidfile), ...sharedMachine(evidence), ...eventTable(evidence)] : []),
   ];
 }
 

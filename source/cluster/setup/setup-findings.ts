@@ -12,12 +12,12 @@ import {isLoopback} from './network.ts';
 
 const dockerSharedMemory = 64 * 1024 ** 2;
 
-/** What a working cluster should have set up otherwise. None of it makes the verdict worse, and in an incident (not `isCalm`) most of it waits. */
-export function setupFindings(evidence: Evidence, isCalm: boolean): readonly Found[] {
+/** What a working cluster should have set up otherwise. None of it makes the verdict worse, and in an incident (not `hasNoIncident`) most of it waits. */
+export function setupFindings(evidence: Evidence, hasNoIncident: boolean): readonly Found[] {
   const nodes = evidence.nodes.flatMap(node => serverOf(node) ?? []);
   const all = [...nodes, ...[monitorServer(evidence) ?? []].flat()];
   const pending = notInEffect(evidence, all);
-  if (!isCalm) return pending;
+  if (!hasNoIncident) return pending;
   const primaries = nodes.filter(({postgres}) => postgres?.inRecovery === false);
   return [...pending, ...loopbackTrust(evidence, all), ...withoutEncoding(primaries), ...smallSharedMemory(nodes)];
 }

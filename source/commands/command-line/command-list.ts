@@ -274,8 +274,8 @@ export const commands = {
 
 export type CommandName = keyof typeof commands;
 
-/** Commands that are younger than configured actions. An action that had such a name before keeps it, in place of the command. */
-export const youngerWords: readonly string[] = ['backup', 'connect', 'explain', 'install-on', 'replay'];
+/** Commands that pgaf got after its first release. A configured action with such a name keeps it, and replaces the command. */
+export const overridableWords: readonly string[] = ['backup', 'connect', 'explain', 'install-on', 'replay'];
 
 const ownCommands: readonly CommandEntry[] = Object.values(commands);
 

@@ -116,7 +116,7 @@ async function firstSample<T>(
 const deadlineMs = 8000;
 
 /** Asks Docker which port of the host leads to this port of a container; undefined: none, as with host networking. */
-export async function publishedPort(
+async function publishedPort(
   host: HostConnection,
   docker: readonly string[],
   container: string,

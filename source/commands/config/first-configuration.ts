@@ -3,7 +3,7 @@ import {isYes} from '../io/ask-on-terminal.ts';
 import type {Dialog} from '../io/dialog.ts';
 
 /** `written`: there is a configuration now; `none`: it stays as it was; a number: the exit status of the command that did not write one. */
-export type FirstConfiguration = 'written' | 'none' | number;
+type FirstConfiguration = 'written' | 'none' | number;
 
 /** Asks a person who has no configuration yet whether to start `pgaf config init`. */
 export async function offerConfiguration(

@@ -120,7 +120,7 @@ async function nodesOfMonitor(container: string, port: number, {connection, sett
 }
 
 /** The containers of a host that look like pg_auto_failover's, by their image or their name; running ones first. */
-export function candidateContainers(containers: readonly Container[]): Container[] {
+function candidateContainers(containers: readonly Container[]): Container[] {
   const candidates = containers.filter(
     ({name, image}) => /pg_?auto_?failover|^pgaf-postgres:/i.test(image) || /pg[_-]?(node|monitor|auto|\d)/i.test(name),
   );
@@ -130,6 +130,6 @@ export function candidateContainers(containers: readonly Container[]): Container
 }
 
 /** What a container of this name is most likely for, when pg_autoctl in it does not say. */
-export function likelyRole(name: string): 'node' | 'monitor' {
+function likelyRole(name: string): 'node' | 'monitor' {
   return /monitor/i.test(name) ? 'monitor' : 'node';
 }

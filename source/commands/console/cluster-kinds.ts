@@ -2,19 +2,19 @@ import type {ActionKind} from '../../actions/action.ts';
 import {kindsOf} from '../../actions/custom-action.ts';
 import {good, type Outcome} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, ConsoleSettings} from '../../config/configuration.ts';
-import {bindings, bindingsOf, youngerCommands} from '../../console/keys/bindings.ts';
+import {bindings, bindingsOf, overridableCommands} from '../../console/keys/bindings.ts';
 import {type ChosenKeys, commandName, withChosenKeys} from '../../console/keys/key-map.ts';
 import {withOtherClusters} from '../../console/overview-bindings.ts';
-import {commandList, fixedWords, youngerWords} from '../command-line/command-list.ts';
+import {commandList, fixedWords, overridableWords} from '../command-line/command-list.ts';
 
 /** Every kind of action that a cluster has; a configured one that takes a key or a word of pgaf's own is a problem of the configuration. */
 export function kindsOfCluster({actions}: Pick<ClusterConfiguration, 'actions'>): Outcome<readonly ActionKind[]> {
   // Keys on the screen of the logs are younger than configured actions too.
-  const others = bindings.filter(({id}) => !/^(?:action|log):/.test(id) && !youngerCommands.includes(id));
+  const others = bindings.filter(({id}) => !/^(?:action|log):/.test(id) && !overridableCommands.includes(id));
   return kindsOf(actions, {
     keys: others.flatMap(binding => binding.keys),
     words: [...others.map(binding => binding.id), ...wordsOfThePrompt, ...wordsOfTheCommandLine].filter(
-      word => !youngerWords.includes(word),
+      word => !overridableWords.includes(word),
     ),
   });
 }

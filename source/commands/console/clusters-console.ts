@@ -13,7 +13,7 @@ import {usageStatus} from '../command-line/exit-status.ts';
 import {changeHook} from '../status/on-change.ts';
 import {withPresentContainers} from '../target/load-cluster.ts';
 import {type ConsoleOptions, copyCommand, type OpenedConsole, openConsole} from './console.ts';
-import {type ConsoleSeat, type SeatOptions, takeSeat} from './shared-terminal.ts';
+import {openSharedTerminal, type SharedTerminal, type SharedTerminalOptions} from './shared-terminal.ts';
 
 /** What a console of one cluster is opened with. */
 type OptionsOfCluster = (
@@ -27,15 +27,15 @@ type Destination = {to: 'overview'} | {to: 'cluster'; name: string} | {to: 'end'
 export async function clustersCommand(
   clusters: readonly OpenedCluster[],
   optionsOf: OptionsOfCluster,
-  options: SeatOptions & {settings: ConsoleSettings},
+  options: SharedTerminalOptions & {settings: ConsoleSettings},
 ): Promise<number> {
-  const seat = takeSeat(options);
-  if (seat === undefined) return usageStatus;
-  const session = new ClustersSession(clusters, optionsOf, seat, options.settings);
+  const shared = openSharedTerminal(options);
+  if (shared === undefined) return usageStatus;
+  const session = new ClustersSession(clusters, optionsOf, shared, options.settings);
   await session.run();
-  seat.terminal.close();
+  shared.terminal.close();
   await session.close();
-  seat.log.close();
+  shared.log.close();
   return 0;
 }
 
@@ -44,7 +44,7 @@ const tickMs = 1000;
 class ClustersSession {
   readonly #clusters: readonly OpenedCluster[];
   readonly #optionsOf: OptionsOfCluster;
-  readonly #seat: ConsoleSeat;
+  readonly #shared: SharedTerminal;
   readonly #watch: ClusterWatch;
   readonly #overview: Overview;
   /** The console on the screen, and those that were left while something ran in them. */
@@ -64,22 +64,22 @@ class ClustersSession {
   constructor(
     clusters: readonly OpenedCluster[],
     optionsOf: OptionsOfCluster,
-    seat: ConsoleSeat,
+    shared: SharedTerminal,
     {keys}: ConsoleSettings,
   ) {
     this.#optionsOf = optionsOf;
-    this.#seat = seat;
+    this.#shared = shared;
     const ask = askThroughStore(question => this.#askPerson(question));
     this.#clusters = clusters.map(cluster => withPresentContainers(cluster, ask));
     this.#watch = watchClusters(this.#clusters, {now: Date.now, random: Math.random, ask}, ({name, onChange}) =>
       onChange === undefined
         ? undefined
         : changeHook(onChange, ({message}) => {
-            seat.log.write('warning', 'onChange', `${name}: ${message}`);
+            shared.log.write('warning', 'onChange', `${name}: ${message}`);
             this.#notify(`${name}: ${message}`, 'warning');
           }),
     );
-    const {screen} = seat.terminal;
+    const {screen} = shared.terminal;
     this.#overview = createOverview(this.#watch.clusters(), {
       now: Date.now,
       keys,
@@ -109,7 +109,7 @@ class ClustersSession {
 
   /** Shows the list until a person leaves it. */
   async #list(): Promise<Destination> {
-    const {terminal, hear} = this.#seat;
+    const {terminal, hear} = this.#shared;
     const see = () => this.#overview.see(this.#watch.clusters());
     see();
     this.#isListed = true;
@@ -163,7 +163,7 @@ class ClustersSession {
     const {promise, resolve} = Promise.withResolvers<Destination>();
     this.#go = resolve;
     const end = (): Destination => ({to: 'end'});
-    return Promise.race([promise, this.#seat.gone.then(end), ...left.map(each => each.then(end))]);
+    return Promise.race([promise, this.#shared.gone.then(end), ...left.map(each => each.then(end))]);
   }
 
   async #start(name: string): Promise<OpenedConsole | undefined> {
@@ -183,7 +183,7 @@ class ClustersSession {
         commands: [clusterCommand(names, other => this.#go({to: 'cluster', name: other})), ...options.value.commands],
         clusters: {overview: () => this.#go({to: 'overview'}), previous: () => this.#toPrevious(name)},
       },
-      this.#seat,
+      this.#shared,
     );
     this.#open.set(name, opened);
     const {store} = opened.running;
@@ -224,7 +224,7 @@ class ClustersSession {
 
   #suspend(): void {
     const running = this.#running();
-    if (running === undefined) this.#seat.terminal.stop();
+    if (running === undefined) this.#shared.terminal.stop();
     else this.#overview.notify('not suspended: an action is running, and it would stand still', 'warning');
   }
 
@@ -244,15 +244,15 @@ class ClustersSession {
 
   /** A person in one cluster hears when another one stops accepting writes. */
   #warn(other: string, here: string, {running}: OpenedConsole): void {
-    const sight = this.#watch.clusters().find(({configuration}) => configuration.name === other)?.sight;
-    if (other === here || sight === undefined) return;
+    const sample = this.#watch.clusters().find(({configuration}) => configuration.name === other)?.sample;
+    if (other === here || sample === undefined) return;
     const wasDown = this.#down.has(other);
-    if (!lacksWrites(sight)) {
+    if (!lacksWrites(sample)) {
       this.#down.delete(other);
       return;
     }
     this.#down.add(other);
-    const {trouble} = summaryOf(sight, Date.now());
+    const {trouble} = summaryOf(sample, Date.now());
     if (!wasDown) running.notify(`${other} does not accept writes: ${trouble}. Type :cluster ${other}`, 'danger');
   }
 }

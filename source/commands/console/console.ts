@@ -23,7 +23,7 @@ import {keepLastReading, readLastReading} from '../../watch/last-reading.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
 import {changeHook} from '../status/on-change.ts';
 import {openPager} from './open-pager.ts';
-import {type ConsoleSeat, takeSeat} from './shared-terminal.ts';
+import {openSharedTerminal, type SharedTerminal} from './shared-terminal.ts';
 
 export type ConsoleOptions = {
   readOnly: boolean;
@@ -68,16 +68,16 @@ export type ConsoleOptions = {
 
 /** `pgaf`: opens the console and resolves with the exit status when the person has left it. */
 export async function consoleCommand(cluster: ClusterConfiguration, options: ConsoleOptions): Promise<number> {
-  const seat = takeSeat(options);
-  if (seat === undefined) return usageStatus;
-  const opened = await openConsole(cluster, options, seat);
+  const shared = openSharedTerminal(options);
+  if (shared === undefined) return usageStatus;
+  const opened = await openConsole(cluster, options, shared);
   const hide = opened.show();
   options.opened?.(opened.running);
-  await Promise.race([opened.running.left, seat.gone, ...(options.ended === undefined ? [] : [options.ended])]);
+  await Promise.race([opened.running.left, shared.gone, ...(options.ended === undefined ? [] : [options.ended])]);
   hide();
-  seat.terminal.close();
+  shared.terminal.close();
   await opened.close();
-  seat.log.close();
+  shared.log.close();
   return 0;
 }
 
@@ -94,7 +94,7 @@ export type OpenedConsole = {
 export async function openConsole(
   cluster: ClusterConfiguration,
   options: ConsoleOptions,
-  {terminal, log, hear}: ConsoleSeat,
+  {terminal, log, hear}: SharedTerminal,
 ): Promise<OpenedConsole> {
   log.write('info', 'start', `cluster ${cluster.name}, ${terminal.screen.columns}x${terminal.screen.rows}`);
   const {signalVerdict} = await import('../../screens/verdict-signals.ts');
@@ -173,7 +173,7 @@ export async function openConsole(
     running,
     show() {
       hear(event => running.press(event));
-      running.attend(true);
+      running.setAttended(true);
       const screens = startScreens(running, terminal, remembered);
       const unsignal = signalVerdict(running.store, terminal.screen, {
         bell: cluster.bell,
@@ -182,7 +182,7 @@ export async function openConsole(
       return () => {
         // What is typed until another one is on the screen is for neither.
         hear(() => undefined);
-        running.attend(false);
+        running.setAttended(false);
         unsignal();
         screens.stop();
       };

@@ -5,7 +5,7 @@ import {openTerminal, type Terminal} from '../../terminal/terminal.ts';
 import {type LogFile, openLogFile} from './log-file.ts';
 
 /** The terminal that consoles take turns on, and the log of this program. */
-export type ConsoleSeat = {
+export type SharedTerminal = {
   terminal: Terminal;
   log: LogFile;
   /** From now on the keys are this one's. */
@@ -14,7 +14,7 @@ export type ConsoleSeat = {
   gone: Promise<void>;
 };
 
-export type SeatOptions = {
+export type SharedTerminalOptions = {
   color: boolean;
   logFile: string | undefined;
   settings?: ConsoleSettings;
@@ -23,7 +23,12 @@ export type SeatOptions = {
 };
 
 /** Takes the terminal of this process. Undefined, and said so: there is none. */
-export function takeSeat({color, logFile, openInput, settings = defaultConsole}: SeatOptions): ConsoleSeat | undefined {
+export function openSharedTerminal({
+  color,
+  logFile,
+  openInput,
+  settings = defaultConsole,
+}: SharedTerminalOptions): SharedTerminal | undefined {
   const log = openLogFile(logFile, process.env);
   const gone = Promise.withResolvers<void>();
   let press: (event: KeyEvent) => void = () => undefined;

@@ -38,7 +38,7 @@ export async function statusOfAll(
             at: now,
           };
       const problem = cluster.ok ? {} : {problem: cluster.problem};
-      return {configuration, snapshot, at, sight: {assessment: assess(snapshot, at), at, ...problem}};
+      return {configuration, snapshot, at, sample: {assessment: assess(snapshot, at), at, ...problem}};
     }),
   );
   if (io.signal.aborted) return exitStatus('unknown');
@@ -48,9 +48,9 @@ export async function statusOfAll(
   io.stdout(json ? `${JSON.stringify(documentOf(sorted, now), null, 2)}\n` : `${textOf(sorted, now)}\n`);
   const isReachable = looked.some(({snapshot}) => snapshot.hosts.some(({link}) => current(link) !== undefined));
   const [worst] = sorted;
-  return worst?.sight === undefined || !isReachable
+  return worst?.sample === undefined || !isReachable
     ? unreachableStatus
-    : exitStatus(worst.sight.assessment.verdict.level);
+    : exitStatus(worst.sample.assessment.verdict.level);
 }
 
 /** Each cluster as `status --json` shows it, with its environment. */

@@ -93,7 +93,7 @@ function yamlSentence(code: string, message: string): string {
  * Where a key stands that its mapping already has. The YAML library would compare each key with all others, which takes minutes in a file
  * that is large by mistake.
  */
-export function repeatedKeys(document: Document): number[] {
+function repeatedKeys(document: Document): number[] {
   const offsets: number[] = [];
   visit(document, {
     Map(_, {items}) {

@@ -16,7 +16,7 @@ export type ActionKeys = {
   start(action: Action, forced?: boolean): void;
   /** A key on the action's screen. */
   press(event: KeyEvent): void;
-  armWhen(isShownWhole: (run: ActionRun) => boolean): void;
+  setVisibilityCheck(isShownWhole: (run: ActionRun) => boolean): void;
 };
 
 /** A key that arrives sooner than this after a dialog opened was meant for what was there before. */
@@ -135,7 +135,7 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
   return {
     start,
     press,
-    armWhen(predicate) {
+    setVisibilityCheck(predicate) {
       isShownWhole = predicate;
     },
   };

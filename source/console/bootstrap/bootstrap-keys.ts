@@ -22,7 +22,7 @@ export type BootstrapKeys = {
   open(): Promise<void>;
   /** A key on its screen. */
   press(event: KeyEvent): void;
-  armWhen(isShownWhole: (page: BootstrapPage) => boolean): void;
+  setVisibilityCheck(isShownWhole: (page: BootstrapPage) => boolean): void;
   /** Begins no further step; resolves when that is in the audit log. */
   close(): Promise<void>;
 };
@@ -155,7 +155,7 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
   return {
     open,
     press,
-    armWhen(predicate) {
+    setVisibilityCheck(predicate) {
       isShownWhole = predicate;
     },
     close() {

@@ -6,8 +6,8 @@ import {replayBindings} from '../replay/replay-bindings.ts';
 import {everywhere, lists, type ScreenName, withNode} from '../screen.ts';
 import type {Binding, Command} from './binding.ts';
 
-/** Commands that are younger than configured actions: an action that had such a key before keeps it. */
-export const youngerCommands: readonly Command[] = [
+/** Commands that pgaf got after its first release. A configured action with the key of one of them keeps that key. */
+export const overridableCommands: readonly Command[] = [
   ...(['connect', 'findings', 'previous-cluster', 'remedy'] as const),
   ...(['single-events', 'suspend', 'triage'] as const),
 ];
@@ -18,7 +18,7 @@ export const bindings: readonly Binding[] = bindingsWith(actionKinds);
 function bindingsWith(kinds: readonly ActionKind[]): readonly Binding[] {
   const isTaken = (key: string) => kinds.some(kind => kind.key === key);
   return allBindings(kinds).map(binding =>
-    youngerCommands.includes(binding.id) && binding.screens.some(screen => withNode.includes(screen))
+    overridableCommands.includes(binding.id) && binding.screens.some(screen => withNode.includes(screen))
       ? {...binding, keys: binding.keys.filter(key => !isTaken(key))}
       : binding,
   );

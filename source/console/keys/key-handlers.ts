@@ -69,7 +69,7 @@ export function pressing(
 }
 
 /** Whether letters are letters now, or the keys those of a dialog. */
-export function isTyping({question, prompt, nodeFilter, logPane, screens}: ConsoleState): boolean {
+function isTyping({question, prompt, nodeFilter, logPane, screens}: ConsoleState): boolean {
   const top = screens.at(-1);
   if (question !== undefined || prompt !== undefined || top?.name === 'action' || top?.name === 'bootstrap')
     return true;

@@ -5,7 +5,7 @@ export type Pointing = {
   /** Takes an event of the mouse; false when it is another one. */
   press(event: KeyEvent): boolean;
   /** The screens report which node or cluster is in a row of the window. */
-  pointWhen(nodeAt: (row: number) => string | undefined): void;
+  setRowLookup(nodeAt: (row: number) => string | undefined): void;
 };
 
 /** What the mouse does: it moves and selects. It starts nothing, and nothing that is being typed hears of it. */
@@ -29,7 +29,7 @@ export function pointing(
       }
       return true;
     },
-    pointWhen(drawnAt) {
+    setRowLookup(drawnAt) {
       nodeAt = drawnAt;
     },
   };

@@ -1,7 +1,7 @@
 import {problemLine} from '../../cluster/problem.ts';
 import type {PromptAnswer} from '../prompt/prompt.ts';
 import {type Screen, type Scrolled, topScreen} from '../screen.ts';
-import type {Drawing} from '../state/state-changes.ts';
+import type {StateUpdates} from '../state/state-changes.ts';
 import type {Notice, WindowState} from '../window-state.ts';
 
 /** The way through the screens, and what is said at the bottom of them. */
@@ -34,7 +34,7 @@ type NavigationOptions = {
 };
 
 /** What the keys need that a console and the list of clusters share. */
-export type WindowContext = Navigation & Drawing<WindowState> & Pick<NavigationOptions, 'store' | 'now'>;
+export type WindowContext = Navigation & StateUpdates<WindowState> & Pick<NavigationOptions, 'store' | 'now'>;
 
 /** Rows of the window that are not the list's or the log's. */
 const chromeRows = 4;

@@ -6,7 +6,7 @@ import {nearby} from './log-place.ts';
 import {LogScan} from './log-scan.ts';
 import {LogSearch} from './log-search.ts';
 import type {LogPaneState, LogTime} from './log-state.ts';
-import {LogLook} from './log-style.ts';
+import {LogStyle} from './log-style.ts';
 import {type LogPiece, type LogSubject, LogTexts} from './log-texts.ts';
 
 /**
@@ -16,7 +16,7 @@ import {type LogPiece, type LogSubject, LogTexts} from './log-texts.ts';
 export class LogPane {
   readonly texts: LogTexts;
   readonly search: LogSearch;
-  readonly #look = new LogLook();
+  readonly #look = new LogStyle();
   /** Called when a person wants to see what is older than everything that was read. */
   onBegin: () => void = () => undefined;
   readonly #subject: LogSubject;

@@ -117,7 +117,7 @@ export function logCommands(surroundings: LogPromptSurroundings): readonly Promp
 }
 
 /** Writes a log into a new file that only its owner can read; nothing is overwritten. `tell` hears how much of it is written, in per cent. */
-export async function saveLog(
+async function saveLog(
   path: string,
   pieces: Iterable<LogPiece>,
   tell: (percent: number) => void = () => undefined,

@@ -1,7 +1,7 @@
 import type {LogTime} from './log-state.ts';
 
 /** How entries are drawn, as a person has chosen it. */
-export class LogLook {
+export class LogStyle {
   time: LogTime = 'local';
   /** Long lines take several rows. */
   wrap: boolean = false;

@@ -3,11 +3,11 @@ import {askThroughStore, type Question} from './question.ts';
 
 /**
  * Asks the questions of SSH while a person sees the console, and leaves them unanswered while nobody does: the questions of all clusters are asked
- * one after the other, so one that nobody sees would block the rest. `attend` returns whether there is something to ask again.
+ * one after the other, so one that nobody sees would block the rest. `setAttended` returns whether there is something to ask again.
  */
 export function askingWhoIsThere(show: (question: Question | undefined) => void): {
   ask: Ask;
-  attend(isThere: boolean): boolean;
+  setAttended(isThere: boolean): boolean;
 } {
   let isAttended = true;
   let hasUnanswered = false;
@@ -22,7 +22,7 @@ export function askingWhoIsThere(show: (question: Question | undefined) => void)
       if (question !== undefined && !isAttended) leave(question);
       else show(question);
     }),
-    attend(isThere) {
+    setAttended(isThere) {
       isAttended = isThere;
       if (!isThere && open !== undefined) leave(open);
       const isToAskAgain = isThere && hasUnanswered;

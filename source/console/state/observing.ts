@@ -1,6 +1,6 @@
 import {checksOf} from '../../actions/run/action-run.ts';
 import {asBeingCreated} from '../../cluster/verdict/nothing-created.ts';
-import {createSchedule} from '../../terminal/schedule.ts';
+import {createThrottle} from '../../scheduling/throttle.ts';
 import {isSettled} from '../../watch/settled.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import {expired} from '../window-state.ts';
@@ -57,7 +57,7 @@ export function observing({
     clock = nextTick();
   }
   // Assessing many nodes takes time, and keys must not wait behind a queue of assessments.
-  const promptly = createSchedule(
+  const promptly = createThrottle(
     () => {
       const urgent = isUrgent;
       isUrgent = false;

@@ -2,11 +2,11 @@ import type {StoreApi} from 'zustand/vanilla';
 import {isSameScreen} from '../screen.ts';
 import type {WindowState} from '../window-state.ts';
 
-/** When something should be drawn: at once, because a person pressed a key; soon, because something happened; or at the next calm moment. */
-export type Urgency = 'key' | 'soon' | 'calm';
+/** When something should be drawn: at once, because a person pressed a key; soon, because something happened; or later, with the next regular frame. */
+export type Urgency = 'key' | 'soon' | 'later';
 
 /** Changes of the state, on their way to whoever draws them. */
-export type Drawing<State> = {
+export type StateUpdates<State> = {
   set(more: Partial<State>, urgent: boolean): void;
   /** Runs what a key does: all that it changes is drawn at once. */
   byKey(work: () => void): void;
@@ -16,7 +16,7 @@ export type Drawing<State> = {
   onRedraw(listener: () => void): () => void;
 };
 
-export function drawingOf<State extends WindowState>(store: StoreApi<State>): Drawing<State> {
+export function stateUpdatesOf<State extends WindowState>(store: StoreApi<State>): StateUpdates<State> {
   const listeners = new Set<(urgency: Urgency) => void>();
   const redrawListeners = new Set<() => void>();
   let isKey = false;
@@ -24,7 +24,7 @@ export function drawingOf<State extends WindowState>(store: StoreApi<State>): Dr
     set(more, urgent) {
       const isLeft = more.screens !== undefined && !isSameScreen(more.screens.at(-1), store.getState().screens.at(-1));
       store.setState(isLeft ? {notice: undefined, ...more} : more);
-      const urgency = isKey ? 'key' : urgent ? 'soon' : 'calm';
+      const urgency = isKey ? 'key' : urgent ? 'soon' : 'later';
       for (const listener of listeners) listener(urgency);
     },
     byKey(work) {

@@ -103,7 +103,7 @@ const offsets: Readonly<Record<string, number>> = {
 };
 
 /** Minutes east of UTC of a zone as it stands in a log: `PDT`, `+02`, `-0330`, `+05:30`. Undefined: nobody knows it. */
-export function zoneOffset(zone: string): number | undefined {
+function zoneOffset(zone: string): number | undefined {
   const match = /^([+-])(\d\d):?(\d\d)?/.exec(zone);
   if (match === null) return Object.hasOwn(offsets, zone.toUpperCase()) ? offsets[zone.toUpperCase()] : undefined;
   const minutes = Number(match[2]) * 60 + Number(match[3] ?? 0);

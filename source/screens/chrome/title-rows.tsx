@@ -121,7 +121,7 @@ function fittingFacts(facts: readonly Fact[], room: number): readonly Fact[] {
 export function ClustersRow(): ReactNode {
   const columns = useColumns();
   const {clusters, now} = useOverview(state => ({clusters: state.clusters, now: state.now}));
-  const byLevel = Map.groupBy(clusters, ({sight}) => summaryOf(sight, now).level);
+  const byLevel = Map.groupBy(clusters, ({sample}) => summaryOf(sample, now).level);
   return (
     <Box height={1} flexShrink={0}>
       <Line left={1} columns={columns - clockWidth - 2}>

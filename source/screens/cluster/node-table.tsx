@@ -27,7 +27,7 @@ export const NodeTable = memo(({height}: {height: number}): ReactNode => {
   const {nodes} = view.assessment;
   const selected = useConsole(state => state.selectedNode) ?? nodes[0]?.name;
   const isFocused = useConsole(state => state.chosenFinding === undefined);
-  const {pointWhen} = useReports();
+  const {setRowLookup} = useReports();
   const listed = useConsole(shownNodes);
   const hasProblemRows = useConsole(nodeTableHeight) <= height;
   const rows = useMemo(() => nodeRows(view, listed), [view, listed]);
@@ -50,7 +50,13 @@ export const NodeTable = memo(({height}: {height: number}): ReactNode => {
     : filter[0];
   return (
     <Area rows={height}>
-      <Table ref={pointWhen} columns={columns} rows={shown} keyOf={row => row.node.name} {...{selected, isFocused}} />
+      <Table
+        ref={setRowLookup}
+        columns={columns}
+        rows={shown}
+        keyOf={row => row.node.name}
+        {...{selected, isFocused}}
+      />
       {hasProblemRows && rows.map(({node}) => <Unreachable key={node.name} node={node} />)}
       {note !== undefined && (
         <Line left={3} tone="dim">

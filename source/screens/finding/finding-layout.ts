@@ -13,7 +13,7 @@ const details = {
   whole: {title: Number.POSITIVE_INFINITY, evidence: true, remedy: Number.POSITIVE_INFINITY},
 } satisfies Record<string, {title: number; evidence: boolean; remedy: number}>;
 
-export type Detail = keyof typeof details;
+type Detail = keyof typeof details;
 
 /** What shows of a finding. `note` follows its title: the code, and how many findings it stands for. */
 export type FindingLayout = {

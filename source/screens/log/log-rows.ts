@@ -25,12 +25,10 @@ export type LogLines = {
 };
 
 /** A row of a message. `note` stands at the right edge. */
-export type MessageRow = {spans: readonly Span[]; note: string};
+type MessageRow = {spans: readonly Span[]; note: string};
 
 /** A row of the log: a new day, or a part of an entry. Only the first row of an entry has `head`. */
-export type LogRow =
-  | {kind: 'day'; day: string}
-  | ({kind: 'entry'; day: string; head: EntryHead | undefined} & MessageRow);
+type LogRow = {kind: 'day'; day: string} | ({kind: 'entry'; day: string; head: EntryHead | undefined} & MessageRow);
 
 export type EntryHead = {entry: KeptEntry; isMarked: boolean; hasBookmark: boolean};
 

@@ -6,7 +6,7 @@ import {type ClusterSummary, type ListedCluster, summaryOf} from '../../watch/cl
 import {levelSpan} from '../level-tones.ts';
 import {shortName} from '../short-name.ts';
 
-export type ClusterRow = ClusterSummary & {name: string; environment: string};
+type ClusterRow = ClusterSummary & {name: string; environment: string};
 
 /** Wider names are cut: the worst finding needs the room. */
 const widest = {environment: 10, primary: 20};
@@ -16,8 +16,8 @@ const gap = 2;
 const levelWidth = 10;
 const sinceWidth = 7;
 
-export function clusterRow({configuration: {name, environment}, sight}: ListedCluster, now: number): ClusterRow {
-  return {...summaryOf(sight, now), name, environment: environmentWord(environment) ?? ''};
+export function clusterRow({configuration: {name, environment}, sample}: ListedCluster, now: number): ClusterRow {
+  return {...summaryOf(sample, now), name, environment: environmentWord(environment) ?? ''};
 }
 
 /** The columns of a table of clusters. Any node can become the primary, so the names of all nodes count: a failover moves no column. */
@@ -27,7 +27,7 @@ export function clusterColumns(clusters: readonly ListedCluster[], columns: numb
   const before = 2 + (environment === 0 ? 0 : environment + gap);
   const room = columns - before - levelWidth - sinceWidth - 4 * gap - narrowest.trouble;
   const names = ['CLUSTER', ...clusters.map(({configuration}) => configuration.name)];
-  const nodes = ['PRIMARY', ...clusters.flatMap(({sight}) => sight?.assessment.nodes.map(({name}) => name) ?? [])];
+  const nodes = ['PRIMARY', ...clusters.flatMap(({sample}) => sample?.assessment.nodes.map(({name}) => name) ?? [])];
   const beforeVerdict = columns - before - gap - levelWidth;
   const name = widestOf(
     names,

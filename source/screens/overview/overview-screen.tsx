@@ -19,7 +19,7 @@ const mostDetails = 8;
 /** One line for each cluster, the worst on top, and below them all that is wrong in the selected one. */
 export function OverviewScreen(): ReactNode {
   const [columns, height] = [useColumns(), useRows()];
-  const {pointWhen} = useReports();
+  const {setRowLookup} = useReports();
   const {clusters, now} = useOverview(state => ({clusters: state.clusters, now: state.now}));
   const fitting = useOverview(shownClusters);
   const selected = useOverview(selectedCluster);
@@ -36,7 +36,7 @@ export function OverviewScreen(): ReactNode {
   return (
     <>
       <Table
-        ref={pointWhen}
+        ref={setRowLookup}
         columns={clusterColumns(clusters, columns)}
         rows={shown.map(cluster => clusterRow(cluster, now))}
         keyOf={({name}) => name}
@@ -60,22 +60,22 @@ export function OverviewScreen(): ReactNode {
 type Detail = {left: number; tone: Tones; lines: readonly string[]};
 
 /** The summary of a cluster, then its findings with what to do. */
-function detailsOf({configuration, sight}: ListedCluster, now: number, columns: number): readonly Detail[] {
-  if (sight === undefined) return [];
+function detailsOf({configuration, sample}: ListedCluster, now: number, columns: number): readonly Detail[] {
+  if (sample === undefined) return [];
   const detail = (left: number, tone: Tones, text: string) => ({
     left,
     tone,
     lines: paragraph(text, columns - 1 - left, 2),
   });
-  const {level} = summaryOf(sight, now);
-  const {hidden} = sight;
+  const {level} = summaryOf(sample, now);
+  const {hidden} = sample;
   return [
     detail(
       1,
       level !== null && level !== 'healthy' && levelTones[level],
-      `${configuration.name}: ${sight.assessment.verdict.summary}`,
+      `${configuration.name}: ${sample.assessment.verdict.summary}`,
     ),
-    ...troublesOf(sight).flatMap(finding => {
+    ...troublesOf(sample).flatMap(finding => {
       const seen =
         hidden?.findings.includes(finding) === true ? ` (seen ${duration((now - hidden.at) / 1000)} ago)` : '';
       return [

@@ -106,7 +106,7 @@ export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
 }
 
 /** What the script of a report prints: the files with the settings of PostgreSQL and pg_autoctl. */
-export function settingsText(place: ContainerPlace): string {
+function settingsText(place: ContainerPlace): string {
   const isSetting = (path: string) =>
     path === autoctlFiles.config || /^[^/]+\.conf$/.test(path.slice(dataDirectory.length + 1));
   return [...containerFiles(place)]

@@ -2,7 +2,7 @@ import {type Lsn, parseLsn} from '../../cluster/lsn.ts';
 import type {PostgresView} from '../model/world.ts';
 import {lsnText} from '../monitor-functions/tables.ts';
 import type {CallArguments, FunctionResult} from '../sql/evaluate.ts';
-import {columnsOf, failure, type SqlType, type SqlValue, type Table} from '../sql/table.ts';
+import {columnsOf, failure, type SqlTable, type SqlType, type SqlValue} from '../sql/table.ts';
 import {lsn} from './node-reading.ts';
 
 /** Functions of a data node's server that every server has in its own way; undefined: none of that name. */
@@ -41,7 +41,7 @@ export function nodeFunction(view: PostgresView, name: string, given: CallArgume
 }
 
 /** Views of a data node's server; undefined: none of that name. */
-export function nodeTable(view: PostgresView, name: string, given: CallArguments | undefined): Table | undefined {
+export function nodeTable(view: PostgresView, name: string, given: CallArguments | undefined): SqlTable | undefined {
   if (given !== undefined) {
     if (name === 'pg_control_system') {
       return table('pg_control_version int4, system_identifier int8', [[1300, view.systemIdentifier ?? null]]);
@@ -93,7 +93,7 @@ export const roles: readonly (readonly [string, boolean, boolean])[] = [
   ['pgautofailover_replicator', false, true],
 ];
 
-function replication(view: PostgresView): Table {
+function replication(view: PostgresView): SqlTable {
   const sent = view.currentLsn ?? view.receiveLsn;
   const behind = (bytes: number | undefined) =>
     sent === undefined || bytes === undefined ? null : lsn(less(sent, bytes));
@@ -138,6 +138,6 @@ function value(result: SqlValue, type: SqlType): FunctionResult {
   return {ok: true, value: result, type};
 }
 
-function table(columns: string, rows: readonly (readonly SqlValue[])[]): Table {
+function table(columns: string, rows: readonly (readonly SqlValue[])[]): SqlTable {
   return {columns: columnsOf(columns), rows};
 }

@@ -1,11 +1,11 @@
 import type {DatabaseError, ServerNotice} from '../monitor-functions/answer.ts';
-import {printed, type SqlType, type Table} from '../sql/table.ts';
+import {printed, type SqlTable, type SqlType} from '../sql/table.ts';
 
 /** How psql prints rows. */
 export type RowFormat = {tuplesOnly: boolean; unaligned: boolean; expanded: boolean; separator: string};
 
 /** Rows as psql prints them, with the line feed that ends them. */
-export function formatTable(table: Table, format: RowFormat): string {
+export function formatTable(table: SqlTable, format: RowFormat): string {
   const rows = table.rows.map(row => table.columns.map(({type}, index) => printed(row[index] ?? null, type) ?? ''));
   if (format.expanded) return expanded(table, rows, format);
   return format.unaligned ? unaligned(table, rows, format) : aligned(table, rows, format);
@@ -26,13 +26,13 @@ function lines(head: string, detail: string | undefined, hint: string | undefine
   return `${head}\n${more.join('')}`;
 }
 
-function unaligned(table: Table, rows: readonly string[][], {tuplesOnly, separator}: RowFormat): string {
+function unaligned(table: SqlTable, rows: readonly string[][], {tuplesOnly, separator}: RowFormat): string {
   const body = rows.map(row => row.join(separator));
   const all = tuplesOnly ? body : [table.columns.map(({name}) => name).join(separator), ...body, count(rows.length)];
   return all.map(line => `${line}\n`).join('');
 }
 
-function aligned(table: Table, rows: readonly string[][], {tuplesOnly}: RowFormat): string {
+function aligned(table: SqlTable, rows: readonly string[][], {tuplesOnly}: RowFormat): string {
   const widths = table.columns.map(({name}, index) =>
     Math.max(tuplesOnly ? 0 : width(name), ...rows.map(row => width(row[index] ?? ''))),
   );
@@ -51,7 +51,7 @@ function aligned(table: Table, rows: readonly string[][], {tuplesOnly}: RowForma
 }
 
 function expanded(
-  table: Table,
+  table: SqlTable,
   rows: readonly string[][],
   {tuplesOnly, unaligned: plain, separator}: RowFormat,
 ): string {

@@ -118,7 +118,7 @@ function totals({groups}: Truth): Omit<TruthSample, 'at'> {
  * What keeps a cluster from being well, in words for the person in the drill; empty when it is well. A cluster is well when no fault is left,
  * each of these nodes is registered and where the monitor wants it, and the console's verdict is healthy.
  */
-export function whatIsWrong(world: World, nodes: readonly string[]): readonly string[] {
+function whatIsWrong(world: World, nodes: readonly string[]): readonly string[] {
   const {faults} = world.truth();
   if (faults.length > 0)
     return faults.map(fault =>

@@ -175,7 +175,7 @@ function reply(text: string, lines: readonly string[] = []): Outcome<Reply> {
 }
 
 /** The real state of the simulated cluster, for a person. */
-export function truthLines(truth: Truth): readonly string[] {
+function truthLines(truth: Truth): readonly string[] {
   const names = (nodes: readonly string[]) => (nodes.length === 0 ? 'none' : nodes.join(', '));
   return [
     `at ${new Date(truth.at).toISOString().slice(11, 19)} UTC of the simulated clock; type :truth again for a new look`,

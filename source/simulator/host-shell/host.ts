@@ -93,7 +93,7 @@ async function start(process: SimulatedProcess, programs: ContainerPrograms, whe
 }
 
 /** The small programs that a host has in its own way: its users are not those of a container. */
-export const hostTools: Readonly<Record<string, ContainerProgram>> = {
+const hostTools: Readonly<Record<string, ContainerProgram>> = {
   whoami: print(process => `${userOf(process)}\n`),
   id: print(process => {
     const user = userOf(process);

@@ -1,5 +1,5 @@
 /** The options of a command line, by their long names; a flag's value is ''. */
-export type Options = {
+export type ShellOptions = {
   has(name: string): boolean;
   /** The last value that was given. */
   value(name: string): string | undefined;
@@ -19,7 +19,7 @@ export type OptionTable = {
 };
 
 /** Reads options as docker does (`-it`, `--tail=5`, `-n 5`); the mistake in docker's words. */
-export function parseOptions(argv: readonly string[], table: OptionTable): Options | {mistake: string} {
+export function parseOptions(argv: readonly string[], table: OptionTable): ShellOptions | {mistake: string} {
   const given = new Map<string, string[]>();
   const words: string[] = [];
   const add = (name: string, value: string) => given.set(name, [...(given.get(name) ?? []), value]);

@@ -2,11 +2,11 @@ import {canTakeWrites} from '../../cluster/replication-state.ts';
 import type {World} from '../model/world.ts';
 import {type EventRow, lsnText, type MonitorRow} from '../monitor-functions/tables.ts';
 import type {CallArguments} from '../sql/evaluate.ts';
-import {type Column, columnsOf, type SqlValue, type Table} from '../sql/table.ts';
+import {columnsOf, type SqlColumn, type SqlTable, type SqlValue} from '../sql/table.ts';
 import {settingText, shownSettings} from './monitor-reading.ts';
 
 /** The monitor's tables and its functions that return rows, by their names; undefined: there is none of that name. */
-export function monitorTable(world: World, name: string, given: CallArguments | undefined): Table | undefined {
+export function monitorTable(world: World, name: string, given: CallArguments | undefined): SqlTable | undefined {
   const {monitor} = world;
   if (given === undefined) {
     switch (name) {
@@ -116,13 +116,13 @@ export function formationUri(world: World, formation: string): string {
   return `postgres://${hosts.join(',')}/${database}?target_session_attrs=read-write&sslmode=prefer`;
 }
 
-function currentState(world: World, formation: string): Table {
+function currentState(world: World, formation: string): SqlTable {
   const kind = world.monitor.formations().find(row => row.formationid === formation)?.kind ?? 'pgsql';
   const rows = world.monitor.nodes(formation).map(row => currentStateValues(row, kind));
   return tableOf(currentStateColumns, rows);
 }
 
-function lastEvents(world: World, given: CallArguments): Table {
+function lastEvents(world: World, given: CallArguments): SqlTable {
   const [first, second] = given.positional;
   const formation =
     typeof first === 'string' && !/^\d+$/.test(first) ? first : String(given.named.get('formation_id') ?? 'default');
@@ -131,11 +131,11 @@ function lastEvents(world: World, given: CallArguments): Table {
   return tableOf(eventColumns, rows.slice(-count).map(withLsnText));
 }
 
-function formationSettings(world: World, formation: string): Table {
+function formationSettings(world: World, formation: string): SqlTable {
   return tableOf(settingColumns, formationSettingsValues(world, formation));
 }
 
-function settings(world: World): Table {
+function settings(world: World): SqlTable {
   const rows = shownSettings.map(name => {
     const value = world.monitor.settings()[name] ?? 0;
     const text = settingText(name, value);
@@ -168,7 +168,7 @@ function withLsnText(row: MonitorRow | EventRow): Values {
   return {...row, reportedlsn: lsnText(row.reportedlsn)};
 }
 
-function tableOf(list: readonly Column[], rows: readonly Values[]): Table {
+function tableOf(list: readonly SqlColumn[], rows: readonly Values[]): SqlTable {
   return {columns: list, rows: rows.map(row => list.map(column => row[column.name] ?? null))};
 }
 

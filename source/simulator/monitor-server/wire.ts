@@ -1,5 +1,5 @@
 import type {ServerNotice} from '../monitor-functions/answer.ts';
-import {type Failure, printed, type SqlType, type Table} from '../sql/table.ts';
+import {type Failure, printed, type SqlTable, type SqlType} from '../sql/table.ts';
 
 /** One message of a client: its type ('' for the startup packet) and its body, without the length. */
 type ClientMessage = {type: string; body: Buffer};
@@ -106,7 +106,7 @@ export function noticeMessage({severity, message: text, detail, hint}: ServerNot
 }
 
 /** RowDescription. */
-export function rowDescription(table: Table): Buffer {
+export function rowDescription(table: SqlTable): Buffer {
   const columns = table.columns.flatMap(({name, type}) => [
     Buffer.from(`${name}\0`),
     int32(0),
@@ -120,7 +120,7 @@ export function rowDescription(table: Table): Buffer {
 }
 
 /** DataRow for every row, all values as text. */
-export function dataRows(table: Table): Buffer[] {
+export function dataRows(table: SqlTable): Buffer[] {
   return table.rows.map(row => {
     const values = table.columns.map(({type}, index) => {
       const text = printed(row[index] ?? null, type);

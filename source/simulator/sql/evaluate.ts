@@ -1,14 +1,14 @@
 import type {ServerNotice} from '../monitor-functions/answer.ts';
 import type {Argument, Condition, Expression, Select} from './select.ts';
 import {
-  type Column,
   type Failure,
   failure,
   notKnown,
+  type SqlColumn,
+  type SqlTable,
   type SqlType,
   type SqlValue,
   type StatementResult,
-  type Table,
 } from './table.ts';
 
 /** The arguments of a call: by position, or by name. */
@@ -23,7 +23,7 @@ export type FunctionResult =
 /** What a database knows: its functions, and its tables, views and functions that return rows. */
 export type Catalog = {
   call(name: string, given: CallArguments): FunctionResult;
-  table(name: string, given: CallArguments | undefined): Table | Failure | undefined;
+  table(name: string, given: CallArguments | undefined): SqlTable | Failure | undefined;
 };
 
 type Evaluated = {ok: true; value: SqlValue; type: SqlType; name: string; notices: readonly ServerNotice[]} | Failure;
@@ -35,7 +35,7 @@ export function evaluateSelect(select: Select, catalog: Catalog): StatementResul
 
 function evaluateList(select: Select, catalog: Catalog): StatementResult {
   if (select.where.length > 0) return notKnown();
-  const columns: Column[] = [];
+  const columns: SqlColumn[] = [];
   const row: SqlValue[] = [];
   const notices: ServerNotice[] = [];
   for (const {expression, as} of select.items) {
@@ -99,14 +99,18 @@ function evaluateTable(select: Select, from: NonNullable<Select['from']>, catalo
 }
 
 /** A function that returns one value can stand in from as well. */
-function functionTable(name: string, given: CallArguments | undefined, catalog: Catalog): Table | Failure | undefined {
+function functionTable(
+  name: string,
+  given: CallArguments | undefined,
+  catalog: Catalog,
+): SqlTable | Failure | undefined {
   const result = given === undefined ? undefined : catalog.call(name, given);
   if (result === undefined || !result.ok) return result;
   const column = name.replace(/^pgautofailover\./, '');
   return {columns: [{name: column, type: result.type}], rows: [[result.value]]};
 }
 
-function choose(table: Table, select: Select, catalog: Catalog): Table | StatementResult {
+function choose(table: SqlTable, select: Select, catalog: Catalog): SqlTable | StatementResult {
   let rows = table.rows;
   for (const condition of select.where) {
     const index = indexOf(table, condition.column);
@@ -125,7 +129,7 @@ function choose(table: Table, select: Select, catalog: Catalog): Table | Stateme
   return {columns: table.columns, rows: select.limit === undefined ? rows : rows.slice(0, select.limit)};
 }
 
-function project(table: Table, select: Select): StatementResult {
+function project(table: SqlTable, select: Select): StatementResult {
   const [first] = select.items;
   if (
     select.items.length === 1 &&
@@ -137,7 +141,7 @@ function project(table: Table, select: Select): StatementResult {
     const counted = {columns: [{name: first.as ?? 'count', type: 'int8' as const}], rows: [[table.rows.length]]};
     return {ok: true, tag: 'SELECT 1', table: counted, notices: []};
   }
-  const columns: Column[] = [];
+  const columns: SqlColumn[] = [];
   const values: ((row: readonly SqlValue[]) => SqlValue)[] = [];
   const at = (index: number) => (row: readonly SqlValue[]) => row[index] ?? null;
   for (const {expression, as} of select.items) {
@@ -163,7 +167,7 @@ function project(table: Table, select: Select): StatementResult {
   return {ok: true, tag: `SELECT ${rows.length}`, table: {columns, rows}, notices: []};
 }
 
-function indexOf(table: Table, name: string): number {
+function indexOf(table: SqlTable, name: string): number {
   return table.columns.findIndex(column => column.name === name);
 }
 

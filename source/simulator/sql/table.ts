@@ -7,12 +7,12 @@ const types = ['text', 'bool', 'int4', 'int8', 'float8', 'json', 'timestamptz', 
 
 export type SqlType = (typeof types)[number];
 
-export type Column = {name: string; type: SqlType};
+export type SqlColumn = {name: string; type: SqlType};
 
-export type Table = {columns: readonly Column[]; rows: readonly (readonly SqlValue[])[]};
+export type SqlTable = {columns: readonly SqlColumn[]; rows: readonly (readonly SqlValue[])[]};
 
 /** Columns by their names and types: `reportedtli int4, reportedlsn pg_lsn`. */
-export function columnsOf(text: string): Column[] {
+export function columnsOf(text: string): SqlColumn[] {
   return text.split(', ').map(each => {
     const [name = '', type = ''] = each.split(' ');
     return {name, type: types.find(known => known === type) ?? 'text'};
@@ -20,7 +20,7 @@ export function columnsOf(text: string): Column[] {
 }
 
 /** The answer to one statement. `tag` is the command's, such as `SELECT 3`; no table: the command returns none. */
-export type StatementResult = {ok: true; tag: string; table?: Table; notices: readonly ServerNotice[]} | Failure;
+export type StatementResult = {ok: true; tag: string; table?: SqlTable; notices: readonly ServerNotice[]} | Failure;
 
 export type Failure = {ok: false; error: DatabaseError; notices: readonly ServerNotice[]};
 

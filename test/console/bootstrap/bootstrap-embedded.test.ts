@@ -21,7 +21,7 @@ test('B creates a cluster on three bare machines, and goes on while its screen i
     bootstrap: (...about) => openBootstrap(...about, program),
   });
   onTestFinished(() => running.close());
-  running.armWhen(() => true);
+  running.setVisibilityCheck(() => true);
   const state = () => running.store.getState();
   const press = (key: string) => running.press({kind: 'key', key, text: key.length === 1 ? key : ''});
   const see = (look: () => void) => vi.waitFor(look, {timeout: 280_000, interval: 20});

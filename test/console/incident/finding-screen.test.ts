@@ -49,7 +49,7 @@ describe('tab on the first screen', () => {
 
   test('ends when a node is clicked, which enter then opens', () => {
     const {press, running, state} = consoleOnSnapshots({snapshot: stopped});
-    running.pointWhen(() => 'pg_node3');
+    running.setRowLookup(() => 'pg_node3');
     press('tab');
     running.press({kind: 'click', column: 3, row: 8, text: ''});
     press('enter');

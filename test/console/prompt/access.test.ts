@@ -1,5 +1,5 @@
 import {describe, expect, test} from 'vitest';
-import {commandList, fixedWords, youngerWords} from '../../../source/commands/command-line/command-list.ts';
+import {commandList, fixedWords, overridableWords} from '../../../source/commands/command-line/command-list.ts';
 import {kindsOfCluster, wordsOfThePrompt} from '../../../source/commands/console/cluster-kinds.ts';
 import {bindingFor, bindings} from '../../../source/console/keys/bindings.ts';
 import {forgottenRuns} from '../../../source/console/keys/quitting.ts';
@@ -52,7 +52,7 @@ describe('quitting in one of several clusters', () => {
       forgottenRuns(
         new Map([
           ['busy', busy.state()],
-          ['calm', calm.state()],
+          ['later', calm.state()],
         ]),
         here,
       );
@@ -61,7 +61,7 @@ describe('quitting in one of several clusters', () => {
 
   test('is held up by an action that runs in another one', async () => {
     const {runs} = await consoles();
-    expect(runs('calm')).toEqual(['busy']);
+    expect(runs('later')).toEqual(['busy']);
     expect(runs()).toEqual(['busy']);
   });
 
@@ -74,7 +74,7 @@ describe('quitting in one of several clusters', () => {
     const {calm, runs} = await consoles();
     calm.press('ctrl-c', 'ctrl-c');
     await calm.running.left;
-    expect(runs('calm')).toEqual([]);
+    expect(runs('later')).toEqual([]);
   });
 });
 
@@ -101,7 +101,7 @@ describe('what an action of a team may be called', () => {
     expect(kinds.ok && bindingFor(key, 'cluster', kinds.value)?.id).toBe(`action:${key}`);
   });
 
-  test.each(youngerWords)('the word %s, which became a command later', name => {
+  test.each(overridableWords)('the word %s, which became a command later', name => {
     const kinds = kindsOfCluster({actions: [{name, help: 'ours', tier: 'read', argv: ['true']}]});
     expect(kinds.ok && kinds.value.at(-1)).toMatchObject({id: name, help: 'ours'});
     const cluster = consoleOnSnapshots({kinds: kinds.ok ? kinds.value : []});
@@ -111,7 +111,7 @@ describe('what an action of a team may be called', () => {
   });
 
   const words = commandList.flatMap(({usage}) => fixedWords(usage)[0] ?? []);
-  test.each(words.filter(word => !youngerWords.includes(word)))('not %s, the name of a command of pgaf', name => {
+  test.each(words.filter(word => !overridableWords.includes(word)))('not %s, the name of a command of pgaf', name => {
     const custom = {name, help: '', tier: 'read' as const, argv: ['true']};
     const kinds = kindsOfCluster({actions: [custom]});
     expect(kinds).toMatchObject({

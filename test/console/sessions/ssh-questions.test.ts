@@ -15,9 +15,9 @@ test('a question of SSH waits for its answer while a person sees the console', a
 });
 
 test('a question is given up when its console is left, and a later one is not shown', async () => {
-  const {ask, attend, shown} = opened();
+  const {ask, setAttended, shown} = opened();
   const open = ask.password('root', 'vm1', false);
-  attend(false);
+  setAttended(false);
   expect(await open).toBeUndefined();
   expect(await ask.password('root', 'vm2', false)).toBeUndefined();
   expect(shown.filter(question => question !== undefined)).toHaveLength(1);
@@ -25,11 +25,11 @@ test('a question is given up when its console is left, and a later one is not sh
 });
 
 test('whoever comes back is asked again, but only if there was a question', async () => {
-  const {ask, attend} = opened();
-  attend(false);
-  expect(attend(true)).toBe(false);
-  attend(false);
+  const {ask, setAttended} = opened();
+  setAttended(false);
+  expect(setAttended(true)).toBe(false);
+  setAttended(false);
   await ask.passphrase('id_ed25519', false);
-  expect(attend(true)).toBe(true);
-  expect(attend(true)).toBe(false);
+  expect(setAttended(true)).toBe(true);
+  expect(setAttended(true)).toBe(false);
 });

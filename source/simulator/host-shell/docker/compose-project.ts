@@ -4,7 +4,7 @@ import type {NewContainer} from '../../model/world.ts';
 import {takeLines} from '../../shell/input.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';
-import type {Options, OptionTable} from '../options.ts';
+import type {OptionTable, ShellOptions} from '../options.ts';
 import {readComposeFile} from './compose-file.ts';
 import {DockerFailure} from './daemon.ts';
 
@@ -31,7 +31,7 @@ const usualNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker
 export async function findProject(
   process: SimulatedProcess,
   place: HostPlace,
-  options: Options,
+  options: ShellOptions,
 ): Promise<ComposeProject | undefined> {
   const files = place.world.files(place.host);
   const directory = absolutePath(options.value('project-directory') ?? '.', process.directory ?? '/');

@@ -3,7 +3,7 @@ import type {SimulatedProcess} from '../../model/machines/program.ts';
 import type {NewContainer} from '../../model/world.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';
-import {type Options, type OptionTable, parseOptions} from '../options.ts';
+import {type OptionTable, parseOptions, type ShellOptions} from '../options.ts';
 import {configText} from './compose-file.ts';
 import {type ComposeProject, findProject, projectOptions} from './compose-project.ts';
 import {DockerFailure, daemonAnswers, findContainer} from './daemon.ts';
@@ -20,7 +20,7 @@ type ComposeCommand = {
   run: (call: Call) => Promise<number>;
 };
 
-type Call = {process: SimulatedProcess; place: HostPlace; project: ComposeProject; options: Options};
+type Call = {process: SimulatedProcess; place: HostPlace; project: ComposeProject; options: ShellOptions};
 
 const services = '[OPTIONS] [SERVICE...]';
 const timeout = {valued: ['timeout'], numbers: ['timeout'], short: {t: 'timeout'}};

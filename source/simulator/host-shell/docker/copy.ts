@@ -4,7 +4,7 @@ import {absolutePath, baseName, makeFolders, parentOf} from '../../model/machine
 import type {SimulatedProcess} from '../../model/machines/program.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';
-import type {Options, OptionTable} from '../options.ts';
+import type {OptionTable, ShellOptions} from '../options.ts';
 import {containerOf, DockerFailure} from './daemon.ts';
 
 export const copyOptions: OptionTable = {
@@ -17,7 +17,7 @@ export const copyUsage =
   '[OPTIONS] CONTAINER:SRC_PATH DEST_PATH|-\n\tdocker cp [OPTIONS] SRC_PATH|- CONTAINER:DEST_PATH';
 
 /** `docker cp` of one file, out of a container or into it. */
-export async function dockerCopy(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
+export async function dockerCopy(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   const [from = '', to = ''] = options.words;
   const [source, target] = [inContainer(from), inContainer(to)];
   if (source !== undefined && target !== undefined) {

@@ -1,6 +1,6 @@
 import type {SimulatedProcess} from '../../model/machines/program.ts';
 import type {HostPlace} from '../host-place.ts';
-import {type Options, type OptionTable, parseOptions} from '../options.ts';
+import {type OptionTable, parseOptions, type ShellOptions} from '../options.ts';
 import {DockerFailure} from './daemon.ts';
 
 /** One of docker's commands: the options that it takes, how it is used, and what it does. */
@@ -10,7 +10,7 @@ export type DockerCommand = {
   usage: string;
   /** How many words it takes at least and at most; any number unless given. */
   words?: {least?: number; most?: number};
-  run: (process: SimulatedProcess, place: HostPlace, options: Options) => Promise<number>;
+  run: (process: SimulatedProcess, place: HostPlace, options: ShellOptions) => Promise<number>;
 };
 
 /** The options of `docker <name>`; a mistake is a DockerFailure in docker's words. */
@@ -18,7 +18,7 @@ export function commandOptions(
   name: string,
   argv: readonly string[],
   {table, usage, words}: Pick<DockerCommand, 'table' | 'usage' | 'words'>,
-): Options {
+): ShellOptions {
   const options = parseOptions(argv, table);
   const used = `Usage:  docker ${name} ${usage}`.trimEnd();
   if ('mistake' in options) {

@@ -5,7 +5,7 @@ import type {SimulatedProcess} from '../../model/machines/program.ts';
 import {outputOf} from '../../shell/output.ts';
 import {parseTemplate} from '../go-template.ts';
 import type {HostPlace} from '../host-place.ts';
-import type {Options} from '../options.ts';
+import type {ShellOptions} from '../options.ts';
 import {DockerFailure, daemonAnswers, dockerTime, parseTime} from './daemon.ts';
 
 export const eventsOptions = {flags: [], valued: ['filter', 'format', 'since', 'until'], short: {f: 'filter'}};
@@ -14,7 +14,11 @@ export const eventsOptions = {flags: [], valued: ['filter', 'format', 'since', '
 const mostWaiting = 1024;
 
 /** `docker events`: what happened to containers since --since, and what happens from now on, for ever; with --until, which is in the past here, no more. */
-export async function dockerEvents(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
+export async function dockerEvents(
+  process: SimulatedProcess,
+  place: HostPlace,
+  options: ShellOptions,
+): Promise<number> {
   const {world, host} = place;
   const {signal} = process;
   const wanted = eventFilter(options.values('filter'));

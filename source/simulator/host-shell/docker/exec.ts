@@ -6,7 +6,7 @@ import type {ContainerPlace, ContainerUser, SimulatedProcess} from '../../model/
 import type {ContainerView} from '../../model/world.ts';
 import {nowhere, terminalBytes} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';
-import type {Options} from '../options.ts';
+import type {ShellOptions} from '../options.ts';
 import {containerMoves, containerOf, DockerFailure, daemonAnswers} from './daemon.ts';
 
 export const execOptions = {
@@ -17,7 +17,7 @@ export const execOptions = {
 };
 
 /** `docker exec`: runs a program inside a container. It ends when its session, its container or its machine does. */
-export async function dockerExec(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
+export async function dockerExec(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   const {world, host, programs} = place;
   const [name, ...argv] = options.words;
   const container = containerOf(world, host, name ?? '');

@@ -7,7 +7,7 @@ import {outputOf} from '../../shell/output.ts';
 import {waitFor} from '../../shell/wait.ts';
 import {parseTemplate} from '../go-template.ts';
 import type {HostPlace} from '../host-place.ts';
-import type {Options, OptionTable} from '../options.ts';
+import type {OptionTable, ShellOptions} from '../options.ts';
 import {DockerFailure, dockerTime} from './daemon.ts';
 import {ago, formatted} from './table.ts';
 
@@ -36,7 +36,11 @@ export const imagesOptions: OptionTable = {
 };
 
 /** `docker images [REPOSITORY[:TAG]]` */
-export async function dockerImages(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
+export async function dockerImages(
+  process: SimulatedProcess,
+  place: HostPlace,
+  options: ShellOptions,
+): Promise<number> {
   const [wanted] = options.words;
   const [repository = '', tag = ''] = knownImage.split(':');
   const shown = isThere(place) && (wanted === undefined || wanted === repository || wanted === knownImage);
@@ -74,7 +78,11 @@ export async function dockerImages(process: SimulatedProcess, place: HostPlace, 
 export const inspectImageOptions: OptionTable = {flags: [], valued: ['format'], short: {f: 'format'}};
 
 /** `docker image inspect` */
-export async function inspectImages(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
+export async function inspectImages(
+  process: SimulatedProcess,
+  place: HostPlace,
+  options: ShellOptions,
+): Promise<number> {
   const format = options.value('format');
   const template = format === undefined || format === 'json' ? undefined : parseTemplate(format);
   const names = isThere(place)
@@ -132,7 +140,7 @@ export const pullOptions: OptionTable = {
 };
 
 /** `docker pull` of the one image that there is. */
-export async function dockerPull(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
+export async function dockerPull(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   const [name = ''] = options.words;
   const {registry, repository, tag} = partsOf(name);
   const [known = '', knownTag = ''] = knownImage.split(':');
@@ -167,7 +175,11 @@ export async function dockerPull(process: SimulatedProcess, place: HostPlace, op
 export const inspectManifestOptions: OptionTable = {flags: ['insecure', 'verbose'], valued: [], short: {v: 'verbose'}};
 
 /** `docker manifest inspect`: what the registry has of an image, without pulling it. */
-export async function inspectManifest(process: SimulatedProcess, _place: HostPlace, options: Options): Promise<number> {
+export async function inspectManifest(
+  process: SimulatedProcess,
+  _place: HostPlace,
+  options: ShellOptions,
+): Promise<number> {
   const {registry, repository, tag} = partsOf(options.words.at(-1) ?? '');
   const [known = '', knownTag = ''] = knownImage.split(':');
   const transport = 'failed to configure transport: error pinging v2 registry';

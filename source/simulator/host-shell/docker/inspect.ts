@@ -5,26 +5,26 @@ import type {ContainerView} from '../../model/world.ts';
 import {outputOf} from '../../shell/output.ts';
 import {parseTemplate} from '../go-template.ts';
 import type {HostPlace} from '../host-place.ts';
-import type {Options} from '../options.ts';
+import type {ShellOptions} from '../options.ts';
 import {dockerTime, findContainer} from './daemon.ts';
 import {imageId, inspectImages} from './image.ts';
 
 export const inspectOptions = {flags: ['size'], valued: ['format', 'type'], short: {f: 'format', s: 'size'}};
 
 /** `docker inspect` of containers, plain or with a template. */
-export function dockerInspect(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
+export function dockerInspect(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   return inspect(process, place, options, 'Error: No such object: ');
 }
 
 /** `docker container inspect` words its complaint in another way. */
-export function inspectContainers(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
+export function inspectContainers(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   return inspect(process, place, options, 'Error response from daemon: No such container: ');
 }
 
 async function inspect(
   process: SimulatedProcess,
   place: HostPlace,
-  options: Options,
+  options: ShellOptions,
   complaint: string,
 ): Promise<number> {
   const {world, host} = place;

@@ -3,7 +3,7 @@ import type {SimulatedProcess} from '../../model/machines/program.ts';
 import type {ContainerView, DockerCommands} from '../../model/world.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';
-import type {Options} from '../options.ts';
+import type {ShellOptions} from '../options.ts';
 import {findContainer} from './daemon.ts';
 import type {DockerCommand} from './docker-command.ts';
 
@@ -13,7 +13,12 @@ type Step = {
   flags?: readonly string[];
   valued?: readonly string[];
   short?: Readonly<Record<string, string>>;
-  act: (docker: DockerCommands, place: HostPlace, container: ContainerView, options: Options) => string | undefined;
+  act: (
+    docker: DockerCommands,
+    place: HostPlace,
+    container: ContainerView,
+    options: ShellOptions,
+  ) => string | undefined;
   /** What is said of a container that is not there. */
   missing?: (name: string) => string;
   /** What the command waits for. */
@@ -110,7 +115,8 @@ export const lifecycle: Readonly<Record<string, DockerCommand>> = Object.fromEnt
       },
       usage: step.usage ?? '[OPTIONS] CONTAINER [CONTAINER...]',
       words: {least: 1},
-      run: (process: SimulatedProcess, place: HostPlace, options: Options) => each(name, step, process, place, options),
+      run: (process: SimulatedProcess, place: HostPlace, options: ShellOptions) =>
+        each(name, step, process, place, options),
     },
   ]),
 );
@@ -120,7 +126,7 @@ async function each(
   step: Step,
   process: SimulatedProcess,
   place: HostPlace,
-  options: Options,
+  options: ShellOptions,
 ): Promise<number> {
   const {words} = options;
   const failed: string[] = [];
@@ -149,7 +155,7 @@ export async function carryOut(
   name: string,
 ): Promise<string | undefined> {
   const step = steps[command];
-  const nothing: Options = {has: () => false, value: () => undefined, values: () => [], words: []};
+  const nothing: ShellOptions = {has: () => false, value: () => undefined, values: () => [], words: []};
   return step === undefined ? undefined : one(step, process, place, nothing, name);
 }
 
@@ -157,7 +163,7 @@ async function one(
   step: Step,
   {signal}: SimulatedProcess,
   place: HostPlace,
-  options: Options,
+  options: ShellOptions,
   name: string,
 ): Promise<string | undefined> {
   const {world, host} = place;

@@ -3,7 +3,7 @@ import {clockSkewOf} from '../../model/machines/host-clock.ts';
 import type {SimulatedProcess} from '../../model/machines/program.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';
-import type {Options} from '../options.ts';
+import type {ShellOptions} from '../options.ts';
 import {containerOf, DockerFailure, daemonAnswers, dockerTime, findContainer, parseTime} from './daemon.ts';
 
 export const logsOptions = {
@@ -21,7 +21,7 @@ const batch = 200;
  * `docker logs`: the lines of a container from where it is told, and with --follow those that come, until the container ends. A slow reader
  * holds it back, and misses only what the world itself no longer keeps.
  */
-export async function dockerLogs(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
+export async function dockerLogs(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   const {world, host} = place;
   const {signal} = process;
   const [name = ''] = options.words;

@@ -3,7 +3,7 @@ import type {SimulatedProcess} from '../../model/machines/program.ts';
 import type {ContainerView} from '../../model/world.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';
-import type {Options} from '../options.ts';
+import type {ShellOptions} from '../options.ts';
 import {DockerFailure} from './daemon.ts';
 import {ago, formatted} from './table.ts';
 
@@ -14,7 +14,11 @@ export const psOptions = {
 };
 
 /** `docker ps`: a table, ids, or a template. */
-export async function dockerPs(process: SimulatedProcess, {world, host}: HostPlace, options: Options): Promise<number> {
+export async function dockerPs(
+  process: SimulatedProcess,
+  {world, host}: HostPlace,
+  options: ShellOptions,
+): Promise<number> {
   const now = hostTime(world, host);
   const wanted = filters(options.values('filter'));
   const shown = world
@@ -35,7 +39,7 @@ type Row = Record<
 > &
   Pick<ContainerView, 'labels' | 'volume'>;
 
-function text(rows: readonly Row[], options: Options): string {
+function text(rows: readonly Row[], options: ShellOptions): string {
   if (options.has('quiet')) return rows.map(each => `${each.ID}\n`).join('');
   return formatted(rows.map(templateData), options.value('format'), [
     ['CONTAINER ID', 'ID'],

@@ -4,7 +4,7 @@ import type {SimulatedProcess} from '../../model/machines/program.ts';
 import type {ContainerView} from '../../model/world.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';
-import type {Options} from '../options.ts';
+import type {ShellOptions} from '../options.ts';
 import {containerOf, DockerFailure} from './daemon.ts';
 
 export const runOptions = {
@@ -18,7 +18,7 @@ export const runOptions = {
  * `docker run --rm --volumes-from CONTAINER IMAGE …` on the files of a container that does not run. What can be run so on a simulated host:
  * `find PGDATA -mindepth 1 -delete`, the script that moves PGDATA aside, and one whose end is `pg_autoctl create postgres`.
  */
-export async function dockerRun(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
+export async function dockerRun(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   const [image = '', ...argv] = options.words;
   if (argv[2] === 'software') {
     const {softwareFacts} = await import('../../container-programs/bootstrap-scripts.ts');

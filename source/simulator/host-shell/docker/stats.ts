@@ -3,7 +3,7 @@ import type {ContainerView} from '../../model/world.ts';
 import {outputOf} from '../../shell/output.ts';
 import {waitFor} from '../../shell/wait.ts';
 import type {HostPlace} from '../host-place.ts';
-import type {Options, OptionTable} from '../options.ts';
+import type {OptionTable, ShellOptions} from '../options.ts';
 import {containerOf} from './daemon.ts';
 import {formatted} from './table.ts';
 
@@ -16,7 +16,7 @@ export const statsOptions: OptionTable = {
 const memory = 7.764;
 
 /** `docker stats`: what containers use, once with --no-stream, else every second. */
-export async function dockerStats(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
+export async function dockerStats(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   const {world, host} = place;
   for (const name of options.words) containerOf(world, host, name);
   for (;;) {

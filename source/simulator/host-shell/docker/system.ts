@@ -2,7 +2,7 @@ import type {SimulatedProcess} from '../../model/machines/program.ts';
 import {outputOf} from '../../shell/output.ts';
 import {parseTemplate} from '../go-template.ts';
 import type {HostPlace} from '../host-place.ts';
-import type {Options, OptionTable} from '../options.ts';
+import type {OptionTable, ShellOptions} from '../options.ts';
 
 /** The version of the simulated client and daemon. */
 export const dockerVersion = '28.2.2';
@@ -10,7 +10,11 @@ export const dockerVersion = '28.2.2';
 export const formatOption: OptionTable = {flags: [], valued: ['format'], short: {f: 'format'}};
 
 /** `docker version` */
-export async function printVersion(process: SimulatedProcess, _place: HostPlace, options: Options): Promise<number> {
+export async function printVersion(
+  process: SimulatedProcess,
+  _place: HostPlace,
+  options: ShellOptions,
+): Promise<number> {
   const format = options.value('format');
   const {Client, Server} = versions;
   const plain = `Client: Docker Engine - Community
@@ -37,7 +41,7 @@ Server: Docker Engine - Community
 }
 
 /** `docker info` */
-export async function printInfo(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
+export async function printInfo(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   const format = options.value('format');
   const info = infoOf(place);
   const plain = `Client: Docker Engine - Community

@@ -2,7 +2,7 @@ import {type Files, makeFolders} from '../../model/machines/files.ts';
 import type {SimulatedProcess} from '../../model/machines/program.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {HostPlace} from '../host-place.ts';
-import type {Options} from '../options.ts';
+import type {ShellOptions} from '../options.ts';
 import {DockerFailure} from './daemon.ts';
 import {formatted} from './table.ts';
 
@@ -18,7 +18,7 @@ export function makeVolume(files: Files, name: string, project: string): void {
 export const volumeListOptions = {flags: ['quiet'], valued: ['filter', 'format'], short: {q: 'quiet', f: 'filter'}};
 
 /** `docker volume ls`, also by the Compose project. */
-export async function listVolumes(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
+export async function listVolumes(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   const files = place.world.files(place.host);
   const projects = options.values('filter').flatMap(filter => /^label=.*\.project=(.*)$/.exec(filter)?.[1] ?? []);
   const rows = files
@@ -36,7 +36,11 @@ export async function listVolumes(process: SimulatedProcess, place: HostPlace, o
 }
 
 /** `docker volume inspect` */
-export async function inspectVolumes(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
+export async function inspectVolumes(
+  process: SimulatedProcess,
+  place: HostPlace,
+  options: ShellOptions,
+): Promise<number> {
   const found = options.words.map(name => {
     if (place.world.files(place.host).entry(`${folder}/${name}`) === undefined) throw missing(name);
     return {Driver: 'local', Mountpoint: `${folder}/${name}/_data`, Name: name, Scope: 'local'};
@@ -46,7 +50,11 @@ export async function inspectVolumes(process: SimulatedProcess, place: HostPlace
 }
 
 /** `docker volume rm` */
-export async function removeVolumes(process: SimulatedProcess, place: HostPlace, options: Options): Promise<number> {
+export async function removeVolumes(
+  process: SimulatedProcess,
+  place: HostPlace,
+  options: ShellOptions,
+): Promise<number> {
   const {world, host} = place;
   for (const name of options.words) {
     const user = world.containers(host).find(each => each.volume === name);
@@ -59,7 +67,11 @@ export async function removeVolumes(process: SimulatedProcess, place: HostPlace,
 }
 
 /** `docker network ls`: every container here uses the network of its host. */
-export async function listNetworks(process: SimulatedProcess, _place: HostPlace, options: Options): Promise<number> {
+export async function listNetworks(
+  process: SimulatedProcess,
+  _place: HostPlace,
+  options: ShellOptions,
+): Promise<number> {
   const rows =
     options.values('filter').length > 0 ? [] : ['bridge', 'host', 'none'].map(Name => ({Name, Driver: Name}));
   await outputOf(process).out(

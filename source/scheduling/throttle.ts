@@ -1,11 +1,7 @@
-/** The time and timer that a schedule runs on. */
-type ScheduleClock = {
-  now(): number;
-  after(milliseconds: number, run: () => void): () => void;
-};
+import {machineTimer, type Timer} from './timer.ts';
 
 /** Something that is drawn when it has changed, but not too often. */
-type Schedule = {
+type Throttle = {
   /** It has changed: run at once when the last run is long enough ago, else as soon as it is; never more than once for many requests. */
   request(): void;
   /** A key was pressed: run now, whenever the last run was. */
@@ -13,7 +9,7 @@ type Schedule = {
   stop(): void;
 };
 
-type ScheduleOptions = {
+type ThrottleOptions = {
   /** At least this long between two runs: 250 for tables, 100 for a flood of log lines. */
   readonly intervalMs: number;
   /** After each run at least so many times as long as it took, so that what is slow does not take all the time. Default 0. */
@@ -22,15 +18,15 @@ type ScheduleOptions = {
   readonly inPairs?: boolean;
   /** While true, runs wait: the terminal is still taking the last frame. */
   readonly busy?: () => boolean;
-  readonly clock?: ScheduleClock;
+  readonly clock?: Timer;
 };
 
 /**
  * Paces `run`: the first change after quiet shows at once, a flood at the given interval, and nothing runs while nothing changes. A run that
  * returns a promise lasts until that is settled.
  */
-export function createSchedule(run: () => unknown, options: ScheduleOptions): Schedule {
-  const {intervalMs, rest = 0, inPairs = false, busy = () => false, clock = realClock} = options;
+export function createThrottle(run: () => unknown, options: ThrottleOptions): Throttle {
+  const {intervalMs, rest = 0, inPairs = false, busy = () => false, clock = machineTimer} = options;
   let lastRun = Number.NEGATIVE_INFINITY;
   let lastTook = 0;
   /** When the rest after the run before the last one ends. */
@@ -82,11 +78,3 @@ export function createSchedule(run: () => unknown, options: ScheduleOptions): Sc
     },
   };
 }
-
-const realClock: ScheduleClock = {
-  now: () => performance.now(),
-  after(milliseconds, run) {
-    const timer = setTimeout(run, milliseconds);
-    return () => clearTimeout(timer);
-  },
-};

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {createSchedule} from '../../source/terminal/schedule.ts';
+import {createThrottle} from '../../source/scheduling/throttle.ts';
 
 /** A clock that the test moves. */
 function start(intervalMs: number, {rest = 0, took = 0, inPairs = false} = {}) {
@@ -28,7 +28,7 @@ function start(intervalMs: number, {rest = 0, took = 0, inPairs = false} = {}) {
     runs.push(time);
     time += took;
   };
-  const schedule = createSchedule(run, {intervalMs, rest, inPairs, busy: () => state.busy, clock});
+  const schedule = createThrottle(run, {intervalMs, rest, inPairs, busy: () => state.busy, clock});
   return {schedule, runs, pass, state, waiting: () => timers.length};
 }
 
