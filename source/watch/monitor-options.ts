@@ -11,7 +11,7 @@ type ConnectedHost = {configuration: HostConfiguration; connection: HostConnecti
 export function monitorOptions(
   {configuration, connection}: ConnectedHost,
   hosts: readonly ConnectedHost[],
-  {formation}: Pick<ClusterConfiguration, 'formation'>,
+  {formation, bootstrap}: Pick<ClusterConfiguration, 'formation'> & Partial<Pick<ClusterConfiguration, 'bootstrap'>>,
   clock: AdapterClock,
 ): MonitorOptions | undefined {
   const {monitor, docker, ssh} = configuration;
@@ -37,6 +37,7 @@ export function monitorOptions(
       return monitor.container;
     },
     ...{docker, address: ssh.address, port, pgdata, formation, clock, database, others, nodes},
+    folder: bootstrap?.folder,
     ...(user === undefined ? {} : {user}),
     ...(sslMode === undefined ? {} : {sslMode}),
     ...(password === undefined ? {} : {password: monitorPassword(password)}),

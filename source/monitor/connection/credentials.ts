@@ -65,17 +65,24 @@ export async function passwordInContainer(
   return password === '' ? undefined : password.replaceAll(/\\(.)/g, '$1');
 }
 
-/** A script that prints the monitor's password from the default folders of `pgaf bootstrap`. Its argument is the container. */
+/** A script that prints the monitor's passwords from the folders of `pgaf bootstrap`. Its arguments are the container and the configured folder. */
 const keptPasswordScript = [
-  'for folder in "$HOME"/pgaf/* /opt/pgaf; do',
-  '  grep -qsxF "    container_name: $1" "$folder/docker-compose.yml" && sed -n "s/^PGAF_MONITOR_PASSWORD=//p" "$folder/secrets.env"',
+  'for folder in "$HOME"/pgaf/* "$2"; do',
+  '  grep -qsxF "    container_name: $1" "$folder/docker-compose.yml" && sed -n "s/^PGAF_MONITOR_PASSWORD=//p; s/^PGAF_NEXT_MONITOR_PASSWORD=//p" "$folder/secrets.env"',
   'done',
 ].join('\n');
 
-/** Reads the monitor's password from the file that a bootstrap keeps on the host. This needs no Docker, which may be down. */
-export async function passwordOnHost(host: HostConnection, container: string): Promise<string | undefined> {
-  const outcome = await host.run(['sh', '-c', keptPasswordScript, 'password', container], {deadlineMs});
-  return outcome.ok ? /^[A-Za-z0-9]{16,}$/m.exec(outcome.value.stdout)?.[0] : undefined;
+/**
+ * Reads the monitor's password from the file that a bootstrap keeps on the host. This needs no Docker, which may be down. During a change of the
+ * passwords there are two, and the monitor may have either.
+ */
+export async function passwordsOnHost(
+  host: Pick<HostConnection, 'run'>,
+  container: string,
+  folder = '/opt/pgaf',
+): Promise<readonly string[]> {
+  const outcome = await host.run(['sh', '-c', keptPasswordScript, 'password', container, folder], {deadlineMs});
+  return outcome.ok ? [...new Set(outcome.value.stdout.match(/^[A-Za-z0-9]{16,}$/gm))] : [];
 }
 
 /** The monitor's URI in what `pg_autoctl show uri --json` prints: a list of {type, name, uri}, an object {monitor: uri}, or the bare text. */

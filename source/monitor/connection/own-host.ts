@@ -6,7 +6,7 @@ import {withinMs} from '../../scheduling/timer.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {type MonitorConnection, type Purpose, type Route, tryWay, type Way} from './attempt.ts';
 import type {ConnectionTarget, SslMode} from './connection-string.ts';
-import {credentialsOfContainer, passwordInContainer, passwordOnHost} from './credentials.ts';
+import {credentialsOfContainer, passwordInContainer, passwordsOnHost} from './credentials.ts';
 import type {KeeperAnswers, OtherHost} from './other-hosts.ts';
 import type {NodeAddress} from './own-reports.ts';
 import {portRoute, routeIntoContainer} from './routes.ts';
@@ -24,6 +24,8 @@ export type MonitorOptions = {
   port: number;
   /** PGDATA, where the configuration has it. */
   pgdata?: string | undefined;
+  /** `bootstrap.folder`, where the configuration has it. */
+  folder?: string | undefined;
   formation: string;
   /** What the container's own connection string would say, when the configuration says otherwise. */
   user?: string;
@@ -128,9 +130,10 @@ export async function connectThroughOwnHost(
 
   // What pgaf can find is the password of pg_autoctl's own role.
   if (asksForPassword && plain.user !== defaultUser) return first;
-  const ofHost = asksForPassword ? await passwordOnHost(host, container) : undefined;
-  const withIt = ofHost === undefined ? first : await tryPlainly({password: ofHost});
-  if (withIt.ok) return good(withProof(withIt.value, options.port, asked, memory));
+  for (const ofHost of asksForPassword ? await passwordsOnHost(host, container, options.folder) : []) {
+    const withIt = await tryPlainly({password: ofHost});
+    if (withIt.ok) return good(withProof(withIt.value, options.port, asked, memory));
+  }
   const kept = asksForPassword ? await passwordInContainer(host, docker, container) : undefined;
   const again = kept === undefined ? first : await tryPlainly({password: kept});
   if (again.ok) return again;
