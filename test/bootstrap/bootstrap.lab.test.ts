@@ -59,7 +59,7 @@ describe('three bare machines', () => {
   });
 
   test(
-    'an image that no host has is pulled where a registry has it, and handed on to the others',
+    'an image that no host has is pulled where a registry has it, and is not handed on if it is of no use',
     async () => {
       const {image, stop} = await startRegistry(lab, 'vm1');
       const file = path.join(lab.directory, 'pulled.yaml');
@@ -70,16 +70,9 @@ describe('three bare machines', () => {
       try {
         const {exitCode, stderr} = await run();
         // There is no program in it.
-        expect([exitCode, stderr]).toEqual([1, expect.stringMatching(/pgaf: .* on vm3 ended with status/)]);
-        expect(stderr.match(/(?<= s {2})vm\d: (pull|copy) .*/g)).toEqual([
-          `vm1: pull ${image}`,
-          `vm3: copy ${image} from vm1`,
-          `vm2: copy ${image} from vm1`,
-        ]);
+        expect([exitCode, stderr]).toEqual([1, expect.stringContaining(`sh cannot be started in the image ${image}`)]);
         const ids = lab.hosts().map(({name: host}) => lab.exec(host, ['docker', 'image', 'ls', '--quiet', image]));
-        expect(new Set((await Promise.all(ids)).map(({stdout}) => stdout))).toEqual(
-          new Set([expect.stringMatching(/^\w+\n$/)]),
-        );
+        expect((await Promise.all(ids)).map(({stdout}) => stdout)).toEqual([expect.stringMatching(/^\w+\n$/), '', '']);
       } finally {
         await stop();
         await run('--teardown', name);
@@ -93,6 +86,7 @@ describe('three bare machines', () => {
     'one command makes a healthy cluster, one beside it is refused, and a further one has nothing to do',
     async () => {
       const home = temporaryFolder();
+      await lab.exec('vm2', ['docker', 'image', 'rm', lab.image]);
       const first = spawnPgaf(home, '--config', configFile, 'bootstrap', '--yes');
       const making = ended(first);
       await says(first, ' s  vm2: start pg_node2');
@@ -120,6 +114,7 @@ describe('three bare machines', () => {
       expect(made.stderr).toMatch(
         /Writes +postgresql:\/\/shopper@[\d.:,]+\/shop\?target_session_attrs=read-write&sslmode=require/,
       );
+      expect(made.stderr).toContain(`vm2: copy ${lab.image} from vm`);
       expect(isSettled(await lab.showState())).toBe(true);
       const again = await ended(start('--yes'));
       expect([again.exitCode, again.stderr]).toEqual([0, expect.stringContaining('Nothing to do')]);
