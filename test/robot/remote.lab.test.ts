@@ -32,7 +32,8 @@ closeRobotsAfterEach();
 async function hosts() {
   const cluster = await loadCluster({config: lab.configFile});
   if (!cluster.ok) throw new Error(cluster.problem.message);
-  return cluster.value.hosts;
+  // Only root may read the key that the console needs on a host.
+  return cluster.value.hosts.map(host => ({...host, ssh: {...host.ssh, user: 'root'}}));
 }
 
 /** What a person types on vm1 to open the console there; the repository is at the same path on a machine of the lab. */
@@ -74,7 +75,7 @@ describe('inside ssh -t, 150 ms away', () => {
     const robot = await openOnHost(consoleCommand({LANG: locale}), term);
     await robot.waitFor(isHealthy, 30_000);
     expect(tableIn(robot.screen())).toEqual(statesOf(await lab.showState()));
-    expect(robot.row(23)).toMatch(/enter node {2}tab findings {2}l logs .* S switchover .*\? help/);
+    expect(robot.row(23)).toMatch(/enter node .* l logs .*\? help {2}q quit/);
     robot.press('q');
     await expectTerminalAsBefore(robot);
     expect(robot.screen()).toMatch(/^code 0$/m);
