@@ -19,6 +19,7 @@ import {size} from '../text/size.ts';
 import {configurationStatus, unreachableStatus, usageStatus} from './command-line/exit-status.ts';
 import {firstLink} from './config/try-connections.ts';
 import type {CommandIo} from './io/command-io.ts';
+import {complain} from './io/endings.ts';
 
 /** What `pgaf install-on` was given: the host, an archive in place of this program, and where a configuration may be. */
 type InstallOn = {
@@ -217,10 +218,4 @@ function progress(host: string, archive: Buffer, io: CommandIo): (bytes: number)
     quarters = now;
     io.stderr(`  ${size(bytes)} of ${whole}\n`);
   };
-}
-
-function complain({message, remedy, detail}: Problem, status: number, io: CommandIo): number {
-  const lines = [`pgaf: ${message}`, ...(detail?.split('\n') ?? []), ...(remedy === undefined ? [] : [remedy])];
-  io.stderr(`${lines.map(safeLine).join('\n  ')}\n`);
-  return status;
 }

@@ -11,7 +11,6 @@ import type {StoredBackup} from '../../backup/stored-backup.ts';
 import {takeBackup} from '../../backup/take-backup.ts';
 import {type Verification, verifyBackup} from '../../backup/verify-backup.ts';
 import {assess} from '../../cluster/assess.ts';
-import type {Problem} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {duration} from '../../text/duration.ts';
@@ -21,6 +20,7 @@ import {collect} from '../../watch/collect.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
+import {complain} from '../io/endings.ts';
 import {transferProgress} from '../io/transfer-progress.ts';
 
 /** How long a backup waits for the hosts. That is longer than `pgaf status` waits, because the best standby may answer slowly. */
@@ -187,10 +187,4 @@ export function backupLines(backups: readonly StoredBackup[], now: number): read
 
 function say(line: string, io: CommandIo): void {
   io.stderr(`${safeLine(line)}\n`);
-}
-
-function complain({message, remedy}: Problem, status: number, io: CommandIo): number {
-  say(`pgaf: ${message}`, io);
-  if (remedy !== undefined) say(`  ${remedy}`, io);
-  return status;
 }

@@ -4,7 +4,8 @@ import {laterSentences} from '../../bootstrap/plan/plan-sentences.ts';
 import {actionStatus} from '../act/act.ts';
 import {connectLines} from '../connect.ts';
 import type {CommandIo} from '../io/command-io.ts';
-import {type BootstrapOptions, complain, type Work} from './bootstrap-work.ts';
+import {complain} from '../io/endings.ts';
+import type {BootstrapOptions, Work} from './bootstrap-work.ts';
 
 const {done, failed, refused} = actionStatus;
 

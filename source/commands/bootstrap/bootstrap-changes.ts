@@ -19,8 +19,9 @@ import {actionStatus} from '../act/act.ts';
 import {outcomeLine} from '../act/action-text.ts';
 import {followAction} from '../act/follow-action.ts';
 import type {CommandIo} from '../io/command-io.ts';
+import {complain} from '../io/endings.ts';
 import {sayConnection} from './bootstrap-apply.ts';
-import {type BootstrapOptions, complain, type Work} from './bootstrap-work.ts';
+import type {BootstrapOptions, Work} from './bootstrap-work.ts';
 
 const {done, failed} = actionStatus;
 

@@ -5,13 +5,11 @@ import {readRestoredFrom} from '../../bootstrap/apply/restore-edges.ts';
 import type {BootstrapWork, Inspection} from '../../bootstrap/apply/run.ts';
 import type {BootstrapChoices} from '../../bootstrap/files/choices.ts';
 import {withRestore} from '../../bootstrap/plan/restore.ts';
-import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {good, type Outcome} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import type {Collector} from '../../watch/collector.ts';
 import type {ActRecord} from '../act/follow-action.ts';
-import type {CommandIo} from '../io/command-io.ts';
-import {problemLines} from '../io/problem-lines.ts';
 
 export type BootstrapOptions = {
   plan: boolean;
@@ -46,9 +44,4 @@ export async function restoring(
   return good(
     withRestore(found, cluster, backup.value, {surveys: found.surveys, monitor, docker, restoredFrom, keepPassword}),
   );
-}
-
-export function complain(problem: Problem, status: number, io: CommandIo): number {
-  io.stderr(`${problemLines(problem).join('\n')}\n`);
-  return status;
 }

@@ -39,9 +39,10 @@ import {newestKnown} from '../backup/newest-backup.ts';
 import {configurationStatus, unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {confirmOnTerminal} from '../io/confirm-on-terminal.ts';
+import {complain} from '../io/endings.ts';
 import {apply} from './bootstrap-apply.ts';
 import {type BootstrapChange, changesOf, makeChanges, openChange, openForgetting, run} from './bootstrap-changes.ts';
-import {type BootstrapOptions, type BootstrapRecords, complain, restoring, type Work} from './bootstrap-work.ts';
+import {type BootstrapOptions, type BootstrapRecords, restoring, type Work} from './bootstrap-work.ts';
 import {teardownCommand} from './teardown.ts';
 
 const {done, refused} = actionStatus;

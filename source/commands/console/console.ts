@@ -1,4 +1,5 @@
 import {randomBytes, randomUUID} from 'node:crypto';
+import {setImmediate} from 'node:timers/promises';
 import type {ReadStream} from 'node:tty';
 import type {ActionKind} from '../../actions/action.ts';
 import type {ActionRun} from '../../actions/run/action-run.ts';
@@ -167,7 +168,8 @@ export async function openConsole(
   };
   // A signal or a crash ends the process without closing the console.
   process.on('exit', saveWhatIsPending);
-  // The connections are on their way while React and Ink load.
+  // In this turn the first connection opens, so its host answers while React and Ink load.
+  await setImmediate();
   const {startScreens, windowLines} = await import('../../screens/start-screens.tsx');
   return {
     running,

@@ -1,4 +1,3 @@
-import {setImmediate} from 'node:timers/promises';
 import {bad, errorText, good, type Outcome, type Problem, type ProblemKind} from '../../cluster/problem.ts';
 import {failed, problemOf, type Sample} from '../../cluster/sample.ts';
 import type {HostLink} from '../../cluster/snapshot.ts';
@@ -122,9 +121,6 @@ export class Reconnecting {
   async #attempt(): Promise<Outcome<SshConnection>> {
     const turn = await this.#environment.turns?.take(this.#over.signal);
     try {
-      // Evaluating the SSH library takes a moment: what is drawn at the end of this turn goes first.
-      await setImmediate();
-      await setImmediate();
       const {connect} = await import('./connect.ts');
       return await connect(this.#settings, this.#questions, this.#over.signal, () => {
         turn?.last(handshakeMs);
