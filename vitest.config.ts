@@ -31,7 +31,7 @@ const patienceMs = 300_000;
 const startPrograms = [
   'test/{ssh,install,robot,simulator/embedded,simulator/host-server}/**',
   'test/**/*-embedded.test.ts',
-  'test/{terminal/terminal,simulator/troubled-life,advice/advice,advice/host-dies,actions/run/host-dies}.test.ts',
+  'test/{screens/hold-still,screens/rows-fit,terminal/terminal,simulator/troubled-life,advice/advice,advice/host-dies,actions/run/host-dies}.test.ts',
   'test/{monitor/monitor,postgres/postgres,contract/contract,logs/sources/postgres-files,logs/sources/damaged-log,logs/sources/tar-archive,triage/sources/read-sources}.test.ts',
   'test/{console/bootstrap/bootstrap-page,application/application-page,commands/act/act-cut-off,bootstrap/apply/container-scripts,bootstrap/apply/host-scripts,bootstrap/files/gate-script}.test.ts',
 ];

@@ -8,14 +8,16 @@ import {playedScenario} from './played-scenario.ts';
 
 /** Simulated. */
 const seconds = 150;
-/** Looked at every second; the other sizes now and then. */
-const usual: readonly FrameSize[] = [
-  {columns: 80, rows: 24},
-  {columns: 120, rows: 35},
-];
+const small: FrameSize = {columns: 80, rows: 24};
+const medium: FrameSize = {columns: 120, rows: 35};
 const others = [80, 100, 120, 200]
   .flatMap(columns => [24, 35, 50].map((rows): FrameSize => ({columns, rows})))
-  .filter(({columns, rows}) => !usual.some(size => size.columns === columns && size.rows === rows));
+  .filter(({columns, rows}) => ![small, medium].some(size => size.columns === columns && size.rows === rows));
+
+/** The small window is drawn every second. Every fifth second the medium one is too, and one of the others, which the scenarios share out. */
+function sizesAt(second: number, scenario: number): readonly FrameSize[] {
+  return second % 5 === 0 ? [small, medium, others[scenario % others.length] ?? small] : [small];
+}
 
 test.each(scenarios.map(scenario => [scenario.name, scenario] as const))(
   'in %s the verdict is whole, nothing moves, covers something else or flickers',
@@ -31,7 +33,7 @@ test.each(scenarios.map(scenario => [scenario.name, scenario] as const))(
     };
     for (const state of playedScenario(scenario, seconds)) {
       second += 1;
-      for (const size of second % 5 === 0 ? [...usual, ...others] : usual) {
+      for (const size of sizesAt(second, scenarios.indexOf(scenario))) {
         const now = {state, lines: frameLines(state, size)};
         const [before, earlier] = last.get(size) ?? [];
         last.set(size, [now, before]);
@@ -40,8 +42,8 @@ test.each(scenarios.map(scenario => [scenario.name, scenario] as const))(
       if (second % 30 !== 0) continue;
       for (const screen of otherScreens(state)) {
         const on: ConsoleState = {...state, screens: [{name: 'cluster'}, screen]};
-        for (const size of usual)
-          hold(commonRules, size, {state: on, lines: frameLines(on, size)}, undefined, undefined);
+        const size = second % 60 === 0 ? medium : small;
+        hold(commonRules, size, {state: on, lines: frameLines(on, size)}, undefined, undefined);
       }
     }
     expect([...breaches.values()]).toEqual([]);

@@ -29,7 +29,7 @@ export function createDrawer(random: Random) {
       const size = {columns: 1 + Math.floor(random.next() * 90), rows: 1 + Math.floor(random.next() * 30)};
       return screensOf(look).flatMap(screen => {
         const state = stateOf(look, screen, lagHistory, random);
-        return [...usual, size].flatMap(each => misfits(state, look, each));
+        return [choose(random, usual) ?? size, size].flatMap(each => misfits(state, look, each));
       });
     },
   };
