@@ -82,12 +82,6 @@ export function monitorQuery(situation: Situation, sql: string, more: readonly s
   return inContainer(situation, place, [...psql, ...more, '-c', sql], {PGUSER: ''});
 }
 
-/** A literal of SQL (PostgreSQL documentation, 4.1.2.1). */
-export function literal(text: string): string {
-  const quoted = `'${text.replaceAll("'", "''")}'`;
-  return text.includes('\\') ? `E${quoted.replaceAll('\\', '\\\\')}` : quoted;
-}
-
 function dockerOn({docker: prefixes}: Situation, host: string): readonly string[] {
   return prefixes.get(host) ?? ['docker'];
 }

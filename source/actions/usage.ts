@@ -1,7 +1,7 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {closestWord} from '../config/parsing/closest-word.ts';
 import {momentOf} from '../text/moment.ts';
-import {quoteWord} from '../text/shell-word.ts';
+import {quoteWord} from '../text/quoting.ts';
 import type {ActionKind, Request} from './action.ts';
 
 /** What stands for something in a usage. */

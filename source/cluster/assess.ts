@@ -7,10 +7,10 @@ import type {Assessment, Finding, Found, NodeAssessment, Verdict} from './assess
 import {unexplainedFindings} from './causes/unexplained-findings.ts';
 import {findingsOf} from './findings/findings.ts';
 import {withSilentHosts} from './readings/silent-part.ts';
+import {withoutGoneMachine} from './remedies/bring-back.ts';
 import {asSentence, type Move, movesOf, remedyText} from './remedies/remedy.ts';
 import {typableRemedy} from './remedies/typable-names.ts';
 import {withTypedDocker} from './remedies/typed-docker.ts';
-import {withoutGoneMachine} from './remedies/without-gone-machine.ts';
 import {problemOf} from './sample.ts';
 import type {Snapshot} from './snapshot.ts';
 import {orNothingCreated} from './verdict/nothing-created.ts';

@@ -1,4 +1,4 @@
-import type {SeldomReading} from '../cluster/readings/catalog-reading.ts';
+import type {SeldomReading} from '../cluster/readings/server-readings.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
 import type {SetupReading} from '../cluster/setup/setup-reading.ts';
 import type {DiskReading, NodeIdentity, PostgresReading} from '../cluster/snapshot.ts';

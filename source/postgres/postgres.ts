@@ -1,7 +1,7 @@
 import {good, type Problem} from '../cluster/problem.ts';
-import type {SeldomReading} from '../cluster/readings/catalog-reading.ts';
 import {withCommitStall} from '../cluster/readings/commit-stall.ts';
 import {withPollInterval} from '../cluster/readings/poll-interval.ts';
+import type {SeldomReading} from '../cluster/readings/server-readings.ts';
 import {withSlotTrends} from '../cluster/readings/slot-trend.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
 import type {NodeIdentity, PostgresReading} from '../cluster/snapshot.ts';

@@ -1,5 +1,5 @@
 import {parseLsn} from '../cluster/lsn.ts';
-import type {ServerActivity} from '../cluster/readings/server-activity.ts';
+import type {ServerActivity} from '../cluster/readings/server-readings.ts';
 import type {PostgresReading, ReplicationRow, ReplicationSlot} from '../cluster/snapshot.ts';
 import {type JsonObject, number, parseJsonObject, record, text} from '../text/json.ts';
 import {answerMark} from './reading-query.ts';

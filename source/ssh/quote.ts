@@ -1,7 +1,7 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {maskArgv} from '../cluster/secrets/mask-passwords.ts';
+import {quoted, quoteWord} from '../text/quoting.ts';
 import {safeMessage} from '../text/safe-line.ts';
-import {quoted, quoteWord} from '../text/shell-word.ts';
 
 /**
  * The command line that makes a POSIX shell run exactly `argv`: the only place where one is made, for running and for showing.

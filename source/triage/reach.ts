@@ -1,3 +1,5 @@
+import {monitorName} from '../cluster/setup/flaws.ts';
+
 /** What keeps two servers apart, from the network upwards. `server`: PostgreSQL is there, and takes no connections now. */
 type Layer = 'name' | 'route' | 'port' | 'server' | 'TLS' | 'HBA' | 'password';
 
@@ -10,9 +12,6 @@ export type Reach = {
   /** What has to be repaired; null: nothing. */
   layer: Layer | null;
 };
-
-/** What the monitor is called beside the nodes. */
-export const monitorName = 'the monitor';
 
 /** With more nodes nobody is asked: the number of questions grows with the square of them. */
 export const mostReached = 5;

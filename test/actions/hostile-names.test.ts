@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {Situation} from '../../source/actions/action.ts';
-import {literal} from '../../source/actions/commands.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
 import {openAction} from '../../source/actions/run/action-run.ts';
 import {assess} from '../../source/cluster/assess.ts';
+import {literal} from '../../source/text/quoting.ts';
 import {frameText} from '../screens/fixtures/frame-text.tsx';
 import {consoleState} from '../screens/fixtures/states.ts';
 import {at, host, monitorNode, snapshot, withNodes} from '../snapshots/snapshot.ts';

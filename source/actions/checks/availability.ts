@@ -1,4 +1,4 @@
-import type {Availability, Situation} from '../action.ts';
+import type {Availability, Request, Situation} from '../action.ts';
 import {isReachable, monitorHost, monitorOf, nodeNamed, placeOf} from './cluster-facts.ts';
 
 export const available: Availability = {available: true};
@@ -40,4 +40,9 @@ export function hostIsReachable(situation: Situation, name: string | undefined):
   const place = placeOf(situation, name);
   if (place === undefined) return unavailable(`the configuration has no container of ${name ?? 'this node'}`);
   return isReachable(place) ? available : unavailable(`${place.host.name} is not reachable`);
+}
+
+/** Available if the cluster may be changed, and the monitor answers and knows the node. */
+export function knownNode(situation: Situation, {node}: Request) {
+  return allOf(mayChange(situation), monitorAnswers(situation), nodeIsKnown(situation, node));
 }

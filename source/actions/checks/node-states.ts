@@ -49,3 +49,8 @@ function hasCountedStandby(reading: MonitorReading, primary: MonitorNode): boole
       node.reportAgeSeconds <= freshReportSeconds,
   );
 }
+
+/** The states of a node that the monitor may not know. */
+export function statesIfKnown(node: MonitorNode | undefined): string {
+  return node === undefined ? 'not registered' : statesOf(node);
+}

@@ -1,8 +1,9 @@
 import type {MonitorNode} from '../../cluster/snapshot.ts';
 import {identityMark} from '../../docker/node-identity.ts';
 import type {Proof} from '../../docker/proven-command.ts';
+import {literal} from '../../text/quoting.ts';
 import type {Situation, Step} from '../action.ts';
-import {literal, monitorQuery} from '../commands.ts';
+import {monitorQuery} from '../commands.ts';
 
 /** Goal states of a node that a group cannot lose without an election (R20). */
 const primaryStates = ['single', 'primary', 'wait_primary', 'join_primary', 'apply_settings'];

@@ -1,10 +1,9 @@
-import type {ActionKind, Check, Plan, Progress, Request, Situation} from '../action.ts';
+import type {ActionKind, Check, Plan, Request, Situation} from '../action.ts';
 import {isMonitor, monitorOf, nodeNamed, placeOf, primaryOf} from '../checks/cluster-facts.ts';
 import {isAlone} from '../checks/node-states.ts';
 import {noStalePidfile} from '../checks/stale-pidfile.ts';
 import {isRegistered, monitorIsThere, monitorStoppingGuards, stoppingGuards} from '../checks/stopping-guards.ts';
-import {nodeSettled} from '../maintenance/node-settled.ts';
-import {containerAction, containerStarted, containerStep, monitorIsBack, placeWords} from './container-target.ts';
+import {containerAction, containerStep, placeWords, servesAgain} from './container-target.ts';
 
 /** `docker restart` of a node's or the monitor's container. Of a primary it is a failover, however quick it is (R56). */
 export const containerRestart: ActionKind = {
@@ -19,7 +18,7 @@ export const containerRestart: ActionKind = {
       from: ['running', 'paused', 'restarting'],
       guards,
       plan,
-      verify,
+      verify: servesAgain,
     }),
 };
 
@@ -67,10 +66,4 @@ function plan(situation: Situation, {node: name}: Request): Plan {
     usualSeconds: 10,
     budgetSeconds: 120,
   };
-}
-
-function verify(before: Situation, now: Situation, {node: name}: Request): Progress {
-  const started = containerStarted(before, now, name);
-  if (started.state !== 'done') return started;
-  return isMonitor(now, name) ? monitorIsBack(before, now) : nodeSettled(before, now, name);
 }

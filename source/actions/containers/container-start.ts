@@ -1,10 +1,9 @@
 import {current} from '../../cluster/sample.ts';
-import type {ActionKind, Check, Plan, Progress, Request, Situation} from '../action.ts';
+import type {ActionKind, Check, Plan, Request, Situation} from '../action.ts';
 import {warning} from '../checks/check.ts';
 import {isMonitor, monitorOf, nodeNamed, placeOf} from '../checks/cluster-facts.ts';
 import {isRegistered, lastPrimaryFirst, monitorIsThere} from '../checks/stopping-guards.ts';
-import {nodeSettled} from '../maintenance/node-settled.ts';
-import {containerAction, containerStarted, containerStep, monitorIsBack, placeWords} from './container-target.ts';
+import {containerAction, containerStep, placeWords, servesAgain} from './container-target.ts';
 
 /** `docker start` of a node's or the monitor's container. The monitor goes first (R59), the last primary before the standbys (R57). */
 export const containerStart: ActionKind = {
@@ -17,7 +16,7 @@ export const containerStart: ActionKind = {
     containerAction(containerStart, request, {
       noun: 'Start',
       from: ['exited', 'created', 'dead'],
-      ...{guards, plan, verify},
+      ...{guards, plan, verify: servesAgain},
       undo: 'container-stop',
     }),
 };
@@ -69,10 +68,4 @@ function nodesComeUpInOrder({snapshot}: Situation): Check {
       remedy: 'stop the containers of the standbys first, and start them after the primary',
     },
   );
-}
-
-function verify(before: Situation, now: Situation, {node: name}: Request): Progress {
-  const started = containerStarted(before, now, name);
-  if (started.state !== 'done') return started;
-  return isMonitor(now, name) ? monitorIsBack(before, now) : nodeSettled(before, now, name);
 }

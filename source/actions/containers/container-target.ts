@@ -2,12 +2,13 @@ import type {Container} from '../../cluster/snapshot.ts';
 import type {Action, ActionKind, Availability, Check, Plan, Progress, Request, Situation, Step} from '../action.ts';
 import {allOf, available, containerIsReachable, mayChange, unavailable} from '../checks/availability.ts';
 import {check, checkWithRemedy, worstFirst} from '../checks/check.ts';
-import {isGone, monitorOf, type Place, placeOf, postgresOf, reportsNow} from '../checks/cluster-facts.ts';
+import {isGone, isMonitor, monitorOf, type Place, placeOf, postgresOf, reportsNow} from '../checks/cluster-facts.ts';
 import {confirmedProof} from '../checks/container-proof.ts';
 import {nodeIdentity} from '../checks/identity.ts';
 import {withinGroupOfNode} from '../checks/one-group.ts';
 import {noStalePidfile} from '../checks/stale-pidfile.ts';
 import {docker} from '../commands.ts';
+import {nodeSettled} from '../maintenance/node-settled.ts';
 
 /** pg_autoctl and PostgreSQL get this long for a clean shutdown before they are killed (docker's own 10 s can be too short). */
 const graceSeconds = 60;
@@ -125,4 +126,11 @@ export function monitorIsBack(before: Situation, now: Situation): Progress {
 /** What it is about, for a sentence. */
 export function placeWords(place: Place | undefined, name: string | undefined): string {
   return place === undefined ? (name ?? 'it') : `${place.container} on ${place.host.name}`;
+}
+
+/** Done when the container has started again, and its node or monitor serves. */
+export function servesAgain(before: Situation, now: Situation, {node: name}: Request): Progress {
+  const started = containerStarted(before, now, name);
+  if (started.state !== 'done') return started;
+  return isMonitor(now, name) ? monitorIsBack(before, now) : nodeSettled(before, now, name);
 }

@@ -1,6 +1,6 @@
 import {duration} from '../../text/duration.ts';
 import type {Action, ActionKind, Plan, Progress, Request, Situation, Step} from '../action.ts';
-import {allOf, mayChange, monitorAnswers, nodeIsKnown, unavailable} from '../checks/availability.ts';
+import {knownNode, unavailable} from '../checks/availability.ts';
 import {
   isInMaintenance,
   isReachable,
@@ -110,10 +110,6 @@ function commitsWaitAgain(situation: Situation, name: string | undefined): reado
   return [
     `from then on each commit on ${primary.name} waits for ${name}: if ${name} fails, nobody can write for about ${silence}`,
   ];
-}
-
-function knownNode(situation: Situation, {node}: Request) {
-  return allOf(mayChange(situation), monitorAnswers(situation), nodeIsKnown(situation, node));
 }
 
 function planOn(situation: Situation, request: Request): Plan {

@@ -1,6 +1,6 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
-import type {ActionKind, Check, Plan, Progress, Request, Situation, Step} from '../action.ts';
-import {allOf, mayChange, monitorAnswers, nodeIsKnown} from '../checks/availability.ts';
+import type {ActionKind, Check, Plan, Progress, Situation, Step} from '../action.ts';
+import {knownNode} from '../checks/availability.ts';
 import {check, warning} from '../checks/check.ts';
 import {
   isHealthyStandby,
@@ -16,7 +16,7 @@ import {
 } from '../checks/cluster-facts.ts';
 import {monitorIsFresh, nobodyInMaintenance, nothingUnderWay, primaryIsStable, withNode} from '../checks/guards.ts';
 import {nodeIdentity} from '../checks/identity.ts';
-import {statesOf} from '../checks/node-states.ts';
+import {statesIfKnown, statesOf} from '../checks/node-states.ts';
 import {isRegistered} from '../checks/stopping-guards.ts';
 import {docker} from '../commands.ts';
 import {hasPrimaryToFollow} from '../members/joining.ts';
@@ -40,7 +40,7 @@ export const outageBegin: ActionKind = {
     request,
     title: `Planned outage of ${request.node ?? 'a node'}`,
     tier: 'service',
-    available: situation => known(situation, request),
+    available: situation => knownNode(situation, request),
     preflight: situation => withNode(situation, request.node, (reading, node) => beginGuards(situation, reading, node)),
     plan: situation => beginPlan(situation, request.node),
     verify: (_before, now) => isBegun(now, request.node),
@@ -61,7 +61,7 @@ export const outageEnd: ActionKind = {
     request,
     title: `End of the outage of ${request.node ?? 'a node'}`,
     tier: 'reversible',
-    available: situation => known(situation, request),
+    available: situation => knownNode(situation, request),
     preflight: situation => withNode(situation, request.node, (reading, node) => endGuards(situation, reading, node)),
     plan: situation => endPlan(situation, request.node),
     verify: (_before, now) => isEnded(now, request.node),
@@ -71,10 +71,6 @@ export const outageEnd: ActionKind = {
 
 /** The number-sync-standbys that pg_auto_failover itself sets when a second standby joins. */
 const usualSyncStandbys = 1;
-
-function known(situation: Situation, {node}: Request) {
-  return allOf(mayChange(situation), monitorAnswers(situation), nodeIsKnown(situation, node));
-}
 
 function beginGuards(situation: Situation, reading: MonitorReading, node: MonitorNode): readonly Check[] {
   const primary = primaryOf(reading, node.group);
@@ -232,7 +228,7 @@ function start(situation: Situation, name: string): readonly Step[] {
       until: (_before, now) =>
         serves(now, name)
           ? {state: 'done', message: `${name} is back`}
-          : {state: 'pending', waitingFor: `${name} to catch up (${wordsOf(nodeNamed(now, name))})`},
+          : {state: 'pending', waitingFor: `${name} to catch up (${statesIfKnown(nodeNamed(now, name))})`},
     },
   ];
 }
@@ -268,10 +264,6 @@ function isEnded(now: Situation, name = ''): Progress {
     state: 'done',
     message: `${name} is secondary and in the quorum, number-sync-standbys is ${reading.formation.numberSyncStandbys}`,
   }));
-}
-
-function wordsOf(node: MonitorNode | undefined): string {
-  return node === undefined ? 'not registered' : statesOf(node);
 }
 
 function settled(situation: Situation): boolean {

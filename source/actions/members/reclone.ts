@@ -1,4 +1,5 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {literal} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Progress, Situation, Step} from '../action.ts';
 import {allOf, containerIsReachable, mayChange, monitorAnswers, unavailable} from '../checks/availability.ts';
 import {check, warning} from '../checks/check.ts';
@@ -7,7 +8,7 @@ import {monitorIsFresh, nothingUnderWay, withMonitor} from '../checks/guards.ts'
 import {nodeIdentity} from '../checks/identity.ts';
 import {staysPrimaryAlone} from '../checks/sole-primary.ts';
 import {noStalePidfile} from '../checks/stale-pidfile.ts';
-import {literal, monitorFunction} from '../commands.ts';
+import {monitorFunction} from '../commands.ts';
 import {copyGuards} from '../setup/copy-guards.ts';
 import {hasPrimaryToFollow, joined, joiningGuards, joiningSteps, primarySettles} from './joining.ts';
 import {forgetSteps, isStopped, isUnregistered, leavingGuards, leavingSteps, stopContainer} from './leaving.ts';

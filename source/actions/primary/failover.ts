@@ -1,4 +1,5 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {literal} from '../../text/quoting.ts';
 import type {Action, ActionKind, Check, Request, Situation} from '../action.ts';
 import {allOf, mayChange, monitorAnswers, unavailable} from '../checks/availability.ts';
 import {check} from '../checks/check.ts';
@@ -18,7 +19,7 @@ import {lastReport} from '../checks/node-fault.ts';
 import {isAlone, statesOf} from '../checks/node-states.ts';
 import {groupIsClear, groupOf, withinGroup} from '../checks/one-group.ts';
 import {slotsLeftBehind} from '../checks/slots-left-behind.ts';
-import {literal, perform} from '../commands.ts';
+import {perform} from '../commands.ts';
 import {standbysTakeOver} from '../setup/setup-guards.ts';
 import {anotherPrimary, performTimesOut} from './new-primary.ts';
 

@@ -1,10 +1,11 @@
+import {literal} from '../../text/quoting.ts';
 import type {Action, ActionKind, Situation} from '../action.ts';
 import {allOf, mayChange, monitorAnswers, nodeIsKnown, unavailable} from '../checks/availability.ts';
 import {isPrimaryLike, monitorOf, nodeNamed, primaryOf} from '../checks/cluster-facts.ts';
 import {electionGuards, withNode} from '../checks/guards.ts';
 import {formationIdentity, nodeIdentity} from '../checks/identity.ts';
 import {withinGroupOfNode} from '../checks/one-group.ts';
-import {literal, perform} from '../commands.ts';
+import {perform} from '../commands.ts';
 import {anotherPrimary, lossOnTheWay, performTimesOut} from './new-primary.ts';
 
 /** Makes one node the primary, as `pg_autoctl perform promotion` does, with the guards of a switchover and those of its target. */

@@ -1,10 +1,11 @@
+import {literal} from '../../text/quoting.ts';
 import type {Action, ActionKind, Request, Situation} from '../action.ts';
 import {allOf, mayChange, monitorAnswers} from '../checks/availability.ts';
 import {candidatesOf, monitorOf, primaryOf} from '../checks/cluster-facts.ts';
 import {electionGuards, withMonitor} from '../checks/guards.ts';
 import {formationIdentity} from '../checks/identity.ts';
 import {groupIsClear, groupOf, withinGroup} from '../checks/one-group.ts';
-import {literal, perform} from '../commands.ts';
+import {perform} from '../commands.ts';
 import {anotherPrimary, lossOnTheWay, performTimesOut} from './new-primary.ts';
 import {promotion} from './promotion.ts';
 

@@ -17,7 +17,7 @@ import {
   reportsNow,
 } from '../checks/cluster-facts.ts';
 import {containersIdentity} from '../checks/identity.ts';
-import {aboutToBePrimary, becomesPrimary, statesOf} from '../checks/node-states.ts';
+import {aboutToBePrimary, becomesPrimary, statesIfKnown, statesOf} from '../checks/node-states.ts';
 import {checksOfGroups} from '../checks/one-group.ts';
 import {docker} from '../commands.ts';
 import {containerOfPlace, isStopped, stopContainer} from '../members/leaving.ts';
@@ -161,7 +161,10 @@ function startPrimary(situation: Situation, place: Place): Step {
     until: (before, now) =>
       isPrimaryAgain(now, place) && hasReported(before, now, place)
         ? {state: 'done', message: `${place.container} is the primary again`}
-        : {state: 'pending', waitingFor: `${place.container} to become the primary (${wordsOf(nodeIn(now, place))})`},
+        : {
+            state: 'pending',
+            waitingFor: `${place.container} to become the primary (${statesIfKnown(nodeIn(now, place))})`,
+          },
   };
 }
 
@@ -242,7 +245,7 @@ function verify(now: Situation): Progress {
     return !(isPrimaryAgain(now, place) || (rests && reportsNow(now, node)));
   });
   if (behind !== undefined)
-    return {state: 'pending', waitingFor: `${behind.container}: ${wordsOf(nodeIn(now, behind))}`};
+    return {state: 'pending', waitingFor: `${behind.container}: ${statesIfKnown(nodeIn(now, behind))}`};
   const primary = primaryOf(reading);
   const alone = aboutToBePrimary(reading);
   if (alone !== undefined) return {state: 'pending', waitingFor: becomesPrimary(alone)};
@@ -256,8 +259,4 @@ function verify(now: Situation): Progress {
       ...(away.length === 0 ? [] : [`not reachable: ${away.map(place => place.container).join(', ')}`]),
     ].join(', '),
   };
-}
-
-function wordsOf(node: MonitorNode | undefined): string {
-  return node === undefined ? 'not registered' : statesOf(node);
 }

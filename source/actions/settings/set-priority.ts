@@ -2,6 +2,7 @@ import {onlyKeeperIsSilent} from '../../cluster/analysis/countdown.ts';
 import {freshReportSeconds} from '../../cluster/analysis/writable.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
+import {literal} from '../../text/quoting.ts';
 import type {ActionKind, Availability, Check, Request, Situation} from '../action.ts';
 import {allOf, available, mayChange, monitorAnswers, nodeIsKnown, unavailable} from '../checks/availability.ts';
 import {check, warning} from '../checks/check.ts';
@@ -17,8 +18,15 @@ import {
 import {describe, monitorIsFresh, withNode} from '../checks/guards.ts';
 import {nodeIdentity} from '../checks/identity.ts';
 import {withinGroupOfNode} from '../checks/one-group.ts';
-import {literal, monitorFunction} from '../commands.ts';
-import {appliesWithoutWaiting, byFunction, isStuckApplying, primaryTakesSettings, settingApplied} from './settings.ts';
+import {monitorFunction} from '../commands.ts';
+import {
+  appliesWithoutWaiting,
+  byFunction,
+  isStuckApplying,
+  primaryTakesSettings,
+  settingApplied,
+  wantedOf,
+} from './settings.ts';
 
 /**
  * Sets a node's candidate priority by the monitor's function. It is also the way out of two wedges: an election without a candidate (R08)
@@ -57,10 +65,6 @@ const highest = 100;
 
 function isPriority(value: number): boolean {
   return Number.isInteger(value) && value >= 0 && value <= highest;
-}
-
-function wantedOf({value}: Request): number {
-  return value === undefined || value === '' ? Number.NaN : Number(value);
 }
 
 function availability(situation: Situation, request: Request): Availability {

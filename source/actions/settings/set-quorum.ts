@@ -1,4 +1,5 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {literal} from '../../text/quoting.ts';
 import type {ActionKind, Availability, Check, Request, Situation} from '../action.ts';
 import {allOf, available, mayChange, monitorAnswers, nodeIsKnown, unavailable} from '../checks/availability.ts';
 import {check, warning} from '../checks/check.ts';
@@ -7,7 +8,7 @@ import {describe, monitorIsFresh, withNode} from '../checks/guards.ts';
 import {nodeIdentity} from '../checks/identity.ts';
 import {nodeFault} from '../checks/node-fault.ts';
 import {withinGroupOfNode} from '../checks/one-group.ts';
-import {literal, monitorFunction} from '../commands.ts';
+import {monitorFunction} from '../commands.ts';
 import {appliesWithoutWaiting, byFunction, primaryTakesSettings, settingApplied} from './settings.ts';
 
 /** Takes a node into the replication quorum, or out of it, through the monitor's database: whether commits wait for it and elections need it. */

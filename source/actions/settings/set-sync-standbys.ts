@@ -1,4 +1,5 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {literal} from '../../text/quoting.ts';
 import type {ActionKind, Availability, Check, Request, Situation} from '../action.ts';
 import {allOf, available, mayChange, monitorAnswers, unavailable} from '../checks/availability.ts';
 import {check, warning} from '../checks/check.ts';
@@ -14,8 +15,15 @@ import {
 import {describe, monitorIsFresh, withMonitor} from '../checks/guards.ts';
 import {formationIdentity} from '../checks/identity.ts';
 import {checksOfGroups, groupsIn} from '../checks/one-group.ts';
-import {literal, monitorFunction} from '../commands.ts';
-import {appliesWithoutWaiting, byFunction, countedButAway, primaryTakesSettings, settingApplied} from './settings.ts';
+import {monitorFunction} from '../commands.ts';
+import {
+  appliesWithoutWaiting,
+  byFunction,
+  countedButAway,
+  primaryTakesSettings,
+  settingApplied,
+  wantedOf,
+} from './settings.ts';
 
 /**
  * Sets how many standbys have to acknowledge a commit, through the monitor's database. The monitor counts dead standbys as well, and 0 set
@@ -44,10 +52,6 @@ export const setSyncStandbys: ActionKind = {
     },
   }),
 };
-
-function wantedOf({value}: Request): number {
-  return value === undefined || value === '' ? Number.NaN : Number(value);
-}
 
 function presentOf(situation: Situation): number | undefined {
   return monitorOf(situation)?.formation.numberSyncStandbys;

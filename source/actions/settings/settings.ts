@@ -1,5 +1,5 @@
 import type {MonitorNode} from '../../cluster/snapshot.ts';
-import type {Check, Progress, Situation, Step} from '../action.ts';
+import type {Check, Progress, Request, Situation, Step} from '../action.ts';
 import {check} from '../checks/check.ts';
 import {
   isHealthyStandby,
@@ -122,4 +122,8 @@ export function settingApplied(
   if (primary.group === 0 && names !== undefined && names !== reading.synchronousStandbyNames)
     return {state: 'pending', waitingFor: `${primary.name} to set synchronous_standby_names`};
   return {state: 'done', message: `${message}, and ${primary.name} is ${primary.reportedState} with it`};
+}
+
+export function wantedOf({value}: Request): number {
+  return value === undefined || value === '' ? Number.NaN : Number(value);
 }

@@ -1,7 +1,7 @@
 import {createHmac} from 'node:crypto';
-import {literal} from '../../actions/commands.ts';
 import type {ApplicationDatabase, BootstrapSettings} from '../../config/configuration.ts';
 import {uriHost} from '../../monitor/connection/connection-string.ts';
+import {literal} from '../../text/quoting.ts';
 import {sslMode} from './certificates.ts';
 import type {DesiredCluster} from './desired-cluster.ts';
 import type {FreshSecrets} from './secrets.ts';

@@ -1,9 +1,14 @@
 import {primaryOf} from '../../actions/checks/cluster-facts.ts';
-import {literal} from '../../actions/commands.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {literal} from '../../text/quoting.ts';
 import {composeCommand, composeFile, home, withoutHostName} from '../files/compose-file.ts';
-import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
-import {folderOn, hostsOf} from '../files/desired-cluster.ts';
+import {
+  type DesiredCluster,
+  type DesiredContainer,
+  type DesiredNode,
+  folderOn,
+  hostsOf,
+} from '../files/desired-cluster.ts';
 import {gateScript} from '../files/gate-script.ts';
 import {mountedPasswordsCommand, passwordFileCommand} from '../files/password-file.ts';
 import {type FreshSecrets, keptSecrets, type Secrets, sameSecrets, secretsFileName} from '../files/secrets.ts';

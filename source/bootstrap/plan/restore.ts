@@ -1,7 +1,7 @@
-import {literal} from '../../actions/commands.ts';
 import {dataFile, bytesOf as storedBytes} from '../../backup/description.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {literal} from '../../text/quoting.ts';
 import {size} from '../../text/size.ts';
 import {interruptedRestoreId} from '../checks/container-checks.ts';
 import {failed, type HostCheck, passed} from '../checks/host-check.ts';

@@ -1,6 +1,6 @@
-import {literal} from '../../actions/commands.ts';
 import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
 import {parameterWords} from '../../config/schema/server-parameters.ts';
+import {literal} from '../../text/quoting.ts';
 import type {ServerSurvey} from '../survey/server.ts';
 
 /** The parameters that a server does not have as they are described, with what ALTER SYSTEM has set instead. */

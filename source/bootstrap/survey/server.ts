@@ -1,6 +1,6 @@
-import {literal} from '../../actions/commands.ts';
 import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
 import {isJsonObject} from '../../text/json.ts';
+import {literal} from '../../text/quoting.ts';
 import type {DesiredContainer} from '../files/desired-cluster.ts';
 import type {Run} from './host/run-on-host.ts';
 import {notedFile, parseNoted} from './noted-parameters.ts';

@@ -1,6 +1,7 @@
+import {singleQuoteWord} from '../../text/quoting.ts';
 import type {NodeEvidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
-import {execCommand, portOptions, word} from '../remedies/exec-command.ts';
+import {execCommand, portOptions} from '../remedies/exec-command.ts';
 import {advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import {latest} from '../sample.ts';
 import {logged, quote, type Served, stopsAll, stopsSome} from './served.ts';
@@ -44,6 +45,6 @@ function renew(node: NodeEvidence): Remedy {
   const setting = (name: string) => `$(${['psql', ...portOptions(node)].join(' ')} -d postgres -XAtc "show ${name}")`;
   const sign = 'openssl x509 -in "$c" -signkey "$k" -days 365 -out "$c.new" && mv "$c.new" "$c"';
   const script = `cd "$PGDATA" && c=${setting('ssl_cert_file')} k=${setting('ssl_key_file')} && ${sign} && pg_autoctl reload`;
-  const command = onHost(node.host?.name, `${execCommand(node)} sh -c ${word(script)}`);
+  const command = onHost(node.host?.name, `${execCommand(node)} sh -c ${singleQuoteWord(script)}`);
   return advice`Renew it, ${inCase(command)}. Clients that have a copy of the old one as their sslrootcert need a copy of the new one`;
 }

@@ -1,8 +1,9 @@
+import {literal} from '../../text/quoting.ts';
 import type {Found} from '../assessment.ts';
 import {containerWord} from '../remedies/exec-command.ts';
 import {advice, inCase, look, type Remedy} from '../remedies/remedy.ts';
 import {problemLines} from '../verdict/node-facts.ts';
-import {literal, logged, quote, type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
+import {logged, quote, type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
 
 /** pgaf warns when this part of the allowed connections is in use. */
 const crowded = 0.95;

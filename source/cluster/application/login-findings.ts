@@ -1,5 +1,6 @@
+import {singleQuoteWord} from '../../text/quoting.ts';
 import type {Found} from '../assessment.ts';
-import {execCommand, word} from '../remedies/exec-command.ts';
+import {execCommand} from '../remedies/exec-command.ts';
 import {advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import {latest} from '../sample.ts';
 import type {Barrier, LoggedMessage, Party} from './clients-reading.ts';
@@ -101,7 +102,7 @@ function letIn({node}: Served, {role = '', database = '', address = ''}: Party):
   const file = known !== undefined && /^[\w./-]+$/.test(known) ? known : '"$PGDATA"/pg_hba.conf';
   const edit = onHost(
     node.host?.name,
-    `${execCommand(node)} sh -c ${word(`sed -i "1i ${line}" ${file} && pg_autoctl reload`)}`,
+    `${execCommand(node)} sh -c ${singleQuoteWord(`sed -i "1i ${line}" ${file} && pg_autoctl reload`)}`,
   );
   return advice`If this is the application, let it in with its password, ${inCase(edit)}. ${others}`;
 }

@@ -95,8 +95,3 @@ export function endSession(node: NodeEvidence, pid: number, began: number): Move
 export function identifier(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
 }
-
-/** A text in SQL, whatever standard_conforming_strings is. */
-export function literal(text: string): string {
-  return `${text.includes('\\') ? 'E' : ''}'${text.replaceAll(/['\\]/g, '$&$&')}'`;
-}

@@ -1,10 +1,11 @@
 import {duration} from '../../text/duration.ts';
+import {literal} from '../../text/quoting.ts';
 import type {NodeEvidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 import {execCommand} from '../remedies/exec-command.ts';
 import {advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import type {Counter} from './clients-reading.ts';
-import {endSession, literal, type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
+import {endSession, type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
 
 /** To cut empty pages off a table takes a transaction ID, and locks the table. */
 const vacuum = 'vacuum (truncate false)';

@@ -10,7 +10,7 @@ import type {Found} from '../assessment.ts';
 import {whyNoStream} from '../causes/no-stream.ts';
 import {bringBack, bringOneBack} from '../remedies/bring-back.ts';
 import {act, advice, inCase, joined, type Remedy, remedyText} from '../remedies/remedy.ts';
-import {startMonitor} from '../remedies/start-monitor.ts';
+import {startMonitor} from '../remedies/start-remedy.ts';
 import {current} from '../sample.ts';
 import {nodeFacts} from '../verdict/node-facts.ts';
 

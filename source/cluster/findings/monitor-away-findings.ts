@@ -5,7 +5,7 @@ import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import {bringBack} from '../remedies/bring-back.ts';
 import {advice, asSentence, inCase, joined} from '../remedies/remedy.ts';
-import {startMonitor} from '../remedies/start-monitor.ts';
+import {startMonitor} from '../remedies/start-remedy.ts';
 import {problemOf} from '../sample.ts';
 import {problemLines, readAge} from '../verdict/node-facts.ts';
 import {stillThere} from './reach-findings.ts';

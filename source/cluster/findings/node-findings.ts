@@ -1,4 +1,5 @@
 import {duration} from '../../text/duration.ts';
+import {singleQuoteWord} from '../../text/quoting.ts';
 import {size} from '../../text/size.ts';
 import {stateWords} from '../analysis/change.ts';
 import {onlyKeeperIsSilent, silentAfterSeconds} from '../analysis/countdown.ts';
@@ -15,7 +16,7 @@ import {isConnected, isSoundStandby} from '../analysis/tolerance.ts';
 import type {Found} from '../assessment.ts';
 import {whyNoStream} from '../causes/no-stream.ts';
 import {bringBack} from '../remedies/bring-back.ts';
-import {execCommand, word} from '../remedies/exec-command.ts';
+import {execCommand} from '../remedies/exec-command.ts';
 import {readLog} from '../remedies/read-log.ts';
 import {act, advice, asSentence, inCase, look, onHost} from '../remedies/remedy.ts';
 import {nextStandbyLoss} from '../verdict/fatal-loss.ts';
@@ -97,7 +98,7 @@ const cutOff: Rule = (node, evidence, {starting}) => {
   if (monitorHost === undefined || node.host === undefined) return undefined;
   const between = `the network between ${node.host.name} and ${monitorHost.name}`;
   if (cutOffFrom(node, evidence) === undefined) {
-    const ready = `${execCommand(node)} pg_isready -h ${word(monitorHost.address)} -p ${monitorHost.monitor?.port}`;
+    const ready = `${execCommand(node)} pg_isready -h ${singleQuoteWord(monitorHost.address)} -p ${monitorHost.monitor?.port}`;
     return {
       code: 'node-silent',
       severity: 'warning',

@@ -1,7 +1,8 @@
 import {duration} from '../../text/duration.ts';
+import {singleQuoteWord} from '../../text/quoting.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
-import {execCommand, word} from '../remedies/exec-command.ts';
+import {execCommand} from '../remedies/exec-command.ts';
 import {advice, onHost, type Remedy} from '../remedies/remedy.ts';
 import {current} from '../sample.ts';
 import type {MonitorNode, Snapshot} from '../snapshot.ts';
@@ -38,7 +39,7 @@ function remedyFor(
 ): Remedy {
   if (text === undefined) {
     const target = `host=${host} port=${port} user=pgautofailover_monitor dbname=postgres`;
-    return advice`See why, ${inMonitor(snapshot, `psql ${word(target)} -c 'select 1'`)}`;
+    return advice`See why, ${inMonitor(snapshot, `psql ${singleQuoteWord(target)} -c 'select 1'`)}`;
   }
   if (/pg_hba\.conf|authentication failed/.test(text)) return letIn(node, /host "([\da-f:.]+)"/i.exec(text)?.[1]);
   if (/too many clients|remaining connection slots/.test(text)) {

@@ -1,9 +1,10 @@
 import {duration} from '../../text/duration.ts';
+import {literal} from '../../text/quoting.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {ClientsReading} from '../application/clients-reading.ts';
-import {literal, servedBy, sqlOn} from '../application/served.ts';
+import {servedBy, sqlOn} from '../application/served.ts';
 import type {Found} from '../assessment.ts';
-import type {ServerActivity} from '../readings/server-activity.ts';
+import type {ServerActivity} from '../readings/server-readings.ts';
 import {containerWord} from '../remedies/exec-command.ts';
 import {advice, inCase, look} from '../remedies/remedy.ts';
 import {readAge} from '../verdict/node-facts.ts';

@@ -3,7 +3,7 @@ import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {GroupNode} from '../analysis/group.ts';
 import {cutOffFrom} from '../analysis/network-partition.ts';
 import {problemOf} from '../sample.ts';
-import {act, joined, type Remedy} from './remedy.ts';
+import {act, joined, movesOf, type Remedy} from './remedy.ts';
 import {startRemedy} from './start-remedy.ts';
 
 /** The command or the repair that brings a node back, by what is known of its machine and its container. */
@@ -43,4 +43,13 @@ function waysBack(evidence: Evidence, nodes: readonly GroupNode[]): readonly Rem
       ? bringBack(node)
       : `repair the network between ${node.host.name} and ${other.name}`;
   });
+}
+
+/** Leaves a remedy as it is, unless it tells to type something on a machine that is gone: then that machine comes first. */
+export function withoutGoneMachine({snapshot, nodeOn}: Evidence): (remedy: Remedy) => Remedy {
+  const machines = snapshot.hosts.filter(host => (nodeOn(host)?.gone ?? null) !== null);
+  return remedy => {
+    const gone = machines.find(({name}) => movesOf(remedy).some(move => move.kind === 'command' && move.host === name));
+    return gone === undefined ? remedy : `First bring the machine ${gone.name} back: nothing can be typed there now`;
+  };
 }

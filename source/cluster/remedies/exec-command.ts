@@ -1,3 +1,4 @@
+import {singleQuoteWord} from '../../text/quoting.ts';
 import type {NodeEvidence} from '../analysis/evidence.ts';
 import {latest} from '../sample.ts';
 import type {Container, Snapshot} from '../snapshot.ts';
@@ -10,15 +11,15 @@ export function execCommand(
 ): string {
   const {user, pgdata} = container?.owner ?? {};
   const owner = [
-    ...(user === undefined ? [] : ['-u', word(user)]),
-    ...(pgdata === undefined ? [] : ['-e', word(`PGDATA=${pgdata}`)]),
+    ...(user === undefined ? [] : ['-u', singleQuoteWord(user)]),
+    ...(pgdata === undefined ? [] : ['-e', singleQuoteWord(`PGDATA=${pgdata}`)]),
   ];
   return ['docker exec', ...options, ...owner, containerWord({containerName, name})].join(' ');
 }
 
 /** The container of a node in a command line. Where nobody knows it, it is called like the node, and the monitor takes any text for that. */
 export function containerWord({containerName, name}: Pick<NodeEvidence, 'containerName' | 'name'>): string {
-  return word(containerName ?? name);
+  return singleQuoteWord(containerName ?? name);
 }
 
 /** A statement for PostgreSQL of a node, to be typed on its host. The user need not have a database of its name. */
@@ -26,7 +27,7 @@ export function psqlCommand(node: NodeEvidence, statements: string | readonly st
   const options = [
     ...portOptions(node),
     '-d',
-    word(database),
+    singleQuoteWord(database),
     ...[statements].flat().map(each => `-c ${quoted(each)}`),
   ];
   return `${execCommand(node)} psql ${options.join(' ')}`;
@@ -43,7 +44,7 @@ export function monitorPsqlCommand({hosts}: Snapshot, statement: string, use: Mo
 
 /** Double quotes read better, but a shell expands some characters between them, and names can have any. */
 function quoted(statement: string): string {
-  return /["$`\\!]/.test(statement) ? word(statement) : `"${statement}"`;
+  return /["$`\\!]/.test(statement) ? singleQuoteWord(statement) : `"${statement}"`;
 }
 
 /** What psql needs in the container of a node to find its port. */
@@ -58,9 +59,4 @@ function portInside(port: number, container: Container | undefined): number {
   return ports.some(({inside}) => inside === port)
     ? port
     : (ports.find(({outside}) => outside === port)?.inside ?? port);
-}
-
-/** One word of a shell's command line. */
-export function word(text: string): string {
-  return /^[\w=./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -1,5 +1,5 @@
+import {singleQuoteWord} from '../../text/quoting.ts';
 import type {Container} from '../snapshot.ts';
-import {word} from './exec-command.ts';
 import {advice, onHost, type Remedy} from './remedy.ts';
 
 /**
@@ -10,11 +10,11 @@ export function stalePidfileRemedy(container: Container, host: string): Remedy {
   const {compose, name, stalePidfile = ''} = container;
   if (compose !== undefined && keepsItsHome(container)) {
     const {command, directory, service} = compose;
-    const recreate = `cd ${word(directory)} && ${command} up -d --force-recreate --no-deps ${word(service)}`;
+    const recreate = `cd ${singleQuoteWord(directory)} && ${command} up -d --force-recreate --no-deps ${singleQuoteWord(service)}`;
     return advice`${onHost(host, recreate)}. Its data and configuration are on a volume and stay. Then add \`tmpfs: /tmp\` to this service`;
   }
   // pg_autoctl removes a pidfile whose process does not exist. Without a volume for its home, a new container would know no monitor (R16).
-  const replace = `echo 999999 >/tmp/pidfile && chmod 644 /tmp/pidfile && docker cp /tmp/pidfile ${name}:${word(stalePidfile)} && docker restart ${name}`;
+  const replace = `echo 999999 >/tmp/pidfile && chmod 644 /tmp/pidfile && docker cp /tmp/pidfile ${name}:${singleQuoteWord(stalePidfile)} && docker restart ${name}`;
   return advice`${onHost(host, replace)}. Do not create the container again: its configuration is not on a volume`;
 }
 

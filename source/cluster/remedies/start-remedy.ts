@@ -1,3 +1,5 @@
+import type {MonitorReachability} from '../analysis/monitor-reachability.ts';
+import {current} from '../sample.ts';
 import type {Container, HostSnapshot} from '../snapshot.ts';
 import {act, advice, look, onHost, type Remedy} from './remedy.ts';
 import {stalePidfileRemedy} from './stale-pidfile.ts';
@@ -12,4 +14,13 @@ export function startRemedy(container: Container, host: HostSnapshot, name: stri
   if (container.state === 'running')
     return advice`Read why it does not answer, ${look(host.name, `docker logs --tail 100 ${container.name}`)}`;
   return [act('container-start', name)];
+}
+
+/** What brings a monitor back that is down. */
+export function startMonitor({host, isGone}: MonitorReachability): Remedy {
+  const name = host?.monitor?.container ?? 'pg_monitor';
+  const container = current(host?.containers)?.find(each => each.name === name);
+  if (host !== undefined && isGone === true) return `bring the machine ${host.name} back`;
+  if (host === undefined || container === undefined) return 'start its container';
+  return startRemedy(container, host, name);
 }

@@ -1,6 +1,7 @@
+import {singleQuoteWord} from '../../text/quoting.ts';
 import type {NodeEvidence} from '../analysis/evidence.ts';
 import type {FindingCode} from '../codes/finding-code.ts';
-import {containerWord, execCommand, word} from '../remedies/exec-command.ts';
+import {containerWord, execCommand} from '../remedies/exec-command.ts';
 import {type Move, onHost, type Remedy} from '../remedies/remedy.ts';
 import type {FilePosition, SetupReading} from './setup-reading.ts';
 
@@ -33,11 +34,11 @@ export function placeWords({file, line}: FilePosition): string {
 /** A command for the files of a server. A container that does not run takes no `docker exec`, so another one borrows its volumes. */
 export function inFiles(server: Server, argv: readonly string[], as: 'owner' | 'root' = 'owner'): Move {
   const {container, host, setup} = server;
-  const [program = '', ...words] = argv.map(word);
+  const [program = '', ...words] = argv.map(singleQuoteWord);
   if (container !== undefined && container.state !== 'running') {
     const user = as === 'root' ? 0 : setup.userId;
     const borrow = `docker run --rm -u ${user} --volumes-from ${containerWord(server)} --entrypoint ${program}`;
-    return onHost(host?.name, [borrow, word(container.image), ...words].join(' '));
+    return onHost(host?.name, [borrow, singleQuoteWord(container.image), ...words].join(' '));
   }
   const exec = as === 'root' ? `docker exec -u 0 ${containerWord(server)}` : execCommand(server);
   return onHost(host?.name, [exec, program, ...words].join(' '));

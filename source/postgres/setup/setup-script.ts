@@ -1,5 +1,5 @@
-import {word} from '../../cluster/remedies/exec-command.ts';
 import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
+import {singleQuoteWord} from '../../text/quoting.ts';
 import {sequencesStatement} from '../clients/sequences.ts';
 import {asOwnerOnly} from '../owner-only.ts';
 import {findServingServer} from '../serving-server.ts';
@@ -77,7 +77,7 @@ ${findServingServer}
 export PGPORT="$(sed -n 4p "$pid")" PGCLIENTENCODING=SQL_ASCII PGOPTIONS="$PGOPTIONS -c search_path=pg_catalog -c lc_messages=C"
 ask() { psql -X -q -A -t -w -d postgres; }
 openssl=$(command -v openssl) asks= databases=
-printf '%s\\n' ${word(setupStatements)} | (PGOPTIONS=; ask) | {
+printf '%s\\n' ${singleQuoteWord(setupStatements)} | (PGOPTIONS=; ask) | {
   while read -r word rest; do
     case $word in
       ${setupMark}) printf '%s %s\\n' "$word" "$rest" ;;
@@ -90,7 +90,7 @@ printf '%s\\n' ${word(setupStatements)} | (PGOPTIONS=; ask) | {
   [ $# -gt 0 ] || exit
   [ $# -le ${fewDatabases} ] || [ -n "$visits_all" ] || { echo '${setupMark} unvisited'; exit; }
   for each in $databases; do
-    printf '\\\\connect "%s"\\n%s\\n%s\\n' "$each" ${word(librariesStatement)} ${word(sequencesStatement)}
+    printf '\\\\connect "%s"\\n%s\\n%s\\n' "$each" ${singleQuoteWord(librariesStatement)} ${singleQuoteWord(sequencesStatement)}
   done | ask | sort -u | while read -r word rest; do
     case $word in
       needs) look "\${rest%% *}" "\${rest#* }" </dev/null ;;
@@ -102,7 +102,7 @@ while read -r variable; do export "\${variable:-PGAPPNAME=pgaf}"; done <<END_OF_
 $(tr '\\0' '\\n' <"/proc/$(sed -n 1p "$pid")/environ" | grep -E '^(HOME|PGPASS[A-Z]*|PGSSL[A-Z]*)=')
 END_OF_VARIABLES
 [ -e standby.signal ] || exit
-printf '%s\\n' ${word(replicationLogin)} | ask 2>&1 | sed -n 's/^/${setupMark} replication /p'`;
+printf '%s\\n' ${singleQuoteWord(replicationLogin)} | ask 2>&1 | sed -n 's/^/${setupMark} replication /p'`;
 
 /** Shell lines that print the setup of the PostgreSQL in `data`. They only read, and need no running server. */
 export const setupLines = `

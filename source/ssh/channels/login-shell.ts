@@ -1,5 +1,6 @@
 import type {Writable} from 'node:stream';
 import {good, type Outcome} from '../../cluster/problem.ts';
+import {singleQuoted} from '../../text/quoting.ts';
 import {quoteArgv} from '../quote.ts';
 
 /** Printed on the host right before a command starts, on each of its outputs. Whatever came before it is the login shell's greeting. */
@@ -48,7 +49,7 @@ export function playLoginShell(line: string, outputs: {stdout: Writable; stderr:
   const script = unescaped(line.slice(opening(terminal).length + 1, -1).replaceAll("' '", ''));
   const end = script.lastIndexOf('\n');
   if (!script.startsWith('set -- ') || end < 0) return script;
-  return `sh -c '${script.slice(end + 1).replaceAll("'", "'\\''")}' sh ${script.slice('set -- '.length, end)}`;
+  return `sh -c ${singleQuoted(script.slice(end + 1))} sh ${script.slice('set -- '.length, end)}`;
 }
 
 /** A terminal has one output. */

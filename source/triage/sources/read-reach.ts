@@ -1,10 +1,11 @@
 import type {Assessment} from '../../cluster/assessment.ts';
 import {current} from '../../cluster/sample.ts';
+import {monitorName} from '../../cluster/setup/flaws.ts';
 import type {Container, HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
 import {asOwner} from '../../docker/container-owner.ts';
 import {dockerExec} from '../../docker/docker.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
-import {monitorName, mostReached, type Reach, reachOf} from '../reach.ts';
+import {mostReached, type Reach, reachOf} from '../reach.ts';
 import {monitorTarget, parseReach, reachScript} from './reach-script.ts';
 
 type ReadReachOptions = {

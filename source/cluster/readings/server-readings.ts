@@ -1,3 +1,13 @@
+import type {ClientsReading} from '../application/clients-reading.ts';
+
+/** What PostgreSQL of a node is asked every few seconds: facts from its catalogs, which change seldom. */
+export type SeldomReading = {
+  /** Changes when something has changed that the `SetupReading` describes. */
+  setupStamp: string;
+  /** Absent in older recordings. */
+  clients?: ClientsReading;
+};
+
 /** What clients do on a server, and what else keeps it busy. What is absent was not asked, or by an older look. */
 export type ServerActivity = {
   /** Of a client's open transaction, this console's own left out. */

@@ -1,0 +1,29 @@
+const plainWord = /^[A-Za-z0-9_/.,:@%+-][A-Za-z0-9_/.,:=@%+-]*$/;
+
+/** A word as every shell reads it again. */
+export function quoteWord(word: string): string {
+  return plainWord.test(word) ? word : quoted(word);
+}
+
+/** Quotes a word even if it is plain, for a word that has a meaning to the shell. */
+export function quoted(word: string): string {
+  // SQL is easier to read so. `!` only means something to an interactive shell, into which a person may paste the line.
+  const isPlainInDoubleQuotes = word.includes("'") && !/["$`\\!\n]/.test(word);
+  return isPlainInDoubleQuotes ? `"${word}"` : singleQuoted(word);
+}
+
+/** Like `quoteWord`, but never with double quotes, and with fewer characters that count as plain. The commands in findings use it. */
+export function singleQuoteWord(word: string): string {
+  return /^[\w=./-]+$/.test(word) ? word : singleQuoted(word);
+}
+
+/** A text in single quotes, in which a shell expands nothing. */
+export function singleQuoted(text: string): string {
+  return `'${text.replaceAll("'", "'\\''")}'`;
+}
+
+/** A literal of SQL (PostgreSQL documentation, 4.1.2.1). */
+export function literal(text: string): string {
+  const quoted = `'${text.replaceAll("'", "''")}'`;
+  return text.includes('\\') ? `E${quoted.replaceAll('\\', '\\\\')}` : quoted;
+}
