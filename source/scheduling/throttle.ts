@@ -10,12 +10,10 @@ type Throttle = {
 };
 
 type ThrottleOptions = {
-  /** At least this long between two runs: 250 for tables, 100 for a flood of log lines. */
+  /** At least this long between two runs. */
   readonly intervalMs: number;
   /** After each run at least so many times as long as it took, so that what is slow does not take all the time. Default 0. */
   readonly rest?: number;
-  /** After quiet, the second run may follow the first at once. The third then waits for both. Default false. */
-  readonly inPairs?: boolean;
   /** While true, runs wait: the terminal is still taking the last frame. */
   readonly busy?: () => boolean;
   readonly clock?: Timer;
@@ -26,20 +24,16 @@ type ThrottleOptions = {
  * returns a promise lasts until that is settled.
  */
 export function createThrottle(run: () => unknown, options: ThrottleOptions): Throttle {
-  const {intervalMs, rest = 0, inPairs = false, busy = () => false, clock = machineTimer} = options;
+  const {intervalMs, rest = 0, busy = () => false, clock = machineTimer} = options;
   let lastRun = Number.NEGATIVE_INFINITY;
   let lastTook = 0;
-  /** When the rest after the run before the last one ends. */
-  let earlierRestEnd = Number.NEGATIVE_INFINITY;
   let cancel: (() => void) | undefined;
   /** A run that has not ended, and whether the next one was requested during it. */
   let lasting: {isRequested: boolean} | undefined;
 
-  const restEnd = () => Math.max(lastRun, earlierRestEnd) + Math.max(intervalMs, lastTook * (1 + rest));
-  const runNow = (restBefore = Number.NEGATIVE_INFINITY) => {
+  const runNow = () => {
     cancel?.();
     cancel = undefined;
-    earlierRestEnd = restBefore;
     lastRun = clock.now();
     const result = run();
     lastTook = clock.now() - lastRun;
@@ -53,24 +47,23 @@ export function createThrottle(run: () => unknown, options: ThrottleOptions): Th
       if (own.isRequested) request();
     });
   };
-  const runInTurn = () => runNow(inPairs ? restEnd() : undefined);
   const wait = (milliseconds: number) => {
     cancel = clock.after(milliseconds, () => {
       cancel = undefined;
       if (busy()) wait(intervalMs);
-      else runInTurn();
+      else runNow();
     });
   };
   const request = () => {
     if (lasting !== undefined) lasting.isRequested = true;
     if (lasting !== undefined || cancel !== undefined) return;
-    const due = (inPairs ? earlierRestEnd : restEnd()) - clock.now();
+    const due = lastRun + Math.max(intervalMs, lastTook * (1 + rest)) - clock.now();
     if (due > 0 || busy()) wait(Math.max(due, busy() ? intervalMs : 0));
-    else runInTurn();
+    else runNow();
   };
   return {
     request,
-    now: () => runNow(),
+    now: runNow,
     stop() {
       lasting = undefined;
       cancel?.();

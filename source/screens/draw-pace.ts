@@ -6,14 +6,14 @@ type DrawPace = {
   key(): void;
   /** The monitor spoke: also before anything else is read, but at most 50 times a second. */
   soon(): void;
-  /** Something was sampled: at once after quiet, else once a second; ten times while log lines flood. */
+  /** Something was sampled: at once after quiet, else once a second; five times while log lines flood. */
   later(): void;
   stop(): void;
 };
 
 const soonMs = 20;
 const laterMs = 1000;
-const floodMs = 100;
+const floodMs = 200;
 
 /** Limits how often `draw` runs, and tells it whether the change is urgent. While the terminal is busy, only urgent changes are drawn. */
 export function paceDrawing(
@@ -21,8 +21,7 @@ export function paceDrawing(
   situation: () => {busy: boolean; flooding: boolean},
 ): DrawPace {
   const busy = () => situation().busy;
-  // A notification is drawn, and a moment later the read that it has caused.
-  const soon = createThrottle(() => draw(true), {intervalMs: soonMs, rest: 2, inPairs: true});
+  const soon = createThrottle(() => draw(true), {intervalMs: soonMs, rest: 2});
   const later = createThrottle(() => draw(false), {intervalMs: laterMs, busy});
   const flood = createThrottle(() => draw(false), {intervalMs: floodMs, busy});
   let stopped = false;

@@ -2,7 +2,7 @@ import {expect, test} from 'vitest';
 import {createThrottle} from '../../source/scheduling/throttle.ts';
 
 /** A clock that the test moves. */
-function start(intervalMs: number, {rest = 0, took = 0, inPairs = false} = {}) {
+function start(intervalMs: number, {rest = 0, took = 0} = {}) {
   let time = 0;
   let timers: Array<{due: number; run: () => void}> = [];
   const runs: number[] = [];
@@ -28,7 +28,7 @@ function start(intervalMs: number, {rest = 0, took = 0, inPairs = false} = {}) {
     runs.push(time);
     time += took;
   };
-  const schedule = createThrottle(run, {intervalMs, rest, inPairs, busy: () => state.busy, clock});
+  const schedule = createThrottle(run, {intervalMs, rest, busy: () => state.busy, clock});
   return {schedule, runs, pass, state, waiting: () => timers.length};
 }
 
@@ -50,16 +50,6 @@ test('a flood shows at the interval, its last change included', () => {
   }
   pass(1000);
   expect(runs).toEqual([0, 100, 200, 300]);
-});
-
-test('in pairs, the second change shows at once too, and a flood keeps the interval', () => {
-  const {schedule, runs, pass} = start(100, {inPairs: true});
-  for (let index = 0; index < 250; index++) {
-    schedule.request();
-    pass(1);
-  }
-  pass(1000);
-  expect(runs).toEqual([0, 1, 100, 200, 300]);
 });
 
 test('nothing runs while nothing changes', () => {

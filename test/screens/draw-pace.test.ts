@@ -34,16 +34,6 @@ it('draws all changes of one piece of work once, before anything else is read', 
   expect(drawn).toEqual([0]);
 });
 
-it('draws the read of the monitor at once after its notification', async () => {
-  const {pace, drawn} = start();
-  pace.soon();
-  await nextTick();
-  vi.advanceTimersByTime(3);
-  pace.soon();
-  await nextTick();
-  expect(drawn).toEqual([0, 3]);
-});
-
 it('draws what is urgent at most fifty times a second, the last one included', async () => {
   const {pace, drawn} = start();
   for (let millisecond = 0; millisecond < 100; millisecond += 1) {
@@ -84,14 +74,14 @@ it('draws samples at once after quiet, then once a second', () => {
   expect(drawn).toEqual([0, 1000]);
 });
 
-it('draws a flood of log lines ten times a second, the first one at once', () => {
+it('draws a flood of log lines five times a second, the first one at once', () => {
   const {pace, drawn} = start({busy: false, flooding: true});
   for (let times = 0; times < 1000; times += 1) {
     pace.later();
     vi.advanceTimersByTime(1);
   }
   expect(drawn[0]).toBe(0);
-  expect(drawn).toHaveLength(11);
+  expect(drawn).toHaveLength(6);
 });
 
 it('prepares no frame while the terminal is busy', () => {
