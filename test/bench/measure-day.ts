@@ -33,12 +33,13 @@ export async function measureDay(): Promise<Measure[]> {
   const quarter = (number: number) => median(megabytes.slice(((number - 1) * incidents) / 4, (number * incidents) / 4));
   const what = `a day of ${incidents} incidents: memory`;
   return [
-    {what: `${what}, hours 6 to 12`, unit: 'MB', console: quarter(2), note: 'with the simulated cluster'},
+    {what: `${what}, hours 0 to 6`, unit: 'MB', console: quarter(1), note: 'V8 is still enlarging its heap'},
+    {what: `${what}, hours 12 to 18`, unit: 'MB', console: quarter(3), note: 'with the simulated cluster'},
     {
       what: `${what}, hours 18 to 24`,
       unit: 'MB',
       console: quarter(4),
-      budget: quarter(2) * 1.1,
+      budget: quarter(3) * 1.1,
       note: 'budget: a tenth more',
     },
   ];
