@@ -160,9 +160,10 @@ export class SessionPool {
 
   #closeWhenIdle(slots: Slots): void {
     clearTimeout(this.#idleTimer);
+    // Sessions also end after the pool was closed. This timer must not keep the program running then.
     this.#idleTimer = setTimeout(() => {
       if (slots.used === 0) void slots.connection.close();
-    }, idleMs);
+    }, idleMs).unref();
   }
 }
 

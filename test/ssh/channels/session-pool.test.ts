@@ -2,7 +2,7 @@ import {Duplex, PassThrough} from 'node:stream';
 import {setImmediate} from 'node:timers/promises';
 import {setFlagsFromString} from 'node:v8';
 import {runInNewContext} from 'node:vm';
-import {expect, test} from 'vitest';
+import {expect, onTestFinished, test, vi} from 'vitest';
 import {bad, good} from '../../../source/cluster/problem.ts';
 import {askNobody} from '../../../source/ssh/ask.ts';
 import type {ProgramChannel} from '../../../source/ssh/channels/channels.ts';
@@ -157,6 +157,20 @@ test('what lasts leaves places to short commands as long as a second connection 
   expect(await start(3, false)).toBe('fff');
   // Nobody waits while there is a place.
   expect(await start(6, true)).toBe('ssssss');
+});
+
+test('a session that ends after the pool was closed does not keep the program running', async () => {
+  const channels: FakeChannel[] = [];
+  const open = () => connectionOf(channel => void channels.push(channel));
+  const pool = new SessionPool(open(), () => Promise.resolve(good(open())));
+  for (let each = 0; each < 6; each++) await pool.start('tail', new AbortController().signal, {isLasting: true});
+  await pool.close();
+  const timers = vi.spyOn(globalThis, 'setTimeout');
+  onTestFinished(() => timers.mockRestore());
+  for (const channel of channels) finish(channel);
+  const idleTimers = () => timers.mock.results.filter((_, call) => timers.mock.calls[call]?.[1] === 30_000);
+  await expect.poll(idleTimers, {timeout: 60_000}).toHaveLength(1);
+  expect(idleTimers()[0]?.value.hasRef()).toBe(false);
 });
 
 test('what lasts takes every place when there is no second connection', async () => {
