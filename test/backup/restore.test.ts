@@ -1,10 +1,9 @@
 import {describe, expect, test} from 'vitest';
 import {noChoices} from '../../source/bootstrap/files/choices.ts';
 import type {DesiredCluster} from '../../source/bootstrap/files/desired-cluster.ts';
-import {checksAndPlan} from '../../source/bootstrap/plan/look.ts';
+import {checksAndPlan} from '../../source/bootstrap/plan/checks-and-plan.ts';
 import {backupId, withRestore} from '../../source/bootstrap/plan/restore.ts';
-import {withoutSecrets} from '../../source/bootstrap/plan/shown-step.ts';
-import {titleOf} from '../../source/bootstrap/plan/step.ts';
+import {titleOf, withoutSecrets} from '../../source/bootstrap/plan/step.ts';
 import type {HostSurvey, VolumeSurvey} from '../../source/bootstrap/survey/host/facts.ts';
 import type {MonitorReading} from '../../source/cluster/snapshot.ts';
 import {bareHost, hosts, madeHost, orders} from '../bootstrap/fixtures.ts';

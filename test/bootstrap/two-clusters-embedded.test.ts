@@ -8,7 +8,7 @@ import {teardown} from '../../source/bootstrap/changes/teardown.ts';
 import {noChoices} from '../../source/bootstrap/files/choices.ts';
 import {desiredCluster} from '../../source/bootstrap/files/desired-cluster.ts';
 import {makeSecrets} from '../../source/bootstrap/files/secrets.ts';
-import {withoutSecrets} from '../../source/bootstrap/plan/shown-step.ts';
+import {withoutSecrets} from '../../source/bootstrap/plan/step.ts';
 import {remainsOn} from '../../source/bootstrap/survey/host/remains.ts';
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';
 import type {World} from '../../source/simulator/model/world.ts';

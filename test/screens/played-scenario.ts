@@ -1,6 +1,6 @@
 import {assess} from '../../source/cluster/assess.ts';
-import {noteChanges} from '../../source/console/state/changes.ts';
 import {addLag} from '../../source/console/state/lag-history.ts';
+import {noteChanges} from '../../source/console/state/observing.ts';
 import type {ConsoleState} from '../../source/console/store.ts';
 import {createWorld} from '../../source/simulator/model/create-world.ts';
 import {createObserver} from '../../source/simulator/model/observer.ts';

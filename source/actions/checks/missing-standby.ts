@@ -1,6 +1,7 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
-import type {Situation} from '../action.ts';
+import type {Check, Situation} from '../action.ts';
+import {check} from './check.ts';
 import {freshReportSeconds, isInMaintenance, isSecondary, monitorAge, placeOf, standbysOf} from './cluster-facts.ts';
 import {statesOf} from './node-states.ts';
 
@@ -24,4 +25,29 @@ function whyMissing(situation: Situation, node: MonitorNode): string {
   if (age > freshReportSeconds) return `${name} has not reported for ${duration(age)}`;
   if (isSecondary(node)) return `${name} is secondary, but the monitor does not count it yet`;
   return `${name} is not ready yet (${statesOf(node)})`;
+}
+
+/**
+ * The monitor does not let the only node of a group accept writes when its candidate priority is 0 (group_state_machine.c). pg_autoctl of a
+ * primary cannot reach the state that is assigned then, and commits wait for the standby that has left.
+ */
+export function staysPrimaryAlone({nodes}: MonitorReading, leaving: MonitorNode): readonly Check[] {
+  const [last, ...others] = nodes.filter(
+    each => each !== leaving && each.group === leaving.group && each.assignedState !== 'dropped',
+  );
+  if (last === undefined || others.length > 0) return [];
+  const {name, candidatePriority} = last;
+  const wrong = {
+    fault: `${name} would be the only node, with candidate priority 0: the monitor would not let it accept writes`,
+    remedy: `:set ${name} priority 50 first`,
+  };
+  const title = `${name} accepts writes also as the only node`;
+  const passes = check(
+    'alone',
+    candidatePriority !== 0,
+    title,
+    `its candidate priority is ${candidatePriority}`,
+    wrong,
+  );
+  return [{...passes, absolute: true}];
 }

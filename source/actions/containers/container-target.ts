@@ -86,7 +86,7 @@ function stateOf(inspected: Container | undefined): string {
 }
 
 /** Done when the same container has another start behind it, and runs. */
-export function containerStarted(before: Situation, now: Situation, name: string | undefined): Progress {
+function containerStarted(before: Situation, now: Situation, name: string | undefined): Progress {
   const was = placeOf(before, name)?.inspected;
   const is = placeOf(now, name)?.inspected;
   if (is === undefined) return {state: 'pending', waitingFor: `docker to show ${name}`};

@@ -15,8 +15,8 @@ import {
 } from '../checks/cluster-facts.ts';
 import {monitorIsFresh, nobodyInMaintenance, nothingUnderWay, withNode} from '../checks/guards.ts';
 import {nodeIdentity} from '../checks/identity.ts';
+import {staysPrimaryAlone} from '../checks/missing-standby.ts';
 import {withinGroupOfNode} from '../checks/one-group.ts';
-import {staysPrimaryAlone} from '../checks/sole-primary.ts';
 import {
   canBeStopped,
   containerOfPlace,

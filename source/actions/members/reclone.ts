@@ -6,7 +6,7 @@ import {check, warning} from '../checks/check.ts';
 import {monitorOf, nodeIn, nodeNamed, type Place, placeOf} from '../checks/cluster-facts.ts';
 import {monitorIsFresh, nothingUnderWay, withMonitor} from '../checks/guards.ts';
 import {nodeIdentity} from '../checks/identity.ts';
-import {staysPrimaryAlone} from '../checks/sole-primary.ts';
+import {staysPrimaryAlone} from '../checks/missing-standby.ts';
 import {noStalePidfile} from '../checks/stale-pidfile.ts';
 import {monitorFunction} from '../commands.ts';
 import {copyGuards} from '../setup/copy-guards.ts';

@@ -3,8 +3,7 @@ import {stripVTControlCharacters} from 'node:util';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {BootstrapStep} from '../plan/step.ts';
-import type {ApplyAdapters} from './edges.ts';
-import {resumes} from './how-to-resume.ts';
+import {type ApplyAdapters, resumes} from './adapters.ts';
 
 const startDeadlineMs = 30_000;
 /** apt prints a line for each package: after ten minutes without one, the build is stuck. */

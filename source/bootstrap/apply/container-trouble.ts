@@ -1,6 +1,6 @@
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {DesiredContainer} from '../files/desired-cluster.ts';
-import type {ApplyAdapters} from './edges.ts';
+import type {ApplyAdapters} from './adapters.ts';
 
 /** Why a container that is waited for may not come up. `isFinal`: waiting does not help. */
 export type Trouble = {container: string; host: string; words: string; isFinal: boolean};

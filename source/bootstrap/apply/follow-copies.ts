@@ -1,7 +1,7 @@
 import {setTimeout as sleep} from 'node:timers/promises';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
+import type {ApplyAdapters} from './adapters.ts';
 import {baseBackupQuery, copiedFrom, parseBaseBackups, progressWords, type TransferProgress} from './base-backups.ts';
-import type {ApplyAdapters} from './edges.ts';
 
 /** Calls the listener whenever a copy got further, or waits for what it begins with; returns the unsubscriber. */
 export type Copies = {subscribe(listener: () => void): () => void; stop(): void};

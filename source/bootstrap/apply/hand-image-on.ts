@@ -3,7 +3,7 @@ import {pipeline} from 'node:stream/promises';
 import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
 import type {ImageOutput} from '../../docker/own-docker.ts';
 import type {HostConnection, Session} from '../../ssh/host-connection.ts';
-import {resumes} from './how-to-resume.ts';
+import {resumes} from './adapters.ts';
 
 /** Who has an image, and the host that shall have it. */
 type ImageWay = {

@@ -2,7 +2,7 @@ import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {ownImageAdvice} from '../files/own-image.ts';
 import {refusalOf} from '../survey/image/registry-answer.ts';
-import {resumes} from './how-to-resume.ts';
+import {resumes} from './adapters.ts';
 import {followPull} from './pull-progress.ts';
 
 const startDeadlineMs = 30_000;

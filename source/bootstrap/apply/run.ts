@@ -8,16 +8,15 @@ import {backupCheck, hasNoData} from '../checks/backup-check.ts';
 import {type BootstrapChoices, noChoices} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
-import {checksAndPlan, type Look} from '../plan/look.ts';
+import {checksAndPlan, type Look} from '../plan/checks-and-plan.ts';
 import type {BootstrapPlan} from '../plan/plan.ts';
 import type {BootstrapStep} from '../plan/step.ts';
 import {surveyAll} from '../survey/all-hosts.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {hasNoContainers, withOwnImage} from '../survey/image/chosen-image.ts';
+import {type ApplyAdapters, resumes} from './adapters.ts';
 import {applyPlan} from './apply.ts';
 import {type BootstrapRecord, recordSteps} from './bootstrap-record.ts';
-import type {ApplyAdapters} from './edges.ts';
-import {resumes} from './how-to-resume.ts';
 
 /** What a bootstrap works with, whether a command or the console started it. */
 export type BootstrapWork = {

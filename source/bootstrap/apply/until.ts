@@ -4,10 +4,9 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {nodeOf} from '../survey/membership.ts';
+import {type ApplyAdapters, resumes} from './adapters.ts';
 import {containerTroubles, type Trouble} from './container-trouble.ts';
-import type {ApplyAdapters} from './edges.ts';
 import type {Copies} from './follow-copies.ts';
-import {resumes} from './how-to-resume.ts';
 
 /** A host that has been gone for this long will not come back soon. */
 const unreachableDeadlineMs = 60_000;

@@ -1,7 +1,7 @@
 import {duration} from '../../text/duration.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
-import {readLog} from '../remedies/read-log.ts';
+import {readLog} from '../remedies/exec-command.ts';
 import {advice} from '../remedies/remedy.ts';
 import {readAge} from '../verdict/node-facts.ts';
 import type {LoginAttempt} from './attempts.ts';

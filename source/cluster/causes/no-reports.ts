@@ -2,8 +2,7 @@ import {duration} from '../../text/duration.ts';
 import {onlyKeeperIsSilent, silentAfterSeconds} from '../analysis/countdown.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
-import {monitorPsqlCommand} from '../remedies/exec-command.ts';
-import {readLog} from '../remedies/read-log.ts';
+import {monitorPsqlCommand, readLog} from '../remedies/exec-command.ts';
 import {advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import {problemOf} from '../sample.ts';
 

@@ -4,7 +4,7 @@ import {type Evidence, isStoppedByHand} from '../analysis/evidence.ts';
 import {type GroupNode, reports} from '../analysis/group.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
-import {readLog} from '../remedies/read-log.ts';
+import {readLog} from '../remedies/exec-command.ts';
 import {advice} from '../remedies/remedy.ts';
 import type {ClusterEvent} from '../snapshot.ts';
 

@@ -3,7 +3,7 @@ import type {Evidence} from '../analysis/evidence.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import {isSoundStandby} from '../analysis/tolerance.ts';
 import type {Found} from '../assessment.ts';
-import {readLog} from '../remedies/read-log.ts';
+import {readLog} from '../remedies/exec-command.ts';
 import {act, advice} from '../remedies/remedy.ts';
 
 /** Settings that do not fit the nodes there are, and leftovers of interrupted changes. */

@@ -4,7 +4,7 @@ import {isSoundStandby} from '../analysis/tolerance.ts';
 import {isSilentForOthers} from '../analysis/writable.ts';
 import type {Found} from '../assessment.ts';
 import type {Problem} from '../problem.ts';
-import {readLog} from '../remedies/read-log.ts';
+import {readLog} from '../remedies/exec-command.ts';
 import {act, advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import type {HostSnapshot} from '../snapshot.ts';
 import {lastSeen, problemLines, reportLine} from '../verdict/node-facts.ts';

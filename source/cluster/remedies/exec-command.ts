@@ -2,7 +2,7 @@ import {singleQuoteWord} from '../../text/quoting.ts';
 import type {NodeEvidence} from '../analysis/evidence.ts';
 import {latest} from '../sample.ts';
 import type {Container, Snapshot} from '../snapshot.ts';
-import {type Move, onHost} from './remedy.ts';
+import {advice, look, type Move, onHost, type Remedy} from './remedy.ts';
 
 /** `docker exec` into the container of a node, to be typed on its host. psql and pg_autoctl work there only as the owner of PGDATA. */
 export function execCommand(
@@ -59,4 +59,10 @@ function portInside(port: number, container: Container | undefined): number {
   return ports.some(({inside}) => inside === port)
     ? port
     : (ports.find(({outside}) => outside === port)?.inside ?? port);
+}
+
+/** How to read the log of a node's container: the key of the console first, then the command to paste. */
+export function readLog(node: NodeEvidence): Remedy {
+  const command = look(node.host?.name, `docker logs --tail 100 ${containerWord(node)}`);
+  return node.configured ? advice`press l on its row, or ${command}` : [command];
 }

@@ -3,7 +3,7 @@ import type {Action} from '../../actions/action.ts';
 import {monitorOf} from '../../actions/checks/cluster-facts.ts';
 import {drop} from '../../actions/members/drop.ts';
 import {type ActionRun, openAction} from '../../actions/run/action-run.ts';
-import {resumes} from '../../bootstrap/apply/how-to-resume.ts';
+import {resumes} from '../../bootstrap/apply/adapters.ts';
 import {type Inspection, look} from '../../bootstrap/apply/run.ts';
 import {encryptionChange, leftToEncrypt} from '../../bootstrap/changes/encryption-change.ts';
 import {lowering} from '../../bootstrap/changes/lowering.ts';

@@ -1,7 +1,7 @@
 import {backupsFolder} from '../../backup/backups-folder.ts';
 import {findBackup} from '../../backup/find-backup.ts';
 import type {BootstrapRecord} from '../../bootstrap/apply/bootstrap-record.ts';
-import {readRestoredFrom} from '../../bootstrap/apply/restore-edges.ts';
+import {readRestoredFrom} from '../../bootstrap/apply/restore-adapters.ts';
 import type {BootstrapWork, Inspection} from '../../bootstrap/apply/run.ts';
 import type {BootstrapChoices} from '../../bootstrap/files/choices.ts';
 import {withRestore} from '../../bootstrap/plan/restore.ts';

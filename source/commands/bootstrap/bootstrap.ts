@@ -19,7 +19,7 @@ import {
   shortPlanLines,
   wrongLines,
 } from '../../bootstrap/plan/plan-text.ts';
-import {withoutSecrets} from '../../bootstrap/plan/shown-step.ts';
+import {withoutSecrets} from '../../bootstrap/plan/step.ts';
 import {notServing} from '../../bootstrap/survey/membership.ts';
 import {good} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';

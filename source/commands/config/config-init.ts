@@ -1,9 +1,12 @@
-import {rm} from 'node:fs/promises';
+import {constants} from 'node:fs';
+import {access, rm} from 'node:fs/promises';
 import path from 'node:path';
 import {good, type Outcome} from '../../cluster/problem.ts';
 import {configurationText} from '../../config/configuration-text.ts';
+import {personalConfiguration} from '../../config/find-configuration.ts';
 import {type LoadOptions, loadConfiguration} from '../../config/load-configuration.ts';
-import {stateFolder} from '../../config/own-files.ts';
+import {replaceFile, stateFolder} from '../../config/own-files.ts';
+import {parseConfiguration} from '../../config/parsing/parse-configuration.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
@@ -18,7 +21,6 @@ import {readCluster} from './init-read-back.ts';
 import {type Answers, keepAnswers, readAnswers, writeAnswers} from './kept-answers.ts';
 import {keptConnections} from './kept-connections.ts';
 import {DialogEnded, type Questions, questions} from './questions.ts';
-import {writeConfiguration} from './write-configuration.ts';
 
 /** What `config init` needs: where files are, and how hosts are found and tried. */
 export type InitEnvironment = HostDiscovery & {
@@ -146,4 +148,28 @@ async function askForCluster(ask: Questions, name: string, found: readonly Found
     containers.filter(each => nodes.some(({container}) => container === each.name)),
   );
   return {name, hosts, monitor, image: chosen[0]?.image};
+}
+
+/** Asks for a file name, and writes the configuration there. Returns the name. */
+async function writeConfiguration(ask: Questions, text: string, load: LoadOptions): Promise<Outcome<string>> {
+  const sane = parseConfiguration(text, 'the new file');
+  if (!sane.ok) return sane;
+  for (;;) {
+    const answer = await ask.text(
+      `Write this to (${personalConfiguration(load)} works from every folder)`,
+      load.file ?? './pgaf.yaml',
+    );
+    const file = path.resolve(load.workingDirectory, answer.replace(/^~(?=\/|$)/, load.homeDirectory));
+    if ((await exists(file)) && !(await ask.yes(`${file} exists already. Overwrite it?`, false))) continue;
+    const outcome = replaceFile(file, text);
+    if (outcome === undefined) return good(file);
+    ask.say(`  ${file} cannot be written: ${safeLine(outcome)}\n`);
+  }
+}
+
+async function exists(file: string): Promise<boolean> {
+  return access(file, constants.F_OK).then(
+    () => true,
+    () => false,
+  );
 }

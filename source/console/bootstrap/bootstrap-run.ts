@@ -1,6 +1,6 @@
 import {checkSentence} from '../../actions/checks/check.ts';
+import {resumes} from '../../bootstrap/apply/adapters.ts';
 import {recordSteps} from '../../bootstrap/apply/bootstrap-record.ts';
-import {resumes} from '../../bootstrap/apply/how-to-resume.ts';
 import {
   type BootstrapWork,
   carryOut,

@@ -219,15 +219,6 @@ export function bindingsOf(kinds: readonly ActionKind[]): readonly Binding[] {
   return made;
 }
 
-/** The binding of a key on a screen. */
-export function bindingFor(
-  key: string,
-  screen: ScreenName,
-  kinds: readonly ActionKind[] = actionKinds,
-): Binding | undefined {
-  return bindingAmong(bindingsOf(kinds), key, screen);
-}
-
 export function bindingAmong(among: readonly Binding[], key: string, screen: ScreenName): Binding | undefined {
   return among.find(binding => binding.screens.includes(screen) && binding.keys.includes(key));
 }

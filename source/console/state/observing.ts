@@ -1,11 +1,11 @@
 import {checksOf} from '../../actions/run/action-run.ts';
+import type {Assessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {asBeingCreated} from '../../cluster/verdict/nothing-created.ts';
 import {createThrottle} from '../../scheduling/throttle.ts';
 import {isSettled} from '../../watch/settled.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import {expired} from '../window-state.ts';
 import {type Assessed, assessing} from './assessing.ts';
-import {noteChanges} from './changes.ts';
 import {addLag} from './lag-history.ts';
 import {withProbe} from './probe-state.ts';
 
@@ -86,4 +86,41 @@ export function observing({
 
 function stillThere(selected: string | undefined, nodes: readonly {name: string}[]): string | undefined {
   return nodes.some(node => node.name === selected) ? selected : nodes[0]?.name;
+}
+
+/** How long a change stays marked. */
+const markedMs = 6000;
+
+const watched = [
+  'reportedState',
+  'assignedState',
+  'health',
+  'timeline',
+  'syncState',
+  'containerState',
+  'candidatePriority',
+  'replicationQuorum',
+] as const;
+
+/** Notes which fields of which nodes changed (`pg_node1.reportedState`), and forgets what changed long ago. */
+export function noteChanges(
+  known: ReadonlyMap<string, number>,
+  before: Assessment,
+  after: Assessment,
+  now: number,
+): ReadonlyMap<string, number> {
+  const former = new Map(before.nodes.map(node => [node.name, node]));
+  const fresh = after.nodes.flatMap(node => changedFields(former.get(node.name), node));
+  const stale = [...known].some(([, at]) => now - at > markedMs);
+  if (fresh.length === 0 && !stale) return known;
+  const next = new Map([...known].filter(([, at]) => now - at <= markedMs));
+  for (const field of fresh) next.set(field, now);
+  return next;
+}
+
+function changedFields(before: NodeAssessment | undefined, after: NodeAssessment): readonly string[] {
+  if (before === undefined) return [];
+  return watched
+    .filter(field => before[field] !== null && before[field] !== after[field])
+    .map(field => `${after.name}.${field}`);
 }

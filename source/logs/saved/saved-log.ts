@@ -3,7 +3,7 @@ import {stat} from 'node:fs/promises';
 import {Socket} from 'node:net';
 import type {Readable} from 'node:stream';
 import {bad, errorText, type Problem} from '../../cluster/problem.ts';
-import {encodingNotes} from '../encoding/encoding-note.ts';
+import {encodingNotes} from '../encoding/find-encoding.ts';
 import {encodingOf, isStream, LineDecoder} from '../encoding/line-decoder.ts';
 import {type LogInput, type RunningInput, remark} from '../log-input.ts';
 import {EntryReader} from '../parsing/entry-reader.ts';

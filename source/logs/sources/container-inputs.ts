@@ -1,7 +1,7 @@
 import {problemOf} from '../../cluster/sample.ts';
 import type {AdapterClock} from '../../scheduling/back-off.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
-import {encodingNotes} from '../encoding/encoding-note.ts';
+import {encodingNotes} from '../encoding/find-encoding.ts';
 import {LineDecoder} from '../encoding/line-decoder.ts';
 import {type LogInput, remark} from '../log-input.ts';
 import {EntryReader} from '../parsing/entry-reader.ts';

@@ -1,12 +1,13 @@
+import {duplexPair} from 'node:stream';
 import {diskScript} from '../../docker/container-disk.ts';
 import {ownerScript} from '../../docker/container-owner.ts';
 import {identityScript} from '../../docker/node-identity.ts';
 import {postgresFilesScript} from '../../logs/scripts/postgres-files.ts';
-import {containerStreamScript} from '../../monitor/connection/container-stream.ts';
+import {containerStreamScript, streamMark} from '../../monitor/connection/container-stream.ts';
 import {diskMark, nodeLookScript} from '../../postgres/node-look.ts';
 import {ownerMark} from '../../postgres/owner-only.ts';
 import {psqlScript} from '../../postgres/postgres.ts';
-import {probeScript} from '../../postgres/probe-script.ts';
+import {probeMark, probeScript, readOnlyAnswer} from '../../postgres/probe-script.ts';
 import {serverErrorsScript} from '../../postgres/server-errors.ts';
 import {setupScript} from '../../postgres/setup/setup-script.ts';
 import {psqlSessionScript, shellScript} from '../../session/container-session.ts';
@@ -17,15 +18,15 @@ import {identityLine, identityOf} from '../model/identity.ts';
 import {autoctlFiles, containerFiles} from '../model/machines/container-files.ts';
 import {checksText, spaceText} from '../model/machines/disk-reading.ts';
 import {dataDirectory, userId} from '../model/machines/places.ts';
-import type {ContainerPlace, ContainerPrograms} from '../model/machines/program.ts';
+import type {ContainerPlace, ContainerPrograms, SimulatedProcess} from '../model/machines/program.ts';
 import {setupText} from '../model/setup-text.ts';
+import {serveMonitor} from '../monitor-server/serve-monitor.ts';
 import {afterFirstLine, takeLines} from '../shell/input.ts';
 import {outputOf} from '../shell/output.ts';
 import {createShell, type ScriptRunner, type ShellPrompt} from '../shell/shell.ts';
-import {probeCommits} from './probe.ts';
+import {waitFor} from '../shell/wait.ts';
 import {containerPrompt, roleWord} from './prompts.ts';
 import {tryToReach} from './reach.ts';
-import {streamToServer} from './server-stream.ts';
 
 /** Runs the scripts that the console sends into containers. The simulated shell understands simple commands only. */
 export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
@@ -113,4 +114,63 @@ function settingsText(place: ContainerPlace): string {
     .filter(([path]) => isSetting(path))
     .map(([path, text]) => `== ${path}\n${text}`)
     .join('');
+}
+
+/** How often a commit that waits looks for its standby. Simulated milliseconds. */
+const lookMs = 20;
+
+/** What the script of the write probe prints: one commit for each line, which waits for a standby as the simulated application's do. */
+async function probeCommits(
+  process: SimulatedProcess,
+  place: ContainerPlace,
+  [, seconds = '3']: readonly string[],
+): Promise<number> {
+  const output = outputOf(process);
+  await takeLines(process, output, async request => {
+    const {exitStatus, text} = await commit(process, place, Number(seconds) * 1000);
+    await output.out(`${probeMark} ${request.trim()} ${exitStatus} ${text}\n`);
+  });
+  return 0;
+}
+
+async function commit({signal}: SimulatedProcess, place: ContainerPlace, deadlineMs: number) {
+  const {world, host, container} = place;
+  const node = world.keeper(host, container)?.nodeName;
+  const begin = world.now();
+  for (;;) {
+    const found = world.postgres(host, container);
+    if (!found.ok) return {exitStatus: 2, text: found.error.replaceAll(/\s+/g, ' ')};
+    if (found.value.inRecovery || found.value.readOnly) return {exitStatus: 0, text: readOnlyAnswer};
+    const isAcknowledged = world.truth().groups.some(({acknowledging}) => acknowledging.includes(node ?? ''));
+    const took = world.now() - begin;
+    if (isAcknowledged) return {exitStatus: 0, text: `3/5B0 Time: ${(took + 0.8).toFixed(3)} ms`};
+    if (took >= deadlineMs || !(await waitFor(world, lookMs, signal)))
+      return {exitStatus: 124, text: 'WARNING:  canceling wait for synchronous replication due to user request'};
+  }
+}
+
+/** Connects its input and output with the monitor's server in its own container, until one side ends. */
+async function streamToServer(process: SimulatedProcess, {world, container}: ContainerPlace): Promise<number> {
+  const {monitor} = world;
+  if (container !== monitor.container || !(monitor.answers() || monitor.recovers())) {
+    await outputOf(process).error(`bash: connect: Connection refused\n`);
+    return 1;
+  }
+  await outputOf(process).out(`${streamMark}\n`);
+  const [near, far] = duplexPair();
+  const over = Promise.withResolvers<void>();
+  const end = () => over.resolve();
+  for (const stream of [near, far]) stream.on('error', end);
+  near.once('close', end).once('end', end);
+  process.signal.addEventListener('abort', end);
+  process.stdin.once('end', end);
+  serveMonitor(world, far);
+  process.stdin.pipe(near);
+  near.pipe(process.stdout, {end: false});
+  await over.promise;
+  process.signal.removeEventListener('abort', end);
+  process.stdin.unpipe(near);
+  near.destroy();
+  far.destroy();
+  return 0;
 }

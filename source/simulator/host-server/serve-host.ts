@@ -9,7 +9,6 @@ import {Link} from './link.ts';
 import {openPort} from './port.ts';
 import {serveSessions} from './session.ts';
 import {type ConnectFromHost, serveTunnels} from './tunnels.ts';
-import {type UnansweredSocket, unanswered} from './unanswered.ts';
 
 export type HostServerOptions = {
   world: World;
@@ -153,3 +152,32 @@ function authenticate(context: AuthContext, key: ParsedKey): void {
 
 /** A broken connection is told by its close. */
 function ignoreConnectionError(): void {}
+
+/** A connection that nobody answers yet. */
+type UnansweredSocket = {
+  /** Leaves it to who answers now, with all that was sent in the meantime. */
+  answer(): void;
+};
+
+/** A client says little before it hears something. */
+const mostBytes = 64 * 1024;
+
+/** Reads a connection without a word, so that who hangs up is noticed. */
+function unanswered(socket: Socket): UnansweredSocket {
+  const held: Buffer[] = [];
+  let bytes = 0;
+  const onData = (chunk: Buffer) => {
+    held.push(chunk);
+    bytes += chunk.length;
+    if (bytes > mostBytes) socket.pause();
+  };
+  const onEnd = () => socket.destroy();
+  socket.on('data', onData).on('end', onEnd);
+  return {
+    answer() {
+      socket.off('data', onData).off('end', onEnd);
+      socket.pause();
+      if (bytes > 0) socket.unshift(Buffer.concat(held));
+    },
+  };
+}

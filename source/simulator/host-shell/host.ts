@@ -8,7 +8,7 @@ import {docker} from './docker/docker.ts';
 import type {HostPlace} from './host-place.ts';
 import {runIdentityScript} from './identity-scripts.ts';
 import {lifelineCall, withinLifeline} from './lifeline-call.ts';
-import {sudo} from './sudo.ts';
+import {parseOptions} from './options.ts';
 
 /** What a session runs on a host: one command line for the login shell, or the shell itself. */
 export type HostRequest = {kind: 'exec'; command: string} | {kind: 'shell'};
@@ -105,4 +105,22 @@ const hostTools: Readonly<Record<string, ContainerProgram>> = {
 
 function userOf({environment}: SimulatedProcess): string {
   return environment.USER || 'root';
+}
+
+const options = {
+  flags: ['non-interactive', 'preserve-env', 'set-home', 'login', 'stdin'],
+  valued: ['user', 'group'],
+  short: {n: 'non-interactive', E: 'preserve-env', H: 'set-home', i: 'login', S: 'stdin', u: 'user', g: 'group'},
+  stopAtWord: true,
+};
+
+/** `sudo`: everyone may run everything, without a password. */
+async function sudo(process: SimulatedProcess, run: (process: SimulatedProcess) => Promise<number>): Promise<number> {
+  const given = parseOptions(process.argv.slice(1), options);
+  if ('mistake' in given || given.words.length === 0) {
+    await outputOf(process).error('usage: sudo [-n] [-u user] command\n');
+    return 1;
+  }
+  const user = given.value('user') ?? 'root';
+  return run({...process, argv: given.words, environment: {...process.environment, USER: user, LOGNAME: user}});
 }

@@ -12,7 +12,7 @@ import {safeMessage} from '../../text/safe-line.ts';
 import {fingerprint} from '../host-keys/known-hosts.ts';
 import {type HostSettings, hostLabel} from '../host-settings.ts';
 import {findIdentities, type Identity, type SignatureHash} from './identities.ts';
-import {keyWarning} from './key-permissions.ts';
+import {keyWarning} from './private-key.ts';
 import {forgetPassword, rememberedPassword, rememberPassword, type SshQuestions, whenAlone} from './questions.ts';
 
 /** sshd hangs up after six failures (MaxAuthTries). Five keys leave room for a password. */

@@ -1,4 +1,4 @@
-import {readFile} from 'node:fs/promises';
+import {readFile, stat} from 'node:fs/promises';
 import ssh2, {type ParsedKey} from 'ssh2';
 import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
 import {decodeText} from '../../text/decode-text.ts';
@@ -115,4 +115,16 @@ function reasonOf(error: unknown): string {
     if (error.code === 'EACCES') return 'cannot be read: permission denied';
   }
   return `cannot be read: ${errorText(error)}`;
+}
+
+/** ssh leaves out a private key of its own user that others can read; pgaf uses it. The warning, where that is so. */
+export async function keyWarning(file: string): Promise<string | undefined> {
+  try {
+    const {mode, uid} = await stat(file);
+    if (uid !== process.getuid?.() || (mode & 0o077) === 0) return undefined;
+    return `other users can read ${file}, so ssh ignores this key: chmod 600 ${file}`;
+  } catch {
+    // The key was read a moment ago: a file that has gone since warns of nothing.
+    return undefined;
+  }
 }

@@ -1,6 +1,6 @@
 import {expect, onTestFinished, test} from 'vitest';
+import type {ApplyAdapters} from '../../../source/bootstrap/apply/adapters.ts';
 import {applyPlan} from '../../../source/bootstrap/apply/apply.ts';
-import type {ApplyAdapters} from '../../../source/bootstrap/apply/edges.ts';
 import type {BootstrapStep} from '../../../source/bootstrap/plan/step.ts';
 import {monitorProof, standbyProof} from '../../../source/bootstrap/plan/step-proof.ts';
 import type {Proof} from '../../../source/docker/proven-command.ts';

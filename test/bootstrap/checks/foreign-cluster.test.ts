@@ -1,6 +1,6 @@
 import {describe, expect, onTestFinished, test} from 'vitest';
 import {noChoices} from '../../../source/bootstrap/files/choices.ts';
-import {checksAndPlan} from '../../../source/bootstrap/plan/look.ts';
+import {checksAndPlan} from '../../../source/bootstrap/plan/checks-and-plan.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import {surveyHost} from '../../../source/bootstrap/survey/host/host.ts';
 import type {MonitorReading} from '../../../source/cluster/snapshot.ts';

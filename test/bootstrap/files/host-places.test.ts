@@ -5,7 +5,7 @@ import {ownAddressChecks} from '../../../source/bootstrap/checks/peers-check.ts'
 import {hostChecks} from '../../../source/bootstrap/checks/preflight.ts';
 import {noChoices} from '../../../source/bootstrap/files/choices.ts';
 import {shmSizeOn} from '../../../source/bootstrap/files/container-memory.ts';
-import {checksAndPlan} from '../../../source/bootstrap/plan/look.ts';
+import {checksAndPlan} from '../../../source/bootstrap/plan/checks-and-plan.ts';
 import {wrongLines} from '../../../source/bootstrap/plan/plan-text.ts';
 import {titleOf} from '../../../source/bootstrap/plan/step.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';

@@ -3,7 +3,7 @@ import {applicationFile, applicationFileOf, applicationPassword} from '../../../
 import {type BootstrapChoices, noChoices} from '../../../source/bootstrap/files/choices.ts';
 import {type DesiredCluster, databasesOf, desiredCluster} from '../../../source/bootstrap/files/desired-cluster.ts';
 import {hbaBlock, hbaLines} from '../../../source/bootstrap/files/host-based-access.ts';
-import {checksAndPlan} from '../../../source/bootstrap/plan/look.ts';
+import {checksAndPlan} from '../../../source/bootstrap/plan/checks-and-plan.ts';
 import {shortPlanLines} from '../../../source/bootstrap/plan/plan-text.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import {readBack} from '../../../source/bootstrap/survey/read-back.ts';

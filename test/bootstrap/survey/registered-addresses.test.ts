@@ -2,7 +2,7 @@ import {describe, expect, test} from 'vitest';
 import {noChoices} from '../../../source/bootstrap/files/choices.ts';
 import {composeFile} from '../../../source/bootstrap/files/compose-file.ts';
 import type {DesiredCluster} from '../../../source/bootstrap/files/desired-cluster.ts';
-import {checksAndPlan} from '../../../source/bootstrap/plan/look.ts';
+import {checksAndPlan} from '../../../source/bootstrap/plan/checks-and-plan.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import {asRegistered} from '../../../source/bootstrap/survey/registered-addresses.ts';
 import {monitorNode, monitorReading} from '../../snapshots/snapshot.ts';

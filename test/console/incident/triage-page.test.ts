@@ -3,7 +3,7 @@ import {situationOf} from '../../../source/actions/context.ts';
 import {actionKinds} from '../../../source/actions/registry.ts';
 import {assess} from '../../../source/cluster/assess.ts';
 import {reportCommand} from '../../../source/console/incident/triage-page.ts';
-import {bindingFor, bindings} from '../../../source/console/keys/bindings.ts';
+import {bindingAmong, bindings} from '../../../source/console/keys/bindings.ts';
 import {remedyOffer} from '../../../source/triage/remedy-action.ts';
 import {cluster, deadHost, host, hostWithStoppedNode, now} from '../../cluster/example-cluster.ts';
 import {frameText} from '../../screens/fixtures/frame-text.tsx';
@@ -33,7 +33,7 @@ test('t shows the answer, the advice and who says what at once, before any host 
 });
 
 test('t opens it, unless an action of the cluster has that key', () => {
-  expect(bindingFor('t', 'cluster')?.id).toBe('triage');
+  expect(bindingAmong(bindings, 't', 'cluster')?.id).toBe('triage');
   expect(bindings.filter(({keys, screens}) => keys.includes('t') && screens.includes('cluster'))).toHaveLength(1);
 });
 

@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {commandList, fixedWords, overridableWords} from '../../../source/commands/command-line/command-list.ts';
 import {kindsOfCluster, wordsOfThePrompt} from '../../../source/commands/console/cluster-kinds.ts';
-import {bindingFor, bindings} from '../../../source/console/keys/bindings.ts';
+import {bindingAmong, bindings, bindingsOf} from '../../../source/console/keys/bindings.ts';
 import {forgottenRuns} from '../../../source/console/keys/quitting.ts';
 import {consoleOnSnapshots} from '../console-on-snapshots.ts';
 
@@ -98,7 +98,7 @@ describe('what an action of a team may be called', () => {
 
   test.each(['c', 't', 'v'])('the key %s, which pgaf uses elsewhere since', key => {
     const kinds = kindsOfCluster({actions: [{name: 'check', key, help: 'ours', tier: 'read', argv: ['true']}]});
-    expect(kinds.ok && bindingFor(key, 'cluster', kinds.value)?.id).toBe(`action:${key}`);
+    expect(kinds.ok && bindingAmong(bindingsOf(kinds.value), key, 'cluster')?.id).toBe(`action:${key}`);
   });
 
   test.each(overridableWords)('the word %s, which became a command later', name => {

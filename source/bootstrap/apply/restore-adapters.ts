@@ -7,8 +7,8 @@ import {applicationPasswordStatement, firstFileBytes, restoringContainer} from '
 import {restoredFromFile} from '../plan/restore-script.ts';
 import type {BootstrapStep} from '../plan/step.ts';
 import {lookInto} from '../survey/host/storage.ts';
+import type {ApplyAdapters} from './adapters.ts';
 import {progressWords} from './base-backups.ts';
-import type {ApplyAdapters} from './edges.ts';
 
 const deadlineMs = 60_000;
 const sayEveryMs = 5000;
