@@ -58,7 +58,7 @@ const refusals: ReadonlyArray<{pattern: RegExp; meaning: string; mayGoOn?: true}
   },
   {
     pattern: /invalid value for number_sync_standbys/,
-    meaning: 'more standbys with replication quorum are needed than there are',
+    meaning: 'the replication quorum has too few standbys for this',
   },
   {
     pattern: /can't set replication quorum to false/,

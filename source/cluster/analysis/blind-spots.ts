@@ -6,7 +6,7 @@ import {type NodeEvidence, problemSince} from './evidence.ts';
 export type BlindSpots = {
   /** Hosts from which neither good nor bad news has come yet. */
   unheard: readonly string[];
-  /** What cannot be seen for the moment, even where that is no alarm: enough not to call the cluster healthy. */
+  /** A message on something that pgaf cannot read at the moment. It is no alarm, but the cluster is then not called healthy. */
   unreadable: string | undefined;
   /** Hosts that cannot be reached. */
   unreachable: readonly string[];

@@ -103,7 +103,7 @@ function toleratedNow(group: Group, redundancy: Redundancy): number | null {
   return tolerated > 0 && unasked ? null : tolerated;
 }
 
-/** An idle primary sends a message every 15 s, and it ends a connection only after 30 s of silence. Seconds. */
+/** A standby that has heard from its primary within this time is still connected. An idle primary sends a message every 15 s. */
 const heardSeconds = 20;
 
 /** A state that has just changed is settled within this time; standbys reconnect in the meantime. */

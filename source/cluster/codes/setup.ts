@@ -12,8 +12,8 @@ export const setupCodes: readonly ExplainedCode[] = [
     whatToDo: [
       'Correct what the finding names. It gives the command',
       'To raise one of the five parameters: set it on every node, then: `:rolling-restart`',
-      'To lower one in a cluster that pgaf created, change the configuration, then: `pgaf bootstrap --rolling`',
-      'To lower one in any other: set it on the primary, give each standby priority 0, then: `:force restart NODE`',
+      'To lower such a parameter in a cluster that pgaf created, change the configuration, then: `pgaf bootstrap --rolling`',
+      'To lower it in any other cluster: set it on the primary, give each standby priority 0, then: `:force restart NODE`',
       'Then set it on the standbys, restart them, and give them their priorities back',
     ],
     avoid: ['Do not restart the node, and do not start a switchover, before it is corrected'],

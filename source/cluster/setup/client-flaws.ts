@@ -110,7 +110,7 @@ function missingLibraries({setup}: Server, primary: Server): readonly string[] {
   return lacking.filter(library => primary.setup.libraries?.includes(library) === true);
 }
 
-/** Nobody checks a certificate that no authority has signed. */
+/** Why clients would refuse a standby's certificate. If the primary's is self-signed, no client checks it, and there is no fault. */
 function certificateFault(
   own: Certificate | undefined,
   serving: Certificate | undefined,

@@ -52,7 +52,7 @@ export function withChosenKeys(
   return clashOf(bindings, names) ?? good(bindings);
 }
 
-/** Two commands that have the same key on the same screen; what pgaf's own keys share stays as it is. */
+/** The error if a chosen key means two commands on one screen. Clashes among pgaf's default keys are intended. */
 function clashOf(bindings: readonly Binding[], names: readonly string[]): ReturnType<typeof bad> | undefined {
   for (const [at, binding] of bindings.entries()) {
     if (binding.usual === undefined) continue;

@@ -14,7 +14,7 @@ const idleMs = 30_000;
 /** After this time the server may allow more again: a session that was left behind counts there until its process has ended. */
 const recoveryMs = 30_000;
 
-/** `lasting`: how many of the used places are not free soon. `served`: it has allowed a session before. */
+/** The sessions of one connection. `lasting`: how many of the used ones will not end soon. `served`: the server has allowed a session before. */
 type Slots = {connection: SshConnection; used: number; lasting: number; limit: number; served: boolean};
 
 type StartOptions = {

@@ -51,7 +51,8 @@ export function refusalProblem(firstWords: string, settings: HostSettings): Prob
   const host = hostLabel(settings);
   if (firstWords.startsWith('Not allowed at this time')) {
     return bad('closed', `sshd on ${host} refuses this address for now: too many logins from here failed`, {
-      remedy: 'correct the key or the password, and wait: it takes 15 seconds to 10 minutes (PerSourcePenalties)',
+      remedy:
+        'correct the key or the password, and wait: sshd blocks this machine for 15 seconds to 10 minutes (PerSourcePenalties)',
       detail: safeMessage(firstWords.trim()),
     }).problem;
   }

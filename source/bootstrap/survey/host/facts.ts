@@ -41,7 +41,7 @@ export type HostSurvey = {
   addresses: readonly string[];
   /** The addresses of the host with the lengths of their networks: `10.0.0.11/24`. */
   networks?: readonly string[];
-  /** undefined: the host did not say. */
+  /** The folder of the bootstrap on this host; undefined if the host did not answer. */
   folder: FolderSurvey | undefined;
   docker: {version: string} | {problem: Problem} | undefined;
   /** The argv that stands for Compose here; undefined: there is none. */
