@@ -115,9 +115,16 @@ export function planBootstrap(
   steps.push(...leavingSteps(cluster, surveys, withoutMonitor, dockerOn));
   // Behind a bridge it lets nobody in from outside before its pg_hba.conf is written.
   const formation = formationSteps(cluster, found);
-  start(cluster.monitor, cluster.settings.network === 'host' && formation.length === 0 ? 'monitor' : 'nothing');
+  const access = hbaSteps(cluster, cluster.monitor, found);
+  // After an interruption it may ask for a password that is not set yet. Then pgaf would wait in vain to be let in.
+  const isClosed =
+    asks &&
+    access.steps.length === 0 &&
+    surveyOf(cluster.monitor.host)?.servers.has(cluster.monitor.container) === true;
+  const letsIn = cluster.settings.network === 'host' && formation.length === 0 && !isClosed;
+  start(cluster.monitor, letsIn ? 'monitor' : 'nothing');
   steps.push(...formation);
-  add(hbaSteps(cluster, cluster.monitor, found));
+  add(access);
   // Set again as long as somebody may still need it: an interruption may have come before it.
   if (asks && !cluster.nodes.some(node => isMember(monitor, node)))
     password(cluster.monitor, 'pg_auto_failover', 'autoctl_node', secrets.monitorPassword);

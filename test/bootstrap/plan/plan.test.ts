@@ -11,7 +11,7 @@ import type {ContainerSurvey, HostSurvey} from '../../../source/bootstrap/survey
 import type {RegistryAnswer} from '../../../source/bootstrap/survey/image/registry-answer.ts';
 import type {MonitorReading} from '../../../source/cluster/snapshot.ts';
 import {monitorNode, monitorReading} from '../../snapshots/snapshot.ts';
-import {bareHost, bareServer, hosts, madeHost, madeHostOf, orders} from '../fixtures.ts';
+import {bareHost, bareServer, encrypting, encryptingHosts, hosts, madeHost, madeHostOf, orders} from '../fixtures.ts';
 
 const fresh = {
   monitorPassword: 'monitorMonitorMonitor',
@@ -321,6 +321,13 @@ describe('a cluster that asks for passwords', () => {
     ]);
     expect(passwords(monitorReading([monitorNode(1)]))).toEqual(['vm1: set the password of pgautofailover_replicator']);
     expect(passwords(monitorReading())).toEqual([]);
+  });
+
+  test('does not wait to be let in by a monitor that asks for a password which may not be set yet', () => {
+    const waitsFor = (surveys: readonly HostSurvey[]) =>
+      plan(surveys).steps.find(step => step.kind === 'container')?.waitsFor;
+    expect(waitsFor(hosts.map(host => bareHost(host)))).toBe('monitor');
+    expect(waitsFor(encryptingHosts(() => encrypting(asking.settings.ssl), asking.settings))).toBe('nothing');
   });
 
   test('writes the file that containers read them from, and recreates no container that has them in its environment', () => {
