@@ -11,7 +11,7 @@ export type ActionKind = {
   /** The key that starts it on the cluster and node screens, never the one that confirms. Kinds that share a key differ in `available`. */
   key?: string;
   /**
-   * How it is typed, after `pgaf` and after `:` alike. Capitals stand for something: NODE a node, NAME a node or the monitor, N a number;
+   * How it is typed, after `pgaf` and after `:` alike. Capitals stand for something: NODE a node, NAME a node or the monitor, N, PID and MINUTES a number;
    * `on|off` for one of these words; in brackets what may be left out.
    */
   usage: string;
@@ -20,6 +20,8 @@ export type ActionKind = {
   help: string;
   /** The tier that it usually has; `Action.tier` is the one that counts. */
   tier: Tier;
+  /** Its checks and its plan need the sessions of its node, which are not read otherwise. */
+  readsSessions?: true;
   of(request: Request): Action;
   /** What its key requests beyond the selected node; the dialog shows it. */
   byKey?(situation: Situation, request: Request): Request;
@@ -31,6 +33,8 @@ export type Request = {
   node?: string;
   /** A new setting, as typed. */
   value?: string;
+  /** Of a session that was chosen from a list: when it began. Nobody types it. */
+  began?: number;
   /** The number of a group of the formation, as typed. */
   group?: string;
   /** A time, as typed: see `momentOf`. */
@@ -110,6 +114,8 @@ export type Step = {
   argv: readonly string[];
   /** What it is for, where the command does not say. */
   title?: string;
+  /** The SQL that the command gives to psql. It runs in the psql that pgaf has open in the node, which needs no free connection. */
+  statement?: string;
   /** The standard input of the command. It holds secrets, so it is never shown, logged or recorded. */
   input?: string;
   /** The step is skipped when this is true: its result is there already. */

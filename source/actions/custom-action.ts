@@ -18,7 +18,11 @@ export function kindsOf(
   taken: {keys: readonly string[]; words: readonly string[]},
 ): Outcome<readonly ActionKind[]> {
   const keys = new Set([...taken.keys, ...actionKinds.flatMap(kind => kind.key ?? [])]);
-  const words = new Set([...taken.words, ...actionKinds.map(kind => kind.usage.split(' ')[0] ?? '')]);
+  // A configured action that has the name of an action on sessions keeps it, and replaces that one.
+  const builtIn = actionKinds.filter(
+    kind => kind.readsSessions !== true || own.every(({name}) => !kind.usage.startsWith(`${name} `)),
+  );
+  const words = new Set([...taken.words, ...builtIn.map(kind => kind.usage.split(' ')[0] ?? '')]);
   for (const {name, key} of own) {
     if (words.has(name))
       return bad('configuration', `the action \`${name}\` needs another name: pgaf has a command of that name`);
@@ -29,7 +33,7 @@ export function kindsOf(
     words.add(name);
     if (key !== undefined) keys.add(key);
   }
-  return good([...actionKinds, ...own.map(customKind)]);
+  return good([...builtIn, ...own.map(customKind)]);
 }
 
 function customKind(custom: CustomAction): ActionKind {

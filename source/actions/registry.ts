@@ -15,6 +15,7 @@ import {switchover} from './primary/switchover.ts';
 import {coldStart} from './procedures/cold-start.ts';
 import {coldStop} from './procedures/cold-stop.ts';
 import {rollingRestart} from './procedures/rolling-restart.ts';
+import {cancel, terminate, terminateIdle, terminateLike} from './sessions/signal.ts';
 import {setPriority} from './settings/set-priority.ts';
 import {setQuorum} from './settings/set-quorum.ts';
 import {setSyncStandbys} from './settings/set-sync-standbys.ts';
@@ -42,6 +43,10 @@ export const actionKinds: readonly ActionKind[] = [
   rollingRestart,
   coldStop,
   coldStart,
+  cancel,
+  terminate,
+  terminateLike,
+  terminateIdle,
 ];
 
 export function actionKind(id: string): ActionKind | undefined {

@@ -5,7 +5,7 @@ import {quoteWord} from '../text/quoting.ts';
 import type {ActionKind, Request} from './action.ts';
 
 /** What stands for something in a usage. */
-type Placeholder = 'NODE' | 'NAME' | 'N' | 'TIME';
+type Placeholder = 'NODE' | 'NAME' | 'N' | 'PID' | 'MINUTES' | 'TIME';
 
 /** Whether it stands for a node, or a node or the monitor. */
 export function standsForNode(placeholder: Placeholder | undefined): placeholder is 'NODE' | 'NAME' {
@@ -43,7 +43,7 @@ export function requestWords({usage}: Pick<ActionKind, 'usage'>, request: Reques
   const {node, value, group, since} = request;
   const given = (placeholder: Placeholder) => (standsForNode(placeholder) ? node : placeholder === 'N' ? group : since);
   const words = parts.map(part =>
-    part.part === 'word' ? part.word : part.part === 'placeholder' && part.placeholder !== 'N' ? node : value,
+    part.part === 'word' ? part.word : part.part === 'placeholder' && standsForNode(part.placeholder) ? node : value,
   );
   const chosen = options.flatMap(({name, takes}) => {
     if (takes === undefined) return request.options?.includes(name) === true ? [`--${name}`] : [];
@@ -115,7 +115,7 @@ function matchParts(parts: readonly UsagePart[], words: readonly string[]): Requ
   for (const [index, part] of parts.entries()) {
     const word = words[index];
     if (word === undefined || !fits(part, word)) return undefined;
-    if (part.part === 'choice' || (part.part === 'placeholder' && part.placeholder === 'N'))
+    if (part.part === 'choice' || (part.part === 'placeholder' && !standsForNode(part.placeholder)))
       request = {...request, value: word};
     else if (part.part === 'placeholder') request = {...request, node: word};
   }
@@ -126,7 +126,7 @@ function fits(part: UsagePart, word: string | undefined): boolean {
   if (word === undefined) return false;
   if (part.part === 'word') return part.word === word;
   if (part.part === 'choice') return part.words.includes(word);
-  return part.placeholder === 'N' ? /^-?\d+$/.test(word) : true;
+  return standsForNode(part.placeholder) || (part.placeholder === 'N' ? /^-?\d+$/ : /^\d+$/).test(word);
 }
 
 function withOptions(
@@ -168,5 +168,5 @@ function partOf(word: string): UsagePart {
 }
 
 function isPlaceholder(word: string): word is Placeholder {
-  return word === 'NODE' || word === 'NAME' || word === 'N' || word === 'TIME';
+  return ['NODE', 'NAME', 'N', 'PID', 'MINUTES', 'TIME'].includes(word);
 }

@@ -6,6 +6,7 @@ import type {ContainerChecks} from './readings/container-checks.ts';
 import type {SeldomReading, ServerActivity} from './readings/server-readings.ts';
 import type {ReplicationState} from './replication-state.ts';
 import type {Sample} from './sample.ts';
+import type {SessionsReading} from './sessions/session.ts';
 import type {SetupReading} from './setup/setup-reading.ts';
 
 /** Everything known at one moment, immutable: what the screens and rules read. `assess` turns it into a verdict. */
@@ -60,6 +61,9 @@ export type HostSnapshot = {
   postgres: Sample<PostgresReading> | undefined;
   /** The catalog reading, which the node's psql session makes every few seconds. */
   seldom?: Sample<SeldomReading>;
+  /** The sessions of the configured node, and of the monitor. Only read while somebody looks at them. */
+  nodeSessions?: Sample<SessionsReading> | undefined;
+  monitorSessions?: Sample<SessionsReading> | undefined;
   /** How the configured node, and the monitor, are set up. Read after a change, and before an action. */
   nodeSetup?: Sample<SetupReading>;
   monitorSetup?: Sample<SetupReading>;

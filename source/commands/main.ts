@@ -36,7 +36,7 @@ export async function runCommand(line: CommandLine): Promise<number> {
   const isOfTeam = overridableWords.includes(words[0] ?? '') && (await configuredAction(flags, words)) !== undefined;
   return isCommandName(name) && !isOfTeam
     ? run(name, line)
-    : (await import('./act/action-command.ts')).actionCommand(line);
+    : (await import('./act/action-command.ts')).actionCommand(line, isOfTeam);
 }
 
 function isCommandName(name: string | undefined): name is CommandName {
@@ -101,6 +101,14 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
   },
   events: flags =>
     withCluster(flags, 'watch', async cluster => (await import('./events.ts')).events(cluster, flags, processIo())),
+  sessions: ({json, timeout, ...flags}, [node]) =>
+    withCluster(flags, 'watch', async cluster =>
+      (await import('./sessions.ts')).sessions(
+        cluster,
+        {node, json, timeout, columns: process.stdout.columns},
+        processIo(),
+      ),
+    ),
   connect: flags =>
     withCluster(flags, 'act', async cluster => (await import('./connect.ts')).connect(cluster, flags, processIo())),
   async logs(flags, names) {

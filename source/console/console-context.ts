@@ -24,6 +24,8 @@ export type ConsoleContext = Navigation &
     selected(): string | undefined;
     /** What actions see of the cluster. */
     situation(): Situation;
+    /** Reads the sessions of a host's node, and keeps them at least until `use` has returned. */
+    readSessions(host: string | undefined, use: () => void): Promise<void>;
     /** Judges what is known now. */
     observe(urgent: boolean): void;
     host(name: string): HostConnection | undefined;

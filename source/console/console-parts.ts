@@ -1,4 +1,5 @@
 import {type ActionKeys, actionKeys} from './actions/action-keys.ts';
+import {type SessionsKeys, sessionsKeys} from './activity/sessions-keys.ts';
 import {type BootstrapKeys, bootstrapKeys} from './bootstrap/bootstrap-keys.ts';
 import type {ConsoleContext} from './console-context.ts';
 import {type LineFilterKeys, lineFilterKeys} from './filters/line-filter-keys.ts';
@@ -19,6 +20,7 @@ export type ConsoleParts = {
   bootstrap: BootstrapKeys;
   logs: LogKeys;
   incident: IncidentKeys;
+  activity: SessionsKeys;
   /** What down, up, the page keys and the ends do on the screen that shows. */
   move(by: number): void;
   pointing: Pointing;
@@ -35,18 +37,23 @@ export function consoleParts(context: ConsoleContext, left: () => void): Console
   const actions = actionKeys(context);
   const logs = logKeys(context);
   const incident = incidentKeys(context, actions.start, logs.openAll);
-  const move = movement(context, {moveFinding: incident.findings.move, pane: logs.pane});
+  const activity = sessionsKeys(context, actions.start);
+  const move = movement(context, {moveSession: activity.move, moveFinding: incident.findings.move, pane: logs.pane});
   const showConnection = hostPage({
     ...context,
     ask: () => connectPage(context),
     later: ':connect shows how to connect',
   });
   return {
-    ...{actions, logs, incident, showConnection},
+    ...{actions, logs, incident, activity, showConnection},
     move,
     sessions: containerSessions(context),
     bootstrap: bootstrapKeys(context, () => void showConnection()),
-    pointing: pointing(context, move, name => context.set({selectedNode: name, chosenFinding: undefined}, true)),
+    pointing: pointing(context, move, key =>
+      context.screen().name === 'sessions'
+        ? activity.select(key)
+        : context.set({selectedNode: key, chosenFinding: undefined}, true),
+    ),
     nodeFilter: nodeFilterKeys(context, move),
     lineFilter: lineFilterKeys(context, move),
     leave: () => leave(context, left),

@@ -3,6 +3,7 @@ import {actionKinds} from '../actions/registry.ts';
 import {assess} from '../cluster/assess.ts';
 import {type ClusterConfiguration, dockerByHost} from '../config/configuration.ts';
 import type {collect} from '../watch/collect.ts';
+import {followWanted} from './activity/wanted-sessions.ts';
 import type {ConsoleContext} from './console-context.ts';
 import {shownNodes} from './filters/node-filter.ts';
 import {bindingsOf} from './keys/bindings.ts';
@@ -43,6 +44,7 @@ export function openContext(
     ...drawing,
     ...screens,
     observe,
+    readSessions: followWanted(store, collector),
     selected() {
       const [top, state] = [screens.screen(), store.getState()];
       return top.name === 'node' ? top.node : (state.selectedNode ?? shownNodes(state)[0]?.name);

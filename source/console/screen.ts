@@ -1,4 +1,6 @@
 import type {Finding} from '../cluster/assessment.ts';
+import type {Scope, Server} from '../cluster/sessions/servers.ts';
+import type {View} from '../cluster/sessions/session-rows.ts';
 import type {TypedFilter} from './filters/line-filter.ts';
 import type {Anchor} from './state/reading-position.ts';
 
@@ -20,6 +22,15 @@ export type Screen =
   /** The story of what has happened; `isSingle`: the monitor's events one by one. */
   | ({name: 'events'; isSingle?: boolean} & Scrolled & Filtered)
   | ({name: 'triage'} & Scrolled)
+  /** `order` is an index into the orders of the view. `selected` has the last place of its row too, in case the row ends. */
+  | ({
+      name: 'sessions';
+      view: View;
+      scope: Scope;
+      order: number;
+      selected?: {key: string; index: number} | undefined;
+      paused?: readonly Server[] | undefined;
+    } & Filtered)
   | ({name: 'help'} & Scrolled & Filtered)
   /** A page of plain text, with which the prompt answers. */
   | ({name: 'page'; title: string; lines: readonly string[]} & Scrolled);
@@ -30,7 +41,7 @@ export type ScreenNamed<Name extends ScreenName> = Extract<Screen, {name: Name}>
 /** Every screen of a console. The general keys work on these. */
 export const everywhere: readonly ScreenName[] = [
   ...(['cluster', 'node', 'finding', 'log', 'action'] as const),
-  ...(['bootstrap', 'events', 'triage', 'help', 'page'] as const),
+  ...(['bootstrap', 'events', 'triage', 'sessions', 'help', 'page'] as const),
 ];
 /** The screens in which a person moves about. A dialog has all keys to itself. */
 export const lists: readonly ScreenName[] = everywhere.filter(name => name !== 'action' && name !== 'bootstrap');

@@ -9,8 +9,9 @@ import type {ChosenFinding} from './incident/chosen-finding.ts';
 import {nothingPast, type PastState} from './incident/past-state.ts';
 import {bindingsOf} from './keys/bindings.ts';
 import type {LogPaneState} from './log/log-state.ts';
+import {topScreen} from './screen.ts';
 import type {ProbeState} from './state/probe-state.ts';
-import {newWindow, type WindowState} from './window-state.ts';
+import {editedFilter, newWindow, type WindowState} from './window-state.ts';
 
 /** Everything a screen draws. Replaced, never mutated; the log pane's lines are the one exception (see log-pane.ts). */
 export type ConsoleState = WindowState & {
@@ -57,4 +58,12 @@ export function createConsoleStore(
     ...{selectedNode: undefined, chosenFinding: undefined},
     ...{action: undefined, probe: undefined, bootstrap: undefined, logPane: undefined},
   }));
+}
+
+/** Whether letters are letters now, or the keys those of a dialog. */
+export function isTyping(state: ConsoleState): boolean {
+  const {name} = topScreen(state);
+  if (state.question !== undefined || state.prompt !== undefined || name === 'action' || name === 'bootstrap')
+    return true;
+  return name === 'log' ? state.logPane?.editingFilter === true : editedFilter(state) !== undefined;
 }

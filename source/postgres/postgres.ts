@@ -1,9 +1,9 @@
-import {good, type Problem} from '../cluster/problem.ts';
+import {bad, good, type Outcome, type Problem} from '../cluster/problem.ts';
 import {withCommitStall} from '../cluster/readings/commit-stall.ts';
 import {withPollInterval} from '../cluster/readings/poll-interval.ts';
 import type {SeldomReading} from '../cluster/readings/server-readings.ts';
 import {withSlotTrends} from '../cluster/readings/slot-trend.ts';
-import {failed, type Sample} from '../cluster/sample.ts';
+import {failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {NodeIdentity, PostgresReading} from '../cluster/snapshot.ts';
 import {killsLine, parseKills} from '../docker/container-checks.ts';
 import {asOwner, type ContainerOwner, configuredData} from '../docker/container-owner.ts';
@@ -40,7 +40,20 @@ export type PostgresWatch = {
   close(): void;
   /** Reads at once; when psql does not run, starts it at once. */
   refresh(): void;
+  /** Runs statements in the open psql, so they need no free connection. Resolves with their lines; a statement that fails has none. */
+  ask(statements: string): Promise<Outcome<readonly string[]>>;
+  /** As whom psql runs, where that is not the container's user. */
+  owner(): ContainerOwner | undefined;
 };
+
+/** The lines between these two belong to `ask`. */
+const [beginMark, endMark] = ['pgaf_begin', 'pgaf_end'];
+
+/** Texts of other databases may have any encoding, and PostgreSQL would refuse to convert them. An error must not end psql. */
+function framed(statements: string): string {
+  const [raw, usual] = ['SQL_ASCII', 'UTF8'].map(encoding => `set client_encoding = '${encoding}';`);
+  return `\\set ON_ERROR_STOP off\n${raw}\nselect '${beginMark}';\n${statements}\nselect '${endMark}';\n${usual}\n\\set ON_ERROR_STOP on\n`;
+}
 
 const periodMs = 1000;
 const answerMs = 3000;
@@ -90,11 +103,17 @@ export function watchPostgres(
   let owner: ContainerOwner | undefined;
   /** psql was started as somebody else than the owner, and has to be started again. */
   let isOther = false;
+  /** The calls of `ask` that wait for their lines, the oldest first. */
+  const questions: ((answer: Outcome<readonly string[]>) => void)[] = [];
+  let answerLines: string[] | undefined;
+  const firstSample = Promise.withResolvers<void>();
   let kills = 0;
   let closed = false;
 
   const deliver = (next: Sample<PostgresReading>) => {
     sample = withSlotTrends(sample, withPollInterval(sample, withCommitStall(sample, next)));
+    firstSample.resolve();
+    if ('error' in next) for (const answer of questions.splice(0)) answer({ok: false, problem: next.error});
     if (!closed) listener(sample);
   };
 
@@ -139,6 +158,15 @@ export function watchPostgres(
   };
 
   const onLine = (line: string) => {
+    if (line === beginMark) answerLines = [];
+    else if (line === endMark) {
+      questions.shift()?.(good(answerLines ?? []));
+      answerLines = undefined;
+    } else if (answerLines === undefined) onOwnLine(line);
+    else answerLines.push(line);
+  };
+
+  const onOwnLine = (line: string) => {
     const answer = parseAnswer(line);
     if (answer === undefined) return onOtherLine(line);
     if (answer.request !== asked) return;
@@ -160,6 +188,7 @@ export function watchPostgres(
     started: started => {
       process = started;
       silent = undefined;
+      answerLines = undefined;
       const splitter = new LineSplitter(
         lines => {
           for (const line of lines) onLine(line);
@@ -176,6 +205,7 @@ export function watchPostgres(
       asked = undefined;
       clearTimeout(timer);
       if (isOther) {
+        for (const answer of questions.splice(0)) answer(notRunning);
         isOther = false;
         kept.retryNow();
         return;
@@ -183,6 +213,8 @@ export function watchPostgres(
       deliver(failed(sample, silent ?? whyEnded(end), clock.now(), source));
     },
   });
+
+  const notRunning = bad('not-connected', `psql does not run in ${container} on ${host.name}`);
 
   const whyEnded = (end: LastExit): Problem =>
     end.problem ?? postgresProblem({...end, host: host.name, docker, container, port: options.port});
@@ -192,7 +224,18 @@ export function watchPostgres(
       closed = true;
       clearTimeout(timer);
       kept.close();
+      firstSample.resolve();
+      for (const answer of questions.splice(0)) answer(notRunning);
     },
+    async ask(statements) {
+      await firstSample.promise;
+      const problem = problemOf(sample);
+      if (problem !== undefined) return {ok: false, problem};
+      if (closed || process === undefined) return notRunning;
+      process.write(framed(statements));
+      return new Promise(resolve => questions.push(resolve));
+    },
+    owner: () => owner,
     refresh() {
       if (process === undefined) kept.retryNow();
       else if (asked === undefined) ask(answerMs);

@@ -17,6 +17,7 @@ import {LogScreen} from './log/log-screen.tsx';
 import {NodeScreen} from './node/node-screen.tsx';
 import {OverviewScreen} from './overview/overview-screen.tsx';
 import {PageScreen} from './page/page-screen.tsx';
+import {SessionsScreen} from './sessions/sessions-screen.tsx';
 import {TriageScreen} from './triage/triage-screen.tsx';
 
 /** A smaller window has room for the verdict only. */
@@ -82,6 +83,8 @@ function Body({screen, windowRows}: {screen: Screen; windowRows: number}): React
       return <EventsScreen screen={screen} />;
     case 'triage':
       return <TriageScreen screen={screen} />;
+    case 'sessions':
+      return <SessionsScreen screen={screen} />;
     case 'log':
       return <LogScreen />;
     case 'action':

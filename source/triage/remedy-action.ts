@@ -1,4 +1,5 @@
 import type {Action, ActionKind, Situation} from '../actions/action.ts';
+import {actionKind} from '../actions/registry.ts';
 import {withTarget} from '../actions/target.ts';
 import type {Finding} from '../cluster/assessment.ts';
 import type {ActionMove, Move} from '../cluster/remedies/remedy.ts';
@@ -49,7 +50,7 @@ function typedAction(
   situation: Situation,
   kinds: readonly ActionKind[],
 ): Action | undefined {
-  const kind = kinds.find(({id}) => id === action);
+  const kind = kinds.find(each => each.id === action && each === actionKind(action));
   if (kind === undefined) return undefined;
   const request = withTarget(situation, kind, {
     ...(node === undefined ? {} : {node}),

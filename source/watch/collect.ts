@@ -1,4 +1,5 @@
 import type {ProblemKind} from '../cluster/problem.ts';
+import {bad} from '../cluster/problem.ts';
 import {current, latest, problemOf, type Sample} from '../cluster/sample.ts';
 import type {HostSnapshot, MonitorReading, Snapshot} from '../cluster/snapshot.ts';
 import {isNothingCreated} from '../cluster/verdict/nothing-created.ts';
@@ -49,7 +50,12 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   const changeHost = (place: number, more: Partial<HostSnapshot>) => {
     const before = snapshot.hosts[place];
     if (before === undefined) return;
-    const urgent = hasTurned(before.postgres, more.postgres) || hasTurned(before.containers, more.containers);
+    // Sessions are read only for somebody who waits for them.
+    const urgent =
+      'nodeSessions' in more ||
+      'monitorSessions' in more ||
+      hasTurned(before.postgres, more.postgres) ||
+      hasTurned(before.containers, more.containers);
     change({hosts: snapshot.hosts.with(place, {...before, ...more})}, urgent);
   };
 
@@ -158,6 +164,20 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
       monitor?.refresh();
     },
     readSetup: () => Promise.all(hosts.map(host => host.readSetup())),
+    sessions: {
+      want(wanted) {
+        for (const host of hosts) host.sessions.want(wanted);
+      },
+      read: name =>
+        Promise.all(
+          hosts
+            .filter(host => (name ?? host.configuration.name) === host.configuration.name)
+            .map(host => host.sessions.read()),
+        ),
+      ask: async (name, statement) =>
+        hosts.find(host => host.configuration.name === name)?.sessions.ask(statement) ??
+        bad('configuration', `host ${name} is not in the configuration`),
+    },
     setReadOnly: readOnly => change({cluster: {...snapshot.cluster, readOnly}}),
     lock(operator, tell = () => undefined) {
       if (options === undefined) return Promise.resolve({kind: 'unknown', release: () => undefined});

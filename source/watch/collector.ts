@@ -1,4 +1,5 @@
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
+import type {Outcome} from '../cluster/problem.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {KeptLock} from '../monitor/kept-lock.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
@@ -6,6 +7,7 @@ import type {Slots} from '../scheduling/slots.ts';
 import type {Ask} from '../ssh/ask.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import type {Timeline} from '../triage/recording/player.ts';
+import type {SessionsWanted} from './watch-host-sessions.ts';
 
 /** All watchers of one cluster, and the snapshot that they keep up to date. */
 export type Collector = {
@@ -26,6 +28,15 @@ export type Collector = {
   refresh(): void;
   /** Resolves when the setup of every container has been read again, or could not be. A recording has none. */
   readSetup?(): Promise<unknown>;
+  /** A recording has no sessions. */
+  sessions?: {
+    /** From now on the snapshot has these sessions. */
+    want(wanted: SessionsWanted): void;
+    /** Resolves when the wanted sessions of a host's node, or of all nodes, have been read again. */
+    read(host?: string): Promise<unknown>;
+    /** Runs a statement in the psql that is open in a host's node. */
+    ask(host: string, statement: string): Promise<Outcome<readonly string[]>>;
+  };
   /** Says in the snapshot whether anything may be changed from here. */
   setReadOnly(readOnly: boolean): void;
   /**

@@ -6,10 +6,27 @@ import {couldNotReadConfiguration, readingTries} from '../docker/unread-configur
 import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {safeLine} from '../text/safe-line.ts';
+import type {Collector} from './collector.ts';
 
 const connectMs = 10_000;
 /** The deadline for a command that gets standard input. Such commands only write a file or a setting. */
 const fedMs = 60_000;
+
+/** Runs a step of an action. Its statement goes through the psql that is open already, because PostgreSQL may have no free connection. */
+export async function executeAction(
+  {host, sessions}: Pick<Collector, 'host' | 'sessions'>,
+  step: Step,
+  onLine: (line: string) => void,
+  proof?: Proof,
+): Promise<Outcome<{exitCode: number | null}>> {
+  if (step.statement === undefined || sessions === undefined) return executeStep(host(step.host), step, onLine, proof);
+  const answer = await sessions.ask(step.host, `${step.statement};`);
+  if (!answer.ok) return answer;
+  for (const line of answer.value) onLine(safeLine(line));
+  if (answer.value.length === 0) onLine('PostgreSQL has refused the statement; its log says why');
+  void sessions.read(step.host);
+  return good({exitCode: answer.value.length === 0 ? 1 : 0});
+}
 
 /**
  * Runs one step of a plan on its host; both its streams come back line by line, stripped of control sequences. With a proof it runs only where

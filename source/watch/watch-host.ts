@@ -17,10 +17,12 @@ import type {CollectorEnvironment} from './collector.ts';
 import {placesIn} from './first-snapshot.ts';
 import {followNames} from './follow-names.ts';
 import type {HeadStart} from './head-start.ts';
+import {type HostSessions, hostSessions} from './watch-host-sessions.ts';
 
 type WatchedHost = {
   configuration: HostConfiguration;
   connection: HostConnection;
+  sessions: HostSessions;
   refresh(): void;
   /** Resolves when the setup of its containers has been read again. */
   readSetup(): Promise<unknown>;
@@ -52,6 +54,9 @@ export function watchHost(
   });
   const watches: {refresh(): void; close(): void; lookAgain?(): Promise<void>}[] = [];
   const {docker, node, monitor} = configuration;
+  const sessions = hostSessions(change);
+  const monitorOptions = () =>
+    monitor && {host: connection, docker, container: monitor.container, port: monitor.port, clock: environment};
   const pgdataIn = (container: string) => (container === node?.container ? node.pgdata : undefined);
   const onDisk = (container: string, listener: Parameters<typeof watchDisk>[1]) => {
     const pgdata = pgdataIn(container);
@@ -60,10 +65,9 @@ export function watchHost(
     return disk;
   };
   const watchMonitorContainer = () => {
-    if (monitor === undefined) return;
-    const {container, port} = monitor;
-    onDisk(container, sample => change({monitorDisk: sample}));
-    const options = {host: connection, docker, container, port, clock: environment};
+    const options = monitorOptions();
+    if (options === undefined) return;
+    onDisk(options.container, sample => change({monitorDisk: sample}));
     watches.push(watchSetup(options, sample => change({monitorSetup: sample})));
   };
   let closed = false;
@@ -92,6 +96,7 @@ export function watchHost(
     };
     const containers = watchContainers(connection, docker, onContainers, environment, owners, environment.once);
     watches.push(containers);
+    sessions.use({monitor: monitorOptions()});
     if (node === undefined) return watchMonitorContainer();
     const {container, port, unclear} = node;
     if (unclear !== undefined) {
@@ -157,6 +162,7 @@ export function watchHost(
       },
     });
     watches.push(postgres, errors);
+    sessions.use({node: {options, psql: postgres}, monitor: monitorOptions()});
   };
   // A command has its deadline, and the turn of a host among hundreds may come after it.
   void Promise.all([monitorFirst.forCommands, answered.promise]).then(([isOver]) => {
@@ -165,6 +171,7 @@ export function watchHost(
   return {
     configuration,
     connection,
+    sessions,
     refresh() {
       for (const each of watches) each.refresh();
     },
@@ -173,6 +180,7 @@ export function watchHost(
     stop() {
       closed = true;
       unsubscribe();
+      sessions.use({});
       identifier?.close();
       for (const each of watches) each.close();
     },

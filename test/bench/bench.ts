@@ -17,6 +17,7 @@ import {measureKeys} from './measure-keys.ts';
 import {measureNotification} from './measure-notification.ts';
 import {measureSavedLog} from './measure-saved-log.ts';
 import {measureScale} from './measure-scale.ts';
+import {measureSessions} from './measure-sessions.ts';
 import {measureStall} from './measure-stall.ts';
 import {measureStarts} from './measure-start.ts';
 import {type Measure, markdown, withKeyBudgets} from './report.ts';
@@ -34,6 +35,7 @@ These parts run by default, in about 10 minutes. Those with * need no cluster.
   idle          processor time, bytes and memory at rest
   keys          key to paint. Every key of the other parts takes its budget from this part
   logs          10,000 lines a second from a container, and a terminal that stops reading
+  sessions      1,000 sessions of which 500 wait, beside pg_activity. Only on the bench's own lab
   fast *        50,000 lines a second through a real sshd, N in all (3 million). An hour has 180000000
   scale *       300 simulated nodes
 These run only when --only names them:
@@ -64,11 +66,21 @@ if (values.help === true) {
   console.log(usage);
   process.exit(0);
 }
-const wanted = values.only?.split(',') ?? ['start', 'notification', 'idle', 'keys', 'logs', 'fast', 'scale'];
+const wanted = values.only?.split(',') ?? [
+  'start',
+  'notification',
+  'idle',
+  'keys',
+  'logs',
+  'sessions',
+  'fast',
+  'scale',
+];
 const measures: Measure[] = [];
 const loadBefore = loadAverage();
 try {
-  if (wanted.some(name => Object.hasOwn(onCluster, name))) measures.push(...(await measureOnCluster()));
+  if (wanted.some(name => Object.hasOwn(onCluster, name) || name === 'sessions'))
+    measures.push(...(await measureOnCluster()));
   if (wanted.includes('fast'))
     measures.push(...(await begin('fast', () => measureFastLog(Number(values.lines ?? 3_000_000)))));
   if (wanted.includes('scale')) measures.push(...(await begin('scale', measureScale)));
@@ -112,6 +124,8 @@ async function measureOnCluster(): Promise<Measure[]> {
       for (const [name, section] of Object.entries(onCluster)) {
         if (wanted.includes(name)) found.push(...(await begin(name, () => section(stage))));
       }
+      if (wanted.includes('sessions') && lab !== undefined)
+        found.push(...(await begin('sessions', () => measureSessions(lab, consoleProgram))));
       return found;
     } finally {
       await closeRobots();

@@ -32,6 +32,7 @@ export function consoleOnSnapshots(
   });
   let seen = asConfigured(options.snapshot ?? snapshot());
   const copied: string[] = [];
+  const wanted: string[] = [];
   const executed: {host: string; argv: readonly string[]}[] = [];
   const recorded: ActionRun[] = [];
   const outputs: PassThrough[] = [];
@@ -62,6 +63,11 @@ export function consoleOnSnapshots(
     identified: () => Promise.resolve(),
     retryNow: () => undefined,
     refresh: () => undefined,
+    sessions: {
+      want: each => wanted.push(each),
+      read: () => Promise.resolve(),
+      ask: () => Promise.resolve(good(['1 signalled'])),
+    },
     lock: () => Promise.resolve({kind: 'unknown', release: () => undefined}),
     setReadOnly(readOnly) {
       seen = {...seen, cluster: {...seen.cluster, readOnly}};
@@ -95,6 +101,7 @@ export function consoleOnSnapshots(
     running,
     executed,
     copied,
+    wanted,
     recorded,
     state: () => running.store.getState(),
     /** Resolves when so many commands have run. */

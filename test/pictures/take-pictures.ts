@@ -24,7 +24,11 @@ export async function takePictures(speed = 1): Promise<ReadonlyMap<string, strin
     frames.push(JSON.stringify([Number(((at - begin) / 1000).toFixed(3)), 'o', bytes.toString('utf8')]));
   });
   // What is known of an incident when it shows depends on how fast it goes.
-  await Promise.all([playing, inDemo(['--seed', '7', '--scenario', 'power-cut'], playPowerCut, files)]);
+  await Promise.all([
+    playing,
+    inDemo(['--seed', '7', '--scenario', 'power-cut'], playPowerCut, files),
+    inDemo(['--seed', '7', '--scenario', 'forgotten-transaction'], playLock, files),
+  ]);
   const head = JSON.stringify({version: 2, width: columns, height: rows, title: 'pgaf demo'});
   files.set('demo.cast', `${[head, ...frames].join('\n')}\n`);
   return files;
@@ -95,4 +99,12 @@ async function playPowerCut(robot: Robot, take: Take): Promise<void> {
   await endFirstWords(robot);
   await robot.waitFor(/fails over in/, 60_000);
   take('incident', 'The primary’s machine has lost its power');
+}
+
+async function playLock(robot: Robot, take: Take): Promise<void> {
+  await endFirstWords(robot);
+  await robot.waitFor(':terminate pg_node1 4711', 60_000);
+  robot.press('a');
+  await robot.waitFor(/▶pg_node1 4711/);
+  take('sessions', 'Who blocks whom');
 }

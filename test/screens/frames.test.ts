@@ -6,6 +6,7 @@ import {asBeingCreated} from '../../source/cluster/verdict/nothing-created.ts';
 import type {BootstrapState} from '../../source/console/bootstrap/bootstrap-state.ts';
 import type {PromptState} from '../../source/console/prompt/prompt.ts';
 import {type ConsoleState, createConsoleStore} from '../../source/console/store.ts';
+import {pileUp, withSessions} from '../cluster/sessions/a-session.ts';
 import {at} from '../snapshots/snapshot.ts';
 import {opened, running} from './fixtures/action-runs.ts';
 import {
@@ -47,6 +48,8 @@ function on(
 const findingScreen = {
   ...{name: 'finding' as const, key: 'R07 pg_node3 ', finding: electionFinding, beganAt: at - 34_000, scroll: 0},
 };
+
+const sessionsScreen = {name: 'sessions', view: 'now', scope: 'all', order: 0} as const;
 
 const readOnly = consoleState({...seenWithEvents, cluster: {...seenWithEvents.cluster, readOnly: true}}, healthy, {
   lagHistory: history,
@@ -168,6 +171,13 @@ const frames: ReadonlyArray<readonly [name: string, state: ConsoleState, size: F
   ['triage', on(troubled, {name: 'triage', scroll: 0}, {past: eventful}), small],
   ['triage', on(troubled, {name: 'triage', scroll: 0}, {past: eventful}), medium],
   ['triage-end', on(troubled, {name: 'triage', scroll: 999}, {past: eventful}), small],
+  ['sessions', on(consoleState(withSessions({vm1: pileUp}), healthy), sessionsScreen), small],
+  ['sessions', on(consoleState(withSessions({vm1: pileUp}), healthy), sessionsScreen), medium],
+  [
+    'sessions-connections',
+    on(consoleState(withSessions({vm1: pileUp}), healthy), {...sessionsScreen, view: 'connections'}),
+    small,
+  ],
   ['help', on(readOnly, {name: 'help', scroll: 0}), small],
   ['help', on(calm, {name: 'help', scroll: 0}), medium],
   ['log', on(calm, {name: 'log'}, {logPane: logPaneState()}), small, {log: logOf()}],

@@ -1,3 +1,4 @@
+import type {Crowd, Culprit} from '../sessions/culprit.ts';
 /** What a server knows about its clients, and about what keeps them from writing. What is absent is empty. */
 export type ClientsReading = {
   /** The only ordinary role and the only database, where there is just one. */
@@ -9,6 +10,12 @@ export type ClientsReading = {
   messages?: readonly LoggedMessage[];
   /** What the statement that has waited longest for a lock waits for in the end. */
   blocker?: Blocker;
+  /** The session with the oldest transaction, if that is seconds old. */
+  oldest?: Culprit;
+  /** On a standby: the session for which the replay waits. */
+  replayBlocker?: Culprit;
+  /** The largest group of sessions, while hardly any connection is free. */
+  crowd?: Crowd;
   counters?: readonly Counter[];
   /** The oldest prepared transaction. It belongs to no session. */
   prepared?: {name: string; database: string; seconds: number};
@@ -45,17 +52,7 @@ export type LoggedMessage = Party & {
   standby?: string;
 };
 
-/** `began`: seconds since 1970. Together with the number of the process, it names one session for all time. */
-export type Blocker =
-  | {kind: 'prepared'}
-  | (Party & {
-      kind: 'session';
-      pid: number;
-      began: number;
-      state: string;
-      transactionSeconds: number;
-      waitsForStandby: boolean;
-    });
+export type Blocker = {kind: 'prepared'} | ({kind: 'session'} & Culprit);
 
 /** Transaction IDs or multixacts, in the database that has used up most of them. */
 export type Counter = {
@@ -67,6 +64,6 @@ export type Counter = {
   /** Since the last checkpoint. */
   lately: {used: number; seconds: number};
   /** What has the oldest transaction ID that VACUUM must keep. `name`: a process number, the name of a transaction or of a slot. */
-  holder?: {kind: 'session' | 'prepared' | 'slot'; name: string; database: string; began: number; age: number};
+  holder?: {kind: 'session' | 'prepared' | 'slot'; name: string; database: string; age: number; session?: Culprit};
   vacuumFailure?: {error: string; table?: string};
 };

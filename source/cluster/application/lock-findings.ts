@@ -1,8 +1,9 @@
 import {duration} from '../../text/duration.ts';
 import type {Found} from '../assessment.ts';
 import {advice, inCase, type Remedy} from '../remedies/remedy.ts';
+import {culpritName, culpritState, endCulprit} from '../sessions/culprit.ts';
 import type {Blocker} from './clients-reading.ts';
-import {endSession, logged, quote, type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
+import {logged, quote, type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
 
 /** A lock wait of this length is a problem for any application. */
 const longSeconds = 10;
@@ -37,16 +38,13 @@ export function lockFindings(served: Served): readonly Found[] {
 
 function blockerWords(blocker: Blocker): string {
   if (blocker.kind === 'prepared') return 'a prepared transaction has the lock';
-  const {pid, role, address, state, transactionSeconds} = blocker;
-  const whose = role === undefined ? '' : ` of ${role} from ${address}`;
-  return `session ${pid}${whose} has the lock; it is ${state}, and its transaction began ${duration(transactionSeconds)} ago`;
+  return `${culpritName(blocker)} has the lock; ${culpritState(blocker)}`;
 }
 
 function remedyOf({node}: Served, blocker: Blocker | undefined): Remedy {
   if (blocker === undefined)
-    return 'Find the session that has the lock, and end it if it was forgotten. :explain lock-waits shows how';
-  if (blocker.kind === 'session')
-    return advice`If session ${blocker.pid} may be rolled back, end it, ${inCase(endSession(node, blocker.pid, blocker.began))}`;
+    return 'Find the session that has the lock, and end it if it was forgotten: :sessions shows it on top';
+  if (blocker.kind === 'session') return endCulprit(node.name, blocker);
   const list = {...sqlOn(node, 'select gid, database, owner, prepared from pg_prepared_xacts'), use: 'look' as const};
   return advice`See which one it is, ${list}. Ask its owner, then type in its database: commit prepared 'GID', or rollback prepared 'GID'`;
 }
@@ -54,6 +52,7 @@ function remedyOf({node}: Served, blocker: Blocker | undefined): Remedy {
 /** With a lock_timeout, no statement waits long enough to be seen. */
 function timeouts(served: Served): readonly Found[] {
   const {node} = served;
+  const {oldest} = served.clients;
   const [message] = logged(served, 'lock-timeout', longSeconds);
   const open = node.postgres?.activity?.oldestTransactionSeconds ?? 0;
   if (message === undefined || message.lastMinute < manyTimeouts || open < message.agoSeconds + longSeconds / 2)
@@ -62,8 +61,14 @@ function timeouts(served: Served): readonly Found[] {
     {
       ...{code: 'lock-waits', node: node.name, ...stopsSome},
       title: `statements on ${node.name} fail, because they do not get a lock within their lock_timeout`,
-      evidence: [quote(served, message), `${node.name} itself: the oldest transaction began ${duration(open)} ago`],
-      remedy: 'Find the oldest transaction, and end it if it was forgotten. :explain long-transaction shows how',
+      evidence: [
+        quote(served, message),
+        `${node.name} itself: ${oldest === undefined ? `the oldest transaction began ${duration(open)} ago` : `${culpritName(oldest)} is the oldest; ${culpritState(oldest)}`}`,
+      ],
+      remedy:
+        oldest === undefined
+          ? 'Find the oldest transaction, and end it if it was forgotten: :sessions shows it'
+          : inCase(endCulprit(node.name, oldest)),
     },
   ];
 }

@@ -85,12 +85,6 @@ export function sqlOn(node: NodeEvidence, statements: string | readonly string[]
   return onHost(node.host?.name, psqlCommand(node, statements, database));
 }
 
-/** Ends one session, and not another one that has got the number of its process since. */
-export function endSession(node: NodeEvidence, pid: number, began: number): Move {
-  const same = `pid = ${pid} and floor(extract(epoch from backend_start)) = ${began}`;
-  return sqlOn(node, `select pg_terminate_backend(pid) from pg_stat_activity where ${same}`);
-}
-
 /** A name in SQL. It is always quoted: a plain word may be a key word. */
 export function identifier(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;

@@ -4,8 +4,9 @@ import type {NodeEvidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 import {execCommand} from '../remedies/exec-command.ts';
 import {advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
+import {culpritName, endCulprit} from '../sessions/culprit.ts';
 import type {Counter} from './clients-reading.ts';
-import {endSession, type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
+import {type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
 
 /** To cut empty pages off a table takes a transaction ID, and locks the table. */
 const vacuum = 'vacuum (truncate false)';
@@ -58,7 +59,9 @@ function millions(count: number): string {
 
 type Holder = NonNullable<Counter['holder']>;
 
-function holderWords({kind, name}: Holder): string {
+function holderWords({kind, name, session}: Holder): string {
+  if (session !== undefined)
+    return `${culpritName(session)}, which is ${session.state} and whose transaction began ${duration(session.transactionSeconds)} ago,`;
   return kind === 'session'
     ? `session ${name}`
     : `the ${kind === 'slot' ? 'replication slot' : 'prepared transaction'} ${name}`;
@@ -66,9 +69,9 @@ function holderWords({kind, name}: Holder): string {
 
 const thenVacuum = 'Then vacuum the database, ';
 
-function release(node: NodeEvidence, {kind, name, database, began}: Holder): Remedy {
+function release(node: NodeEvidence, {kind, name, database, session}: Holder): Remedy {
   if (kind === 'session')
-    return advice`If session ${name} may be rolled back, end it, ${inCase(endSession(node, Number(name), began))}. ${thenVacuum}`;
+    return advice`${session === undefined ? `End session ${name}` : endCulprit(node.name, session)}. ${thenVacuum}`;
   if (kind === 'prepared')
     return advice`If its owner has given it up, roll it back, ${inCase(sqlOn(node, `rollback prepared ${literal(name)}`, database))}. ${thenVacuum}`;
   if (name.startsWith('pgautofailover_standby_'))

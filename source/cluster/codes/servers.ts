@@ -9,10 +9,8 @@ export const serverCodes: readonly ExplainedCode[] = [
       'Nearly as many clients are connected as max_connections allows, or the connection limit of a role or a database. When none is left, new clients are refused. A monitor without a free connection refuses the nodes, so there is no failover.',
     effect: 'Clients that are connected can write. New ones may be refused. No data is lost.',
     whatToDo: [
-      'See who is connected, on its host: `docker exec CONTAINER psql -d postgres -c "select usename, application_name, state, count(*) from pg_stat_activity group by 1, 2, 3 order by 4 desc"`',
-      'Restart the application that opens too many connections',
-      "If its sessions stay, end them in psql: `select pg_terminate_backend(pid) from pg_stat_activity where usename = 'ROLE'`",
-      'If psql is refused too, end one session first. `docker top CONTAINER` shows its number on the host: `kill PID`',
+      'See who is connected: `:sessions`, then tab. This works without a free connection too',
+      'End the sessions that nobody needs: `K` on their row. Then repair the program that opens them',
     ],
     avoid: [
       'Do not restart the primary for this: nobody could write',
@@ -26,8 +24,8 @@ export const serverCodes: readonly ExplainedCode[] = [
       'Another transaction holds a lock that they need. Often somebody changes a table, or has left a transaction open.',
     effect: 'Writes to the locked rows or tables wait. All others work.',
     whatToDo: [
-      'See who blocks whom, on its host: `docker exec CONTAINER psql -d postgres -c "select pid, pg_blocking_pids(pid), left(query, 60) from pg_stat_activity where wait_event_type = \'Lock\'"`',
-      'If the session that blocks may be cancelled, in psql: `select pg_terminate_backend(PID)`',
+      'See who blocks whom: `:sessions` shows the session at the root on top',
+      'If its transaction may be rolled back, end it: `K` on its row',
     ],
     avoid: ['Do not restart PostgreSQL for this: it ends every session'],
   },
@@ -37,10 +35,7 @@ export const serverCodes: readonly ExplainedCode[] = [
     meaning:
       'Usually an application or a person has forgotten to end it. PostgreSQL keeps all deleted rows until then.',
     effect: 'Writes work. Tables grow and queries get slower. A switchover cancels the transaction.',
-    whatToDo: [
-      'See whose it is, on its host: `docker exec CONTAINER psql -d postgres -c "select pid, usename, state, xact_start, left(query, 60) from pg_stat_activity order by xact_start limit 5"`',
-      'If it was forgotten, in psql: `select pg_terminate_backend(PID)`',
-    ],
+    whatToDo: ['See whose it is, and what it last ran: `:sessions`', 'If it was forgotten, end it: `K` on its row'],
   },
   {
     code: 'archiving-fails',

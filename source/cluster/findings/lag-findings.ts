@@ -1,9 +1,13 @@
 import {duration} from '../../text/duration.ts';
 import {size} from '../../text/size.ts';
+import type {Evidence} from '../analysis/evidence.ts';
 import type {GroupNode} from '../analysis/group.ts';
 import {type Lag, replicationLag, replicationRow} from '../analysis/lag.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
+import {servedBy} from '../application/served.ts';
 import type {Found} from '../assessment.ts';
+import {advice} from '../remedies/remedy.ts';
+import {culpritName, culpritState, endCulprit} from '../sessions/culprit.ts';
 
 /** Seconds behind from which on it is said. Queries on a standby may hold back its replay for 30 s (max_standby_streaming_delay). */
 const noteworthySeconds = {arriving: 10, replaying: 40};
@@ -11,7 +15,7 @@ const noteworthySeconds = {arriving: 10, replaying: 40};
 const owedForSeconds = 6;
 
 /** Standbys that fall behind: by time, and by size (R24: too far to win an election), with the step that is slow. */
-export function lagFindings({group, blocked}: GroupSituation): readonly Found[] {
+export function lagFindings(evidence: Evidence, {group, blocked}: GroupSituation): readonly Found[] {
   const {primary, settings} = group;
   // Where nothing is acknowledged at all, that is the finding.
   if (primary === undefined || blocked !== undefined) return [];
@@ -25,6 +29,8 @@ export function lagFindings({group, blocked}: GroupSituation): readonly Found[] 
     // On a connection on which nothing comes back, PostgreSQL keeps the last time that it measured.
     const seconds = Math.max(owed, lag.seconds ?? 0);
     if (!isFar && (step === undefined || !isLate(step, seconds, owed))) return [];
+    const query = step === 'replay' ? servedBy(evidence, node).clients.replayBlocker : undefined;
+    const help = query === undefined ? cause(step, node, primary) : endCulprit(node.name, query);
     return [
       {
         code: isFar ? 'R24' : 'lagging',
@@ -38,8 +44,11 @@ export function lagFindings({group, blocked}: GroupSituation): readonly Found[] 
         evidence: [
           `${size(lag.bytes)} to replay (${lag.source === 'node' ? 'pg_stat_replication' : 'the monitor'})`,
           ...(isFar && step !== undefined ? [stepWords[step]] : []),
+          ...(query === undefined
+            ? []
+            : [`${node.name} itself: the replay waits for ${culpritName(query)}; ${culpritState(query)}`]),
         ],
-        remedy: `${cause(step, node, primary)}. Do not start a switchover until it has caught up`,
+        remedy: advice`${help}. Do not start a switchover until it has caught up`,
       },
     ];
   });

@@ -25,7 +25,7 @@ export function replicationFindings(evidence: Evidence, situation: GroupSituatio
     ...stuckSettings(evidence, situation),
     ...asynchronous(evidence, situation),
     ...timelines(evidence, situation),
-    ...lagFindings(situation),
+    ...lagFindings(evidence, situation),
     ...pausedReplay(evidence, situation),
     ...primaryInRecovery(evidence, situation),
   ];

@@ -7,6 +7,7 @@ import type {Found} from '../assessment.ts';
 import type {ServerActivity} from '../readings/server-readings.ts';
 import {containerWord} from '../remedies/exec-command.ts';
 import {advice, inCase, look} from '../remedies/remedy.ts';
+import {culpritName, culpritState, endCulprit} from '../sessions/culprit.ts';
 import {readAge} from '../verdict/node-facts.ts';
 
 /** A transaction this old was forgotten. Seconds. */
@@ -22,18 +23,22 @@ export function serverFindings(evidence: Evidence): readonly Found[] {
     const {postgres} = node;
     if (postgres?.activity === undefined) return [];
     const {activity, inRecovery} = postgres;
-    if (inRecovery) return longTransaction(node, activity);
     const {clients} = servedBy(evidence, node);
+    if (inRecovery) return longTransaction(node, activity, clients);
     const failing = archiving(node, activity);
     return [
       ...(failing.length > 0 ? failing : stalledArchive(node, clients)),
-      ...longTransaction(node, activity),
+      ...longTransaction(node, activity, clients),
       ...forgottenPrepared(node, clients),
     ];
   });
 }
 
-function longTransaction(node: NodeEvidence, {oldestTransactionSeconds: age}: ServerActivity): readonly Found[] {
+function longTransaction(
+  node: NodeEvidence,
+  {oldestTransactionSeconds: age}: ServerActivity,
+  {oldest}: ClientsReading,
+): readonly Found[] {
   if (age === undefined || age < forgottenSeconds) return [];
   return [
     {
@@ -41,8 +46,14 @@ function longTransaction(node: NodeEvidence, {oldestTransactionSeconds: age}: Se
       severity: 'info',
       node: node.name,
       title: `a transaction has been open on ${node.name} for ${duration(age)}`,
-      evidence: [`${itself(node)}: pg_stat_activity shows it`, 'PostgreSQL keeps all deleted rows until it ends'],
-      remedy: 'Find out whose it is, and end it if it was forgotten. :explain long-transaction shows how',
+      evidence: [
+        `${itself(node)}: ${oldest === undefined ? 'pg_stat_activity shows it' : `${culpritName(oldest)}; ${culpritState(oldest)}`}`,
+        'PostgreSQL keeps all deleted rows until it ends',
+      ],
+      remedy:
+        oldest === undefined
+          ? 'Find out whose it is, and end it if it was forgotten: :sessions shows it'
+          : endCulprit(node.name, oldest),
     },
   ];
 }

@@ -47,6 +47,8 @@ export const actionForms = {
   restart: 'restart NAME',
   'rolling-restart': 'rolling-restart',
   switchover: 'switchover',
+  terminate: 'terminate NAME N',
+  'terminate-like': 'terminate NAME like N',
 } as const;
 
 /** An action of pgaf. */

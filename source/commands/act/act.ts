@@ -64,6 +64,10 @@ export async function act(
       questions.forget();
       await firstLook(collector, io);
     } while (questions.wereAsked() && !io.signal.aborted);
+    if (asked.kind.readsSessions === true) {
+      collector.sessions?.want('nodes');
+      await collector.sessions?.read();
+    }
     const first = situation();
     if (!first.snapshot.hosts.some(host => current(host.link) !== undefined)) {
       say(nothingReachable(first));

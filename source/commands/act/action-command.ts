@@ -13,12 +13,12 @@ import {loadCluster} from '../target/load-cluster.ts';
 import {act} from './act.ts';
 
 /** Runs the action that a command line names: one of pgaf's own, or one of the cluster's configuration. */
-export async function actionCommand(line: CommandLine): Promise<number> {
+export async function actionCommand(line: CommandLine, isOfTeam: boolean): Promise<number> {
   const {words} = line;
   const entries = commandsCalled(words).filter(({action}) => action !== undefined);
   const ofUsages = Object.fromEntries(entries.flatMap(({options}) => Object.entries(options)));
   const flags = flagsOf(line, {usage: `${words[0]} ...`, options: {...ofUsages, ...actionOptions}});
-  const isOwn = entries.length > 0;
+  const isOwn = entries.length > 0 && !isOfTeam;
   const own = requestOf(line, actionKinds);
   // What is wrong with the words is said before any configuration is asked for.
   if (isOwn && !flags.ok) return complain(flags.problem, usageStatus);

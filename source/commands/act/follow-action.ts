@@ -5,7 +5,7 @@ import {type Operator, operatorName} from '../../audit/operator.ts';
 import type {Outcome} from '../../cluster/problem.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import type {Collector} from '../../watch/collector.ts';
-import {executeStep} from '../../watch/execute-step.ts';
+import {executeAction} from '../../watch/execute-step.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {asTypedInShell} from '../io/shell-words.ts';
 import {progressLines} from './action-text.ts';
@@ -59,7 +59,7 @@ export async function followAction(
       opened,
       identity,
       {
-        execute: (step, onLine, proof) => executeStep(collector.host(step.host), step, onLine, proof),
+        execute: (step, onLine, proof) => executeAction(collector, step, onLine, proof),
         lock: () => collector.lock(operatorName(operator), by => say([alsoActs(by)])),
         record,
         situation,

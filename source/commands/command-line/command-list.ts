@@ -141,6 +141,13 @@ export const commands = {
     examples: [['pgaf events -n 50'], ['pgaf events -f', 'continue with new events']],
     exits: exitMeanings.events,
   },
+  sessions: {
+    usage: 'sessions [NODE] [--json] [--timeout SECONDS]',
+    help: 'show who is connected, and who blocks whom',
+    options: {json, timeout},
+    examples: [['pgaf sessions'], ['pgaf sessions pg_node1 --json', 'with the idle sessions']],
+    exits: exitMeanings.sessions,
+  },
   connect: {
     usage: 'connect [--database NAME] [--show-password] [--json]',
     help: 'show what an application needs to connect (URLs, password, variables), and where the data is',
@@ -275,7 +282,16 @@ export const commands = {
 export type CommandName = keyof typeof commands;
 
 /** Commands that pgaf got after its first release. A configured action with such a name keeps it, and replaces the command. */
-export const overridableWords: readonly string[] = ['backup', 'connect', 'explain', 'install-on', 'replay'];
+export const overridableWords: readonly string[] = [
+  'backup',
+  'connect',
+  'explain',
+  'install-on',
+  'replay',
+  'sessions',
+  'cancel',
+  'terminate',
+];
 
 const ownCommands: readonly CommandEntry[] = Object.values(commands);
 

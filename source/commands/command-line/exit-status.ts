@@ -50,6 +50,13 @@ export const exitMeanings = {
   ],
   status: [[0, 'healthy'], [1, 'degraded or changing'], [2, 'blocked or down'], [3, 'unknown'], ...commonExits],
   events: [[0, 'printed'], wrongUsage, [unreachableStatus, 'the monitor cannot be reached'], badConfiguration],
+  sessions: [
+    [0, 'printed'],
+    [1, 'some nodes cannot be read'],
+    wrongUsage,
+    [unreachableStatus, 'no node can be read'],
+    badConfiguration,
+  ],
   connect: [[0, 'printed'], ...commonExits],
   logs: [
     [0, 'every log was read'],

@@ -10,7 +10,7 @@ import {commandList, fixedWords, overridableWords} from '../command-line/command
 /** Every kind of action that a cluster has; a configured one that takes a key or a word of pgaf's own is a problem of the configuration. */
 export function kindsOfCluster({actions}: Pick<ClusterConfiguration, 'actions'>): Outcome<readonly ActionKind[]> {
   // Keys on the screen of the logs are younger than configured actions too.
-  const others = bindings.filter(({id}) => !/^(?:action|log):/.test(id) && !overridableCommands.includes(id));
+  const others = bindings.filter(({id}) => !/^(?:action|log|sessions):/.test(id) && !overridableCommands.includes(id));
   return kindsOf(actions, {
     keys: others.flatMap(binding => binding.keys),
     words: [...others.map(binding => binding.id), ...wordsOfThePrompt, ...wordsOfTheCommandLine].filter(

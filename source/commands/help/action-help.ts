@@ -59,5 +59,9 @@ export const actionHelp: Readonly<Record<string, ActionHelp>> = {
     options: {since: 'leave out containers that were started after this time, such as 30m or 03:30'},
   },
   'cold-stop': {examples: [['pgaf cold stop']]},
+  cancel: {examples: [['pgaf cancel pg_node1 4711', '`pgaf sessions` shows the number']]},
+  terminate: {examples: [['pgaf terminate pg_node1 4711']]},
+  'terminate-like': {examples: [['pgaf terminate pg_node1 like 4711', 'a pool that leaks connections']]},
+  'terminate-idle': {examples: [['pgaf terminate pg_node1 idle 10']]},
   'cold-start': {examples: [['pgaf cold start']]},
 };

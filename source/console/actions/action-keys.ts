@@ -1,4 +1,5 @@
 import type {Action} from '../../actions/action.ts';
+import {placeOf} from '../../actions/checks/cluster-facts.ts';
 import {actionKind} from '../../actions/registry.ts';
 import {type ActionRun, confirmationOf, mayRun, openAction} from '../../actions/run/action-run.ts';
 import {type ActionAdapters, runAction} from '../../actions/run/run-action.ts';
@@ -6,9 +7,11 @@ import {restsOnSetup} from '../../actions/setup/setup-guards.ts';
 import {operatorName} from '../../audit/operator.ts';
 import {pastedCommand} from '../../ssh/quote.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
-import {executeStep} from '../../watch/execute-step.ts';
+import {executeAction} from '../../watch/execute-step.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import {keyOf, typeInto} from '../keys/typing.ts';
+import {isSameScreen} from '../screen.ts';
+import {isTyping} from '../store.ts';
 
 /** How a person starts an action, confirms it and leaves its screen. */
 export type ActionKeys = {
@@ -46,6 +49,19 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
       notify(`${action.title} is not possible: ${available.reason}`, 'warning');
       return;
     }
+    if (action.kind.readsSessions === true) void openWithSessions(action, forced);
+    else open(action, forced);
+  }
+
+  /** The dialog opens on a list that is read after the key. If the person has moved on by then, it does not open. */
+  async function openWithSessions(action: Action, forced: boolean): Promise<void> {
+    const from = context.screen();
+    await context.readSessions(placeOf(situation(), action.request.node)?.host.name, () => {
+      if (isSameScreen(from, context.screen()) && !isTyping(store.getState())) open(action, forced);
+    });
+  }
+
+  function open(action: Action, forced: boolean): void {
     context.observe(false);
     identity = action.identity(situation());
     isHasty = false;
@@ -73,7 +89,7 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
     stop = new AbortController();
     leave = new AbortController();
     const adapters: ActionAdapters = {
-      execute: (step, onLine, proof) => executeStep(collector.host(step.host), step, onLine, proof),
+      execute: (step, onLine, proof) => executeAction(collector, step, onLine, proof),
       lock: () => collector.lock(operatorName(environment.operator)),
       record: recorded => environment.record(recorded),
       situation,

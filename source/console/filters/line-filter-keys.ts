@@ -16,6 +16,7 @@ export function lineFilterKeys({screen, replace}: WindowContext, move: (by: numb
   function show(filter: TypedFilter | undefined): void {
     const top = screen();
     if (top.name === 'clusters') replace({...top, filter});
+    else if (top.name === 'sessions') replace({...top, filter, selected: undefined});
     else if (top.name === 'events' || top.name === 'help') replace({...top, scroll: 0, filter});
   }
 

@@ -15,6 +15,7 @@ import {
 import {clocksOf} from '../../triage/story/clocks.ts';
 import {CommitStory} from '../../triage/story/commit-story.ts';
 import {ConnectionStory} from '../../triage/story/connection-story.ts';
+import {LockStory} from '../../triage/story/lock-story.ts';
 import {logStory} from '../../triage/story/log-story.ts';
 import {storyOf} from '../../triage/story/story.ts';
 import type {Told} from '../../triage/story/story-line.ts';
@@ -60,8 +61,9 @@ const againMs = 15_000;
 export function readingPast({store, set, situation, host, audit, clock}: PastContext): ReadingPast {
   const connections = new ConnectionStory();
   const commits = new CommitStory();
+  const locks = new LockStory();
   const writes = new WriteGaps();
-  const seen = () => [...connections.told, ...commits.told];
+  const seen = () => [...connections.told, ...commits.told, ...locks.told];
   /** By what was asked. */
   const heard = new Map<string, Heard>();
   let asked: PastState['asked'];
@@ -145,6 +147,7 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
     const time = () => clocksOf(snapshot).ofThisMachine(now);
     connections.see(time, snapshot.hosts);
     commits.see(time, assessment.verdict.level, () => assessment.verdict.writable === true);
+    locks.see(time, snapshot);
     writes.see(now, snapshot, assessment, at => clocksOf(snapshot).ofThisMachine(at));
     const screen = screens.at(-1)?.name;
     if (screen !== 'events' && screen !== 'triage') return;

@@ -13,6 +13,8 @@ export type Binding = {
   short: string;
   screens: readonly ScreenName[];
   group: 'move' | 'look' | 'change' | 'general';
+  /** The binding gives up a key that a configuration has for something else, which was allowed before pgaf had this binding. */
+  isOverridable?: true;
   /** The screen that the key opens. Without it, the key needs a handler in command-handlers.ts. */
   opens?: Screen;
 };
@@ -51,5 +53,6 @@ export type Command =
   | 'suspend'
   | 'previous-cluster'
   | `log:${string}`
+  | `sessions:${string}`
   | `replay:${string}`
   | `action:${string}`;

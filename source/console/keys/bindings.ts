@@ -1,5 +1,6 @@
 import type {ActionKind} from '../../actions/action.ts';
 import {actionKinds} from '../../actions/registry.ts';
+import {sessionsBindings} from '../activity/sessions-bindings.ts';
 import {incidentBindings} from '../incident/incident-bindings.ts';
 import {logBindings} from '../log/log-bindings.ts';
 import {replayBindings} from '../replay/replay-bindings.ts';
@@ -9,7 +10,7 @@ import type {Binding, Command} from './binding.ts';
 /** Commands that pgaf got after its first release. A configured action with the key of one of them keeps that key. */
 export const overridableCommands: readonly Command[] = [
   ...(['connect', 'findings', 'previous-cluster', 'remedy'] as const),
-  ...(['single-events', 'suspend', 'triage'] as const),
+  ...(['sessions', 'single-events', 'suspend', 'triage'] as const),
 ];
 
 /** The built-in bindings. `bindingsOf` adds those of a cluster's own actions. */
@@ -94,6 +95,7 @@ function allBindings(kinds: readonly ActionKind[]): readonly Binding[] {
       group: 'look',
     },
     {id: 'wrap', keys: ['w'], title: 'wrap long lines', short: 'wrap', screens: ['log'], group: 'look'},
+    ...sessionsBindings,
     ...logBindings(kinds),
     ...actionBindings(kinds),
     {

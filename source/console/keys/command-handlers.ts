@@ -18,6 +18,8 @@ export function commandHandlers(context: ConsoleContext, parts: ConsoleParts, pr
   return {
     ...windowHandlers(context, prompt, parts.move),
     ...incident.handlers,
+    ...parts.activity.handlers,
+    'sessions:filter': lineFilter.edit,
     open() {
       if (!incident.findings.open()) describe();
     },

@@ -3,7 +3,7 @@ import type {ConsoleContext} from '../console-context.ts';
 import type {ConsoleParts} from '../console-parts.ts';
 import type {PromptLine} from '../prompt/prompt-line.ts';
 import type {Screen} from '../screen.ts';
-import type {ConsoleState} from '../store.ts';
+import {isTyping} from '../store.ts';
 import type {Binding} from './binding.ts';
 import {bindingAmong} from './bindings.ts';
 import {asUsual} from './key-map.ts';
@@ -66,14 +66,4 @@ export function pressing(
       const usual = isTyping(state) ? event : asUsual(event, state.bindings, context.screen().name);
       handlers.some(handle => handle(usual));
     });
-}
-
-/** Whether letters are letters now, or the keys those of a dialog. */
-function isTyping({question, prompt, nodeFilter, logPane, screens}: ConsoleState): boolean {
-  const top = screens.at(-1);
-  if (question !== undefined || prompt !== undefined || top?.name === 'action' || top?.name === 'bootstrap')
-    return true;
-  if (top?.name === 'cluster') return nodeFilter?.editing === true;
-  if (top?.name === 'log') return logPane?.editingFilter === true;
-  return top !== undefined && 'filter' in top && top.filter?.editing === true;
 }

@@ -45,9 +45,16 @@ export function withChosenKeys(
       });
     }
   }
-  const bindings = usual.map((binding, index): Binding => {
+  const withChosen = usual.map((binding, index): Binding => {
     const keys = Object.hasOwn(chosen, names[index] ?? '') ? chosen[names[index] ?? ''] : undefined;
     return keys === undefined ? binding : {...binding, keys, usual: binding.keys};
+  });
+  const bindings = withChosen.map((binding): Binding => {
+    if (binding.isOverridable !== true || binding.usual !== undefined) return binding;
+    const others = withChosen.filter(
+      ({usual: before, screens}) => before !== undefined && screens.some(name => binding.screens.includes(name)),
+    );
+    return {...binding, keys: binding.keys.filter(key => others.every(({keys}) => !keys.includes(key)))};
   });
   return clashOf(bindings, names) ?? good(bindings);
 }

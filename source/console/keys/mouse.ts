@@ -20,7 +20,7 @@ export function pointing(
       if (event.kind !== 'wheel' && event.kind !== 'click') return false;
       const {question, prompt} = store.getState();
       if (question !== undefined || prompt !== undefined) return true;
-      const isTable = screen().name === 'cluster' || screen().name === 'clusters';
+      const isTable = ['cluster', 'clusters', 'sessions'].includes(screen().name);
       // A notch is some lines of a text; in the table it is one row.
       if (event.kind === 'wheel') move(isTable ? Math.sign(event.by) : event.by);
       else if (isTable) {

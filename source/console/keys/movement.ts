@@ -7,19 +7,23 @@ import type {Screen} from '../screen.ts';
 type Moved = {
   /** Chooses another finding; false: the keys are about the nodes. */
   moveFinding(by: number): boolean;
+  moveSession(by: number): void;
   pane(): LogPane | undefined;
 };
 
 /** What down, up, the page keys and the ends do on each screen. */
 export function movement(
   {store, set, screen, replace, selected}: ConsoleContext,
-  {moveFinding, pane}: Moved,
+  {moveFinding, moveSession, pane}: Moved,
 ): (by: number) => void {
   function move(by: number): void {
     const top = screen();
     switch (top.name) {
       case 'cluster':
         if (!moveFinding(by)) select(by);
+        return;
+      case 'sessions':
+        moveSession(by);
         return;
       case 'log':
         moveLog(by);

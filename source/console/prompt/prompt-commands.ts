@@ -41,7 +41,7 @@ export function ownCommands({
       binding =>
         binding.group !== 'move' &&
         !wordless.includes(binding.id) &&
-        !/^(?:action|log):/.test(binding.id) &&
+        !/^(?:action|log|sessions):/.test(binding.id) &&
         binding.screens.includes(screen),
     )
     .map(

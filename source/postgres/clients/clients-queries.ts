@@ -7,6 +7,30 @@ const isClient = `backend_type = 'client backend' and application_name not like 
 
 const age = (time: string) => `round(extract(epoch from clock_timestamp() - ${time})::numeric, 1)`;
 
+/** The row `a` of pg_stat_activity as a finding names it. The text of a statement may hold secrets. */
+const culprit = `jsonb_build_object('pid', a.pid, 'role', a.usename, 'application', a.application_name, 'type', a.backend_type,
+  'address', coalesce(host(a.client_addr), 'local'), 'owner', a.usename = session_user, 'state', a.state,
+  'began', floor(extract(epoch from a.backend_start)), 'age', ${age('a.xact_start')}, 'wait', a.wait_event)`;
+
+const oldest = `
+select ${culprit} from pg_stat_activity a
+ where backend_type = 'client backend' and xact_start < now() - interval '5 s' order by xact_start limit 1`;
+
+/** The replay waits for a lock, which a session holds, or for the oldest snapshot. */
+const replayBlocker = `
+select ${culprit} from pg_stat_activity s, pg_stat_activity a
+ where s.backend_type = 'startup' and a.backend_type = 'client backend' and a.pid <> pg_backend_pid()
+   and case when s.wait_event_type = 'Lock' and s.wait_event <> 'virtualxid' then a.pid = any(pg_blocking_pids(s.pid))
+            else s.wait_event in ('RecoveryConflictSnapshot', 'virtualxid') and a.backend_xmin is not null end
+ order by age(a.backend_xmin) desc nulls last, a.xact_start limit 1`;
+
+const crowd = `
+select case when (select count(*) from pg_stat_activity) > 0.8 * current_setting('max_connections')::int then (
+  select to_jsonb(c) from (
+    select usename as role, application_name as application, coalesce(host(client_addr), 'local') as address, state, count(*) as count,
+           (array_agg(pid order by state_change))[1] as pid, ${age('min(state_change)')} as age
+      from pg_stat_activity where ${isClient} and state is not null group by 1, 2, 3, 4 order by 5 desc limit 1) c) end`;
+
 /** The largest groups of sessions. */
 const sessions = `
 select jsonb_agg(s) from (
@@ -42,14 +66,13 @@ select jsonb_agg(b) from (
 
 /**
  * The session at the head of the queue of the statement that has waited longest. pg_blocking_pids() holds up the lock manager for a moment, so it is
- * called only for that one queue, and only after seconds of waiting. 0 is a prepared transaction. The text of a statement may hold secrets.
+ * called only for that one queue, and only after seconds of waiting. 0 is a prepared transaction.
  */
 const blocker = `
 with recursive queue(pid, depth) as (
   (select pid, 0 from pg_stat_activity where ${waitsForLock} and query_start < clock_timestamp() - interval '5 s' order by query_start limit 1)
   union all select (select min(each) from unnest(pg_blocking_pids(pid)) each), depth + 1 from queue where pid > 0 and depth < 8)
-select jsonb_build_object('pid', q.pid, 'role', a.usename, 'address', coalesce(host(a.client_addr), 'local'), 'state', a.state,
-    'began', floor(extract(epoch from a.backend_start)), 'age', ${age('a.xact_start')}, 'wait', a.wait_event)
+select ${culprit} || jsonb_build_object('pid', q.pid)
   from queue q left join pg_stat_activity a using (pid) where q.pid is not null and depth > 0 order by depth desc limit 1`;
 
 /** The end of the log, if it was written to lately. Other bytes than ASCII are escaped: they need not be valid in any encoding. */
@@ -59,12 +82,12 @@ select encode(pg_read_binary_file(file, greatest(0, size - 65536), 65536, true),
 
 /** What has the oldest transaction ID that VACUUM has to respect. */
 const holder = `
-select to_jsonb(h) from (
-  select 'session' as kind, pid::text as name, datname as database, floor(extract(epoch from backend_start)) as began,
+select to_jsonb(h) || jsonb_build_object('session', (select ${culprit} from pg_stat_activity a where h.kind = 'session' and a.pid::text = h.name)) from (
+  select 'session' as kind, pid::text as name, datname as database,
          greatest(age(backend_xmin), age(backend_xid)) as age
     from pg_stat_activity where backend_type in ('client backend', 'walsender') and pid <> pg_backend_pid()
-  union all select 'prepared', gid, database, null, age(transaction) from pg_prepared_xacts
-  union all select 'slot', slot_name, database, null, greatest(age(xmin), age(catalog_xmin)) from pg_replication_slots) h
+  union all select 'prepared', gid, database, age(transaction) from pg_prepared_xacts
+  union all select 'slot', slot_name, database, greatest(age(xmin), age(catalog_xmin)) from pg_replication_slots) h
  where age is not null order by age desc limit 1`;
 
 /** The newest error of autovacuum, with its table, or of a VACUUM that somebody has typed. */
@@ -153,6 +176,9 @@ export const clientsQueries = {
   only,
   barriers,
   blocker,
+  oldest,
+  replay_blocker: replayBlocker,
+  crowd,
   counters,
   prepared,
   unarchived,

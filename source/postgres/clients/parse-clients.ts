@@ -8,6 +8,8 @@ import {
   messageKinds,
   type Party,
 } from '../../cluster/application/clients-reading.ts';
+import type {Crowd, Culprit} from '../../cluster/sessions/culprit.ts';
+import {kindOf} from '../../cluster/sessions/session.ts';
 import {type JsonObject, number, record, records, text, texts} from '../../text/json.ts';
 import {messagePatterns} from './clients-queries.ts';
 
@@ -24,6 +26,8 @@ export function parseClients(row: JsonObject): ClientsReading {
   const counters = records(row.counters).map(parseCounter);
   const messages = parseMessages(record(row.log));
   const blocker = parseBlocker(record(row.blocker));
+  const [oldest, replayBlocker] = [row.oldest, row.replay_blocker].map(each => parseCulprit(record(each)));
+  const crowd = parseCrowd(record(row.crowd));
   const [prepared, unarchived] = [record(row.prepared), record(row.unarchived)];
   const [seconds, oldestSeconds] = [number(prepared.age), number(unarchived.age)];
   return {
@@ -32,7 +36,10 @@ export function parseClients(row: JsonObject): ClientsReading {
     ...(barriers.length === 0 ? {} : {barriers}),
     ...(counters.length === 0 ? {} : {counters}),
     ...(messages.length === 0 ? {} : {messages}),
-    ...(blocker === undefined ? {} : {blocker}),
+    ...(blocker && {blocker}),
+    ...(oldest && {oldest}),
+    ...(replayBlocker && {replayBlocker}),
+    ...(crowd && {crowd}),
     ...(seconds === undefined
       ? {}
       : {prepared: {name: text(prepared.name) ?? '', database: text(prepared.database) ?? '', seconds}}),
@@ -55,14 +62,33 @@ function parseBarrier(row: JsonObject): readonly Barrier[] {
 }
 
 function parseBlocker(row: JsonObject): Blocker | undefined {
+  const culprit = parseCulprit(row);
+  return row.pid === 0 ? {kind: 'prepared'} : culprit && {kind: 'session', ...culprit};
+}
+
+function parseCulprit(row: JsonObject): Culprit | undefined {
   const [pid, began] = [number(row.pid), number(row.began)];
-  if (pid === 0) return {kind: 'prepared'};
   if (pid === undefined || began === undefined) return undefined;
+  const client = parseClient(row);
   return {
-    ...{kind: 'session', pid, began, ...parseParty(row)},
+    ...{pid, began, ...client, transactionSeconds: number(row.age) ?? 0, waitsForStandby: row.wait === 'SyncRep'},
+    of: kindOf({...client, backendType: text(row.type) ?? '', isOwner: row.owner === true}),
+  };
+}
+
+function parseCrowd(row: JsonObject): Crowd | undefined {
+  const pid = number(row.pid);
+  return pid === undefined
+    ? undefined
+    : {pid, ...parseClient(row), count: number(row.count) ?? 0, seconds: number(row.age) ?? 0};
+}
+
+function parseClient(row: JsonObject): Pick<Crowd, 'role' | 'application' | 'address' | 'state'> {
+  return {
+    role: text(row.role) ?? '',
+    application: text(row.application) ?? '',
+    address: text(row.address) ?? 'local',
     state: text(row.state) ?? 'active',
-    transactionSeconds: number(row.age) ?? 0,
-    waitsForStandby: row.wait === 'SyncRep',
   };
 }
 
@@ -76,6 +102,7 @@ function parseCounter(row: JsonObject): Counter {
   const kind = row.kind === 'multixact' ? 'multixact' : 'transaction';
   const [age, holder] = [number(row.age) ?? 0, record(row.holder)];
   const holderKind = (['session', 'prepared', 'slot'] as const).find(each => each === holder.kind);
+  const session = parseCulprit(record(holder.session));
   const [error, table] = texts(row.failure).map(unescaped);
   return {
     kind,
@@ -90,8 +117,8 @@ function parseCounter(row: JsonObject): Counter {
             kind: holderKind,
             name: text(holder.name) ?? '',
             database: text(holder.database) ?? 'postgres',
-            began: number(holder.began) ?? 0,
             age: number(holder.age) ?? 0,
+            ...(session && {session}),
           },
         }),
     ...(error === undefined ? {} : {vacuumFailure: {error, ...(table === undefined ? {} : {table})}}),

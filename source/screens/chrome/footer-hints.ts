@@ -48,7 +48,7 @@ function typingHints(state: WindowState): readonly KeyHint[] | undefined {
 }
 
 function itemsOf({name}: Screen): string {
-  return name === 'cluster' ? 'nodes' : name === 'clusters' ? 'clusters' : 'lines';
+  return name === 'cluster' ? 'nodes' : name === 'clusters' ? 'clusters' : name === 'sessions' ? 'rows' : 'lines';
 }
 
 /** Screens that have all keys to themselves. */
@@ -132,6 +132,8 @@ const findingLabels: Partial<Record<Command, string>> = {
   ...{logs: 'logs', events: 'events', triage: 'triage'},
 };
 
+const aboutSessions: readonly string[] = ['lock-waits', 'connections', 'long-transaction'];
+
 function consoleHint(binding: Binding, state: ConsoleState): Offer {
   const {id, short} = binding;
   const {verdict, findings} = state.assessment;
@@ -142,6 +144,13 @@ function consoleHint(binding: Binding, state: ConsoleState): Offer {
     return {label: id === 'remedy' && remedyHere(state).action === undefined ? '' : (findingLabels[id] ?? '')};
   if (id === 'triage')
     return when(verdict.level !== 'healthy' && state.snapshot.monitor !== undefined, weights.incident);
+  if (id === 'sessions')
+    return {
+      label: short,
+      weight: findings.some(({code}) => aboutSessions.includes(code)) ? weights.incident : weights.unavailable,
+    };
+  if (id === 'sessions:terminate' || id === 'sessions:cancel')
+    return {label: short, disabled: state.snapshot.cluster.readOnly, weight: weights.selection};
   if (id === 'remedy') return when(hasRemedy(state, name), weights.incident);
   if (id === 'findings') return when(findings.length > 0, weights.selection);
   // Everything is read once a second anyway.

@@ -9,14 +9,14 @@ import type {ShownState} from '../hooks.tsx';
 type HelpEntry = {keys: string; meaning: string; isOff: boolean};
 type HelpSection = {title: string; entries: readonly HelpEntry[]};
 
-/** The keys in their groups, and what the marks mean. For a person who comes from a log, its keys stand first. */
+/** The keys in their groups, and what the marks mean. For a person who comes from a log or the sessions, their keys stand first. */
 export function helpSections(state: ShownState): readonly HelpSection[] {
   const keys = (title: string, has: (binding: Binding) => boolean): HelpSection => ({
     title,
     entries: state.bindings.filter(has).map(binding => entryOf(binding, state)),
   });
   const group = (title: string, name: Binding['group']) =>
-    keys(title, binding => binding.group === name && !isOfLog(binding));
+    keys(title, binding => binding.group === name && !isOfLog(binding) && !isOfSessions(binding));
   const before = [group('LOOK', 'look'), group('CHANGE THE CLUSTER', 'change')];
   const after = [group('MOVE', 'move'), group('GENERAL', 'general')];
   if ('clusters' in state) return [...before, ...after];
@@ -25,7 +25,11 @@ export function helpSections(state: ShownState): readonly HelpSection[] {
     sectionOf('TYPE IN THE LOG', typedInLog(state)),
     sectionOf('MARKS IN THE LOG', logMarks),
   ];
-  const first = state.screens.at(-2)?.name === 'log' ? [...log, ...before] : [...before, ...log];
+  const sessions = [keys('IN THE SESSIONS', isOfSessions)];
+  const from = state.screens.at(-2)?.name;
+  const first = (
+    from === 'log' ? [log, before, sessions] : from === 'sessions' ? [sessions, before, log] : [before, log, sessions]
+  ).flat();
   return [...first, ...after, sectionOf('MARKS', legend)];
 }
 
@@ -33,11 +37,20 @@ function isOfLog({screens}: Binding): boolean {
   return screens.every(screen => screen === 'log');
 }
 
+function isOfSessions({id}: Binding): boolean {
+  return id.startsWith('sessions:');
+}
+
 function entryOf(binding: Binding, state: ShownState): HelpEntry {
   const {keys, title, screens} = binding;
   const reason = 'clusters' in state ? undefined : unavailable(binding, state);
   // A key that works on one or two screens only says so.
-  const isLocal = !('clusters' in state) && screens.length <= 2 && !screens.includes('cluster') && !isOfLog(binding);
+  const isLocal =
+    !('clusters' in state) &&
+    screens.length <= 2 &&
+    !screens.includes('cluster') &&
+    !isOfLog(binding) &&
+    !isOfSessions(binding);
   const where = isLocal ? `, on the ${screens.join(' and the ')} screen` : '';
   const meaning = `${title}${where}${reason === undefined ? '' : ` (not now: ${reason})`}`;
   return {keys: keys.map(keyLabel).join(' '), meaning, isOff: reason !== undefined};

@@ -1,8 +1,12 @@
+import {answerMark, statementName} from '../../postgres/reading-query.ts';
+import {seldomStatement} from '../../postgres/seldom-reading.ts';
 import type {ContainerPlace} from '../model/machines/program.ts';
 import type {ContainerView, World} from '../model/world.ts';
 import {openMonitorSession} from '../monitor-server/monitor-session.ts';
-import {openNodeSession, serverGone} from './node-session.ts';
+import type {StatementResult} from '../sql/table.ts';
+import {oneValue, openNodeSession, serverGone} from './node-session.ts';
 import type {PsqlOptions} from './psql-options.ts';
+import {answerOnSessions} from './session-statements.ts';
 import {noAnswer, type SqlServer} from './sql-server.ts';
 
 /** The operating system's user in the containers of the simulated image; its role is the clusters' superuser. */
@@ -85,7 +89,7 @@ function openMonitor(
     port: monitor.port,
     databases: monitorDatabases,
     relations: ['event', 'formation', 'node'].map(name => ({schema: 'pgautofailover', name})),
-    run: statement => session.run(statement),
+    run: statement => watchedStatement(statement, world) ?? session.run(statement),
     transaction: session.transaction,
     lost: () => (monitor.answers() && monitor.life() === life ? undefined : serverGone),
     end: session.end,
@@ -118,3 +122,17 @@ function notThere(host: string | undefined, port: number): string {
 
 const monitorRoles = ['autoctl', 'autoctl_node', containerUser];
 const monitorDatabases = ['pg_auto_failover', 'postgres', 'template0', 'template1'];
+
+/** What the psql of the sessions screen asks the monitor. Its clients are the pg_autoctl of the nodes, which connect only for a moment. */
+function watchedStatement(statement: string, world: World): StatementResult | undefined {
+  if (statement.startsWith(`prepare ${statementName}`)) return {ok: true, tag: 'PREPARE', notices: []};
+  if (statement.startsWith(`execute ${statementName}`))
+    return oneValue(`${answerMark} ${/\d+/.exec(statement)?.[0]} {}`);
+  if (`${statement};` === seldomStatement) return oneValue();
+  const lines = answerOnSessions(
+    statement,
+    {sessions: [], serverTime: world.now(), startedAt: 0, inRecovery: false},
+    () => undefined,
+  );
+  return lines && oneValue(...lines);
+}

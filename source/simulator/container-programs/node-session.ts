@@ -1,6 +1,7 @@
 import {answerMark, prepareStatement, statementName} from '../../postgres/reading-query.ts';
 import {seldomMark, seldomStatement} from '../../postgres/seldom-reading.ts';
 import type {ContainerPlace} from '../model/machines/program.ts';
+import {seldomReading} from '../model/postgres/seldom-row.ts';
 import type {PostgresView} from '../model/world.ts';
 import {AdvisoryLocks} from '../sql/advisory-locks.ts';
 import {type Catalog, evaluateSelect, type FunctionResult} from '../sql/evaluate.ts';
@@ -12,7 +13,7 @@ import {normalized, type Token, tokensOf} from '../sql/tokens.ts';
 import {changeCatalog} from './create-by-query.ts';
 import {nodeFunction, nodeTable, roles} from './node-catalog.ts';
 import {nodeReading} from './node-reading.ts';
-import {seldomReading} from './seldom-reading.ts';
+import {answerOnSessions} from './session-statements.ts';
 import {noAnswer, type SqlServer} from './sql-server.ts';
 
 const preparation = normalized(prepareStatement);
@@ -33,7 +34,9 @@ export function openNodeSession(
     roles.find(([name]) => name === user) ?? (catalog.roles.has(user) ? ([user, false] as const) : undefined);
   if (role === undefined) return `${socket}role "${user}" does not exist`;
   const databases = ['postgres', 'template1', ...catalog.databases.keys()];
-  if (!databases.includes(database)) return `${socket}database "${database}" does not exist`;
+  // The sessions of the application are in this one.
+  if (!databases.includes(database) && database !== "dbname='shop'")
+    return `${socket}database "${database}" does not exist`;
 
   const own = new Map(settings);
   const locks = new AdvisoryLocks();
@@ -84,6 +87,8 @@ export function openNodeSession(
 
   const run = (text: string, view: PostgresView): StatementResult => {
     if (`${text};` === seldomStatement) return oneValue(`${seldomMark} ${JSON.stringify(seldomReading(view))}`);
+    const lines = answerOnSessions(text, view, pid => world.faults.endSession(container, pid));
+    if (lines !== undefined) return oneValue(...lines);
     const tokens = tokensOf(text);
     const [command] = tokens;
     const word = command?.kind === 'word' ? command.text : '';
@@ -183,11 +188,12 @@ export function openNodeSession(
   };
 }
 
-function oneValue(value: string): StatementResult {
+/** One column, with a row for each value. */
+export function oneValue(...values: readonly string[]): StatementResult {
   return {
     ok: true,
-    tag: 'SELECT 1',
-    table: {columns: [{name: '?column?', type: 'text'}], rows: [[value]]},
+    tag: `SELECT ${values.length}`,
+    table: {columns: [{name: '?column?', type: 'text'}], rows: values.map(value => [value])},
     notices: [],
   };
 }

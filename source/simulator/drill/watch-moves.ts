@@ -30,6 +30,13 @@ export function watchMoves(world: World, moved: Moved): World {
   return {
     ...world,
     docker: watchedDocker,
+    faults: {
+      ...world.faults,
+      endSession(name, pid) {
+        world.faults.endSession(name, pid);
+        moved(`end session ${pid} in ${name}`, undefined, again => again.faults.endSession(name, pid));
+      },
+    },
     supervisor: {
       ...world.supervisor,
       restartPostgres(host, name, restarted) {

@@ -93,6 +93,12 @@ export const commands: readonly Command[] = [
     run: (world, container = '', slot = '', off) => world.faults.slot(container, slot, off !== 'off'),
   },
   {
+    name: 'forget',
+    parameters: 'CONTAINER [off]',
+    effect: 'leaves a transaction open, behind which a migration and all writes queue; off ends it',
+    run: (world, container = '', off) => world.faults.forget(container, off !== 'off'),
+  },
+  {
     name: 'no-tmpfs',
     parameters: 'CONTAINER',
     effect: 'puts /tmp of a container on the disk, as a Compose file without tmpfs does',

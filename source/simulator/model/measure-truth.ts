@@ -1,6 +1,7 @@
 import {isCurrent, isInMaintenance, isInPrimaryState} from '../monitor-functions/node-predicates.ts';
 import type {MonitorRow} from '../monitor-functions/tables.ts';
 import {routeBetween} from './machines/network.ts';
+import {isLockedUp} from './postgres/clients.ts';
 import {lostWrites} from './postgres/history.ts';
 import {acknowledges, isOpen, liveSynchronous, settle} from './postgres/wal.ts';
 import {type DataNode, isDiskFull, type ReplicationGroup, type Simulation} from './simulation.ts';
@@ -8,7 +9,12 @@ import type {GroupTruth} from './truth.ts';
 
 /** Whether an application outside can write now, and its commit is acknowledged. */
 export function writesPossible(simulation: Simulation, group: ReplicationGroup): boolean {
-  return group.nodes.some(node => acknowledges(node) && routeBetween(simulation, undefined, node) === 'open');
+  return group.nodes.some(
+    node =>
+      acknowledges(node) &&
+      !isLockedUp(node.postgres, simulation.engine.now()) &&
+      routeBetween(simulation, undefined, node) === 'open',
+  );
 }
 
 /** Notes when writes became possible or ceased to be; called after everything that happens. */

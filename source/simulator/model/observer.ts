@@ -20,10 +20,12 @@ import type {
   Snapshot,
 } from '../../cluster/snapshot.ts';
 import {isInLoop} from '../../docker/restart-loop.ts';
+import {parseSeldom, seldomMark} from '../../postgres/seldom-reading.ts';
 import {parseSetup} from '../../postgres/setup/parse-setup.ts';
 import {type EventRow, lsnText, type MonitorRow} from '../monitor-functions/tables.ts';
 import {identityOf} from './identity.ts';
 import {diskReading} from './machines/disk-reading.ts';
+import {seldomReading} from './postgres/seldom-row.ts';
 import {setupText} from './setup-text.ts';
 import {type ContainerView, type HostView, outside, type World} from './world.ts';
 
@@ -150,6 +152,7 @@ function lookAtHost(
       : {identity: {value: identityOf(world, host.name, node.name), at: now, source: source('files')}}),
     postgres: node === undefined ? undefined : readPostgres(world, host.name, node.name, before?.postgres),
     ...disks(undefined),
+    ...(node && readSessions(world, host.name, node.name, before)),
     ...(node && {nodeSetup: readSetup(world, host.name, node.name, before?.nodeSetup)}),
     ...(monitor && {monitorSetup: readSetup(world, host.name, monitor.name, before?.monitorSetup)}),
   };
@@ -193,6 +196,21 @@ function readPostgres(
     before,
     withPollInterval(before, withCommitStall(before, {value: answer.value, at: now, source})),
   );
+}
+
+/** From the first forgotten transaction on, as a console reads them in which somebody looks at the sessions. */
+function readSessions(
+  world: World,
+  host: string,
+  container: string,
+  before: HostSnapshot | undefined,
+): Partial<HostSnapshot> {
+  const answer = world.postgres(host, container);
+  if (!answer.ok || (answer.value.activity?.oldestTransactionSeconds ?? before?.nodeSessions) === undefined) return {};
+  const [at, source] = [world.now(), `psql ${container}@${host}`];
+  const seldom = parseSeldom(`${seldomMark} ${JSON.stringify(seldomReading(answer.value))}`);
+  const value = {source: 'server', readAt: at * 1000, sessions: answer.value.sessions, maxConnections: 100} as const;
+  return {nodeSessions: {value, at, source}, ...(seldom && {seldom: {value: seldom, at, source}})};
 }
 
 /** The setup changes only when PostgreSQL starts or stops. */

@@ -177,6 +177,9 @@ export type Postgres = {
   hasData: boolean;
   /** Replication slots that are no node's, by name, with the position from which on WAL is kept. They stay where they are at a failover. */
   otherSlots: Map<string, number>;
+  /** When a client began a transaction that it has forgotten. */
+  forgottenAt: number | undefined;
+  endedSessions: Set<number>;
 };
 
 /** A standby's connection to its upstream. */

@@ -8,6 +8,7 @@ import {overlayPath} from './machines/container-files.ts';
 import {writeComposeFile} from './machines/host-files.ts';
 import {announce, powerOff, powerOn, settleAll} from './machines/host-power.ts';
 import {pairOf} from './machines/network.ts';
+import {endSession} from './postgres/clients.ts';
 import {crashPostgres} from './postgres/postgres.ts';
 import {reviewStreams} from './postgres/streaming.ts';
 import {type ContainerState, type DataNode, diskUsed, type Host, isDiskFull, type Simulation} from './simulation.ts';
@@ -76,6 +77,17 @@ export function createFaults(simulation: Simulation): {faults: Faults; inPlace: 
       if (exists) node?.postgres.otherSlots.set(slot, Math.floor(node.postgres.lsn));
       else node?.postgres.otherSlots.delete(slot);
     },
+    forget(name, isOpen) {
+      const {postgres} = nodeNamed(simulation, name);
+      settleAll(simulation);
+      postgres.forgottenAt = isOpen && postgres.running ? simulation.engine.now() : undefined;
+      postgres.endedSessions.clear();
+    },
+    endSession(name, pid) {
+      const node = nodeOf(simulation, containerNamed(simulation, name));
+      settleAll(simulation);
+      if (node !== undefined) endSession(node.postgres, pid);
+    },
     withoutTmpfs(name) {
       const container = containerNamed(simulation, name);
       container.tmpfs = false;
@@ -122,6 +134,7 @@ export function createFaults(simulation: Simulation): {faults: Faults; inPlace: 
         node.fault = {receive: undefined, replay: undefined};
         faults.hang(node.name, false);
         node.postgres.otherSlots.clear();
+        node.postgres.forgottenAt = undefined;
       }
       for (const host of hosts.values()) {
         for (const container of host.containers.values()) container.stoppedByHand = false;
@@ -193,6 +206,7 @@ function inPlace(simulation: Simulation): readonly string[] {
   if (flapping !== undefined) words.push(`flap ${flapping.verdictsPerSecond}`);
   for (const node of simulation.nodes) {
     for (const slot of node.postgres.otherSlots.keys()) words.push(`slot ${node.container.name} ${slot}`);
+    if (node.postgres.forgottenAt !== undefined) words.push(`forget ${node.name}`);
     if (node.postgres.hangs) words.push(`hang ${node.name}`);
     if (node.fault.receive !== undefined) words.push(`lag ${node.name} ${node.fault.receive}`);
     if (node.fault.replay !== undefined) words.push(`lag ${node.name} ${node.fault.replay} replay`);

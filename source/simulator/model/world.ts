@@ -1,4 +1,5 @@
 import type {ReplicationState} from '../../cluster/replication-state.ts';
+import type {ServerSession} from '../../cluster/sessions/session.ts';
 import type {Container, PostgresReading, ReplicationSlot} from '../../cluster/snapshot.ts';
 import type {DockerEvent, Happening} from '../engine/happening.ts';
 import type {Answer, MonitorCall} from '../monitor-functions/answer.ts';
@@ -131,6 +132,8 @@ export type PostgresView = PostgresReading & {
   hangs: boolean;
   port: number;
   dataDirectory: string;
+  /** Those of clients. */
+  sessions: readonly ServerSession[];
   /** SQL that creates something writes it here. */
   catalog: ServerCatalog;
   replicationSlots: readonly (ReplicationSlot & {restartLsn: number; walStatus: string})[];
@@ -223,6 +226,10 @@ export type Faults = {
   hang(node: string, hangs: boolean): void;
   /** A replication slot that nobody reads is made there, or dropped; it belongs to no node. */
   slot(container: string, name: string, exists: boolean): void;
+  /** A client forgets a transaction there, and writes queue behind its lock; or that client ends it. */
+  forget(container: string, isOpen: boolean): void;
+  /** What pg_terminate_backend() does. */
+  endSession(container: string, pid: number): void;
   /** Puts /tmp of a container on the disk, as a Compose file without `tmpfs` does. A pidfile then survives a power cut. */
   withoutTmpfs(container: string): void;
   slow(host: string, milliseconds: number): void;

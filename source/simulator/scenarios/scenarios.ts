@@ -124,6 +124,14 @@ export const scenarios: readonly Scenario[] = [
     answer: {findings: ['slot-keeps-wal'], repair: [{after: 130, do: 'slot pg_node1 barman off'}]},
   },
   {
+    name: 'forgotten-transaction',
+    title: 'A forgotten transaction blocks all writes',
+    story: 'A new release went out a minute ago. The shop hangs, and every machine runs.',
+    load: 20,
+    steps: [{at: 2, do: 'forget pg_node1'}],
+    answer: {findings: ['lock-waits'], repair: [{after: 25, do: 'forget pg_node1 off'}]},
+  },
+  {
     name: 'three-failures',
     title: 'Three failures at once',
     story: 'It is three in the morning.',

@@ -36,7 +36,9 @@ export function encodeObservation({at, snapshot}: Observation, before: Observati
     ...(level === undefined ? {} : {level}),
     snapshot: {...snapshot, events, monitorMessages},
   };
-  return JSON.stringify(line, (_key, value: unknown) => {
+  return JSON.stringify(line, (key, value: unknown) => {
+    // They may be thousands. The catalog reading has the ones that block.
+    if (key === 'nodeSessions' || key === 'monitorSessions') return undefined;
     if (typeof value === 'string') return maskPasswords(value);
     if (typeof value === 'bigint') return {$lsn: positionText(value)};
     if (value instanceof Map) return {$map: [...value]};

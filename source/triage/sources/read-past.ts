@@ -6,6 +6,7 @@ import {type Observation, ObservationReader} from '../recording/recording.ts';
 import type {DamageListener} from '../recording/recording-files.ts';
 import {clocksOf} from '../story/clocks.ts';
 import {commitStory} from '../story/commit-story.ts';
+import {lockStory} from '../story/lock-story.ts';
 import {type Story, storyOf} from '../story/story.ts';
 import {type WriteGap, writeGapsOf} from '../story/write-gaps.ts';
 import {readReach} from './read-reach.ts';
@@ -46,7 +47,7 @@ export async function readPast(options: PastOptions): Promise<Past> {
   ]);
   const {ofThisMachine} = clocksOf(options.snapshot);
   const observations = recorded.map(({at, snapshot}) => ({at: ofThisMachine(at), snapshot}));
-  const told = commitStory(recorded).map(line => ({...line, at: ofThisMachine(line.at)}));
+  const told = [...commitStory(recorded), ...lockStory(recorded)].map(line => ({...line, at: ofThisMachine(line.at)}));
   const missing = [
     ...(audit.ok ? [] : [{what: 'what operators did', problem: audit.problem}]),
     ...read.missing,

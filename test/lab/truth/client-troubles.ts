@@ -193,7 +193,6 @@ export const clientTroubles: readonly ClientTrouble[] = [
   {
     name: 'writes give up at their lock_timeout',
     make: async shop => (await shop.open()).query('begin; lock till'),
-    byHand: shop => shop.closeAll(),
     ...{code: 'lock-waits', writable: null},
   },
   {

@@ -5,6 +5,7 @@ import {copiesFrom} from '../keeper/transition.ts';
 import {routeBetween} from '../machines/network.ts';
 import type {DataNode, Simulation} from '../simulation.ts';
 import type {PostgresView} from '../world.ts';
+import {activityOf, clientSessions} from './clients.ts';
 import {bytesPerTransaction, settle, streamsOf} from './wal.ts';
 
 /** What a look of psql inside the node's container shows. */
@@ -14,6 +15,7 @@ export function postgresView(simulation: Simulation, node: DataNode): PostgresVi
   const now = simulation.engine.now();
   const primary = !postgres.standby;
   const connected = postgres.stream !== undefined;
+  const sessions = clientSessions(postgres, Math.min(8, simulation.transactionsPerSecond), now);
   const replicationSlots = slotsOf(simulation, node);
   return {
     inRecovery: postgres.standby,
@@ -31,10 +33,9 @@ export function postgresView(simulation: Simulation, node: DataNode): PostgresVi
     synchronousStandbyNames: postgres.standbyNames,
     replication: streamsOf(node).map(standby => replicationRow(simulation, node, standby)),
     waitingForSyncRep: postgres.waiting,
-    // Nobody but the console and the keeper has a session on a simulated server.
+    sessions,
     activity: {
-      oldestTransactionSeconds: undefined,
-      connections: {used: 2 + Math.min(8, simulation.transactionsPerSecond), allowed: 97},
+      ...activityOf(sessions),
       baseBackups: node.group.nodes.filter(other => copiesFrom(simulation, other) === node).length,
     },
     serverTime: now + host.clockSkew,

@@ -33,6 +33,8 @@ export function newPostgres(branch: Branch, systemIdentifier: string): Postgres 
     lastCommitAt: 0,
     hasData: false,
     otherSlots: new Map(),
+    forgottenAt: undefined,
+    endedSessions: new Set(),
   };
 }
 
@@ -133,6 +135,8 @@ function syncStateOfRest(node: DataNode): string {
 function end(simulation: Simulation, node: DataNode): void {
   const {postgres} = node;
   postgres.running = false;
+  postgres.forgottenAt = undefined;
+  postgres.endedSessions.clear();
   postgres.hangs = false;
   leaveStream(simulation, node);
   postgres.waiting = 0;

@@ -1,0 +1,92 @@
+import {blockedBy} from '../../cluster/sessions/lock-tree.ts';
+import {
+  clientWords,
+  protection,
+  type ServerSession,
+  type SessionsReading,
+  waitsForStandby,
+} from '../../cluster/sessions/session.ts';
+import type {Signal} from '../../postgres/sessions/signal-statements.ts';
+import {duration} from '../../text/duration.ts';
+import type {Check} from '../action.ts';
+import {check, warning} from '../checks/check.ts';
+
+/** What a signal does to one session, and what that session is. */
+export function meaningForOne(signal: Signal, session: ServerSession, {sessions}: SessionsReading): readonly string[] {
+  const blocks = blockedBy(session, sessions);
+  const effect = signal === 'cancel' ? 'its statement fails, and it stays connected' : 'its connection ends';
+  return [
+    `${clientWords(session)}: ${effect}; ${rollbackWords(session)}`,
+    `it is ${stateWords(session)}${blocks === 0 ? '' : `, and ${blocks} other${blocks === 1 ? ' waits' : 's wait'} for it`}`,
+    ...(session.query === '' ? [] : [`${session.state === 'active' ? 'it runs' : 'it last ran'}: ${session.query}`]),
+  ];
+}
+
+export function meaningForGroup(targets: readonly ServerSession[]): readonly string[] {
+  const open = targets.filter(({state}) => state !== 'idle').length;
+  const written = targets.filter(({hasWritten}) => hasWritten === true).length;
+  const changes = targets.some(({hasWritten}) => hasWritten === null) ? '' : `, ${written} of them with changes`;
+  const clients = [...Map.groupBy(targets, each => `${clientWords(each)}, ${each.state}`)];
+  return [
+    `${targets.length} connection${targets.length === 1 ? ' ends' : 's end'}; ${open === 0 ? 'nothing is rolled back' : `${open} transaction${open === 1 ? ' is' : 's are'} rolled back${changes}`}`,
+    clients.map(([client, {length}]) => `${length} of ${client}`).join('; '),
+    'a program that still runs may open them again',
+  ];
+}
+
+function rollbackWords({state, hasWritten, transactionSeconds}: ServerSession): string {
+  if (state === 'idle') return 'it has no transaction, so nothing is rolled back';
+  const age = transactionSeconds === null ? '' : ` of ${duration(transactionSeconds)}`;
+  const changes =
+    hasWritten === null ? '' : hasWritten ? ', with the rows that it has changed' : '; it has changed nothing';
+  return `its transaction${age} is rolled back${changes}`;
+}
+
+function stateWords({state, stateSeconds}: ServerSession): string {
+  return stateSeconds === null ? state : `${state} since ${duration(stateSeconds)}`;
+}
+
+/** What forbids a signal to this session. `--force` overrides none of it. */
+export function sessionChecks(signal: Signal, session: ServerSession, {source}: SessionsReading): readonly Check[] {
+  const {pid, state} = session;
+  const reason = protection(session.kind);
+  const guards = [
+    check(
+      'session-of-client',
+      reason === undefined,
+      'it is a session of a client',
+      `${clientWords(session)}, ${stateWords(session)}`,
+      {
+        fault: `session ${pid} ${source === 'processes' ? reason?.replace('belongs', 'may belong') : reason}`,
+        remedy: 'pgaf never signals replication, pg_autoctl, a backup or itself',
+      },
+    ),
+    check('no-waiting-commit', !waitsForStandby(session), 'no commit of it waits for a standby', session.wait, {
+      fault: `session ${pid} has committed, and waits for a standby: a signal would let the commit count without one`,
+      remedy: 'bring a standby back; :triage says how',
+    }),
+    ...(signal === 'terminate'
+      ? []
+      : [
+          check('statement-runs', state === 'active' && source === 'server', 'it runs a statement', state, {
+            fault:
+              source === 'server'
+                ? `session ${pid} is ${state}: there is no statement to cancel`
+                : 'the process list does not say which statement it runs',
+            remedy: 'to end the session and roll back its transaction, use terminate',
+          }),
+        ]),
+  ];
+  return [
+    ...guards.map((each): Check => ({...each, absolute: true})),
+    warning(
+      'no-forced-vacuum',
+      !session.query.includes('to prevent wraparound'),
+      'it is no vacuum against wraparound',
+      '',
+      {
+        fault: 'this vacuum prevents a wraparound: PostgreSQL starts it again at once, from the beginning',
+      },
+    ),
+  ];
+}

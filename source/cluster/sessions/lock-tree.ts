@@ -1,0 +1,45 @@
+import type {ServerSession} from './session.ts';
+
+/** A session with those that wait for it. `blocks` counts them to any depth. */
+export type LockTree = {session: ServerSession; waiters: readonly LockTree[]; blocks: number};
+
+/** A prepared transaction holds locks, and has no session. */
+const prepared: ServerSession = {
+  ...{
+    pid: 0,
+    began: 0,
+    kind: 'client',
+    role: '',
+    application: '',
+    address: '',
+    database: '',
+    state: 'prepared',
+    wait: '',
+  },
+  ...{transactionSeconds: null, stateSeconds: null, queryBegan: null, hasWritten: true, blocker: null, lock: null},
+  query: 'a prepared transaction: pg_prepared_xacts names it',
+};
+
+/** Every session once: below the one that it waits for, or as a root. Of a deadlock, the session that comes first is the root. */
+export function lockTrees(sessions: readonly ServerSession[]): readonly LockTree[] {
+  const all = sessions.some(({blocker}) => blocker === 0) ? [prepared, ...sessions] : sessions;
+  const pids = new Set(all.map(({pid}) => pid));
+  const waitersOf = Map.groupBy(all, ({blocker}) => blocker);
+  const placed = new Set<ServerSession>();
+  const grow = (session: ServerSession): readonly LockTree[] => {
+    if (placed.has(session)) return [];
+    placed.add(session);
+    const waiters = (waitersOf.get(session.pid) ?? []).flatMap(grow).sort((one, other) => other.blocks - one.blocks);
+    return [{session, waiters, blocks: waiters.reduce((sum, {blocks}) => sum + blocks + 1, 0)}];
+  };
+  const roots = all.filter(({blocker}) => blocker === null || !pids.has(blocker));
+  const blockers = all.filter(({pid}) => waitersOf.has(pid));
+  return [...roots, ...blockers].flatMap(grow);
+}
+
+/** How many sessions wait for this one, to any depth. */
+export function blockedBy({pid}: ServerSession, sessions: readonly ServerSession[]): number {
+  const find = (trees: readonly LockTree[]): number =>
+    trees.reduce((found, tree) => found || (tree.session.pid === pid ? tree.blocks : find(tree.waiters)), 0);
+  return find(lockTrees(sessions));
+}

@@ -1,0 +1,47 @@
+import type {Assessment} from '../assessment.ts';
+import type {Problem} from '../problem.ts';
+import {current, problemOf, type Sample} from '../sample.ts';
+import type {Snapshot} from '../snapshot.ts';
+import type {SessionsReading} from './session.ts';
+
+/** A node or the monitor, with its sessions or the reason why there are none. Neither: they are being read. */
+export type Server = {
+  name: string;
+  role: 'primary' | 'standby' | 'monitor';
+  reading: SessionsReading | undefined;
+  problem: Problem | undefined;
+};
+
+/** Every node, the primary by whichever is that now, or one node. */
+export type Scope = 'all' | 'primary' | {node: string};
+
+/** The nodes in the order of their table, then the monitor. */
+export function serversOf({hosts}: Snapshot, {nodes}: Assessment): readonly Server[] {
+  const server = (
+    name: string,
+    role: Server['role'],
+    sample: Sample<SessionsReading> | undefined,
+    away?: Problem | null,
+  ): Server => ({
+    ...{name, role, reading: current(sample)},
+    problem: problemOf(sample) ?? (sample === undefined ? (away ?? undefined) : undefined),
+  });
+  const ofNodes = nodes.flatMap(node => {
+    const host = hosts.find(each => each.name === node.host && each.node?.container === node.container);
+    return host === undefined
+      ? []
+      : [server(node.name, node.name === node.primary ? 'primary' : 'standby', host.nodeSessions, node.error)];
+  });
+  const ofMonitor = hosts.flatMap(({monitor, monitorSessions, link}) =>
+    monitor === undefined ? [] : [server(monitor.container, 'monitor', monitorSessions, problemOf(link))],
+  );
+  return [...ofNodes, ...ofMonitor];
+}
+
+/** The primary first. */
+export function serversIn(scope: Scope, servers: readonly Server[]): readonly Server[] {
+  const fitting = servers.filter(
+    ({name, role}) => scope === 'all' || (scope === 'primary' ? role === 'primary' : name === scope.node),
+  );
+  return fitting.toSorted((one, other) => Number(other.role === 'primary') - Number(one.role === 'primary'));
+}

@@ -1,0 +1,156 @@
+import {memoize} from '../../scheduling/memoize.ts';
+import {type LockTree, lockTrees} from './lock-tree.ts';
+import type {Server} from './servers.ts';
+import type {ServerSession, SessionsReading, StatementTime} from './session.ts';
+
+/** `key` stays the same for as long as the row is about the same thing. */
+type Keyed = {key: string; server: string};
+
+export type SessionRow = Keyed & {view: 'now'; session: ServerSession; depth: number; blocks: number};
+
+/** The sessions of one user, application and client. `most` is one of those in its most frequent state. */
+export type ConnectionRow = Keyed & {
+  view: 'connections';
+  sessions: readonly ServerSession[];
+  most: ServerSession;
+  maxConnections: number | null;
+};
+
+export type StatementRow = Keyed & {view: 'statements'; statement: StatementTime; share: number};
+
+export type ListedRow = SessionRow | ConnectionRow | StatementRow;
+export type View = ListedRow['view'];
+
+/** The orders of each view. The first is the usual one. */
+export const orders = {
+  now: ['blocks', 'age', 'user', 'pid'],
+  connections: ['count', 'idle', 'user'],
+  statements: ['time', 'calls', 'mean'],
+} as const satisfies Record<View, readonly string[]>;
+
+type Order<Of extends View> = (typeof orders)[Of][number];
+
+/** `fits` is absent without a filter. */
+export type Selection = {order: number; fits?: ((text: string) => boolean) | undefined};
+
+export function rowsOf(view: View, servers: readonly Server[], selection: Selection): readonly ListedRow[] {
+  return {now: sessionRows, connections: connectionRows, statements: statementRows}[view](servers, selection);
+}
+
+const treesOf = memoize((reading: SessionsReading) => lockTrees(reading.sessions));
+
+/** What a filter looks at. It begins with the client, so that a group of connections can be looked up. */
+export function sessionText({
+  role,
+  application,
+  address,
+  pid,
+  database,
+  state,
+  wait,
+  lock,
+  query,
+}: ServerSession): string {
+  return [role, application, address, pid, database, state, wait, lock?.mode, lock?.table, query].join(' ');
+}
+
+/**
+ * Each session that blocks, with those that wait for it below it. Without a filter, the sessions that do nothing and those of pgaf and replication are
+ * left out. With one, the sessions that fit keep their blockers.
+ */
+export function sessionRows(servers: readonly Server[], {order, fits}: Selection): readonly SessionRow[] {
+  const isBusy = ({kind, state, blocker}: ServerSession) =>
+    blocker !== null || (state !== 'idle' && ['client', 'autovacuum', 'backup'].includes(kind));
+  const flat = (server: string, {session, waiters, blocks}: LockTree, depth: number): readonly SessionRow[] => {
+    const below = waiters.flatMap(tree => flat(server, tree, depth + 1));
+    if (below.length === 0 && !(fits === undefined ? isBusy(session) : fits(sessionText(session)))) return [];
+    return [{view: 'now', key: `${server} ${session.pid} ${session.began}`, server, session, depth, blocks}, ...below];
+  };
+  const age = ({session}: SessionRow) => session.transactionSeconds ?? -1;
+  const compare: Record<Order<'now'>, (one: SessionRow, other: SessionRow) => number> = {
+    blocks: (one, other) => other.blocks - one.blocks || age(other) - age(one),
+    age: (one, other) => age(other) - age(one),
+    user: (one, other) => one.session.role.localeCompare(other.session.role),
+    pid: (one, other) => one.session.pid - other.session.pid,
+  };
+  return servers
+    .flatMap(({name, role, reading}) =>
+      reading === undefined || role === 'monitor' ? [] : treesOf(reading).map(tree => flat(name, tree, 0)),
+    )
+    .flatMap(([root, ...below]) => (root === undefined ? [] : [{root, below}]))
+    .sort((one, other) => compare[orders.now[order] ?? 'blocks'](one.root, other.root))
+    .flatMap(({root, below}) => [root, ...below]);
+}
+
+/** The sessions that count against max_connections. */
+export function connectionsOf({sessions}: SessionsReading): readonly ServerSession[] {
+  return sessions.filter(({kind, database}) => kind !== 'replication' && kind !== 'autovacuum' && database !== '');
+}
+
+export function clientText({role, application, address}: ServerSession): string {
+  return `${role} ${application} ${address} `;
+}
+
+export function connectionRows(
+  servers: readonly Server[],
+  {order, fits = () => true}: Selection,
+): readonly ConnectionRow[] {
+  const idle = ({sessions}: ConnectionRow) => sessions.filter(({state}) => state.startsWith('idle')).length;
+  const compare: Record<Order<'connections'>, (one: ConnectionRow, other: ConnectionRow) => number> = {
+    count: (one, other) => other.sessions.length - one.sessions.length,
+    idle: (one, other) => idle(other) - idle(one),
+    user: (one, other) => one.most.role.localeCompare(other.most.role),
+  };
+  return servers
+    .flatMap(({name: server, reading}) =>
+      [...Map.groupBy(reading === undefined ? [] : connectionsOf(reading), clientText)].flatMap(
+        ([client, sessions]): ConnectionRow[] => {
+          const [[most] = []] = [...Map.groupBy(sessions, ({state}) => state).values()].sort(
+            (one, other) => other.length - one.length,
+          );
+          if (most === undefined || !fits(`${client}${server}`)) return [];
+          return [
+            {
+              view: 'connections',
+              key: `${server} ${client}`,
+              server,
+              sessions,
+              most,
+              maxConnections: reading?.maxConnections ?? null,
+            },
+          ];
+        },
+      ),
+    )
+    .sort(compare[orders.connections[order] ?? 'count']);
+}
+
+export function statementRows(
+  servers: readonly Server[],
+  {order, fits = () => true}: Selection,
+): readonly StatementRow[] {
+  const measure: Record<Order<'statements'>, (statement: StatementTime) => number> = {
+    time: ({milliseconds}) => milliseconds,
+    calls: ({calls}) => calls,
+    mean: ({milliseconds, calls}) => milliseconds / calls,
+  };
+  const size = ({statement}: StatementRow) => measure[orders.statements[order] ?? 'time'](statement);
+  const all = servers.flatMap(({name: server, reading}) =>
+    reading?.statements?.kind === 'known' ? reading.statements.statements.map(statement => ({server, statement})) : [],
+  );
+  const total = all.reduce((sum, {statement}) => sum + statement.milliseconds, 0);
+  return all
+    .filter(({statement: {role, database, query}}) => fits(`${role} ${database} ${query}`))
+    .map(
+      ({server, statement}): StatementRow => ({
+        ...{
+          view: 'statements',
+          key: `${server} ${statement.id} ${statement.role} ${statement.database}`,
+          server,
+          statement,
+        },
+        share: total === 0 ? 0 : statement.milliseconds / total,
+      }),
+    )
+    .sort((one, other) => size(other) - size(one));
+}

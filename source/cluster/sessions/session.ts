@@ -1,0 +1,108 @@
+/** A row of pg_stat_activity, or as much of it as the title of a server process shows. */
+export type ServerSession = {
+  pid: number;
+  /** With `pid`, it names one session for all time: microseconds since 1970, or for a process the kernel's ticks since the boot. */
+  began: number;
+  kind: SessionKind;
+  role: string;
+  application: string;
+  /** The client's address, or `local`. */
+  address: string;
+  database: string;
+  /** As pg_stat_activity has it: `active`, `idle`, `idle in transaction`, … */
+  state: string;
+  /** `Lock:relation`, `IPC:SyncRep`; empty when it waits for nothing, or only for its client. */
+  wait: string;
+  /** null: it has no transaction, or the process list does not say. */
+  transactionSeconds: number | null;
+  stateSeconds: number | null;
+  /** Microseconds since 1970. With `pid` and `began`, it names one statement. */
+  queryBegan: number | null;
+  /** Its transaction has changed or locked rows. null: not known. */
+  hasWritten: boolean | null;
+  /** The process that it waits for. 0 is a prepared transaction. */
+  blocker: number | null;
+  /** The lock that it waits for. */
+  lock: {mode: string; table: string} | null;
+  /** Without secrets. Of a process only the first word: `SELECT`. */
+  query: string;
+};
+
+/** Only a `client` or `autovacuum` may get a signal. */
+export type SessionKind = 'client' | 'autovacuum' | 'backup' | 'replication' | 'pg_autoctl' | 'pgaf';
+
+/** The sessions of one server. It is read only while somebody looks at it, and no recording has it. */
+export type SessionsReading = {
+  /** `processes`: PostgreSQL has no free connection, so this comes from the process list of its container. */
+  source: 'server' | 'processes';
+  /** When it was read, in the unit of `began`. */
+  readAt: number;
+  sessions: readonly ServerSession[];
+  maxConnections: number | null;
+  statements?: StatementTimes;
+};
+
+/** Where the time of the last seconds went. */
+export type StatementTimes =
+  | {kind: 'known'; seconds: number; statements: readonly StatementTime[]}
+  | {kind: 'unknown'; why: string};
+
+export type StatementTime = {
+  id: string;
+  role: string;
+  database: string;
+  calls: number;
+  milliseconds: number;
+  rows: number;
+  query: string;
+};
+
+/** Names that programs give themselves. The patterns suit both PostgreSQL and JavaScript, without regard to case. */
+export const ownPatterns = {
+  pgaf: '^(pgaf|gate )',
+  backup: '^(pg_dump|pg_basebackup|pgbackrest|barman|wal-g|pg_probackup)',
+  /** Of a role or an application. */
+  pgAutoctl: '^(pgautofailover|pg_autoctl|autoctl_node)',
+} as const;
+
+type Origin = Pick<ServerSession, 'role' | 'application' | 'address'> & {backendType: string; isOwner: boolean};
+
+/** `isOwner`: its role is that of pgaf and pg_autoctl. pg_autoctl gives its local session no name. */
+export function kindOf({backendType, role, application, address, isOwner}: Origin): SessionKind {
+  const fits = (pattern: string, name: string) => new RegExp(pattern, 'i').test(name);
+  if (backendType === 'autovacuum worker') return 'autovacuum';
+  if (fits(ownPatterns.backup, application)) return 'backup';
+  if (fits(ownPatterns.pgaf, application)) return 'pgaf';
+  if (backendType !== 'client backend') return 'replication';
+  const isNameless = isOwner && address === 'local' && application === '';
+  return isNameless || [role, application].some(name => fits(ownPatterns.pgAutoctl, name)) ? 'pg_autoctl' : 'client';
+}
+
+/** Why pgaf signals no session of this kind; undefined where it may. */
+export function protection(kind: SessionKind): string | undefined {
+  const owners = {backup: 'a backup', replication: 'replication', pg_autoctl: 'pg_autoctl', pgaf: 'pgaf itself'};
+  return kind === 'client' || kind === 'autovacuum' ? undefined : `belongs to ${owners[kind]}`;
+}
+
+/** Its commit is on the disk of the primary, and no standby has confirmed it yet. */
+export function waitsForStandby({wait}: Pick<ServerSession, 'wait'>): boolean {
+  return wait.endsWith('SyncRep');
+}
+
+/** `shop (psql) from 10.0.0.5`. */
+export function clientWords({
+  role,
+  application,
+  address,
+}: Partial<Record<'role' | 'application' | 'address', string | undefined>>): string {
+  const program = application === undefined || application === '' ? '' : ` (${application})`;
+  return `${role || 'PostgreSQL'}${program}${address === undefined ? '' : ` from ${address}`}`;
+}
+
+/** Whether two sessions are of one client and in one state. Processes also need the same title, by which they are signalled. */
+export function isAlike(one: ServerSession, other: ServerSession): boolean {
+  const ofTitle = one.hasWritten === null ? (['database', 'query'] as const) : [];
+  return (['kind', 'role', 'application', 'address', 'state', ...ofTitle] as const).every(
+    field => one[field] === other[field],
+  );
+}

@@ -1,0 +1,39 @@
+import type {Collector} from '../../watch/collector.ts';
+import type {SessionsWanted} from '../../watch/watch-host-sessions.ts';
+import {topScreen} from '../screen.ts';
+import type {ConsoleState, ConsoleStore} from '../store.ts';
+
+/**
+ * Has the sessions read while their screen is open, or an action on them is, and at no other time. Returns what reads those of a host for a dialog that
+ * is about to open.
+ */
+export function followWanted(
+  store: ConsoleStore,
+  {sessions}: Collector,
+): (host: string | undefined, use: () => void) => Promise<void> {
+  let held = 0;
+  let last: SessionsWanted = 'nothing';
+  const follow = () => {
+    const wanted = wantedBy(store.getState()) ?? (held > 0 ? 'nodes' : 'nothing');
+    if (wanted !== last) sessions?.want(wanted);
+    last = wanted;
+  };
+  store.subscribe(follow);
+  return async (host, use) => {
+    held += 1;
+    follow();
+    await sessions?.read(host);
+    use();
+    held -= 1;
+    follow();
+  };
+}
+
+function wantedBy(state: ConsoleState): SessionsWanted | undefined {
+  const {action, screens} = state;
+  const screen = screens.findLast(each => each.name === 'sessions');
+  if (screen !== undefined && screen.paused === undefined)
+    return ({now: 'nodes', connections: 'monitor', statements: 'statements'} as const)[screen.view];
+  const isOpen = action?.phase === 'running' || (action?.phase === 'confirm' && topScreen(state).name === 'action');
+  return isOpen && action.action.kind.readsSessions === true ? 'nodes' : undefined;
+}

@@ -1,0 +1,110 @@
+import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
+import {kindOf, type ServerSession, type SessionsReading} from '../../cluster/sessions/session.ts';
+import {number, text} from '../../text/json.ts';
+
+const epoch = (time: string) => `date_part('epoch', ${time})`;
+
+/**
+ * What each session waits for. pg_locks and pg_blocking_pids() hold up the lock manager for a moment. So pg_locks is read only while somebody waits,
+ * and pg_blocking_pids() is called once for each lock and mode, with the first in the queue: what blocks it blocks those behind it too. A session that
+ * waits for a row waits for a transaction, and its lock on the tuple names the table.
+ */
+const waits = `
+locks as materialized (
+  select * from pg_locks where (not granted or locktype = 'tuple') and exists (select from activity where wait_event_type = 'Lock')),
+queues as materialized (
+  select array_agg(pid order by query_start) as pids, mode, max(l.database) as database, max(relation) as relation
+    from locks l join activity using (pid) where not granted
+   group by locktype, l.database, relation, page, tuple, virtualxid, transactionid::text, classid, objid, objsubid, mode
+   order by count(*) desc limit 200),
+blocked as materialized (select *, pg_blocking_pids(pids[1]) as blockers from queues),
+waits as (
+  select w.pid, (array_remove(blockers, w.pid))[1] as blocker, b.mode, coalesce(b.relation, t.relation) as relation
+    from blocked b cross join unnest(pids) w(pid) left join locks t on t.pid = w.pid and t.granted)`;
+
+/** A line about the server, then one for each session. Each is an array of JSON. */
+export const sessionsStatement = `
+with activity as materialized (
+  select * from pg_stat_activity where backend_type in ('client backend', 'walsender', 'autovacuum worker', 'startup')), ${waits}
+select json_build_array(${epoch('clock_timestamp()')}, current_setting('max_connections')::int, session_user,
+  (select extnamespace::regnamespace::text from pg_extension where extname = 'pg_stat_statements'))
+union all
+select json_build_array(pid, ${epoch('backend_start')}, backend_type, usename, application_name, host(client_addr), datname, state,
+  case when wait_event_type not in ('Client', 'Activity') then wait_event_type || ':' || wait_event end,
+  ${epoch('xact_start')}, ${epoch('state_change')}, ${epoch('query_start')}, backend_xid is not null, blocker, mode, relation::bigint, query)
+  from activity left join waits using (pid);`
+  .replaceAll(/\s*\n\s*/g, ' ')
+  .trim();
+
+/** The reading, and the schema of pg_stat_statements where the extension is created. */
+type Parsed = {reading: SessionsReading; statementsSchema: string | undefined};
+
+/** undefined: the statement has failed. `tableName` gets the database and the OID of a table. */
+export function parseSessions(
+  lines: readonly string[],
+  tableName: (database: string, oid: number) => string,
+): Parsed | undefined {
+  const [server, ...rows] = jsonRows(lines);
+  const [now, maxConnections] = [number(server?.[0]), number(server?.[1])];
+  if (server?.length !== 4 || now === undefined || maxConnections === undefined) return undefined;
+  const ago = (time: unknown) => (typeof time === 'number' ? Math.max(0, now - time) : null);
+  // Hundreds of sessions run the same statement.
+  const masked = new Map<string, string>();
+  const sessions = rows.map((row): ServerSession => {
+    const [
+      pid,
+      began,
+      type,
+      user,
+      name,
+      client,
+      database,
+      state,
+      wait,
+      transaction,
+      changed,
+      started,
+      hasId,
+      blocker,
+      mode,
+      table,
+      query,
+    ] = row;
+    const [role, application, statement] = [text(user) ?? '', text(name) ?? '', text(query) ?? ''];
+    const origin = {role, application, address: text(client) ?? 'local'};
+    if (!masked.has(statement)) masked.set(statement, maskPasswords(statement));
+    const where = text(database) ?? '';
+    return {
+      ...{pid: number(pid) ?? 0, began: microseconds(began) ?? 0, ...origin, database: where},
+      kind: kindOf({...origin, backendType: text(type) ?? '', isOwner: role === server[2]}),
+      state: text(state) ?? (type === 'startup' ? 'replay' : 'starting'),
+      wait: text(wait) ?? '',
+      ...{transactionSeconds: ago(transaction), stateSeconds: ago(changed), queryBegan: microseconds(started)},
+      hasWritten: hasId === true,
+      blocker: number(blocker) ?? null,
+      lock: typeof mode === 'string' ? {mode, table: typeof table === 'number' ? tableName(where, table) : ''} : null,
+      query: masked.get(statement) ?? '',
+    };
+  });
+  const once = [...new Map(sessions.map(session => [session.pid, session])).values()];
+  return {
+    reading: {source: 'server', readAt: Math.round(now * 1e6), maxConnections, sessions: once},
+    statementsSchema: text(server[3]),
+  };
+}
+
+/** The lines that are arrays of JSON. */
+export function jsonRows(lines: readonly string[]): readonly (readonly unknown[])[] {
+  return lines.flatMap(line => {
+    try {
+      const row: unknown = JSON.parse(line);
+      return Array.isArray(row) ? [row] : [];
+    } catch {
+      return [];
+    }
+  });
+}
+
+function microseconds(seconds: unknown): number | null {
+  return typeof seconds === 'number' ? Math.round(seconds * 1e6) : null;
+}

@@ -1,0 +1,40 @@
+import {literal} from '../../text/quoting.ts';
+import {ownPatterns, type ServerSession} from '../../cluster/sessions/session.ts';
+
+export type Signal = 'cancel' | 'terminate';
+
+/**
+ * Signals the sessions that fit a condition, which proves in the same statement that they are the ones that were shown. A commit that waits for a standby
+ * never gets a signal: after a cancel its client would hear that the commit has succeeded, although no standby has it.
+ */
+export function signalStatement(signal: Signal, condition: string): string {
+  return `select count(pg_${signal}_backend(pid)) || ' signalled' from pg_stat_activity where ${condition} and wait_event is distinct from 'SyncRep'`;
+}
+
+/** This session, and no other one that has got its process number since. */
+export function isSession({pid, began}: ServerSession): string {
+  return `pid = ${pid} and backend_start = ${timestamp(began)}`;
+}
+
+/** The statement that this session runs, and not its next one. */
+export function isStatement(session: ServerSession): string {
+  return `${isSession(session)} and query_start = ${timestamp(session.queryBegan ?? 0)}`;
+}
+
+/** The sessions of one client in one state, which were connected at `readAt`. */
+export function isLike({role, application, address, state}: ServerSession, readAt: number): string {
+  const client = [role, application, address, state].map(literal).join(', ');
+  return `(usename, application_name, coalesce(host(client_addr), 'local'), state) = (${client}) and backend_type = 'client backend' and backend_start <= ${timestamp(readAt)}`;
+}
+
+/** The sessions of clients that have been idle since a moment. It leaves out what `kindOf` protects. */
+export function isIdleSince(since: number): string {
+  const names = `application_name !~* '${Object.values(ownPatterns).join('|')}' and usename !~* '${ownPatterns.pgAutoctl}'`;
+  const isNamed = `(client_addr is not null or usename <> session_user or application_name <> '')`;
+  return `backend_type = 'client backend' and state like 'idle%' and state_change < ${timestamp(since)} and ${names} and ${isNamed}`;
+}
+
+function timestamp(microseconds: number): string {
+  const second = new Date(Math.floor(microseconds / 1e6) * 1000).toISOString().slice(0, 19);
+  return `'${second}.${String(microseconds % 1e6).padStart(6, '0')}Z'`;
+}

@@ -1,0 +1,115 @@
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {failed, type Sample} from '../../cluster/sample.ts';
+import type {SessionsReading} from '../../cluster/sessions/session.ts';
+import {asOwner} from '../../docker/container-owner.ts';
+import {dockerExec} from '../../docker/docker.ts';
+import {number, text} from '../../text/json.ts';
+import {type PostgresOptions, type PostgresWatch, psqlArgv} from '../postgres.ts';
+import {parseProcesses, processesScript} from './process-list.ts';
+import {jsonRows, parseSessions, sessionsStatement} from './sessions-query.ts';
+import {statementTimes} from './statement-times.ts';
+
+export type SessionsWatch = {
+  /** Resolves when a reading that began after this call has been delivered. */
+  read(): Promise<void>;
+  close(): void;
+};
+
+const periodMs = 2000;
+const deadlineMs = 8000;
+
+/**
+ * Reads the sessions of a server every two seconds, through the psql that is open already. If psql gets no connection, the process list of the
+ * container has to do.
+ */
+export function watchSessions(
+  options: PostgresOptions,
+  psql: Pick<PostgresWatch, 'ask' | 'owner'>,
+  withStatements: () => boolean,
+  listener: (sample: Sample<SessionsReading>) => void,
+): SessionsWatch {
+  const {host, docker, container, clock} = options;
+  const tables = tableNames(options, psql);
+  const times = statementTimes(async statement => {
+    const answer = await psql.ask(statement);
+    return answer.ok ? answer.value : [];
+  }, clock.now);
+  let sample: Sample<SessionsReading> | undefined;
+  let timer: NodeJS.Timeout | undefined;
+  let last = Promise.resolve();
+  let isClosed = false;
+
+  async function readOnce(): Promise<Outcome<SessionsReading>> {
+    const answer = await psql.ask(sessionsStatement);
+    if (!answer.ok && answer.problem.kind === 'no-free-connection') {
+      const argv = dockerExec(docker, container, ['sh', '-c', processesScript], asOwner(psql.owner(), {}));
+      const listed = await host.run(argv, {deadlineMs});
+      return listed.ok && listed.value.exitCode === 0 ? good(parseProcesses(listed.value.stdout)) : answer;
+    }
+    if (!answer.ok) return answer;
+    let parsed = parseSessions(answer.value, tables.nameOf);
+    if (parsed === undefined) return bad('query', `${container} on ${host.name} did not list its sessions within 2 s`);
+    // The first list does not wait for the names of its tables.
+    const naming = tables.lookUp();
+    if (sample !== undefined && (await naming)) parsed = parseSessions(answer.value, tables.nameOf) ?? parsed;
+    const {reading, statementsSchema} = parsed;
+    return good(withStatements() ? {...reading, statements: await times(statementsSchema)} : reading);
+  }
+
+  function read(): Promise<void> {
+    last = last.then(async () => {
+      if (isClosed) return;
+      clearTimeout(timer);
+      const askedAt = clock.now();
+      const reading = await readOnce();
+      if (isClosed) return;
+      const [at, source] = [clock.now(), `sessions of ${container}@${host.name}`];
+      sample = reading.ok
+        ? {value: reading.value, at, source, tookMs: at - askedAt}
+        : failed(sample, reading.problem, at, source);
+      listener(sample);
+      timer = setTimeout(() => void read(), periodMs);
+    });
+    return last;
+  }
+
+  void read();
+  return {
+    read,
+    close() {
+      isClosed = true;
+      clearTimeout(timer);
+    },
+  };
+}
+
+/** Only a connection to its own database can name a table. Each table is asked for once; until then, or if that fails, it has its OID. */
+function tableNames(options: PostgresOptions, psql: Pick<PostgresWatch, 'owner'>) {
+  const names = new Map<string, string>();
+  const wanted: {database: string; oid: number}[] = [];
+  return {
+    nameOf(database: string, oid: number): string {
+      const key = `${oid} ${database}`;
+      if (!names.has(key) && database !== '') wanted.push({database, oid});
+      const name = names.get(key) ?? `oid ${oid}`;
+      names.set(key, name);
+      return name;
+    },
+    /** Resolves with whether it has asked. */
+    async lookUp(): Promise<boolean> {
+      const databases = Map.groupBy(wanted.splice(0), ({database}) => database);
+      for (const [database, tables] of databases) {
+        // A name with `=` would be read as a connection string.
+        const argv = psqlArgv(
+          {...options, database: `dbname='${database.replaceAll(/['\\]/g, '\\$&')}'`},
+          psql.owner(),
+        );
+        const stdin = `select json_build_array(oid::bigint, oid::regclass) from pg_class where oid in (${tables.map(({oid}) => oid).join(', ')});\n`;
+        const answer = await options.host.run(argv, {deadlineMs: 3000, stdin});
+        for (const [oid, name] of jsonRows(answer.ok ? answer.value.stdout.split('\n') : []))
+          names.set(`${number(oid)} ${database}`, text(name) ?? '?');
+      }
+      return databases.size > 0;
+    },
+  };
+}

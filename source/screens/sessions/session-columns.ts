@@ -1,0 +1,155 @@
+import {type ServerSession, waitsForStandby} from '../../cluster/sessions/session.ts';
+import type {ConnectionRow, ListedRow, SessionRow, StatementRow} from '../../cluster/sessions/session-rows.ts';
+import {type Column, tableWidth} from '../../terminal/columns.ts';
+import {type Span, widestOf} from '../../terminal/span.ts';
+import type {Tones} from '../../terminal/style.ts';
+import {ageCell} from '../measures.ts';
+import {shortName} from '../short-name.ts';
+
+/** `extra`: the column needs a wider window. The lower its number, the sooner it comes. */
+type Ranked<Row> = Column<Row> & {extra?: number};
+
+/** The last column keeps this width beside the extra ones. */
+const leastQuery = 30;
+/** Deeper waiters have their depth as a number. */
+const deepest = 3;
+
+function fitting<Row>(all: readonly Ranked<Row>[], columns: number): readonly Column<Row>[] {
+  const upTo = (rank: number) => all.filter(({extra = 0}) => extra <= rank);
+  const fits = ({extra = 0}: Ranked<Row>) =>
+    tableWidth(upTo(extra).filter(({isProse}) => isProse !== true)) + leastQuery < columns;
+  return upTo(Math.max(0, ...all.filter(fits).map(({extra = 0}) => extra)));
+}
+
+function words<Row>(
+  header: string,
+  rows: readonly Row[],
+  textOf: (row: Row) => string,
+  most: number,
+  extra = 0,
+): Ranked<Row> {
+  const width = widestOf([header, ...new Set(rows.map(textOf))], 0, most);
+  return {header, gap: 1, width, extra, cell: row => ({text: shortName(textOf(row), width)})};
+}
+
+function amount<Row>(
+  header: string,
+  width: number,
+  textOf: (row: Row) => string,
+  toneOf?: (row: Row) => Tones,
+): Ranked<Row> {
+  return {header, width, gap: 1, align: 'right', cell: row => ({text: textOf(row), tone: toneOf?.(row)})};
+}
+
+function server<Row extends ListedRow>(rows: readonly Row[]): Ranked<Row> {
+  return {...words('NODE', rows, row => row.server, 14), gap: 0};
+}
+
+/** No window shows more of a text than this. */
+function query<Row>(textOf: (row: Row) => string): Ranked<Row> {
+  const cell = (row: Row) => ({text: textOf(row).slice(0, 1024).replaceAll(/\s+/g, ' ')});
+  return {header: 'QUERY', gap: 2, width: Number.POSITIVE_INFINITY, isProse: true, cell};
+}
+
+const stateWords: Readonly<Record<string, string>> = {
+  'idle in transaction': 'idle in tx',
+  'idle in transaction (aborted)': 'aborted tx',
+};
+
+function waitSpan(session: ServerSession): Span {
+  if (waitsForStandby(session)) return {text: 'for a standby', tone: 'danger'};
+  const isLock = session.wait.startsWith('Lock');
+  return {
+    text: isLock ? session.wait.replace('transactionid', 'row') : session.wait.replace(/^\w+:/, ''),
+    tone: isLock && 'warning',
+  };
+}
+
+function pidText({depth, session: {pid}}: SessionRow): string {
+  const branch = depth === 0 ? '' : `${(depth > deepest ? `${depth}` : '').padStart(Math.min(depth, deepest) - 1)}└ `;
+  return `${branch}${pid === 0 ? '–' : pid}`;
+}
+
+export function sessionColumns(rows: readonly SessionRow[], columns: number): readonly Column<SessionRow>[] {
+  const text = (header: string, textOf: (session: ServerSession) => string, most: number, extra: number) =>
+    words(header, rows, row => textOf(row.session), most, extra);
+  return fitting<SessionRow>(
+    [
+      server(rows),
+      {
+        ...words('PID', rows, pidText, 14),
+        cell: row => ({text: pidText(row), tone: row.depth === 0 && row.blocks > 0 && 'danger'}),
+      },
+      text('USER', ({role}) => role, 14, 1),
+      text('APPLICATION', ({application}) => application, 16, 2),
+      text('CLIENT', ({address}) => address, 15, 3),
+      text('DATABASE', ({database}) => database, 14, 4),
+      {
+        header: 'STATE',
+        gap: 1,
+        width: 10,
+        cell: ({session: {state}}) => ({text: stateWords[state] ?? state, tone: state === 'idle' && 'dim'}),
+      },
+      amount('AGE', 4, ({session}) => (session.state === 'idle' ? '' : ageCell(session.transactionSeconds))),
+      {header: 'WAIT', gap: 1, width: 13, cell: ({session}) => waitSpan(session)},
+      text('LOCK', ({lock}) => lock?.mode.replace(/Lock$/, '') ?? '', 20, 6),
+      text('TABLE', ({lock}) => lock?.table ?? '', 20, 5),
+      amount(
+        'BLOCKS',
+        6,
+        ({blocks}) => `${blocks || ''}`,
+        () => 'danger',
+      ),
+      query(({session}) => session.query),
+    ],
+    columns,
+  );
+}
+
+export function connectionColumns(rows: readonly ConnectionRow[], columns: number): readonly Column<ConnectionRow>[] {
+  const count = (header: string, fits: (session: ServerSession) => boolean) =>
+    amount<ConnectionRow>(header, header.length, ({sessions}) => `${sessions.filter(fits).length || ''}`);
+  const numbers = [
+    amount<ConnectionRow>(
+      'OF MAX',
+      9,
+      ({sessions, maxConnections}) => `${sessions.length}/${maxConnections ?? '?'}`,
+      ({sessions, maxConnections}) =>
+        sessions.length > (maxConnections ?? 0) / 2 && maxConnections !== null && 'warning',
+    ),
+    count('ACTIVE', ({state}) => state === 'active'),
+    count('LOCK', ({wait}) => wait.startsWith('Lock')),
+    count('IN TX', ({state}) => state.startsWith('idle in')),
+    count('IDLE', ({state}) => state === 'idle'),
+  ];
+  const [node, client] = [server(rows), words('CLIENT', rows, ({most}) => most.address, columns < 100 ? 15 : 39)];
+  const share = Math.max(4, Math.floor((columns - 3 - tableWidth([node, client, ...numbers])) / 2));
+  return [
+    node,
+    words('USER', rows, ({most}) => most.role, share),
+    words('APPLICATION', rows, ({most}) => most.application, share),
+    client,
+    ...numbers,
+  ];
+}
+
+export function statementColumns(rows: readonly StatementRow[], columns: number): readonly Column<StatementRow>[] {
+  const time = (milliseconds: number) =>
+    milliseconds < 1000
+      ? `${milliseconds.toFixed(milliseconds < 10 ? 2 : 0)} ms`
+      : `${(milliseconds / 1000).toFixed(1)} s `;
+  return fitting<StatementRow>(
+    [
+      server(rows),
+      words('USER', rows, ({statement}) => statement.role, 14, 1),
+      words('DATABASE', rows, ({statement}) => statement.database, 14, 2),
+      amount('SHARE', 5, ({share}) => `${Math.round(share * 100)} %`),
+      amount('TIME', 8, ({statement}) => time(statement.milliseconds)),
+      amount('CALLS', 7, ({statement}) => `${statement.calls}`),
+      amount('MEAN', 8, ({statement}) => time(statement.milliseconds / statement.calls)),
+      {...amount<StatementRow>('ROWS', 8, ({statement}) => `${statement.rows}`), extra: 3},
+      query(({statement}) => statement.query),
+    ],
+    columns,
+  );
+}

@@ -1,0 +1,159 @@
+import {Box, Spacer} from 'ink';
+import {type ReactNode, useMemo} from 'react';
+import type {Scope, Server} from '../../cluster/sessions/servers.ts';
+import {connectionsOf, type ListedRow, orders, type View} from '../../cluster/sessions/session-rows.ts';
+import {
+  listedRows,
+  type SessionsScreen as Shown,
+  selectedRow,
+  shownServers,
+} from '../../console/activity/listed-sessions.ts';
+import type {Column} from '../../terminal/columns.ts';
+import type {Span} from '../../terminal/span.ts';
+import {Area, Stack, useColumns, useRows} from '../../widgets/area.tsx';
+import {Label, Line} from '../../widgets/label.tsx';
+import {rowsAround, Table} from '../../widgets/table.tsx';
+import {fitWords} from '../fit-words.ts';
+import {useConsole, useReports} from '../hooks.tsx';
+import {connectionColumns, sessionColumns, statementColumns} from './session-columns.ts';
+
+const viewNames: Readonly<Record<View, string>> = {now: 'Now', connections: 'Connections', statements: 'Statements'};
+const mostRemarks = 3;
+
+/** Who blocks whom, who uses up the connections, and where the time goes: on all nodes, or on one. */
+export function SessionsScreen({screen}: {screen: Shown}): ReactNode {
+  const height = useRows();
+  const {view, scope, paused, order, filter} = screen;
+  const cluster = useConsole(({snapshot, assessment}) => ({snapshot, assessment}));
+  const servers = useMemo(() => shownServers(cluster, {view, scope, paused}), [cluster, view, scope, paused]);
+  const rows = useMemo(() => listedRows(servers, {view, order, filter}), [servers, view, order, filter]);
+  const remarks = servers.flatMap(server => remarkOn(server, view)).slice(0, mostRemarks);
+  return (
+    <>
+      <Stack left={1} right={1}>
+        <Title screen={screen} />
+        <Line tone="dim" spans={countSpans(servers, view)} />
+        {remarks.map(({text, tone}) => (
+          <Line key={text} tone={tone}>
+            {text}
+          </Line>
+        ))}
+      </Stack>
+      <Area rows={height - 2 - remarks.length}>
+        {rows.length > 0 ? (
+          <Rows rows={rows} screen={screen} />
+        ) : (
+          <Line left={1} tone="dim">
+            {emptyWords(servers, screen)}
+          </Line>
+        )}
+      </Area>
+    </>
+  );
+}
+
+function Title({screen: {view, scope, order, paused}}: {screen: Shown}): ReactNode {
+  const status: readonly Span[] = [
+    {text: paused === undefined ? '' : 'PAUSED  ', tone: 'bold'},
+    {text: `${scopeWords(scope)}, by ${orders[view][order]}`, tone: 'dim'},
+  ];
+  return (
+    <Line aside={status}>
+      <Label tone="bold">Sessions</Label>
+      {Object.entries(viewNames).map(([name, words]) => (
+        <Label key={name} tone={name === view ? 'bold' : 'dim'}>
+          {name === view ? `  [${words}]` : `  ${words}`}
+        </Label>
+      ))}
+    </Line>
+  );
+}
+
+function scopeWords(scope: Scope): string {
+  return scope === 'all' ? 'all nodes' : scope === 'primary' ? 'the primary' : scope.node;
+}
+
+/** The connections of each server against max_connections, or the seconds that the statements cover. */
+function countSpans(servers: readonly Server[], view: View): readonly Span[] {
+  const seconds = servers.flatMap(({reading}) =>
+    reading?.statements?.kind === 'known' ? [reading.statements.seconds] : [],
+  );
+  if (view === 'statements')
+    return [
+      {text: seconds.length === 0 ? '' : `statements that ended in the last ${Math.round(Math.max(...seconds))} s`},
+    ];
+  return servers.map(({name, reading}) => {
+    const used = reading === undefined ? undefined : connectionsOf(reading).length;
+    const isFull =
+      reading?.source === 'processes' || (used ?? 0) >= 0.9 * (reading?.maxConnections ?? Number.POSITIVE_INFINITY);
+    return {text: `${name} ${used ?? '?'}/${reading?.maxConnections ?? '?'}   `, tone: isFull && 'warning'};
+  });
+}
+
+/** Why a server has no rows, or fewer facts than usual. */
+function remarkOn({name, reading, problem}: Server, view: View): readonly Span[] {
+  if (problem !== undefined) return [{text: `${name}: ${problem.message}`, tone: 'warning'}];
+  if (reading?.source === 'processes')
+    return [{text: `${name} has no free connection: this is its list of processes`, tone: 'warning'}];
+  const statements = view === 'statements' ? reading?.statements : undefined;
+  return statements?.kind === 'unknown' ? [{text: `${name}: ${statements.why}`}] : [];
+}
+
+function emptyWords(servers: readonly Server[], {view, filter, scope}: Shown): string {
+  if (servers.length === 0)
+    return scope === 'primary' ? 'there is no primary now; n shows the other nodes' : 'no node is known';
+  if (servers.some(({reading, problem}) => reading === undefined && problem === undefined)) return 'reading';
+  if (servers.every(({reading}) => reading === undefined)) return '';
+  if (filter !== undefined && filter.text !== '') return `no rows ${fitWords(filter)}`;
+  return view === 'now' ? 'no session runs a statement or has a transaction open; tab shows the idle ones' : '';
+}
+
+/** The table of the view that the rows belong to. Its columns are measured on all rows, so that they stay in place while it scrolls. */
+function Rows({rows, screen}: {rows: readonly ListedRow[]; screen: Shown}): ReactNode {
+  const width = useColumns();
+  const tables = useMemo(() => {
+    const now = rows.filter(row => row.view === 'now');
+    const connections = rows.filter(row => row.view === 'connections');
+    const statements = rows.filter(row => row.view === 'statements');
+    return {
+      now: {rows: now, columns: sessionColumns(now, width)},
+      connections: {rows: connections, columns: connectionColumns(connections, width)},
+      statements: {rows: statements, columns: statementColumns(statements, width)},
+    };
+  }, [rows, width]);
+  if (screen.view === 'now') return <List {...tables.now} screen={screen} />;
+  return screen.view === 'connections' ? (
+    <List {...tables.connections} screen={screen} />
+  ) : (
+    <List {...tables.statements} screen={screen} />
+  );
+}
+
+type ListProps<Row> = {rows: readonly Row[]; columns: readonly Column<Row>[]; screen: Shown};
+
+function List<Row extends ListedRow>({rows, columns, screen}: ListProps<Row>): ReactNode {
+  const selected = selectedRow(rows, screen)?.key;
+  const at = selected === undefined ? (screen.selected?.index ?? 0) : rows.findIndex(({key}) => key === selected);
+  const {shown, hidden} = rowsAround(rows, at, Math.max(1, useRows() - 2));
+  const {filter} = screen;
+  const notes = [
+    ...(selected === undefined ? ['what was selected has ended'] : []),
+    ...hidden,
+    ...(filter === undefined || filter.text === '' ? [] : [`these ${fitWords(filter)}`]),
+  ];
+  return (
+    <Box flexDirection="column" flexGrow={1}>
+      <Table
+        ref={useReports().setRowLookup}
+        columns={columns}
+        rows={shown}
+        keyOf={({key}) => key}
+        selected={selected}
+      />
+      <Spacer />
+      <Line left={3} tone="dim">
+        {notes.join(', ')}
+      </Line>
+    </Box>
+  );
+}

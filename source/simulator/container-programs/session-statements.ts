@@ -1,0 +1,79 @@
+import type {ServerSession} from '../../cluster/sessions/session.ts';
+import {sessionsStatement} from '../../postgres/sessions/sessions-query.ts';
+import {isLike, isSession} from '../../postgres/sessions/signal-statements.ts';
+import {countersStatement} from '../../postgres/sessions/statement-times.ts';
+import type {PostgresView} from '../model/world.ts';
+
+const tableOid = 16_402;
+/** The statements of the application, with their milliseconds. */
+const statements = [
+  ['insert into orders (customer, total) values ($1, $2)', 0.9],
+  ['select * from orders where customer = $1 order by created_at desc limit $2', 2.4],
+] as const;
+
+type Server = Pick<PostgresView, 'sessions' | 'serverTime' | 'startedAt' | 'inRecovery'>;
+
+/** The lines that a statement of the sessions screen prints, known by its text; undefined for any other statement. */
+export function answerOnSessions(
+  text: string,
+  server: Server,
+  end: (pid: number) => void,
+): readonly string[] | undefined {
+  const json = (rows: readonly (readonly unknown[])[]) => rows.map(row => JSON.stringify(row));
+  const now = server.serverTime / 1000;
+  if (`${text};` === sessionsStatement)
+    return json([[now, 100, 'postgres', 'public'], ...server.sessions.map(session => rowOf(session, now))]);
+  if (text.startsWith('select json_build_array(oid')) return json([[tableOid, 'orders']]);
+  if (text.startsWith('select json_build_array(queryid::text, left('))
+    return json(statements.map(([query], id) => [`${id}`, query]));
+  if (text.startsWith('select json') && countersStatement('public').endsWith(`${text};`)) {
+    const calls = server.inRecovery ? 0 : Math.floor((server.serverTime - server.startedAt) / 50);
+    return json([...statements.map(([, ms], id) => [`${id}`, 'shop', 'shop', calls, calls * ms, calls]), []]);
+  }
+  if (!/^select count\(pg_(?:cancel|terminate)_backend\(pid\)\) \|\| ' signalled'/.test(text)) return undefined;
+  const idleSince = Date.parse(/state_change < '([^']+)'/.exec(text)?.[1] ?? '') / 1000;
+  const fitting = server.sessions.filter(
+    session =>
+      text.includes(isSession(session)) ||
+      text.includes(isLike(session, 0).split(' and ')[0] ?? '') ||
+      (session.state.startsWith('idle') && now - (session.stateSeconds ?? 0) < idleSince),
+  );
+  for (const {pid} of fitting) end(pid);
+  return [`${fitting.length} signalled`];
+}
+
+function rowOf(session: ServerSession, now: number): readonly unknown[] {
+  const {
+    pid,
+    began,
+    role,
+    application,
+    address,
+    database,
+    state,
+    wait,
+    transactionSeconds,
+    stateSeconds,
+    blocker,
+    lock,
+    query,
+  } = session;
+  const times = [transactionSeconds, stateSeconds].map(seconds => (seconds === null ? null : now - seconds));
+  const waits = [blocker, lock?.mode ?? null, lock && tableOid];
+  return [
+    pid,
+    began / 1e6,
+    'client backend',
+    role,
+    application,
+    address,
+    database,
+    state,
+    wait,
+    ...times,
+    began / 1e6,
+    false,
+    ...waits,
+    query,
+  ];
+}

@@ -1,0 +1,63 @@
+import {current} from '../../cluster/sample.ts';
+import {type Culprit, culpritName} from '../../cluster/sessions/culprit.ts';
+import type {HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
+import {exactDuration} from '../../text/duration.ts';
+import type {Observation} from '../recording/recording.ts';
+import type {Told} from './story-line.ts';
+
+/** The story leaves out a wait that is shorter. */
+const briefSeconds = 10;
+/** A console may be open for months. */
+const mostTold = 500;
+
+/** Which session made others wait for a lock, and for how long, as a console saw it. No log has it. */
+export class LockStory {
+  /** By host. */
+  readonly #blocking = new Map<string, {culprit: Culprit; since: number}>();
+  #told: readonly Told[] = [];
+
+  /** Oldest first. Another list only when there is something new. */
+  get told(): readonly Told[] {
+    return this.#told;
+  }
+
+  see(now: () => number, {hosts}: Snapshot): void {
+    for (const host of hosts) if (current(host.postgres) !== undefined) this.#seeHost(now, host);
+  }
+
+  #seeHost(now: () => number, {name, node, postgres, seldom}: HostSnapshot): void {
+    const waits = current(postgres)?.activity?.lockWaits;
+    const blocker = current(seldom)?.clients?.blocker;
+    const culprit =
+      waits !== undefined && blocker?.kind === 'session' && !blocker.waitsForStandby ? blocker : undefined;
+    const before = this.#blocking.get(name);
+    const about = node?.container ?? name;
+    if (before !== undefined && (before.culprit.pid !== culprit?.pid || before.culprit.began !== culprit.began)) {
+      const text = `nobody waits for session ${before.culprit.pid} on ${about} any more, after ${exactDuration(Math.round((now() - before.since) / 1000))}`;
+      this.#tell({at: now(), about, text, tone: 'good'});
+      this.#blocking.delete(name);
+    }
+    if (culprit === undefined || waits === undefined || waits.longestSeconds < briefSeconds || this.#blocking.has(name))
+      return;
+    // It cannot have blocked anybody before its transaction began.
+    const since = now() - Math.min(waits.longestSeconds, culprit.transactionSeconds + 5) * 1000;
+    this.#blocking.set(name, {culprit, since});
+    this.#tell({
+      at: since,
+      about,
+      text: `statements on ${about} wait for a lock of ${culpritName(culprit)}, which is ${culprit.state}`,
+      tone: 'bad',
+    });
+  }
+
+  #tell(line: Omit<Told, 'source'>): void {
+    this.#told = [...this.#told, {...line, source: 'pgaf' as const}].slice(-mostTold);
+  }
+}
+
+/** The same according to a recording. All times are by the clock of the recording machine. */
+export function lockStory(observations: readonly Observation[]): readonly Told[] {
+  const story = new LockStory();
+  for (const {at, snapshot} of observations) story.see(() => at, snapshot);
+  return story.told;
+}

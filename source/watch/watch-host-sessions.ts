@@ -1,0 +1,91 @@
+import {bad} from '../cluster/problem.ts';
+import type {HostSnapshot} from '../cluster/snapshot.ts';
+import {type PostgresOptions, type PostgresWatch, watchPostgres} from '../postgres/postgres.ts';
+import {type SessionsWatch, watchSessions} from '../postgres/sessions/watch-sessions.ts';
+
+/** What somebody looks at: the sessions of the nodes, and with them those of the monitor or the times of the statements. */
+export type SessionsWanted = 'nothing' | 'nodes' | 'monitor' | 'statements';
+
+/** The servers of a host. The node's psql is open anyway. */
+export type Servers = {
+  node?: {options: PostgresOptions; psql: PostgresWatch} | undefined;
+  monitor?: PostgresOptions | undefined;
+};
+
+export type HostSessions = {
+  want(wanted: SessionsWanted): void;
+  /** The watchers of the host have started, or started again. */
+  use(servers: Servers): void;
+  /** Resolves when the node's sessions have been read again. */
+  read(): Promise<void>;
+  /** The node's psql. */
+  ask: PostgresWatch['ask'];
+};
+
+/** Watches the sessions of a host's servers only while they are wanted. The monitor gets a psql for that time. */
+export function hostSessions(change: (more: Partial<HostSnapshot>) => void): HostSessions {
+  let wanted: SessionsWanted = 'nothing';
+  let servers: Servers = {};
+  let ofNode: SessionsWatch | undefined;
+  let ofMonitor: {close(): void} | undefined;
+
+  function follow(node: Servers['node'], monitor: Servers['monitor']): void {
+    if (node !== undefined) {
+      ofNode ??= watchSessions(
+        node.options,
+        node.psql,
+        () => wanted === 'statements',
+        nodeSessions => change({nodeSessions}),
+      );
+    } else if (ofNode !== undefined) {
+      ofNode.close();
+      ofNode = undefined;
+      change({nodeSessions: undefined});
+    }
+    if (monitor !== undefined) {
+      ofMonitor ??= watchMonitorSessions(monitor, change);
+    } else if (ofMonitor !== undefined) {
+      ofMonitor.close();
+      ofMonitor = undefined;
+      change({monitorSessions: undefined});
+    }
+  }
+  const start = () =>
+    follow(wanted === 'nothing' ? undefined : servers.node, wanted === 'monitor' ? servers.monitor : undefined);
+
+  return {
+    want(next) {
+      const hasChanged = next === 'statements' && wanted !== next;
+      wanted = next;
+      if (hasChanged) void ofNode?.read();
+      start();
+    },
+    use(next) {
+      follow(undefined, undefined);
+      servers = next;
+      start();
+    },
+    read: async () => ofNode?.read(),
+    ask: async statement =>
+      servers.node?.psql.ask(statement) ?? bad('not-connected', 'pgaf has no psql open on this host'),
+  };
+}
+
+function watchMonitorSessions(
+  options: PostgresOptions,
+  change: (more: Partial<HostSnapshot>) => void,
+): {close(): void} {
+  const psql = watchPostgres(options, () => undefined);
+  const sessions = watchSessions(
+    options,
+    psql,
+    () => false,
+    monitorSessions => change({monitorSessions}),
+  );
+  return {
+    close() {
+      sessions.close();
+      psql.close();
+    },
+  };
+}
