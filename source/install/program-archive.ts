@@ -41,7 +41,7 @@ export async function programArchive({packageFolder, node, name}: ProgramParts):
 
 /** What the npm package has as well; sorted, so that the same program gives the same archive. */
 async function packageFiles(folder: string): Promise<readonly string[]> {
-  const found = ['package.json', 'README.md', 'ARCHITECTURE.md', 'LICENSE'];
+  const found = ['package.json', 'README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'SECURITY.md', 'LICENSE'];
   for (const part of ['config', 'dist', 'docs']) {
     const entries = await readdir(path.join(folder, part), {recursive: true, withFileTypes: true});
     const files = entries.filter(entry => entry.isFile() && isPartOfIt(entry.name));

@@ -31,6 +31,8 @@ async function archive(folder: string, version: string, node = `#!/bin/sh\necho 
     'package.json',
     'README.md',
     'ARCHITECTURE.md',
+    'CONTRIBUTING.md',
+    'SECURITY.md',
     'LICENSE',
     'dist/cli.js',
     'dist/cli.js.4711',
