@@ -1,13 +1,15 @@
 import type {ActionKind} from '../../source/actions/action.ts';
 import {readUsage} from '../../source/actions/usage.ts';
 
+const isNumber = (placeholder: string) => ['N', 'PID', 'MINUTES'].includes(placeholder);
+
 /** What a person asks for who names this node, and takes the first of each choice. */
 export function requestOf(kind: ActionKind, node: string) {
   const {parts} = readUsage(kind.usage);
   const choice = parts.find(part => part.part === 'choice');
   return {
-    ...(parts.some(part => part.part === 'placeholder' && part.placeholder !== 'N') ? {node} : {}),
+    ...(parts.some(part => part.part === 'placeholder' && !isNumber(part.placeholder)) ? {node} : {}),
     ...(choice?.part === 'choice' ? {value: choice.words[0] ?? ''} : {}),
-    ...(parts.some(part => part.part === 'placeholder' && part.placeholder === 'N') ? {value: '1'} : {}),
+    ...(parts.some(part => part.part === 'placeholder' && isNumber(part.placeholder)) ? {value: '1'} : {}),
   };
 }

@@ -8,6 +8,7 @@ import {findingCodes} from '../../source/cluster/codes/finding-code.ts';
 import {commandList, fixedWords} from '../../source/commands/command-line/command-list.ts';
 import {explain} from '../../source/commands/explain.ts';
 import {runCommand} from '../../source/commands/main.ts';
+import {bindings} from '../../source/console/keys/bindings.ts';
 import {commandLineOf} from '../commands/command-line/command-line-of.ts';
 import {consoleOnSnapshots} from '../console/console-on-snapshots.ts';
 
@@ -41,6 +42,7 @@ test('every console command in an explanation exists', () => {
   const typed = explainedCodes.flatMap(({whatToDo}) => whatToDo.flatMap(step => step.match(/(?<=`:)[^`]+/g) ?? []));
   expect(typed.length).toBeGreaterThan(30);
   const unknown = typed.filter(typedWords => {
+    if (bindings.some(({id}) => id === typedWords)) return false;
     const words = typedWords.replace(/^force /, '');
     const [options, plain] = [words.split(' ').filter(isOption), words.split(' ').filter(word => !isOption(word))];
     const given = new Map(options.map(option => [option.slice(2), true as const]));

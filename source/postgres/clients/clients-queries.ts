@@ -16,11 +16,13 @@ const oldest = `
 select ${culprit} from pg_stat_activity a
  where backend_type = 'client backend' and xact_start < now() - interval '5 s' order by xact_start limit 1`;
 
-/** The replay waits for a lock, which a session holds, or for the oldest snapshot. */
+/** The replay waits for a lock, which a session holds, or for the oldest snapshot. pg_blocking_pids() does not know the startup process. */
 const replayBlocker = `
 select ${culprit} from pg_stat_activity s, pg_stat_activity a
  where s.backend_type = 'startup' and a.backend_type = 'client backend' and a.pid <> pg_backend_pid()
-   and case when s.wait_event_type = 'Lock' and s.wait_event <> 'virtualxid' then a.pid = any(pg_blocking_pids(s.pid))
+   and case when s.wait_event_type = 'Lock' and s.wait_event <> 'virtualxid' then a.pid in (
+              select held.pid from pg_locks wanted join pg_locks held using (database, relation)
+               where wanted.pid = s.pid and not wanted.granted and held.granted)
             else s.wait_event in ('RecoveryConflictSnapshot', 'virtualxid') and a.backend_xmin is not null end
  order by age(a.backend_xmin) desc nulls last, a.xact_start limit 1`;
 

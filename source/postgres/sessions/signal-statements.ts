@@ -1,5 +1,5 @@
-import {literal} from '../../text/quoting.ts';
 import {ownPatterns, type ServerSession} from '../../cluster/sessions/session.ts';
+import {literal} from '../../text/quoting.ts';
 
 export type Signal = 'cancel' | 'terminate';
 

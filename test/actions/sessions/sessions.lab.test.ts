@@ -55,7 +55,7 @@ test('a, K and the confirmation end the transaction at the root of a queue, and 
   for (let count = 0; count < 5; count += 1)
     queue.push(succeeds((await shop.open()).query('insert into till default values')));
   const robot = openOnLab();
-  await robot.waitFor(`:terminate ${shop.primary.name} ${pid}`, patience);
+  await robot.waitFor(new RegExp(`:terminate\\s+${shop.primary.name}\\s+${pid}`), patience);
   robot.press('a');
   await robot.waitFor(
     new RegExp(
@@ -92,7 +92,7 @@ test.skipIf(shortLabs)(
     const robot = openOnLab();
     await robot.waitFor('can write', patience);
     await leak();
-    await robot.waitFor(`:terminate ${shop.primary.name} like`, patience);
+    await robot.waitFor(/:terminate\s+\S+\s+like/, patience);
     robot.press('!');
     await confirm(robot, 'y');
     await robot.waitFor('the sessions are gone', patience);

@@ -46,7 +46,7 @@ describe('the console on it', () => {
     await vi.waitFor(() => expect(current(samples.at(-1))).toBeDefined(), soon);
     const view = world.postgres(host, container);
     if (!view.ok) throw new Error(view.error);
-    const {port, dataDirectory, replicationSlots, catalog: _, hangs, ...reading} = view.value;
+    const {port, dataDirectory, replicationSlots, catalog: _, sessions: _sessions, hangs, ...reading} = view.value;
     expect(current(samples.at(-1))).toEqual({
       ...withSilence(reading),
       // Only a slot that nobody reads from can hold back more and more.
@@ -114,7 +114,7 @@ describe('the console on it', () => {
       ] as const) {
         const view = world.postgres(host, container);
         if (!view.ok) continue;
-        const {port, dataDirectory, replicationSlots, catalog: _, hangs, ...reading} = view.value;
+        const {port, dataDirectory, replicationSlots, catalog: _, sessions: _sessions, hangs, ...reading} = view.value;
         expect(parseAnswer(`${answerMark} 7 ${JSON.stringify(nodeReading(view.value))}`)).toEqual({
           request: 7,
           reading: withSilence(reading),
