@@ -102,7 +102,6 @@ async function playPowerCut(robot: Robot, take: Take): Promise<void> {
 }
 
 async function playLock(robot: Robot, take: Take): Promise<void> {
-  await endFirstWords(robot);
   await robot.waitFor(':terminate pg_node1 4711', 60_000);
   robot.press('a');
   await robot.waitFor(/▶pg_node1 4711/);

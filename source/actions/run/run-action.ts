@@ -145,7 +145,8 @@ export async function runAction(
       : {state: 'pending', waitingFor: waitingStep(run)};
     change({
       transitions: [...run.transitions, ...moves(run.transitions, situation)],
-      withoutWritesSeconds: writes(situation),
+      // A signal to a session stops no writes. An outage that it ends is not its doing.
+      withoutWritesSeconds: run.action.kind.readsSessions === true ? null : writes(situation),
       lacksWrites: situation.assessment.verdict.writable !== true,
       waitingFor: progress.state === 'pending' ? progress.waitingFor : undefined,
     });

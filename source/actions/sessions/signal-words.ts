@@ -43,7 +43,7 @@ function rollbackWords({state, hasWritten, transactionSeconds}: ServerSession): 
 }
 
 function stateWords({state, stateSeconds}: ServerSession): string {
-  return stateSeconds === null ? state : `${state} since ${duration(stateSeconds)}`;
+  return stateSeconds === null ? state : `${state} for ${duration(stateSeconds)}`;
 }
 
 /** What forbids a signal to this session. `--force` overrides none of it. */

@@ -44,7 +44,7 @@ export function connectionFindings(served: Served, isPrimary: boolean): readonly
 }
 
 function crowdWords(crowd: Crowd): string {
-  return `${crowd.count} are of ${clientWords(crowd)}, and ${crowd.state}, the longest since ${duration(crowd.seconds)}`;
+  return `${crowd.count} sessions of ${clientWords(crowd)} are ${crowd.state}, the longest for ${duration(crowd.seconds)}`;
 }
 
 /** Sessions that queue behind a lock are its victims: more of them would come. */
@@ -52,7 +52,7 @@ function remedyOf({node, clients: {crowd, blocker}}: Served): Remedy {
   const waiting = node.postgres?.activity?.lockWaits?.count ?? 0;
   if (blocker?.kind === 'session' && waiting >= (crowd?.count ?? 0) / 2)
     return advice`${waiting} of them wait for a lock. ${endCulprit(node.name, blocker)}`;
-  if (crowd === undefined) return 'See who has the connections, and end those that nobody needs: :sessions, then tab';
+  if (crowd === undefined) return 'See who has the connections with :sessions, and end those that nobody needs';
   const end = act('terminate-like', node.name, {value: crowd.pid});
-  return advice`If these ${crowd.count} sessions may be rolled back, end them: ${end}. Then repair the program that opens them`;
+  return advice`End these ${crowd.count} sessions, which rolls back their transactions: ${end}. Then repair the program that opens them`;
 }

@@ -36,5 +36,5 @@ export function endCulprit(node: string, {pid, of = 'client'}: Culprit): Remedy 
   const reason = protection(of);
   if (reason !== undefined)
     return `Session ${pid} ${reason}, so pgaf does not end it. Wait for it, or stop that program. :sessions shows who waits`;
-  return advice`If session ${pid} may be rolled back, end it: ${act('terminate', node, {value: pid})}`;
+  return advice`End session ${pid}, which rolls back its transaction: ${act('terminate', node, {value: pid})}`;
 }

@@ -24,7 +24,8 @@ export function serversOf({hosts}: Snapshot, {nodes}: Assessment): readonly Serv
     away?: Problem | null,
   ): Server => ({
     ...{name, role, reading: current(sample)},
-    problem: problemOf(sample) ?? (sample === undefined ? (away ?? undefined) : undefined),
+    // A server without a free connection is not away: its list of processes is being read.
+    problem: sample !== undefined || away?.kind === 'no-free-connection' ? problemOf(sample) : (away ?? undefined),
   });
   const ofNodes = nodes.flatMap(node => {
     const host = hosts.find(each => each.name === node.host && each.node?.container === node.container);

@@ -39,7 +39,7 @@ export function rowDetails(row: ListedRow): {title: string; lines: readonly stri
   const changes = hasWritten === true ? ', and has changed or locked rows' : '';
   const facts = {
     ...{user: role, application, client: address, database},
-    state: stateSeconds === null ? state : `${state} since ${duration(stateSeconds)}`,
+    state: stateSeconds === null ? state : `${state} for ${duration(stateSeconds)}`,
     transaction: transactionSeconds === null ? '' : `began ${duration(transactionSeconds)} ago${changes}`,
     wait,
     lock: lock === null ? '' : `${lock.mode} ${lock.table}`,

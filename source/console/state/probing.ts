@@ -57,7 +57,8 @@ export function probing(context: ProbeContext): {command: PromptCommand | undefi
   }
 
   function follow(state: ConsoleState): void {
-    const isActing = state.action?.phase === 'running';
+    // Ending a session holds up no commit, and its server may have no free connection for a probe.
+    const isActing = state.action?.phase === 'running' && state.action.action.kind.readsSessions !== true;
     const hasEnded = wasActing && !isActing;
     const hasBegun = isActing && !wasActing;
     wasActing = isActing;

@@ -88,12 +88,13 @@ function Situation({run: {outcome, waitingFor, phase}}: {run: ActionRun}): React
 
 /** Writes may be back while the action continues, and it may end without them. */
 function Writes({
-  run: {withoutWritesSeconds: lost, lacksWrites, phase},
+  run: {withoutWritesSeconds: lost, lacksWrites, phase, action},
   pace,
 }: {
   run: ActionRun;
   pace: number;
 }): ReactNode {
+  if (action.kind.readsSessions === true) return null;
   const ended = phase === 'ended';
   if (lost === null) return <Line tone="dim">{`writes ${ended ? 'were' : 'are'} possible all the time`}</Line>;
   const time = `${lost.toFixed(1)} s`;
