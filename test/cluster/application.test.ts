@@ -160,7 +160,7 @@ describe('a standby that refuses the login, at which libpq gives up', () => {
   const open = 'host shop shop samenet scram-sha-256';
   const setup = (rules: readonly string[], isAccessUnloaded = false) => ({
     nodeSetup: sample(
-      setupReading(primaryReading().startedAt ?? 0, {
+      setupReading(primaryReading().startedAt, {
         server: {access: accessRules('local all all trust', ...rules), isAccessUnloaded},
       }),
     ),

@@ -174,7 +174,7 @@ test.skipIf(shortLabs)(
       sessions
         .filter(({kind}) => kind === 'replication')
         .map(each => each.pid)
-        .sort();
+        .toSorted((one, other) => one - other);
     const before = await listed();
     const ended = await pgaf('terminate', shop.primary.name, 'idle', '0', '--yes');
     expect(ended).toMatchObject({exitCode: 0, stderr: expect.stringContaining('1 signalled')});
