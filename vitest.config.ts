@@ -37,7 +37,7 @@ const startPrograms = [
 ];
 
 /** Tests that count every timer of their process. In a shared worker, a deadline that another file has set would be counted too. */
-const countTimers = ['test/{console/bootstrap/survey-progress,config/ssh-config/kept-ssh-options}.test.ts'];
+const countTimers = ['test/console/bootstrap/survey-progress.test.ts'];
 
 /** Lab tests on clusters of another kind than the shared one. */
 const raiseOwnLabs = [

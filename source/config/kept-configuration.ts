@@ -38,6 +38,6 @@ export function keptConfiguration(folder: string, program: string): KeptConfigur
 }
 
 /** A checksum of several texts. */
-export function digest(...parts: readonly string[]): string {
+function digest(...parts: readonly string[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex');
 }

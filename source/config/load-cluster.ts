@@ -11,7 +11,6 @@ import {
 } from './load-configuration.ts';
 import {cacheFolder} from './own-files.ts';
 import {type Selection, selectCluster} from './select-cluster.ts';
-import {keptSshOptions} from './ssh-config/kept-ssh-options.ts';
 
 /** The cluster that this process's command line means: finds and reads the configuration (`config` is --config), resolves its hosts, selects. */
 export async function loadCluster(
@@ -33,6 +32,5 @@ function placesOf(file: string | undefined): LoadOptions {
   return {
     ...ownPlaces(file),
     kept: keptConfiguration(folder, import.meta.url),
-    keptSshOptions: keptSshOptions(folder, import.meta.url, process.env.PATH),
   };
 }

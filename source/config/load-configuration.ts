@@ -19,7 +19,6 @@ import type {ParsedConfiguration} from './parsing/parse-configuration.ts';
 import {readTextFile} from './read-text-file.ts';
 import type {ClusterEntry, HostEntry} from './schema/configuration-schema.ts';
 import {type Selection, selectCluster} from './select-cluster.ts';
-import type {KeptSshOptions} from './ssh-config/kept-ssh-options.ts';
 import {type GivenHost, type ResolutionContext, resolveHost} from './ssh-config/resolve-host.ts';
 import {sshClientReader} from './ssh-config/ssh-client.ts';
 import {sshConfigFileReader} from './ssh-config/ssh-config-file.ts';
@@ -35,7 +34,6 @@ export type LoadOptions = ConfigurationPlaces & {
   sshConfigFile?: string | undefined;
   sshCommand?: string | undefined;
   kept?: KeptConfiguration;
-  keptSshOptions?: KeptSshOptions;
   /** Only the hosts of this cluster are resolved: each takes a process. Default: those of all clusters. */
   selection?: Selection;
 };
@@ -140,12 +138,10 @@ export type OpenedCluster = {
 
 /** Asks `ssh -G` where OpenSSH's client is there, else reads ssh_config itself. */
 export async function optionsReader(options: Omit<LoadOptions, keyof ConfigurationPlaces>): Promise<SshOptionsReader> {
-  const {accountHome: homeDirectory, localUser, sshConfigFile, sshCommand, keptSshOptions} = options;
+  const {accountHome: homeDirectory, localUser, sshConfigFile, sshCommand} = options;
   const config = {homeDirectory, localUser, ...(sshConfigFile === undefined ? {} : {configFiles: [sshConfigFile]})};
-  const startClient = () =>
-    sshClientReader({configFile: sshConfigFile, ...(sshCommand === undefined ? {} : {command: sshCommand})});
-  if (keptSshOptions !== undefined) return keptSshOptions(config, startClient);
-  return (await startClient()) ?? sshConfigFileReader(config);
+  const client = await sshClientReader({configFile: sshConfigFile, ...(sshCommand === undefined ? {} : {command: sshCommand})});
+  return client ?? sshConfigFileReader(config);
 }
 
 async function resolveCluster(

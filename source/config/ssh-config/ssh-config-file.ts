@@ -1,4 +1,3 @@
-import {statSync} from 'node:fs';
 import path from 'node:path';
 import {bad, errorText, good} from '../../cluster/problem.ts';
 import {matchWords} from '../../ssh/config-words.ts';
@@ -55,40 +54,6 @@ export function sshAliases(files: SshConfigFiles): string[] {
   }
   return [...new Set(aliases)];
 }
-
-/**
- * The files that ssh reads, as a text that differs after every change of one of them. undefined: what they mean also depends on programs, on the
- * network or on variables.
- */
-export function sshConfigState(files: SshConfigFiles): string | undefined {
-  const sources = files.configFiles ?? [path.join(files.homeDirectory, '.ssh/config'), '/etc/ssh/ssh_config'];
-  const read: string[] = [];
-  let isFixed = true;
-  const collect = (file: string, baseDirectory: string, depth: number) => {
-    const found = directives(file);
-    const about = statSync(file, {throwIfNoEntry: false});
-    // The ctime also changes with the owner and the mode of the file, both of which ssh checks.
-    read.push(`${file} ${about?.size} ${about?.ctimeMs}`);
-    for (const {keyword, words} of found) {
-      isFixed &&= !keyword.startsWith('canonical') && !words.some(word => word.includes('${'));
-      if (keyword === 'match') isFixed &&= !words.some(word => /^!?(exec|localnetwork)\b/i.test(word));
-      if (keyword !== 'include') continue;
-      isFixed &&= depth < 16 && !words.some(word => namesMore.test(word));
-      if (!isFixed) return;
-      for (const included of includedFiles(words, baseDirectory, files.homeDirectory))
-        collect(included, baseDirectory, depth + 1);
-    }
-  };
-  try {
-    for (const source of sources) collect(source, path.dirname(source), 0);
-  } catch {
-    return undefined;
-  }
-  return isFixed ? read.join('\n') : undefined;
-}
-
-/** Names of files that ssh understands and `includedFiles` does not: tokens, sets of characters, the home of another person. */
-const namesMore = /[%[\\]|^~[^/]/;
 
 /** The directives collected for one destination. */
 class Found {
