@@ -21,7 +21,6 @@ import type {SshConnection} from './connection.ts';
 import {watchLife} from './keepalive.ts';
 import {openSocket} from './open-socket.ts';
 import {openProxy, proxyDeadlineMs} from './proxy-command.ts';
-import {acknowledgePromptly} from './quick-ack.ts';
 import {StepDeadline} from './step-deadline.ts';
 
 /** How long the other side may take to say goodbye before the socket is torn down. */
@@ -209,7 +208,6 @@ function startSession(
       deadline.cancel();
       socket.removeListener('data', heard);
       throttleReads(socket);
-      acknowledgePromptly(client, socket);
       signal.removeEventListener('abort', abort);
       const remarks = authentication.remarks();
       const base = {client, settings, remarks, closed: closed.promise, lost: () => reason};
