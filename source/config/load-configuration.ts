@@ -14,8 +14,7 @@ import {
   type Storage,
 } from './configuration.ts';
 import {type ConfigurationPlaces, findConfiguration} from './find-configuration.ts';
-import type {KeptConfiguration} from './kept-configuration.ts';
-import type {ParsedConfiguration} from './parsing/parse-configuration.ts';
+import {type ParsedConfiguration, parseConfiguration} from './parsing/parse-configuration.ts';
 import {readTextFile} from './read-text-file.ts';
 import type {ClusterEntry, HostEntry} from './schema/configuration-schema.ts';
 import {type Selection, selectCluster} from './select-cluster.ts';
@@ -33,7 +32,6 @@ export type LoadOptions = ConfigurationPlaces & {
   accountHome: string;
   sshConfigFile?: string | undefined;
   sshCommand?: string | undefined;
-  kept?: KeptConfiguration;
   /** Only the hosts of this cluster are resolved: each takes a process. Default: those of all clusters. */
   selection?: Selection;
 };
@@ -85,7 +83,6 @@ export async function openConfiguration(options: LoadOptions): Promise<Outcome<O
   const shown = displayPath(file, options);
   const read = await readTextFile(file, shown);
   if (!read.ok) return read;
-  const text = read.value;
   const contextOf = async (): Promise<ResolutionContext> => ({
     readOptions: await reader,
     directory: path.dirname(file),
@@ -94,27 +91,20 @@ export async function openConfiguration(options: LoadOptions): Promise<Outcome<O
     localUser: options.localUser,
     environment: options.environment,
   });
-  const kept = await options.kept?.find(file, text);
-  const parse = async () => (await import('./parsing/parse-configuration.ts')).parseConfiguration(text, shown);
-  const parsed = kept === undefined ? await parse() : good({content: kept, position: () => ({line: 1, column: 1})});
+  const parsed = parseConfiguration(read.value, shown);
   if (!parsed.ok) return parsed;
   const {content} = parsed.value;
-  if (kept === undefined) await options.kept?.keep(file, text, content);
   const clusters = content.clusters.map((entry, index): OpenedCluster => {
-    const resolve = async (from: ParsedConfiguration, wanted: WantedHosts) =>
-      resolveCluster(entry, {place: ['clusters', index], parsed: from, file: shown, wanted}, await contextOf());
     const resolved = new Map<WantedHosts, Outcome<ClusterConfiguration>>();
     return {
       configuration: clusterOf(entry, []),
       async withHosts(wanted) {
         const before = resolved.get(wanted);
         if (before !== undefined) return before;
-        const cluster = await resolve(parsed.value, wanted);
+        const from = {place: ['clusters', index], parsed: parsed.value, file: shown, wanted};
+        const cluster = await resolveCluster(entry, from, await contextOf());
         if (cluster.ok) resolved.set(wanted, cluster);
-        if (cluster.ok || kept === undefined) return cluster;
-        // Where something is wrong, only the file itself knows at which line.
-        const again = await parse();
-        return again.ok ? resolve(again.value, wanted) : again;
+        return cluster;
       },
     };
   });
@@ -140,7 +130,10 @@ export type OpenedCluster = {
 export async function optionsReader(options: Omit<LoadOptions, keyof ConfigurationPlaces>): Promise<SshOptionsReader> {
   const {accountHome: homeDirectory, localUser, sshConfigFile, sshCommand} = options;
   const config = {homeDirectory, localUser, ...(sshConfigFile === undefined ? {} : {configFiles: [sshConfigFile]})};
-  const client = await sshClientReader({configFile: sshConfigFile, ...(sshCommand === undefined ? {} : {command: sshCommand})});
+  const client = await sshClientReader({
+    configFile: sshConfigFile,
+    ...(sshCommand === undefined ? {} : {command: sshCommand}),
+  });
   return client ?? sshConfigFileReader(config);
 }
 

@@ -5,11 +5,6 @@ import {errorText} from '../cluster/problem.ts';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
-/** The folder for caches: `$XDG_CACHE_HOME/pgaf`, by default in ~/.cache. Every file in it may be deleted. */
-export function cacheFolder(environment: Variables): string {
-  return ownFolder(environment.XDG_CACHE_HOME, '.cache');
-}
-
 /** The folder for the audit log and the recordings: `$XDG_STATE_HOME/pgaf`, by default in ~/.local/state. */
 export function stateFolder(environment: Variables): string {
   return ownFolder(environment.XDG_STATE_HOME, '.local/state');

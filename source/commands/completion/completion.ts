@@ -1,8 +1,5 @@
-import path from 'node:path';
 import {configuredNames} from '../../config/configured-names.ts';
-import {keptConfiguration} from '../../config/kept-configuration.ts';
 import {ownPlaces} from '../../config/load-configuration.ts';
-import {cacheFolder} from '../../config/own-files.ts';
 import {safeMessage} from '../../text/safe-line.ts';
 import {commandList, commandOfTeam} from '../command-line/command-list.ts';
 import {complete} from './complete.ts';
@@ -19,8 +16,7 @@ export function completionScript(shell: string): string | undefined {
  */
 export async function completionLines(words: readonly string[]): Promise<readonly string[]> {
   const joined = withoutLoneEquals(words);
-  const kept = keptConfiguration(path.join(cacheFolder(process.env), 'configurations'), import.meta.url);
-  const names = await configuredNames({...ownPlaces(given('--config', joined)), kept}, given('--cluster', joined));
+  const names = await configuredNames(ownPlaces(given('--config', joined)), given('--cluster', joined));
   const {scenarios} = await import('../../simulator/simulator.ts');
   const found = complete(joined, [...commandList, ...names.actions.map(commandOfTeam)], {
     ...names,

@@ -1,7 +1,8 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, ConsoleSettings} from '../../config/configuration.ts';
-import {loadCluster, openOwnConfiguration} from '../../config/load-cluster.ts';
+import {loadCluster} from '../../config/load-cluster.ts';
 import type {OpenedCluster, OpenedConfiguration} from '../../config/load-configuration.ts';
+import {openConfiguration, ownPlaces} from '../../config/load-configuration.ts';
 import {stateFolder} from '../../config/own-files.ts';
 import {selectCluster, withSelection} from '../../config/select-cluster.ts';
 import type {PromptCommand} from '../../console/prompt/prompt.ts';
@@ -40,7 +41,7 @@ export async function consoleOfFile(flags: Flags): Promise<Outcome<number>> {
 
 /** Every cluster of the configuration, with what the command line says of all. */
 export async function openClusters(flags: Flags): Promise<Outcome<OpenedConfiguration>> {
-  const opened = await openOwnConfiguration(flags.config);
+  const opened = await openConfiguration(ownPlaces(flags.config));
   if (!opened.ok) return opened;
   return good({...opened.value, clusters: opened.value.clusters.map(cluster => withFlags(cluster, flags))});
 }
