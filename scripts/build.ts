@@ -58,23 +58,18 @@ const [program, simulator] = ['program.js', 'simulator.js'].map(name =>
   outputFiles.find(({path}) => basename(path) === name),
 );
 if (program === undefined || simulator === undefined) throw new Error('esbuild has left out an entry');
-// What pgaf keeps in its cache holds for one build. The name tells it which one runs.
-const programName = `program-${program.hash.replaceAll(/\W/g, '')}.js`;
 const launcher = await transform(await readFile(`${root}source/launcher.ts`, 'utf8'), {
   loader: 'ts',
   platform: 'node',
   target: 'node10',
   supported: {'dynamic-import': true},
-  define: {
-    PGAF_OLDEST_NODE: JSON.stringify(engines.node.replace(/^>=/, '')),
-    PGAF_PROGRAM: JSON.stringify(`./${programName}`),
-  },
+  define: {PGAF_OLDEST_NODE: JSON.stringify(engines.node.replace(/^>=/, '')), PGAF_PROGRAM: '"./program.js"'},
   banner: '#!/usr/bin/env node',
 });
 
 // The launcher comes last, so a console that starts meanwhile finds a whole program.
 const files = {
-  [programName]: program.contents,
+  'program.js': program.contents,
   'simulator.js': simulator.contents,
   'THIRD-PARTY-NOTICES.txt': licenceNotices(root, Object.keys(metafile.inputs)),
   'share/pgaf.1': manPage(version),

@@ -17,7 +17,7 @@ if (isOlder(found, PGAF_OLDEST_NODE)) {
   void import(PGAF_PROGRAM);
 }
 
-/** Node keeps what it compiles of imported files. The place is that of config/own-files.ts, never the shared temporary folder. */
+/** Node keeps what it compiles of imported files. Its own default is the temporary folder, which other users share. */
 function keepCompiledCode(): void {
   const given = process.env.XDG_CACHE_HOME ?? '';
   const cache = given.startsWith('/') ? given : `${process.getBuiltinModule('node:os').homedir()}/.cache`;

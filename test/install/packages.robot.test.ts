@@ -101,7 +101,7 @@ describe('the built program', () => {
     // In the place of what npm installs there first.
     symlinkSync(join(root, 'node_modules'), join(clone, 'node_modules'));
     const packed = spawnSync('npm', ['pack', '--offline', '--json'], {cwd: clone, encoding: 'utf8'});
-    expect(packed.stdout).toContain('dist/program-');
+    expect(packed.stdout).toContain('dist/program.js');
     const shown = execFileSync(consoleProgram.node, [join(clone, 'dist/cli.js'), '--version'], {encoding: 'utf8'});
     expect(shown).toBe(`${version} (commit ${git('rev-parse', '--short=10', 'HEAD')})\n`);
   });
