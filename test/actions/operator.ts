@@ -7,7 +7,7 @@ import {good} from '../../source/cluster/problem.ts';
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {collect} from '../../source/watch/collect.ts';
-import {executeStep} from '../../source/watch/execute-step.ts';
+import {executeAction} from '../../source/watch/execute-step.ts';
 import {currentSituation} from '../../source/watch/situation.ts';
 
 /** Someone at a console of a cluster, without its screens: sees what it sees, and acts through the same SSH. */
@@ -47,7 +47,7 @@ export async function openOperator(
   };
   const readSetup = async () => collector.readSetup?.();
   const adapters: ActionAdapters = {
-    execute: (step, onLine, proof) => executeStep(collector.host(step.host), step, onLine, proof),
+    execute: (step, onLine, proof) => executeAction(collector, step, onLine, proof),
     lock: () => collector.lock('the tests'),
     record: () => good(undefined),
     situation,
@@ -76,6 +76,10 @@ export async function openOperator(
     async act(kind, request, {force = false, leaveAfterMs = 100_000} = {}) {
       // A busy machine may have read nothing for longer than an action accepts.
       await sees('a new reading of the monitor', isCurrent);
+      if (kind.readsSessions === true) {
+        collector.sessions?.want('nodes');
+        await collector.sessions?.read();
+      }
       const action = kind.of(request);
       const available = action.available(situation());
       if (!available.available) throw new Error(`${action.title} is not possible: ${available.reason}`);

@@ -74,6 +74,16 @@ const endings: readonly (readonly Ending[])[] = [
   [['rolling-restart', {}, 'done', '2 containers were restarted']],
 ];
 
+const forgotten = {...primary, value: '4711'};
+
+/** Each is tried on a forgotten transaction. */
+const signals: readonly Ending[] = [
+  ['cancel', forgotten, 'refused', 'terminate'],
+  ['terminate', forgotten, 'done', 'session 4711 is gone'],
+  ['terminate-like', forgotten, 'done', 'the sessions are gone'],
+  ['terminate-idle', {...primary, value: '0'}, 'done', 'the sessions are gone'],
+];
+
 /** These follow a cluster in real time, on machines that may be busy. */
 const patience = {timeout: 150_000};
 
@@ -120,8 +130,15 @@ describe('with two data nodes', patience, () => {
     expect(outcomeOf(copied)).toMatchObject({kind: 'done', said: expect.stringContaining('pg_node2 is secondary')});
   });
 
+  it.each(signals)('%s of a forgotten transaction', async (kind, request, outcome, words) => {
+    const {world, operator} = await clusterWithOperator({nodesPerGroup: 2});
+    world.faults.forget('pg_node1', true);
+    const run = await operator.act(kindOf(kind), request);
+    expect(outcomeOf(run)).toMatchObject({kind: outcome, said: expect.stringContaining(words)});
+  });
+
   it('every action is tried', () => {
-    const tried = new Set([...endings.flat().map(([kind]) => kind), 'rejoin']);
+    const tried = new Set([...[...endings.flat(), ...signals].map(([kind]) => kind), 'rejoin']);
     expect(actionKinds.map(kind => kind.id).filter(id => !tried.has(id))).toEqual([]);
   });
 });
