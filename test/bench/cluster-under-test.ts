@@ -7,7 +7,7 @@ import {parseDocument, YAMLMap, YAMLSeq} from 'yaml';
 import type {HostConfiguration, MonitorConfiguration} from '../../source/config/configuration.ts';
 import {loadCluster} from '../../source/config/load-cluster.ts';
 import {waitUntil} from '../lab/wait.ts';
-import {openSshArguments} from '../robot/driver/open-ssh.ts';
+import {commandLine, openSshArguments, runOverSsh} from '../robot/driver/open-ssh.ts';
 
 /** The cluster that both programs look at, seen by the bench through OpenSSH and a connection of its own to the monitor. */
 export type ClusterUnderTest = {
@@ -30,7 +30,7 @@ export async function openClusterUnderTest(configurationFile: string): Promise<C
   if (monitorHost === undefined) throw new Error(`${configurationFile} has no monitor`);
   const tunnel = await openTunnel(monitorHost);
   try {
-    const client = await connect(tunnel.directory, monitorHost.monitor);
+    const client = await connect(tunnel.directory, monitorHost);
     await client.query('listen state; listen log');
     return {
       configurationFile,
@@ -111,11 +111,20 @@ async function socketAppears(socket: string, child: ChildProcess): Promise<void>
   await waitUntil('ssh opens the tunnel', 10_000, opened, 10);
 }
 
-async function connect(host: string, monitor: MonitorConfiguration): Promise<pg.Client> {
+async function connect(host: string, {ssh, docker, monitor}: ClusterUnderTest['monitorHost']): Promise<pg.Client> {
+  const read = [
+    'sed',
+    '-n',
+    's/^[^#]*:autoctl_node://p;T;q',
+    '/var/lib/postgres/.pgpass',
+    '/var/lib/postgresql/.pgpass',
+  ];
+  const {stdout} = await runOverSsh(ssh, commandLine([...docker, 'exec', monitor.container, ...read]));
   const client = new pg.Client({
     host,
     port: monitor.port,
     user: monitor.user ?? 'autoctl_node',
+    password: stdout.trim(),
     database: monitor.database,
     application_name: 'pgaf bench',
     // The lab's certificate is self-signed, and the tunnel is authenticated.
