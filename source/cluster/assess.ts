@@ -46,7 +46,7 @@ export function* assessInSteps(snapshot: Snapshot, now: number): Steps<Assessmen
   return orNothingCreated(snapshot, {verdict, nodes, findings: [...unexplained, ...findings]}, now);
 }
 
-/** In a formation of several groups the nodes of one stand together; else they stay as they are, as those in the configuration do. */
+/** Sorts the nodes by group if the formation has several groups. Otherwise the nodes keep the order of the configuration. */
 function byGroup(nodes: readonly NodeEvidence[], situations: readonly GroupSituation[]): readonly NodeEvidence[] {
   const last = Number.POSITIVE_INFINITY;
   return situations.length < 2
@@ -54,7 +54,7 @@ function byGroup(nodes: readonly NodeEvidence[], situations: readonly GroupSitua
     : nodes.toSorted((one, other) => (one.row?.group ?? last) - (other.row?.group ?? last) || 0);
 }
 
-/** A monitor that was never read, on a host that cannot be reached, does not answer; it is not merely still being connected to. */
+/** If the monitor was never read and its host is unreachable, gives the monitor the host's error. Otherwise it would seem to be connecting. */
 function withMonitorBehindItsHost(snapshot: Snapshot): Snapshot {
   const link = snapshot.hosts.find(host => host.monitor !== undefined)?.link;
   const error = problemOf(link);
@@ -104,7 +104,7 @@ function assessNode(situation: GroupSituation | undefined, evidence: NodeEvidenc
   };
 }
 
-/** Findings quote what others wrote (messages, names): no control character of theirs reaches a reader. */
+/** Turns a finding into its final text. Findings quote messages and names from servers, so control characters are replaced. */
 function written({title, evidence, remedy, ...found}: Found): Finding {
   const moves = movesOf(remedy);
   return {
@@ -116,7 +116,7 @@ function written({title, evidence, remedy, ...found}: Found): Finding {
   };
 }
 
-/** What runs is what a person has read. */
+/** Replaces control characters in a command too, so that the command that runs is the one that the user has read. */
 function plainMove(move: Move): Move {
   return move.kind === 'command' ? {...move, line: plainText(move.line)} : move;
 }

@@ -8,7 +8,7 @@ import type {ReplicationState} from './replication-state.ts';
 export type Assessment = {
   verdict: Verdict;
   nodes: readonly NodeAssessment[];
-  /** Worst first. */
+  /** The findings, worst first. */
   findings: readonly Finding[];
 };
 
@@ -27,9 +27,9 @@ export type Verdict = {
   toleratesFailures: number | null;
   /** Where the verdict comes from when it is not the monitor (`the nodes themselves`). */
   source: string;
-  /** What is under way, whatever the level is. */
+  /** The change that is under way, such as a switchover. It can be present at any level. */
   change?: Change;
-  /** When the monitor acts next by itself. */
+  /** The time until the monitor's next automatic step. */
   countdown?: Countdown;
   /** How long nobody could write, by the monitor's clock alone; absent while somebody can, or when not known. */
   noWritesSeconds?: number;
@@ -37,22 +37,22 @@ export type Verdict = {
   resumesInSeconds?: number;
   /** false: the hosts are bare, and `pgaf bootstrap` can create the cluster; absent: there is one. */
   isCreated?: boolean;
-  /** In a formation of several groups: how many there are, how many are not healthy, and the worst one, which the rest speaks of. */
+  /** In a formation of several groups: their number, how many are not healthy, and the worst group, which the other fields describe. */
   groups?: {total: number; unwell: number; worst: number};
 };
 
 /** A change that moves nodes from one stable state to the next. */
 export type Change = {
   kind: ChangeKind;
-  /** The primary that gives up. */
+  /** The old primary. */
   from: string | null;
   /** The node that takes over, or the one that the change is about. */
   to: string | null;
-  /** By the monitor's clock. */
+  /** Seconds since the change began, by the monitor's clock. */
   sinceSeconds: number | null;
-  /** What is being waited for now. */
+  /** The step that the change is waiting for now. */
   step: string;
-  /** Longer than such a change takes. */
+  /** The change has taken longer than such a change normally does. */
   overdue: boolean;
 };
 
@@ -73,7 +73,7 @@ export type Finding = {
   code: FindingCode;
   severity: Severity;
   node: string | null;
-  /** In a formation of several groups: the one that it is about, where it is about one. */
+  /** In a formation of several groups: the group that the finding concerns, if it concerns only one. */
   group?: number;
   /** The problem stops all or some writes of the application, even if a node accepts writes. */
   stops?: 'all' | 'some';
@@ -81,14 +81,14 @@ export type Finding = {
   evidence: readonly string[];
   /** What to do, as a person reads it. */
   remedy: string;
-  /** What the remedy tells to type, in its order. Absent: nothing. */
+  /** The commands and actions that the remedy names, in their order. Absent if it names none. */
   moves?: readonly Move[];
 };
 
-/** A finding as its rule gives it. `assess` writes its remedy out. */
+/** A finding as a rule returns it. `assess` turns the remedy into text. */
 export type Found = Omit<Finding, 'remedy' | 'moves'> & {remedy: Remedy};
 
-/** One row of the node table: the monitor's row, the host, the container and the node's own words put together. */
+/** One row of the node table. It combines the monitor's row, the host, the container and what the node itself reports. */
 export type NodeAssessment = {
   name: string;
   id: number | null;
@@ -100,7 +100,7 @@ export type NodeAssessment = {
   address: string | null;
   port: number | null;
   container: string | null;
-  /** The container has said itself that it is this node. Where it has not, nothing may be changed in it. */
+  /** The container has confirmed that it is this node. Without that confirmation, pgaf must not change anything in the container. */
   identified: boolean;
   reportedState: ReplicationState | null;
   assignedState: ReplicationState | null;
@@ -108,7 +108,7 @@ export type NodeAssessment = {
   statesCurrent: boolean;
   health: 'good' | 'bad' | 'unknown';
   writable: boolean | null;
-  /** A few words about its part in what happens: `being replaced, but may still accept writes`, `will be promoted`, `streaming`. */
+  /** A few words about the node's current role: `being replaced, but may still accept writes`, `will be promoted`, `streaming`. */
   remark?: string;
   timeline: number | null;
   lsn: Lsn | null;

@@ -1,15 +1,15 @@
-/** The time that an embedded cluster lives by: it may run faster than this machine's, and stand still. `at` and `steadySince` are of this machine's clock. */
+/** The clock of an embedded cluster, which may run faster than real time or stand still. `at` and `steadySince` are times of the local clock. */
 export type ClusterTime = {
   at: number;
-  /** What its clocks said at that moment, milliseconds since 1970. */
+  /** The cluster's time at the moment `at`, in milliseconds since 1970. */
   clock: number;
   /** How many simulated seconds pass in one real second. */
   pace: number;
-  /** Since then the pace has been so, and no time was left out. */
+  /** Since this moment, the pace has not changed and the clock has not jumped. */
   steadySince: number;
 };
 
-/** The time of day to show beside what a cluster says: this machine's, and for an embedded cluster its own. */
+/** The time to show beside a cluster's data: the local time, or the simulated time for an embedded cluster. */
 export function clusterClock({time}: {time?: ClusterTime | undefined}, now: number): number {
   return time === undefined ? now : time.clock + (now - time.at) * time.pace;
 }

@@ -10,8 +10,8 @@ const others = [
 const negations = ['non', 'not', 'no', 'pre', 'post'];
 
 /**
- * Understands the word that a person wrote for an environment, whatever its case, spaces and additions: `PROD`, `prod-eu`,
- * `Production 2`. A misspelled production is production: the mistake then costs a few keys, not a cluster.
+ * Classifies the name of an environment, ignoring case, spaces and additions: `PROD`, `prod-eu`, `Production 2`. A misspelled "production" counts as
+ * production, because a needless confirmation costs less than a damaged cluster.
  */
 export function environmentKind(environment: string | undefined): EnvironmentKind {
   const words = (environment ?? '')
@@ -31,17 +31,17 @@ export function isProduction(environment: string | undefined): boolean {
   return environmentKind(environment) === 'production';
 }
 
-/** The word for a cluster's environment that stands before its name: PROD, or its own in capitals. */
+/** The label before a cluster's name: PROD for production, otherwise the name of the environment in capitals. */
 export function environmentWord(environment: string | undefined): string | undefined {
   return isProduction(environment) ? 'PROD' : environment?.trim().toUpperCase();
 }
 
-/** `preprod`, `nonproduction`. */
+/** Whether a word is "production" with a prefix that negates it, such as `preprod` or `nonproduction`. */
 function isPreproduction(word: string): boolean {
   return negations.some(negation => production.includes(word.slice(negation.length)) && word.startsWith(negation));
 }
 
-/** Letters that are missing, doubled or in another order: `prodution`, `producton`, `poduction`. */
+/** Whether a word is "production" with letters missing, doubled or swapped: `prodution`, `producton`, `poduction`. */
 function isMisspelledProduction(word: string): boolean {
   if (Math.abs(word.length - 'production'.length) > 2) return false;
   const letters = [...'production'];

@@ -6,15 +6,15 @@ export type Problem = {
   kind: ProblemKind;
   /** One line: what happened, to what. No stack, no trailing full stop. */
   message: string;
-  /** The message where a row of 80 columns has to do, when what matters would be cut off; the host is named before it. */
+  /** A shorter message for a row of 80 columns, if the full one would lose its point there. The row shows the host's name before it. */
   brief?: string;
   /** One line: what to do about it. */
   remedy?: string;
   /** The jump host that could not be reached on the way; the host behind it may be well. */
   jumpHost?: string;
-  /** A host of the cluster that the monitor answers, while pgaf cannot read it. */
+  /** A host of the cluster that still gets answers from the monitor, although pgaf does not. */
   answers?: string;
-  /** The other side's own words, for a log or a details pane; may span lines. */
+  /** The original error text of the server or program, for a log or a details pane. It may have several lines. */
   detail?: string;
 };
 
@@ -51,7 +51,7 @@ export type ProblemKind =
   | 'postgres-down'
   | 'no-free-connection'
   | 'query'
-  // ourselves
+  // pgaf itself
   | 'configuration'
   | 'cancelled'
   | 'internal';
@@ -71,7 +71,7 @@ export function bad(
   return {ok: false, problem: {kind, message, ...more}};
 }
 
-/** A problem and what to do about it, where there is only one line. */
+/** Joins a problem and its remedy into one line. */
 export function problemLine({message, remedy}: Pick<Problem, 'message' | 'remedy'>): string {
   return remedy === undefined ? message : `${message}; ${remedy}`;
 }

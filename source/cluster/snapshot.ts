@@ -14,7 +14,7 @@ export type Snapshot = {
   cluster: ClusterIdentity;
   hosts: readonly HostSnapshot[];
   monitor: Sample<MonitorReading> | undefined;
-  /** Newest last. Bounded by the console. */
+  /** The monitor's events, newest last. The console limits their number. */
   events: readonly ClusterEvent[];
   /** Newest last: what the monitor said on its `log` channel and in NOTICEs; some reasons appear nowhere else. */
   monitorMessages: readonly MonitorMessage[];
@@ -26,11 +26,11 @@ export type Snapshot = {
   login?: Sample<LoginAttempt>;
   /** Only in a console, while its probe fails. */
   probe?: ProbeFailure;
-  /** Absent on a real cluster, which lives by this machine's time. */
+  /** The clock of a simulated cluster. Absent on a real cluster, which uses the local clock. */
   time?: ClusterTime;
 };
 
-/** What PostgreSQL of a node, or the network, answers where the monitor connects; `at` is this machine's clock. */
+/** The error that a connection from the monitor to a node gets. `at` is a time of the local clock. */
 export type Refusal = {nodeId: number; at: number; text: string};
 
 export type ClusterIdentity = {
@@ -47,12 +47,12 @@ export type ClusterIdentity = {
 export type HostSnapshot = {
   name: string;
   address: string;
-  /** What runs `docker` there; absent: just that. */
+  /** The command that runs Docker on this host, such as `sudo docker`. Absent for plain `docker`. */
   docker?: readonly string[];
   /** The configured containers of this host. */
   node: {container: string; port: number} | undefined;
   monitor: {container: string; port: number} | undefined;
-  /** undefined: the first attempt is still under way. */
+  /** The SSH connection to the host. Undefined while the first attempt is still under way. */
   link: Sample<HostLink> | undefined;
   containers: Sample<readonly Container[]> | undefined;
   /** Which node the configured container is, by its own files. Absent until they were read. */
@@ -88,7 +88,7 @@ export type NodeIdentity = {
 export type HostLink = {
   connectedAt: number;
   roundTripMs: number | undefined;
-  /** What a person should know of the connection, a sentence each; absent: nothing. */
+  /** Notes for the user about the connection, one sentence each. Absent if there are none. */
   remarks?: readonly string[];
 };
 
@@ -107,17 +107,17 @@ export type Container = {
   /** `no`, `always`, `unless-stopped`, `on-failure`. */
   restartPolicy?: string;
   making?: ContainerMaking;
-  /** What `docker exec` needs so that psql and pg_autoctl work in it; absent: nothing. */
+  /** The user and PGDATA that `docker exec` needs for psql and pg_autoctl in this container. Absent if it needs neither. */
   owner?: {user: string | undefined; pgdata: string | undefined};
   /** The published ports: each port in the container, with the port of the host that leads to it. */
   ports?: readonly {inside: number; outside: number}[];
-  /** Folders in it that outlive it: volumes, and folders of the host. */
+  /** The folders in the container that survive its removal: volumes and bind mounts. */
   mounts?: readonly string[];
-  /** What Compose made it of: the command with its project and files, where that ran, and the service. */
+  /** How Compose created the container: the command with its project and files, the working directory, and the service. */
   compose?: {command: string; directory: string; service: string};
   /** The old pidfile of pg_autoctl that makes the container exit at every start (R36). */
   stalePidfile?: string;
-  /** The last errors in its log, where pg_autoctl has ended with one. */
+  /** The last errors in the container's log, if pg_autoctl has exited with an error. */
   lastWords?: readonly string[];
 };
 
@@ -127,9 +127,9 @@ export type ContainerMaking = {
   command: 'create' | 'run' | 'other';
   /** PGDATA. */
   dataDirectory: string | undefined;
-  /** As `docker run --network` takes it. */
+  /** The container's network, in the form that `docker run --network` accepts. */
   network: string;
-  /** The user that it runs as; absent: root, or not known. */
+  /** The user that the container runs as. Absent for root, or if the user is not known. */
   user?: string;
 };
 
@@ -234,7 +234,7 @@ export type PostgresReading = {
   currentLsn: Lsn | undefined;
   /** Primary: pg_current_wal_flush_lsn. */
   flushLsn: Lsn | undefined;
-  /** Standby. */
+  /** Standby: the positions up to which WAL was received and replayed. */
   receiveLsn: Lsn | undefined;
   replayLsn: Lsn | undefined;
   /** Standby: seconds since the last replayed transaction's commit; grows when the primary is idle. */
@@ -251,15 +251,15 @@ export type PostgresReading = {
   slots: readonly ReplicationSlot[];
   /** Backends whose commit waits for a synchronous standby (wait_event SyncRep). */
   waitingForSyncRep: number;
-  /** What runs on it for clients; undefined: not asked, or by an older look. */
+  /** What clients do on the server. Undefined if that was not queried, or if the reading is an older one. */
   activity?: ServerActivity;
-  /** Seconds for which commits have waited without any acknowledgement, from look to look; see commit-stall.ts. */
+  /** For how many seconds commits have waited without any acknowledgement. commit-stall.ts calculates this from consecutive readings. */
   commitsStalledSeconds?: number;
-  /** Since each synchronous standby's flush position was last seen to advance, by application name; one that was not seen to is absent. */
+  /** Seconds since each synchronous standby's flush position advanced, by application name. Absent for one that pgaf never saw advance. */
   flushedAgoSeconds?: ReadonlyMap<string, number>;
-  /** For how long each synchronous standby has owed an acknowledgement and given none, by application name; one that owes none is absent. */
+  /** For how many seconds each synchronous standby has left WAL unacknowledged, by application name. Absent for one that is up to date. */
   owedSeconds?: ReadonlyMap<string, number>;
-  /** Seconds that usually pass between two answers now; see answer-rhythm.ts. */
+  /** The usual number of seconds between two answers of psql. See poll-interval.ts. */
   answersEverySeconds?: number;
   /** This server's clock, milliseconds since 1970. */
   serverTime: number;
@@ -283,11 +283,11 @@ export type Filesystem = {
   mount: string;
   totalBytes: number;
   usedBytes: number;
-  /** What is left for others than root. */
+  /** The free space, without the part that is reserved for root. */
   freeBytes: number;
-  /** How many files it can have, and how many more; absent where it has no such limit. */
+  /** The total and the free number of inodes. Absent if the filesystem has no such limit. */
   inodes?: {total: number; free: number};
-  /** Looks of the last minutes since space was last made, oldest first, this one included; `at` is this machine's clock. */
+  /** The readings of the last minutes since space was last freed, oldest first, including this one. `at` is a time of the local clock. */
   trend?: readonly {at: number; freeBytes: number}[];
 };
 
@@ -297,15 +297,15 @@ export type ReplicationSlot = {
   /** The monitor's node id, when the name is `pgautofailover_standby_<id>`. */
   nodeId: number | undefined;
   active: boolean;
-  /** WAL that is kept for it; undefined: nothing is kept. */
+  /** The WAL that PostgreSQL retains for the slot. Undefined if it retains none. */
   retainedBytes: number | undefined;
   type?: 'physical' | 'logical';
-  /** Of a logical one: what decodes the changes, and of which database. */
+  /** For a logical slot: its output plugin and its database. */
   plugin?: string;
   database?: string;
   /** `lost`: the WAL that its reader needs is gone. */
   walStatus?: string;
-  /** Looks of the last minutes at one that nobody reads, oldest first; `at` is this machine's clock. */
+  /** For an inactive slot: the retained WAL in the readings of the last minutes, oldest first. `at` is a time of the local clock. */
   trend?: readonly {at: number; bytes: number}[];
 };
 

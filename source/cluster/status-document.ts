@@ -83,7 +83,7 @@ function rounded(value: number | null): number | null {
   return value === null || !Number.isFinite(value) ? null : Math.round(value * 1000) / 1000;
 }
 
-/** A host's clock may say anything; a time that is none is null. */
+/** Formats a time as ISO 8601. Returns null for an invalid time, because a host's clock may report anything. */
 export function isoTime(milliseconds: number): string | null {
   const time = new Date(milliseconds);
   return Number.isNaN(time.getTime()) ? null : time.toISOString();

@@ -2,9 +2,9 @@ import {problemOf} from '../sample.ts';
 import type {HostSnapshot} from '../snapshot.ts';
 import {type NodeEvidence, problemSince} from './evidence.ts';
 
-/** What cannot be seen of a group, or of all there is. */
+/** What pgaf cannot see of a group, or of the whole cluster. */
 export type BlindSpots = {
-  /** Hosts from which neither good nor bad news has come yet. */
+  /** The hosts that have neither answered nor failed yet. */
   unheard: readonly string[];
   /** A message on something that pgaf cannot read at the moment. It is no alarm, but the cluster is then not called healthy. */
   unreadable: string | undefined;

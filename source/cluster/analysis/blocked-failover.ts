@@ -2,7 +2,7 @@ import {electionObstacle, inMaintenance} from './election.ts';
 import {type Group, type GroupNode, reports} from './group.ts';
 import {canBePromoted} from './tolerance.ts';
 
-/** Whether only candidate priority 0 keeps the monitor from replacing a lost primary: as soon as one standby may be promoted, it is. */
+/** Whether only candidate priority 0 keeps the monitor from replacing a lost primary. Raising one standby's priority then unblocks it. */
 export function isBlockedByPriority(group: Group): boolean {
   const standbys = group.nodes.filter(node => node !== group.primary && node.row?.assignedState !== 'dropped');
   return !standbys.some(canBePromoted) && standbys.some(stands) && electionObstacle(group) === undefined;
@@ -18,7 +18,7 @@ export function furthest(nodes: readonly GroupNode[]): GroupNode | undefined {
     )[0];
 }
 
-/** The monitor asks the standbys of a lost primary how far they are, whatever their priority. */
+/** Whether a standby takes part in an election. The monitor asks the standbys for their LSN, whatever their candidate priority. */
 function stands(node: GroupNode): boolean {
   const {row} = node;
   return reports(node) && row?.health === 'good' && ['secondary', 'report_lsn'].includes(row.reportedState);

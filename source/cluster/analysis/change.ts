@@ -18,14 +18,14 @@ const budgets: Record<ChangeKind, number> = {
   drop: 60,
 };
 
-/** A failover that has just ended still explains the last steps of its nodes for this long. */
+/** For this many seconds after a failover has ended, state changes of the nodes still count as part of that failover. */
 const aftermathSeconds = 60;
-/** Standbys that were there during a failover follow the new primary within this time. */
+/** Standbys that were running during a failover follow the new primary within this many seconds. */
 const followingSeconds = 10;
-/** Time for a standby to connect to the primary, and for the next answers of both. After it, a finding says what is missing. */
+/** The time that a standby gets to connect to the primary, and pgaf to read both nodes again. After that, a finding reports the problem. */
 const connectingSeconds = 5;
 
-/** What is under way in a group, from the states of its nodes, with its beginning from the events. */
+/** The change that is under way in a group. The states of the nodes give its kind, and the monitor's events give its start time. */
 export function changeOf(
   group: Group,
   election: Election | undefined,
@@ -55,10 +55,10 @@ function electionChange(
   const kind = electionKind(group, history);
   const sinceSeconds =
     outage === undefined ? longestState(group.nodes.filter(isMoving)) : secondsSince(outage.beganAt, monitor);
-  // The old primary's fence may take all of the demote timeout; a failover always has to count with it.
+  // The monitor may wait the whole demote timeout for the old primary to stop. Every failover has to allow for that wait.
   const fenced = kind === 'failover' || group.nodes.some(node => isIn(node, ['demote_timeout', 'stop_replication']));
   const wait = fenced ? group.settings.primaryDemoteTimeout / 1000 : 0;
-  // As long as nodes change their states it continues, however slowly.
+  // A slow change is not overdue as long as nodes still change their states.
   const idle = Math.min(...group.nodes.map(node => node.stateAge ?? 0));
   return {
     kind,
@@ -107,7 +107,7 @@ const rejoiningStates: readonly ReplicationState[] = [
   'catchingup',
 ];
 
-/** The new primary is there; the others are on their way to it. */
+/** The last phase of a switchover or failover: the new primary is promoted, and the other nodes do not follow it yet. */
 function followChange(group: Group, history: History, monitor: MonitorEvidence): Change | undefined {
   const {primary} = group;
   const last = history.lastOutage;
@@ -192,8 +192,8 @@ function joinChange(group: Group): Change | undefined {
 }
 
 /**
- * A standby that has just become a secondary, while the primary does not list it yet, or psql has not found it running again. The answers of the
- * nodes can be older than the monitor's.
+ * Whether a node has just become a secondary, and the primary does not list it yet or psql has not seen it running yet. The answers of the nodes can
+ * be older than the monitor's.
  */
 function isConnecting(group: Group, node: GroupNode): boolean {
   const isNew = (node.stateAge ?? connectingSeconds) < connectingSeconds;
@@ -201,7 +201,7 @@ function isConnecting(group: Group, node: GroupNode): boolean {
   return !isConnected(group, node) || node.problem?.kind === 'postgres-down';
 }
 
-/** A standby that has just come back: the monitor's next health check comes within one period. */
+/** Whether a standby has just come back and has not passed a health check yet. The monitor checks it within one health check period. */
 function awaitsHealthCheck(node: GroupNode): boolean {
   const row = node.row;
   const fresh = node.rowCurrent && reports(node) && (node.stateAge ?? 0) < 10;
@@ -220,7 +220,7 @@ export function stateWords(node: GroupNode): string {
   return row.reportedState === row.assignedState ? row.reportedState : `${row.reportedState} -> ${row.assignedState}`;
 }
 
-/** `switchover pg_node1 -> pg_node2, 2 s`: the header's words for a change; 70 columns at most with usual names. */
+/** Describes a change for the header: `switchover pg_node1 -> pg_node2, 2 s`. With usual names, the text takes at most 70 columns. */
 export function changeWords(of: Change): string {
   const time = timeWords('', of.sinceSeconds);
   switch (of.kind) {
@@ -236,7 +236,7 @@ export function changeWords(of: Change): string {
   }
 }
 
-/** `, no writes for 3 s`; nothing in the first moment, in which it would be 0 s. */
+/** Formats a suffix such as `, no writes for 3 s`. The suffix is empty while the time would read 0 s. */
 export function timeWords(words: string, seconds: number | null): string {
   return seconds === null || seconds < 0.5 ? '' : `, ${words}${duration(seconds)}`;
 }
@@ -258,7 +258,7 @@ function isIn(node: GroupNode, states: readonly ReplicationState[]): boolean {
   );
 }
 
-/** The old primary: still reported as one, or further on its way down, while the monitor wants it down. */
+/** Whether a node is the old primary: it still reports a primary state, or the monitor has assigned it a state of demotion. */
 function givesUp(node: GroupNode): boolean {
   const row = node.row;
   if (row === undefined || isChosen(node)) return false;

@@ -15,22 +15,22 @@ export const silentAfterSeconds = 4;
 /** The allowed silence of a pg_autoctl whose PostgreSQL hangs. It waits for PostgreSQL in each round, so it reports less often. */
 const slowReportSeconds = 12;
 
-/** The monitor is read once a second: with a reading this old, it is pgaf that has heard nothing. */
+/** pgaf reads the monitor once a second. If the reading is older than this, pgaf is late, and the delay does not count against a node. */
 const lateReadingSeconds = 2.5;
 
-/** What follows from the primary's silence. */
+/** A primary that has stopped reporting to the monitor, and what the monitor will do about it. */
 export type PrimarySilence = {
   node: GroupNode;
   seconds: number;
-  /** Present when the monitor is going to act by itself. */
+  /** Present when the monitor is going to fail over automatically. */
   countdown: Countdown | undefined;
-  /** Why it will not (R27), when it will not. */
+  /** Why the monitor will not fail over (R27). Undefined if it will. */
   hindrance: string | undefined;
-  /** The nodes that an election would need, where that is why. */
+  /** The nodes that an election would need, if their absence is what prevents the failover. */
   obstacle?: Obstacle;
 };
 
-/** The primary does not report: when the monitor fails over, or why it does not (group_state_machine.c, IsUnhealthy). */
+/** For a primary that does not report: when the monitor will fail over, or why it will not (group_state_machine.c, IsUnhealthy). */
 export function primarySilence(group: Group, monitor: MonitorEvidence | undefined): PrimarySilence | undefined {
   const node = group.primary;
   if (monitor?.current !== true || node?.row === undefined || node.reportAge === null) return undefined;
@@ -56,8 +56,8 @@ export function failoverWords(secondsLeft: number): string {
 }
 
 /**
- * Where number_sync_standbys is 0, the monitor lets the primary continue alone once it has given up every standby: how long that takes.
- * undefined: it does not, or nobody knows when.
+ * Seconds until commits resume. With number_sync_standbys 0, the monitor lets the primary continue alone once every standby is unhealthy. Returns
+ * undefined if the monitor will not do that, or if the time is not known.
  */
 export function secondsOfWaiting({
   monitorCurrent,
@@ -84,7 +84,7 @@ export function resumeWords(secondsLeft: number): string {
   return secondsLeft < 0.5 ? 'writes resume now' : `writes resume in about ${duration(secondsLeft)}`;
 }
 
-/** A health check that succeeds this much later than the last report was made without the keeper. Seconds. */
+/** A health check that succeeds this many seconds after the last report shows that PostgreSQL runs while the keeper is silent. */
 const laterSeconds = 3;
 
 /**
@@ -99,7 +99,7 @@ export function onlyKeeperIsSilent({
   return row?.health === 'good' && reportAge !== null && healthAge !== null && reportAge - healthAge >= laterSeconds;
 }
 
-/** The candidate waits until the old primary is fenced for sure. */
+/** The countdown of the demote timeout: the promotion waits until the old primary has certainly stopped accepting writes. */
 export function demoteTimeout(group: Group): Countdown | undefined {
   const old = group.nodes.find(node => node.rowCurrent && node.row?.assignedState === 'demote_timeout');
   if (old?.row === undefined || old.row.reportedState === 'demote_timeout' || old.stateAge === null) return undefined;
@@ -127,7 +127,7 @@ function hindranceOf(group: Group, node: GroupNode, silent: number): string | un
   if (node.problem?.kind === 'no-free-connection' && node.row?.health === 'good')
     return 'its PostgreSQL runs, and has no free connection for pg_autoctl';
   const limit = settings.nodeConsideredUnhealthyTimeout / 1000 + slowestHealthCheckSeconds(settings);
-  // After a start, the monitor finds a machine healthy that is gone, until its first checks have failed.
+  // After its own start, the monitor shows a machine that is gone as healthy until the first health checks have failed.
   if (node.gone === null && (onlyKeeperIsSilent(node) || (node.row?.health === 'good' && silent > limit))) {
     return 'only pg_autoctl is silent, the monitor still connects to PostgreSQL';
   }
@@ -154,7 +154,7 @@ function secondsToFailover(
   return Math.max(0, grace, silence, node.row?.health === 'bad' ? 0 : healthLeft(settings, node));
 }
 
-/** Until the checks of a PostgreSQL that refuses connections have all failed. */
+/** Seconds until all retries of the monitor's health check have failed, for a PostgreSQL that refuses connections. */
 function healthLeft(settings: MonitorSettings, node: GroupNode): number {
   const usual = (settings.healthCheckPeriod + settings.healthCheckMaxRetries * settings.healthCheckRetryDelay) / 1000;
   return usual - (node.healthAge ?? 0);

@@ -5,20 +5,20 @@ import {canBePromoted, isMissing} from './tolerance.ts';
 
 /** An election: the monitor looks for the standby to promote. */
 export type Election = {
-  /** The node that was chosen, once it is. */
+  /** The node that the monitor has chosen to promote. Undefined before the choice. */
   candidate: GroupNode | undefined;
   /** Quorum nodes whose report is awaited. */
   awaited: readonly GroupNode[];
   /** The nodes that have to report and are silent. The monitor waits for them for ever. */
   missing: readonly GroupNode[];
-  /** Quorum candidates that report, and how many there have to be. */
+  /** `candidates` counts the quorum nodes that report to the monitor. `required` is the number that the election needs. */
   candidates: number;
   required: number;
   /** Candidate priority 0 on every node that could be chosen. */
   nobodyMayWin: boolean;
-  /** Why it cannot complete by itself (a code of docs/findings.md); undefined as long as it may. */
+  /** Why the election cannot complete without help, as a code of docs/findings.md. Undefined while it still can. */
   stuck: 'R05' | 'R06' | 'R08' | 'R09' | 'R10' | undefined;
-  /** The monitor's latest words about it. */
+  /** The monitor's latest message about the election. */
   message: string | undefined;
 };
 
@@ -33,7 +33,7 @@ const electionStates: readonly ReplicationState[] = [
 ];
 const chosenStates: readonly ReplicationState[] = ['fast_forward', 'prepare_promotion', 'stop_replication'];
 
-/** How long a message of the monitor still explains the present; it repeats them about once a second. */
+/** How long a message of the monitor counts as current. The monitor repeats its messages about once a second. */
 const messageSeconds = 60;
 
 export function electionOf(group: Group, messages: readonly MonitorMessage[], now: number): Election | undefined {
@@ -87,7 +87,7 @@ export function inMaintenance(node: Pick<GroupNode, 'row'>): boolean {
   );
 }
 
-/** Counted by the election: in the quorum, not in maintenance, and not an old primary that the monitor has given up. */
+/** Whether an election counts this node: it is in the quorum, is not in maintenance, and is not being demoted or dropped. */
 function isVoter(node: GroupNode): boolean {
   return node.row?.replicationQuorum === true && !inMaintenance(node) && !isGivenUp(node);
 }
@@ -107,7 +107,7 @@ function stuckRule(
 ): Election['stuck'] {
   const {candidate, awaited, missing} = election;
   if (candidate !== undefined) {
-    // The monitor chooses no other one.
+    // The monitor does not choose another candidate when the machine of the chosen one is gone.
     if (candidate.gone !== null) return 'R10';
     const age = candidate.stateAge ?? 0;
     const row = candidate.row;
@@ -130,7 +130,7 @@ function isLeftAlone({nobodyMayWin, awaited}: Pick<Election, 'nobodyMayWin' | 'a
   return nobodyMayWin && awaited.length === 1 && nodes.length === 1;
 }
 
-/** At least one node has reported its position, and none is still on its way there. */
+/** Whether at least one node has reported its LSN, and so has every node that the monitor has assigned report_lsn. */
 function allHaveReported(group: Group): boolean {
   const states = group.nodes.map(node => node.row);
   return (

@@ -9,7 +9,7 @@ import {matchNodes, type NodeMatch, sameNodeName} from './match-nodes.ts';
 /** A reading that should come once a second and is older than this is not current any more. */
 const currentForSeconds = 5;
 
-/** The snapshot sorted by node, with ages brought up to `now`: what the rules read. */
+/** The input of the rules for findings: the snapshot arranged by node, with all ages calculated for `now`. */
 export type Evidence = {
   snapshot: Snapshot;
   now: number;
@@ -30,35 +30,35 @@ export type MonitorEvidence = {
 
 /** Everything that was observed of one node. Ages are in seconds, at `now`; null when not known. */
 export type NodeEvidence = {
-  /** No other node of this evidence has it, and neither has the monitor's container. */
+  /** The name is unique: no other node has it, and neither has the monitor's container. */
   name: string;
   /** The container has confirmed that it is this node, or that the monitor has no row for it. */
   identified: boolean;
   row: MonitorNode | undefined;
-  /** The row is what the monitor says now. */
+  /** Whether `row` comes from a current reading of the monitor. */
   rowCurrent: boolean;
   reportAge: number | null;
   stateAge: number | null;
   healthAge: number | null;
   host: HostSnapshot | undefined;
-  /** In the configuration (not only known to the monitor). */
+  /** Whether the node is in pgaf's configuration. Otherwise only the monitor knows the node. */
   configured: boolean;
   containerName: string | null;
   container: Container | undefined;
-  /** The container's state is what Docker says now. */
+  /** Whether `container` comes from a current answer of Docker. */
   containerCurrent: boolean;
-  /** psql inside the container, when it answers now. */
+  /** The answer of psql inside the container, if that answer is current. */
   postgres: PostgresReading | undefined;
   postgresAge: number | null;
-  /** Since psql's last answer, whatever has failed since. */
+  /** Seconds since psql last answered, even if later attempts have failed. */
   lastAnswerAge: number | null;
-  /** psql has answered so lately that its answer is true of the present. */
+  /** Whether psql has answered so recently that its answer describes the present. */
   answersNow: boolean;
-  /** What does not answer, while psql is silent. */
+  /** While psql is silent: whether PostgreSQL or the host is the part that does not answer. */
   silent: SilentPart | undefined;
-  /** Seconds since the last sign of life of its machine, where everything on it fell silent together; else null. */
+  /** Seconds since the last sign of life of the node's machine, if everything on the machine fell silent together. Otherwise null. */
   gone: number | null;
-  /** Nothing has been tried yet to the end: no good or bad news from the host or psql. */
+  /** The first attempt to reach the host or psql has neither succeeded nor failed yet. */
   pending: boolean;
   /** The worst problem between the console and this node: link, then docker, then container, then psql. */
   problem: Problem | undefined;
@@ -74,8 +74,8 @@ export function gatherEvidence(snapshot: Snapshot, now: number): Evidence {
 }
 
 /**
- * What each node is called: by the monitor's name, else by the one that it has itself. A container without either has its own name, and its
- * host's as well where that name stands for something else too.
+ * Gives each node a unique name: its name on the monitor, or else the name that its pg_autoctl reports. A node with neither gets the name of its
+ * container, followed by `@host` if that name is ambiguous.
  */
 function uniqueNames(matches: readonly NodeMatch[], hosts: readonly HostSnapshot[]): readonly string[] {
   const called = matches.map(({row, host}) => row?.name ?? latest(host?.identity)?.value.name);
@@ -99,8 +99,8 @@ export function containerAt(container: string, host: string): string {
 type At = {container: string | null; host: string | null};
 
 /**
- * The one that is typed so. Of several nodes of one machine, each but the first has a host of its own here: `db2@box` can mean `db2` on
- * `box-db2`, but only if `box` itself has no `db2`.
+ * Finds the item that a word such as `db@vm2` names. If a machine has several nodes, each node after the first has a host entry of its own. So
+ * `db2@box` can mean `db2` on `box-db2`, but only if `box` itself has no `db2`.
  */
 export function findContainerAt<T>(word: string, all: readonly T[], at: (each: T) => At): T | undefined {
   const isAt = (each: T, suffix: string) => {
@@ -187,10 +187,10 @@ function isPending(host: HostSnapshot): boolean {
   return host.link === undefined || host.postgres === undefined;
 }
 
-/** Why nobody knows which container the node of a host is: the configuration fits several. */
+/** Returns the problem that several containers on a host match the configured node, if the host has that problem. */
 export function unclearContainer({postgres}: HostSnapshot): Problem | undefined {
   const problem = problemOf(postgres);
-  // Other mistakes of the configuration come with an answer of SSH.
+  // Other configuration problems have a different source, because pgaf finds them in an answer over SSH.
   return problem?.kind === 'configuration' && postgres?.source === 'configuration' ? problem : undefined;
 }
 
@@ -227,7 +227,7 @@ function nodeProblem(
   return problemSince(host, host.postgres);
 }
 
-/** What failed with an earlier connection says nothing of now: it is being read again. */
+/** The problem of a sample, unless the sample is older than the current SSH connection. pgaf is reading such a sample again. */
 export function problemSince({link}: HostSnapshot, sample: Sample<unknown> | undefined): Problem | undefined {
   return (sample?.at ?? 0) < (current(link)?.connectedAt ?? 0) ? undefined : problemOf(sample);
 }

@@ -43,14 +43,14 @@ const edges: Partial<Record<ReplicationState, readonly ReplicationState[]>> = {
   join_secondary: ['secondary'],
 };
 
-/** Whether a keeper of 2.0 to 2.2 can get from the one state to the other. True where it is not known (`unknown`). */
+/** Whether a keeper of 2.0 to 2.2 has a transition from the reported state to the assigned state. True if either state is `unknown`. */
 export function isPossible(reported: ReplicationState, assigned: ReplicationState): boolean {
   if (reported === assigned || assigned === 'dropped') return true;
   if (reported === 'unknown' || assigned === 'unknown') return true;
   return edges[reported]?.includes(assigned) ?? false;
 }
 
-/** The table above is that of 2.0 to 2.2; later versions know more transitions. */
+/** Whether the table of transitions applies to this version. Versions after 2.2 have more transitions. */
 export function knowsEdgesOf(version: string): boolean {
   return /^(1\.|2\.[0-2](\D|$))/.test(version);
 }

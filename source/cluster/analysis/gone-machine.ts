@@ -3,13 +3,13 @@ import {lateAfterSeconds} from '../readings/poll-interval.ts';
 import {current, problemOf, type Sample} from '../sample.ts';
 import type {HostSnapshot, Snapshot} from '../snapshot.ts';
 
-/** What an attempt ends with when nobody answers. Every other failure is an answer, and a sign of life. */
+/** The kinds of problem that mean that nothing answered. Every other failure is an answer, and so a sign of life. */
 const unanswered: readonly ProblemKind[] = ['timeout', 'unreachable', 'closed', 'not-connected', 'cancelled'];
 
 /** The shortest silence after which a machine can count as gone. */
 const soonestSeconds = 2.5;
 
-/** The shortest such silence for a machine whose PostgreSQL hangs. Then only SSH and pg_autoctl answer, about every 5 s. */
+/** The shortest silence after which a machine with a hung PostgreSQL counts as gone. SSH and pg_autoctl answer only about every 5 s. */
 const roundTripSeconds = 7.5;
 /** If a machine answered this much later than psql on it, then only PostgreSQL has stopped. psql answers once a second. */
 const outlivesSeconds = 2;
@@ -33,18 +33,18 @@ export function silenceOfMachine(
   const problem = problemOf(host.link);
   if (host.link === undefined || problem?.jumpHost !== undefined) return null;
   if (problem !== undefined && !unanswered.includes(problem.kind)) return null;
-  // A psql that was refused is asked again only after a while: that is no silence.
+  // After PostgreSQL has refused psql, pgaf waits before the next attempt. That pause does not count as silence.
   if (problem === undefined && (!isUnanswered(host.postgres) || isPaused(host))) return null;
   const monitor = host.monitor === undefined ? undefined : heardAt(snapshot.monitor);
   if (heard === undefined && monitor === undefined) return null;
   const usual = current(host.postgres)?.answersEverySeconds === undefined ? 0 : lateAfterSeconds(host.postgres);
   const known = [answerAge(snapshot, host, now), heard?.reportAge, heard?.connectedAge];
   const heardAgo = Math.min(...known.filter(age => age !== undefined));
-  // Where PostgreSQL alone hangs, the others are heard seldom.
+  // When only PostgreSQL hangs, SSH and pg_autoctl answer less often, so the machine gets more time.
   const psqlAgo = (now - (heardAt(host.postgres) ?? Number.NEGATIVE_INFINITY)) / 1000;
   const isOutlived = problem === undefined && psqlAgo - heardAgo > outlivesSeconds;
   const longest = Math.max(isOutlived ? roundTripSeconds : soonestSeconds, usual);
-  // Most machines have just said something. Asking all others about each of them takes long where there are hundreds.
+  // Return early for a machine that has just answered. The checks below visit every other host, which is slow with hundreds of hosts.
   if (heardAgo <= longest) return null;
   const acknowledgedAgo = nodeId === undefined ? undefined : acknowledgedAge(snapshot, nodeId, now);
   const silent = Math.min(heardAgo, acknowledgedAgo ?? heardAgo);
@@ -55,7 +55,7 @@ export function silenceOfMachine(
   return silent;
 }
 
-/** Docker says why PostgreSQL and pg_autoctl are silent. */
+/** Whether Docker has paused the node's container, which explains why PostgreSQL and pg_autoctl are silent. */
 function isPaused({containers, node}: HostSnapshot): boolean {
   return current(containers)?.some(({name, state}) => name === node?.container && state === 'paused') === true;
 }
@@ -71,14 +71,14 @@ function answerAge({monitor}: Snapshot, host: HostSnapshot, now: number): number
   return (now - Math.max(...samples.flatMap(sample => heardAt(sample) ?? []))) / 1000;
 }
 
-/** When something came from there for the last time. */
+/** When the source of a sample last answered. An error that the source sent counts as an answer. */
 function heardAt(sample: Sample<unknown> | undefined): number | undefined {
   if (sample === undefined) return undefined;
   if ('value' in sample || !unanswered.includes(sample.error.kind)) return sample.at;
   return sample.last?.at;
 }
 
-/** Since a primary has last received an acknowledgement of this standby. */
+/** Seconds since a primary last received an acknowledgement from this standby. */
 function acknowledgedAge({hosts}: Snapshot, nodeId: number, now: number): number | undefined {
   const ages = hosts.flatMap(({postgres}) => {
     const reading = current(postgres);

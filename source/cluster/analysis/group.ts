@@ -6,23 +6,23 @@ import {isOfAnotherCluster} from './other-cluster.ts';
 import {commitsWait, type SynchronousReplication, synchronousReplication} from './synchronous.ts';
 import {freshReportSeconds, hasStopped, isBeingDemoted, type WriteProof, writeProof} from './writable.ts';
 
-/** A node with what is concluded about its writes. */
+/** A node, with pgaf's conclusion on whether it accepts writes. */
 export type GroupNode = NodeEvidence & {proof: WriteProof};
 
 /** One group of a formation: one primary and its standbys (plain PostgreSQL has group 0 only). */
 export type Group = {
   number: number;
-  /** True when the monitor's rows are current; otherwise everything rests on the nodes' own words. */
+  /** True when the monitor's rows are current. Otherwise all conclusions rest on what the nodes themselves report. */
   monitorCurrent: boolean;
-  /** Without those that are only in the configuration. */
+  /** The nodes of the group. While the monitor's rows are current, this leaves out the nodes that the monitor does not know. */
   nodes: readonly GroupNode[];
-  /** The node that the monitor counts on for writes; without the monitor, the only one that proves it takes them. */
+  /** The node to which the monitor has assigned a writable state. Without the monitor, the only node that provably accepts writes. */
   primary: GroupNode | undefined;
-  /** Nodes that prove, each by its own psql, that they accept writes; one that the monitor does not know as well. */
+  /** The nodes on which psql shows that they accept writes, including nodes that the monitor does not know. */
   open: readonly GroupNode[];
   /** Nodes in the configuration that the monitor does not know. */
   strangers: readonly GroupNode[];
-  /** Nodes that keep acknowledging writes by their own report, or may, although they are not, or not any more, the monitor's primary. */
+  /** The nodes that still acknowledge writes, or may do so, although the monitor does not count them as its primary. */
   unfenced: readonly GroupNode[];
   numberSyncStandbys: number;
   settings: MonitorSettings;
@@ -35,7 +35,7 @@ export type Group = {
  */
 export function groupsOf(evidence: Evidence): readonly Group[] {
   const registered = evidence.monitor?.reading.nodes.length ?? 0;
-  // A monitor that knows no node has nothing to say about them.
+  // A monitor without registered nodes has no information about the configured nodes.
   const monitorCurrent = evidence.monitor?.current === true && registered > 0;
   const unread = registered === 0 ? groupsBySystem(evidence.nodes) : undefined;
   const own = evidence.nodes.filter(node => !isOfAnotherCluster(node, evidence));
@@ -64,7 +64,7 @@ function makeGroup(
 ): Group {
   const proven = known.map(node => ({...node, proof: writeProof(node)}));
   const nodes = proven.filter(node => node.row !== undefined || !monitorCurrent);
-  // Nobody knows which of several groups one that is not registered belongs to.
+  // With several groups, pgaf cannot tell to which group an unregistered node belongs.
   const strangers = alone && monitorCurrent ? proven.filter(node => node.row === undefined) : [];
   const open = [...nodes, ...strangers].filter(node => node.proof.source === 'node' && node.proof.writable === true);
   const primary = primaryOf(nodes, open, monitorCurrent);
@@ -78,7 +78,7 @@ function makeGroup(
     unfenced: [
       ...nodes.filter(node => isLeftOpen(node) && !commitsWait(synchronousReplication(node, nodes))),
       ...nodes.filter(isLeftRunning),
-      // Without a primary the monitor refuses all reports: that standbys are silent says nothing about them then.
+      // Without a primary, the monitor refuses all reports. Missing reports then do not prove that the standbys are down.
       ...strangers.filter(node => open.includes(node) && !commitsWait(synchronousReplication(node, []))),
     ],
     numberSyncStandbys: evidence.monitor?.reading.formation.numberSyncStandbys ?? 0,
@@ -92,7 +92,7 @@ function isLeftOpen({proof, row}: GroupNode): boolean {
   return proof.source === 'node' && proof.writable === null && row !== undefined && isBeingDemoted(row);
 }
 
-/** The monitor is taking it out of service and connects to its PostgreSQL, and the keeper that would stop that is not heard (R11). */
+/** Whether the monitor is demoting a node whose PostgreSQL still answers, while the keeper that should stop PostgreSQL is silent (R11). */
 function isLeftRunning(node: GroupNode): boolean {
   const {proof, row} = node;
   const notFenced = proof.source === 'monitor' && proof.writable === null && row !== undefined && isBeingDemoted(row);

@@ -1,6 +1,6 @@
 import type {MonitorNode, MonitorReading} from '../snapshot.ts';
 
-/** States in which PostgreSQL is stopped or cannot be reached by design: health "bad" says nothing there. */
+/** The states in which PostgreSQL is stopped or unreachable by design. Health "bad" is not a fault in these states. */
 export const stoppedByDesign: readonly string[] = [
   'init',
   'wait_standby',
@@ -27,7 +27,7 @@ export function isRefused(row: MonitorNode, {reportAge, stateAge}: {reportAge: n
   );
 }
 
-/** The nodes about which it is worth asking why. */
+/** The nodes whose PostgreSQL runs but fails the monitor's health check (R26). */
 export function refusedNodes({nodes}: MonitorReading): readonly MonitorNode[] {
   return nodes.filter(node => isRefused(node, {reportAge: node.reportAgeSeconds, stateAge: node.stateAgeSeconds}));
 }

@@ -4,15 +4,15 @@ import type {ClusterEvent} from '../snapshot.ts';
 
 /** What the monitor's events tell about the group's primary. Times are the monitor's clock, milliseconds since 1970. */
 export type History = {
-  /** The outage of writes that continues at the end of the events. */
+  /** The write outage that has not ended by the newest event. */
   outage: Outage | undefined;
-  /** The last one that has ended. */
+  /** The most recent write outage that has ended. */
   lastOutage: EndedOutage | undefined;
 };
 
-/** From the event after which no node could accept writes. */
+/** A time in which no node of a group can accept writes. */
 export type Outage = {
-  /** The event that took the primary out of service. */
+  /** The time of the event that took the primary out of service. */
   beganAt: number;
   /** When writes ended: earlier than `beganAt` when the primary had been marked unhealthy before. */
   writesEndedAt: number;
@@ -20,7 +20,7 @@ export type Outage = {
   cause: 'switchover' | 'failover' | 'maintenance' | 'drop';
 };
 
-/** An outage with its end, the node that has accepted writes since, and those that have followed it: what they do later has another cause. */
+/** An outage that has ended. `to` is the new primary. `followed` has the standbys that have followed it; their later changes have another cause. */
 export type EndedOutage = Outage & {endedAt: number; to: string; followed: ReadonlySet<number>};
 
 type NodeStates = {name: string; reported: ReplicationState; assigned: ReplicationState};
@@ -28,7 +28,7 @@ type NodeStates = {name: string; reported: ReplicationState; assigned: Replicati
 /** How many of the newest events are replayed: far more than any change has. */
 const replayedEvents = 500;
 
-/** The history of every group that has events. The events change seldom and are looked at many times a second. */
+/** The history of every group that has events. It is memoized, because the events rarely change and are read many times a second. */
 export const historiesOf = memoize((events: readonly ClusterEvent[]): ReadonlyMap<number, History> => {
   const groups = Map.groupBy(events.slice(-replayedEvents), event => event.group);
   return new Map([...groups].map(([group, own]) => [group, replayHistory(own, group)]));
@@ -77,7 +77,7 @@ export function outagesOf(
   return {outage, ended};
 }
 
-/** The node of the newest event first: one that was dropped by force leaves no event, and would else stay the writer for ever. */
+/** Finds the writable node, trying the node of the newest event first. A node dropped by force leaves no event and would look writable for ever. */
 function writerOf(states: ReadonlyMap<number, NodeStates>, newest: number): {id: number; name: string} | undefined {
   const latest = states.get(newest);
   if (latest !== undefined && writes(latest)) return {id: newest, name: latest.name};

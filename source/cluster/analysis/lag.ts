@@ -14,8 +14,8 @@ export type Lag = {
 const notKnown: Lag = {bytes: null, seconds: null, source: null, steps: null};
 
 /**
- * From the primary's pg_stat_replication; else from the standby's own replay position; else from the monitor, which only knows what was
- * received. A standby on another timeline has no lag: distance means nothing there.
+ * The lag comes from the primary's pg_stat_replication, or else the standby's replay position, or else the monitor, which only knows the received
+ * LSN. A standby on another timeline has no lag, because LSNs of different timelines cannot be compared.
  */
 export function replicationLag(node: NodeEvidence, primary: NodeEvidence | undefined): Lag {
   if (primary === undefined || primary === node) return notKnown;
@@ -40,7 +40,7 @@ function onAnotherTimeline(node: NodeEvidence, primary: NodeEvidence | undefined
   return registeredElsewhere(node, primary) || differ(ownTimeline(node), ownTimeline(primary));
 }
 
-/** As above by the monitor's word alone: a standby that is starting says a wrong one itself, until it is connected. */
+/** Whether the monitor has a disconnected standby on another timeline. A starting standby itself reports a wrong timeline until it connects. */
 export function registeredElsewhere(node: NodeEvidence, primary: NodeEvidence | undefined): boolean {
   if (primary === undefined || replicationRow(node, primary) !== undefined) return false;
   return differ(timelineOf(node), timelineOf(primary));
@@ -52,7 +52,7 @@ export function timelineOf(node: NodeEvidence): number | null {
   return ownTimeline(node) ?? node.row?.timeline ?? null;
 }
 
-/** What the server itself says; 0 is its way of not knowing. */
+/** The timeline that PostgreSQL itself reports. The value 0 means that the timeline is not known. */
 function ownTimeline(node: NodeEvidence): number | null {
   const timeline = node.postgres?.timeline ?? 0;
   return timeline === 0 ? null : timeline;
@@ -82,7 +82,7 @@ function lagFromItself(node: NodeEvidence, primary: NodeEvidence): Lag | undefin
   const ahead = primary.postgres?.currentLsn;
   const replayed = node.postgres?.replayLsn;
   if (ahead === undefined || replayed === undefined || node.postgres === undefined) return undefined;
-  // The two readings are not of one moment: a standby read a little later may seem ahead.
+  // The two nodes are read at different moments, so a standby that was read later may seem ahead of the primary.
   const bytes = Math.max(0, lsnDistance(ahead, replayed));
   const seconds = bytes === 0 ? 0 : (node.postgres.replayAgeSeconds ?? null);
   return {bytes, seconds, source: 'node', steps: null};

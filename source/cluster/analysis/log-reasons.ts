@@ -3,7 +3,7 @@ import {containerWord, execCommand, portOptions} from '../remedies/exec-command.
 import {act, advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import type {Evidence, NodeEvidence} from './evidence.ts';
 
-/** Stands for the primary where none is known. */
+/** Replaces the name of the primary in messages when no primary is known. */
 export const somePrimary = 'the primary';
 
 /** What an error in a log means, and what to do. `primary` is the name of the primary, or `somePrimary`. */
@@ -21,8 +21,8 @@ const monitorUser = 'autoctl_node';
 const replicationUser = 'pgautofailover_replicator';
 
 /**
- * Gives the role of replication the password that this node has for it, without showing it or writing it to the log. The commit must not wait
- * for a standby: none can connect before it.
+ * A script that sets the password of the replication role to the one that this node has stored, without showing or logging it. The commit must not
+ * wait for a standby, because no standby can connect until the password is set.
  */
 function passwordScript(node: NodeEvidence): string {
   const kept = `p=$(pg_autoctl config get replication.password 2>/dev/null); p=\${p:-$(sed -n "s/.*:${replicationUser}://p" ~/.pgpass)}`;
@@ -46,7 +46,7 @@ const logReasons: readonly LogReason[] = [
     pattern:
       /Failed to read configuration file|Unrecognized configuration file|Expected configuration file does not exist|node_(?:formationid_nodename|nodehost_nodeport)_key/,
     title: name => `pg_autoctl of ${name} has lost its configuration, which was not on a volume`,
-    // Of a primary that nobody has replaced, no other node may have the newest commits.
+    // A primary that was not replaced may be the only node with the newest commits.
     remedy: ({name}, primary) =>
       [name, somePrimary].includes(primary)
         ? `Do not drop ${name}, and do not delete its data: it may have commits that no other node has. Restore its home folder from a backup`
@@ -121,7 +121,7 @@ const logReasons: readonly LogReason[] = [
   },
 ];
 
-/** The newest error that says why, with its meaning. */
+/** Finds the newest error that matches a known reason, and returns the error with that reason. */
 export function reasonIn(
   errors: readonly string[],
   isPrimary: boolean,

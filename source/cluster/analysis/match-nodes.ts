@@ -3,7 +3,7 @@ import type {HostSnapshot, MonitorNode, NodeIdentity} from '../snapshot.ts';
 
 /** One node of the cluster as the monitor registered it, as the configuration has it, or both. */
 export type NodeMatch = {
-  /** The container itself has said which node it is. Otherwise names and addresses propose it, and nothing there may be changed. */
+  /** The container has reported which node it is. Otherwise the match is a guess from names and addresses, and pgaf must not change the node. */
   identified: boolean;
 } & (
   | {row: MonitorNode; host: HostSnapshot | undefined; container: string | undefined}
@@ -11,9 +11,9 @@ export type NodeMatch = {
 );
 
 /**
- * Puts the monitor's rows and the configured containers together. What a container says of itself decides. Where it has said nothing yet,
- * address and port, then machine name and port, then names, then the address alone propose a row. Configured nodes come first, in their own
- * order; then those that only the monitor knows, by id.
+ * Matches the monitor's rows with the configured containers. The identity that a container reports decides. Without one, pgaf guesses by address and
+ * port, then machine name and port, then names, then the address alone. The result has the configured nodes first, in their order, and then the nodes
+ * that only the monitor knows, by id.
  */
 export function matchNodes(rows: readonly MonitorNode[], hosts: readonly HostSnapshot[]): readonly NodeMatch[] {
   const configured = hosts.filter(host => host.node !== undefined);
@@ -58,8 +58,8 @@ export function isNode(identity: NodeIdentity, row: MonitorNode): boolean {
 }
 
 /**
- * A container that has lost the keeper's state, or never had one, and runs no PostgreSQL: it can be no other node's that works. Its data has
- * to be of the same cluster as the row that is proposed for it.
+ * Whether a container has no keeper state and runs no PostgreSQL. Such a container cannot be another working node, so a guessed match is safe. Its
+ * data has to belong to the same cluster as the guessed row.
  */
 function isStoppedRemainder(host: HostSnapshot, row: MonitorNode | undefined): boolean {
   const identity = latest(host.identity)?.value;
@@ -94,7 +94,7 @@ function matchIdentities(
   return found;
 }
 
-/** Every host with a row, those that are identified and those for which one is proposed. */
+/** Maps hosts to the monitor's rows: first the identified hosts, then the others by guessing from addresses and names. */
 function propose(
   rows: readonly MonitorNode[],
   hosts: readonly HostSnapshot[],
@@ -119,7 +119,7 @@ function propose(
   return rowOf;
 }
 
-/** What a row and a host have in common when they fit: the row's only key is one of the host's. A vague one counts only where one host has it. */
+/** A rule for matching: a row fits a host when the row's key is among the host's keys. A vague rule applies only if exactly one host fits. */
 type Fit = {
   ofRow: (row: MonitorNode) => string;
   ofHost: (host: HostSnapshot) => readonly string[];
@@ -142,7 +142,7 @@ const byName: Fit = {
   ofHost: host => [plain(host.node?.container ?? host.name), plain(host.name)],
 };
 
-/** Every host under each of its keys, in their own order. */
+/** Indexes the hosts by each of their keys, and keeps the order of the hosts. */
 function hostsByKey(
   hosts: readonly HostSnapshot[],
   keysOf: Fit['ofHost'],

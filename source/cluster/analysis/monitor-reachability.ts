@@ -4,8 +4,8 @@ import type {HostSnapshot, Snapshot} from '../snapshot.ts';
 import type {Evidence} from './evidence.ts';
 
 /**
- * Why pgaf has no reading of the monitor. `down`: its own host cannot connect to it either, or its whole machine is gone, so the nodes have lost it
- * too. `unseen`: only pgaf's way there fails; the nodes may report to it, and it may fail over.
+ * Why pgaf has no reading of the monitor. `down`: the monitor's host cannot connect to it either, or the machine is gone, so the nodes have lost the
+ * monitor too. `unseen`: only pgaf cannot reach the monitor. The nodes may still report to it, and it may still fail over.
  */
 export type MonitorReachability = {
   state: 'down' | 'unseen';
@@ -15,10 +15,10 @@ export type MonitorReachability = {
   isGone?: true;
 };
 
-/** What the monitor's own host says of it. The others speak of pgaf: its password, its certificate, its configuration, its connection. */
+/** The problems that show that the monitor is down. All others concern only pgaf: its password, certificate, configuration or connection. */
 const saysDown: readonly Problem['kind'][] = ['monitor-refused', 'postgres-down', 'timeout', 'closed'];
 
-/** Only asked where there is no current reading. */
+/** Says why the monitor cannot be read. Call this only when there is no current reading of the monitor. */
 export function monitorReachability({monitor, hosts}: Snapshot, nodeOn?: Evidence['nodeOn']): MonitorReachability {
   const host = hosts.find(each => each.monitor !== undefined);
   const problem = problemOf(monitor);
@@ -31,7 +31,7 @@ export function monitorReachability({monitor, hosts}: Snapshot, nodeOn?: Evidenc
   }
   const container = current(host.containers)?.find(each => each.name === host.monitor?.container);
   const stopped = container !== undefined && container.state !== 'running';
-  // A host whose PostgreSQL is silent as well may be what does not answer pgaf: SSH hangs, or the network is cut.
+  // If the node on the same host times out too, the cause may be a hung SSH connection or a cut network, and not the monitor.
   const isHostSilent = problem?.kind === 'timeout' && problemOf(host.postgres)?.kind === 'timeout';
   const down = stopped || (problem !== undefined && saysDown.includes(problem.kind) && !isHostSilent);
   return {state: down ? 'down' : 'unseen', problem, host};

@@ -11,9 +11,9 @@ const outlivesReportSeconds = 3;
 const unheardSeconds = 6;
 
 /**
- * The host of the monitor, if the network between it and the node may be cut: the node's container has run since before its last report, and
- * the monitor neither hears from the node nor connects to its PostgreSQL. A primary that is cut off stops its PostgreSQL. That of another node
- * continues: one that does not answer has another fault, or pg_autoctl rewinds or copies its data, and does not report until that is done.
+ * Returns the monitor's host if the network between it and the node may be cut. The container has run since before its last report, and the monitor
+ * neither gets reports nor connects to PostgreSQL. A primary that is cut off stops its PostgreSQL, but a standby does not. So a standby that does not
+ * answer psql has another fault, or pg_autoctl is rewinding or copying its data and does not report until that is done.
  */
 export function unheardBy(node: GroupNode, {monitor, snapshot}: Evidence): HostSnapshot | undefined {
   const {row, host, container, containerCurrent, reportAge, gone, configured} = node;
@@ -22,7 +22,7 @@ export function unheardBy(node: GroupNode, {monitor, snapshot}: Evidence): HostS
   const isUnheard = !reports(node) || (row.health === 'bad' && reportAge > unheardSeconds);
   if (!isUnheard || onlyKeeperIsSilent(node) || container?.state !== 'running') return undefined;
   if (!wasPrimary.includes(row.reportedState) && node.postgres === undefined) return undefined;
-  // PostgreSQL that had stopped before is why pg_autoctl is silent.
+  // If PostgreSQL stopped before the last report, that stop explains why pg_autoctl is silent.
   const stoppedFirst = node.postgres === undefined && (node.lastAnswerAge ?? 0) > reportAge - outlivesReportSeconds;
   if (stoppedFirst) return undefined;
   if (container.startedAt === undefined || monitor.time - container.startedAt < reportAge * 1000) return undefined;

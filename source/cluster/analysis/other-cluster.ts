@@ -3,8 +3,8 @@ import type {HostSnapshot, MonitorReading} from '../snapshot.ts';
 import type {Evidence, NodeEvidence} from './evidence.ts';
 
 /**
- * The configuration has a container of another cluster, or of another formation. It may well accept writes there: it is no second primary here,
- * and nobody may be told to stop it.
+ * Whether a configured container belongs to another cluster or formation. Such a container may rightly accept writes. It is not a second primary of
+ * this cluster, and no remedy may advise stopping it.
  */
 export function isOfAnotherCluster(
   {row, host, configured}: NodeEvidence,
@@ -19,7 +19,7 @@ export function hasOtherData(host: HostSnapshot | undefined, {nodes, elsewhere =
   const identity = latest(host?.identity)?.value;
   const own = current(host?.postgres)?.systemIdentifier ?? identity?.systemIdentifier;
   const known = nodes.flatMap(node => node.systemIdentifier ?? []);
-  // A new monitor counts its nodes from 1 again, so the data says more than the number of the node.
+  // A new monitor numbers its nodes from 1 again, so the system identifier is better evidence than the node id.
   if (own !== undefined && known.length > 0) return !known.includes(own);
   return elsewhere.some(({id}) => id === identity?.nodeId);
 }

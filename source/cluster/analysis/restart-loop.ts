@@ -10,8 +10,8 @@ const servingMs = 15_000;
 type Moment = Pick<Evidence, 'monitor' | 'snapshot' | 'now'>;
 
 /**
- * A container that Docker starts again and again, in the state `restarting` until it is steady: between two ends it is `running` for a moment.
- * undefined: it is no such container. `answers`: what is in it serves now, so one restart was the last.
+ * Returns a container in a restart loop with the state `restarting`, even in the moments in which it is `running`, until it is steady. Otherwise
+ * returns undefined. `answers` means that the server in the container answers now, so a single restart does not count as a loop.
  */
 export function restartLoop(moment: Moment, container: Container | undefined, answers: boolean): Container | undefined {
   if (container === undefined || container.state === 'restarting') return container;
@@ -20,17 +20,17 @@ export function restartLoop(moment: Moment, container: Container | undefined, an
   return upFor(moment, startedAt) < steadyMs ? {...container, state: 'restarting'} : undefined;
 }
 
-/** Whether a container that serves again has done so for a while. */
+/** Whether a container has been up long enough to count as out of its restart loop. */
 export function isBack(moment: Moment, {startedAt}: Container): boolean {
   return startedAt !== undefined && upFor(moment, startedAt) >= servingMs;
 }
 
-/** Clocks of machines may differ a little. */
+/** Milliseconds since a container started. The value is absolute, because the clocks of the machines may differ a little. */
 function upFor({monitor, snapshot, now}: Moment, startedAt: number): number {
   return Math.abs((monitor?.time ?? clusterClock(snapshot, now)) - startedAt);
 }
 
-/** `restarts again and again, 7 times so far`; undefined: it is not known to be more than one restart. */
+/** Returns `restarts again and again, 7 times so far`, or undefined unless the container is restarting and has done so more than once. */
 export function loopWords({state, restarts}: Container): string | undefined {
   return state === 'restarting' && restarts > 1 ? `restarts again and again, ${restarts} times so far` : undefined;
 }

@@ -13,7 +13,7 @@ import {type Redundancy, redundancyOf, toleratedFailures} from './tolerance.ts';
 
 const noHistory: History = {outage: undefined, lastOutage: undefined};
 
-/** A group with everything that was concluded about it: what findings and verdict are made of. */
+/** A group with all conclusions about it. The findings and the verdict are built from this. */
 export type GroupSituation = {
   group: Group;
   history: History;
@@ -21,25 +21,25 @@ export type GroupSituation = {
   change: Change | undefined;
   silence: PrimarySilence | undefined;
   countdown: Countdown | undefined;
-  /** The monitor has just started: that it has not heard a node yet says nothing about the node. */
+  /** The monitor has just started, so a missing report does not yet mean that a node has failed. */
   starting: boolean;
   redundancy: Redundancy;
   flaws: readonly Flaw[];
-  /** null when the monitor is away (nothing fails over then), or when what it says of the standbys is not proven. */
+  /** How many node failures the group survives. null without the monitor, or when the primary cannot confirm the state of its standbys. */
   tolerates: number | null;
   blocked: Blocked | undefined;
   noWritesSeconds: number | undefined;
 };
 
-/** The primary runs, but commits have nobody to acknowledge them. */
+/** The primary runs, but too few standbys acknowledge its commits. */
 export type Blocked = {
-  /** Backends that wait now; 0: the next commit will. */
+  /** The number of backends whose commit waits now. 0 means that the next commit will wait. */
   waiting: number;
   required: number;
   live: number;
   /** For how long commits have waited and nothing was acknowledged. */
   stalledSeconds: number;
-  /** Nodes that the monitor does not know and that may acknowledge all the same: with one of these it is likely, not proven. */
+  /** Unregistered nodes that may still acknowledge commits. If there are any, blocked commits are likely but not proven. */
   unless: readonly GroupNode[];
   source: 'node' | 'monitor';
 };
@@ -57,7 +57,7 @@ export function situationsOf(evidence: Evidence): readonly GroupSituation[] {
     const history = histories.get(group.number) ?? noHistory;
     const election = electionOf(group, evidence.snapshot.monitorMessages, evidence.now);
     const starting = isStarting(monitor);
-    // Health is kept over a restart of the monitor; the age of a report then says only how long it was away.
+    // A node's health survives a restart of the monitor. The age of its last report then only shows how long the monitor was down.
     const excused = starting && group.primary?.row?.health !== 'bad';
     const silence = excused ? undefined : primarySilence(group, monitor);
     const redundancy = redundancyOf(group);
@@ -86,7 +86,7 @@ function isStarting(monitor: Evidence['monitor']): boolean {
   return uptimeSeconds + monitor.ageSeconds < settings.startupGracePeriod / 1000;
 }
 
-/** A standby that would not come back from an election, or would not serve after it, only acknowledges commits. */
+/** Recounts the redundancy. A standby whose setup would fail in or after an election counts only for acknowledging commits. */
 function withoutFlawed(group: Group, redundancy: Redundancy, flaws: readonly Flaw[]): Redundancy {
   if (flaws.length === 0) return redundancy;
   const nodes = group.nodes.filter(node => node === group.primary || !flaws.some(({name}) => name === node.name));
@@ -98,7 +98,7 @@ function withoutFlawed(group: Group, redundancy: Redundancy, flaws: readonly Fla
 function toleratedNow(group: Group, redundancy: Redundancy): number | null {
   if (group.primary?.proof.writable !== true || blockedOf(group) !== undefined) return 0;
   const tolerated = toleratedFailures(redundancy);
-  // A healthy secondary need not stream, and one that streams need not keep up: the primary knows, if it can be asked.
+  // A healthy secondary may not stream, or may fall behind. Only the primary knows that, so the result needs the primary's answer.
   const unasked = group.primary.configured && group.synchronous === undefined;
   return tolerated > 0 && unasked ? null : tolerated;
 }
@@ -114,10 +114,10 @@ function blockedOf(group: Group): Blocked | undefined {
   if (primary === undefined || primary.proof.writable !== true) return undefined;
   if (synchronous !== undefined) {
     const {required, live, waiting, stalledSeconds} = synchronous;
-    // Until its promotion has ended, it names the standbys that it had to wait for as a standby.
+    // Until its promotion has ended, a new primary still has the synchronous_standby_names that it had as a standby.
     const isBeingPromoted = primary.row !== undefined && !canTakeWrites(primary.row.reportedState);
     const settling = isBeingPromoted || (primary.stateAge !== null && primary.stateAge < settlingSeconds);
-    // What has stood for longer than that does not settle.
+    // Commits that have waited longer than the settling time are really blocked.
     const stands = waiting > 0 && stalledSeconds >= settlingSeconds;
     if ((settling && !stands) || !commitsWait(synchronous)) return undefined;
     return {waiting, required, live: live.length, stalledSeconds, unless: [], source: 'node'};
@@ -126,8 +126,8 @@ function blockedOf(group: Group): Blocked | undefined {
 }
 
 /**
- * Without the primary's own report: its keeper reports `unknown` when no standby is connected (R30), and standbys that are
- * neither heard nor reached acknowledge nothing. A primary that cannot finish applying a setting (R04) is in the same place.
+ * Concludes from the monitor's rows that commits wait. The keeper reports `unknown` when no standby is connected (R30), and a standby that is silent
+ * and unreachable acknowledges nothing. The same applies to a primary that cannot finish applying a setting (R04).
  */
 function blockedByMonitor(group: Group): Blocked | undefined {
   const row = group.primary?.row;
@@ -137,7 +137,7 @@ function blockedByMonitor(group: Group): Blocked | undefined {
   const settled = group.primary?.stateAge !== null && (group.primary?.stateAge ?? 0) > 10;
   if (!settled || standbys.length === 0) return undefined;
   const lost = standbys.every(node => !reports(node) && (node.row?.health === 'bad' || isLost(node)));
-  // pg_autoctl reports the same when it cannot ask its own PostgreSQL, which then refuses pgaf too.
+  // pg_autoctl also reports `unknown` when its PostgreSQL has no free connection. PostgreSQL then refuses pgaf too.
   const isUnasked = group.primary?.problem?.kind === 'no-free-connection';
   const streams = standbys.some(
     ({postgres}) =>
@@ -151,12 +151,12 @@ function blockedByMonitor(group: Group): Blocked | undefined {
   return {waiting: 0, required, live: 0, stalledSeconds: 0, unless, source: 'monitor'};
 }
 
-/** A node that was dropped by force keeps following, and acknowledges as long as the primary still names it: only a stopped one does not. */
+/** Whether an unregistered node may still stream. A node dropped by force acknowledges commits until it stops or the primary stops naming it. */
 function mayFollow({postgres, proof}: GroupNode): boolean {
   return postgres === undefined ? proof.writable !== false : postgres.inRecovery;
 }
 
-/** From the events, and from when the old primary was last heard; both are the monitor's clock. */
+/** Seconds without writes, calculated from the events and from the old primary's last report. Both use the monitor's clock. */
 function noWrites(evidence: Evidence, group: Group, history: History): number | undefined {
   const {monitor} = evidence;
   // What happened while the monitor was down is not in its events.

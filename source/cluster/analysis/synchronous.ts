@@ -22,11 +22,11 @@ export function parseSynchronousStandbyNames(text: string): SynchronousStandbys 
 export type SynchronousReplication = {
   /** Acknowledgements that a commit waits for; 0: asynchronous. */
   required: number;
-  /** Connected standbys that can give one now. */
+  /** The connected standbys that can acknowledge a commit now. */
   live: readonly ReplicationRow[];
   /** Backends whose commit waits at this moment. */
   waiting: number;
-  /** For how long they have waited and nothing was acknowledged; seconds. */
+  /** For how many seconds commits have waited without any acknowledgement. */
   stalledSeconds: number;
 };
 
@@ -59,8 +59,8 @@ export function synchronousReplication(
 }
 
 /**
- * Commits have stood still for this long before that is believed: a standby that reconnects has acknowledged again by then. It is a little less
- * than two seconds, because two reads that are each a second apart may add up to 1.999.
+ * Commits count as blocked once they have waited this long. A standby that reconnects acknowledges again sooner. The value is a little less than two
+ * seconds, because two intervals of one second between reads may add up to 1.999.
  */
 const stalledSeconds = 1.9;
 
@@ -81,7 +81,7 @@ function hasFlushedLately({flushedAgoSeconds}: PostgresReading, {applicationName
   return (flushedAgoSeconds?.get(applicationName) ?? Number.POSITIVE_INFINITY) <= silentSeconds;
 }
 
-/** Neither its keeper nor its own psql has been heard lately, and its connection does not yet prove that it lives (R11: a keeper that died alone). */
+/** Whether both keeper and psql of a standby are silent, but not yet for so long that its connection proves that only the keeper died (R11). */
 function isSilent(node: NodeEvidence | undefined): boolean {
   const age = node?.reportAge ?? 0;
   return (

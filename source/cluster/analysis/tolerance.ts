@@ -1,7 +1,7 @@
 import {canTakeWrites, type ReplicationState} from '../replication-state.ts';
 import {type Group, type GroupNode, reports} from './group.ts';
 
-/** What decides whether a group survives a loss: counts, because standbys of a kind are alike. */
+/** The facts that decide whether a group survives the loss of a node. Standbys of one kind are interchangeable, so they are only counted. */
 export type Redundancy = {
   numberSyncStandbys: number;
   /** Healthy standbys in the replication quorum, other than the primary: each can acknowledge commits and stand for election. */
@@ -14,11 +14,11 @@ export type Redundancy = {
   missing: number;
   /** Of the standbys that are counted, those that may be promoted at all. */
   candidates: number;
-  /** The primary's keeper, which lets commits continue without a synchronous standby when the monitor says so, is there. */
+  /** Whether the primary's keeper reports. Only the keeper can turn off synchronous replication when the monitor asks for that. */
   primaryReports: boolean;
   /** The states of the primary are ones from which the monitor fails over. */
   failsOver: boolean;
-  /** All standbys that are registered, dead or alive: a lone one is promoted without an election. */
+  /** The number of registered standbys, dead or alive. The monitor promotes a lone standby without an election. */
   registered: number;
 };
 
@@ -93,7 +93,7 @@ export function isSoundStandby(node: GroupNode): boolean {
   );
 }
 
-/** An election would wait for this quorum node in vain; it asks no old primary that the monitor has given up. */
+/** Whether an election would wait in vain for this quorum node. An election does not wait for a node that is being demoted or dropped. */
 export function isMissing(node: GroupNode): boolean {
   if (['draining', 'demote_timeout', 'demoted', 'dropped'].includes(node.row?.assignedState ?? '')) return false;
   return !reports(node) || isStopped(node);

@@ -11,7 +11,7 @@ export const freshReportSeconds = 10;
 
 /** A keeper reports once a second; one that has not for this long is silent. */
 const silentAfterSeconds = 4;
-/** A report no older than this is the usual one. */
+/** A keeper's report counts as on time up to this age. */
 const punctualSeconds = 2.5;
 
 /** Whether a node accepts writes: proven (true), proven not (false), or not known (null); and from what that was concluded. */
@@ -52,7 +52,7 @@ export function writeProof(node: NodeEvidence): WriteProof {
   return proofFromMonitor(node);
 }
 
-/** Tables cannot grow any more, while PostgreSQL runs on until its WAL needs room too. */
+/** Whether the node's disk is full. Tables cannot grow then, but PostgreSQL keeps running until the WAL needs space too. */
 function hasNoRoom({host}: NodeEvidence): boolean {
   return current(host?.nodeDisk)?.filesystems.some(({freeBytes}) => freeBytes < fullBytes) === true;
 }
@@ -64,7 +64,7 @@ function isHeardNow({answersNow, gone, row, rowCurrent, reportAge}: NodeEvidence
   return answersNow || reports;
 }
 
-/** The node is on its way out of being the primary, or is to do what a primary cannot (R41): never show it as writable. */
+/** Whether a node is being demoted, or is a primary with an assigned state that forbids writes (R41). Never show such a node as writable. */
 export function isBeingDemoted({reportedState, assignedState}: NodeStates): boolean {
   if (['draining', 'demote_timeout', 'demoted', 'prepare_maintenance'].includes(assignedState)) return true;
   return canTakeWrites(reportedState) && !canTakeWrites(assignedState);
@@ -80,8 +80,8 @@ function statesTakeWrites(reported: ReplicationState, assigned: ReplicationState
 }
 
 /**
- * The monitor does not reach its PostgreSQL either, or its own pg_autoctl learns nothing from it. Of a primary without standbys, pg_autoctl
- * reports the same while all is well.
+ * Whether the monitor or the node's own pg_autoctl gets no answer from PostgreSQL either. The replication state `unknown` counts only if the primary
+ * had standbys, because pg_autoctl also reports `unknown` for a healthy primary without standbys.
  */
 export function isSilentForOthers({row, host}: Pick<NodeEvidence, 'row' | 'host'>): boolean {
   if (row?.health === 'bad') return true;
@@ -112,16 +112,16 @@ function proofFromMonitor(node: NodeEvidence): WriteProof {
   return {writable: false, reason: 'does not accept writes', source: 'monitor'};
 }
 
-/** Docker says that its container does not run. Where psql answers in it, it has been started since the list of containers was read. */
+/** Whether Docker reports that the node's container does not run. An answer of psql overrides that, because Docker's list may be older. */
 export function hasStopped({configured, container, containerCurrent, postgres}: NodeEvidence): boolean {
   if (!configured || !containerCurrent || container === undefined || postgres !== undefined) return false;
   return !['running', 'paused'].includes(container.state);
 }
 
-/** Proof from the node's own side that its PostgreSQL does not run. */
+/** Why the node's PostgreSQL provably does not run, according to Docker or psql. Undefined if there is no such proof. */
 function stoppedFor(node: NodeEvidence): string | undefined {
   if (!node.containerCurrent || !node.configured) return undefined;
-  // A keeper that keeps reporting runs somewhere: then the configuration has the wrong name, which stops nobody's writes.
+  // If the keeper still reports, the node runs somewhere. The configuration then has the wrong container name, and writes may continue.
   const reports = node.rowCurrent && node.reportAge !== null && node.reportAge <= silentAfterSeconds;
   if (node.problem?.kind === 'container-missing') return reports ? undefined : 'no container';
   if (node.container !== undefined && hasStopped(node)) return `container ${node.container.state}`;

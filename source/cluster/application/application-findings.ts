@@ -25,7 +25,7 @@ export function applicationFindings(evidence: Evidence, situation: GroupSituatio
   ]);
 }
 
-/** A cause comes before what follows from it: a queue for a lock uses up the connections. */
+/** The application findings for the primary. Causes come before effects: for example, a queue for a lock uses up the connections. */
 function ofPrimary(
   evidence: Evidence,
   {group, blocked}: GroupSituation,
@@ -45,13 +45,13 @@ function ofPrimary(
   const causes = [
     ...wraparoundFindings(served),
     ...lockFindings(served),
-    // pgaf has just logged in as the application, so not all of it fails.
+    // If pgaf has just logged in as the application, a finding can stop only some of the application's writes.
     ...[...readOnly, ...atLogin].map(each => (works && each.stops === 'all' ? {...each, ...stopsSome} : each)),
     ...sequenceFindings(served, group.nodes, evidence.now),
   ];
   if (group.primary?.proof.writable !== true || causes.some(({stops}) => stops === 'all')) return causes;
   const attempts = loginAttemptFindings(evidence, served);
-  // Where the refusal is pgaf's own, the log shows it too.
+  // The server log also shows pgaf's own refused login. That must not become a second finding.
   const isOwn = ({code, node}: Found) =>
     code === 'logins-refused' && node === served.node.name && attempts.some(({severity}) => severity === 'info');
   return [...attempts, ...probeFindings(evidence, served), ...causes.filter(each => !isOwn(each))];

@@ -1,9 +1,9 @@
 import type {Finding, Verdict} from '../assessment.ts';
 
-/** A primary that accepts writes is not enough: the application has to get in, and its statements have to get through. */
+/** Lowers the verdict when the primary accepts writes but the application cannot log in or its statements fail. */
 export function forApplication(verdict: Verdict, findings: readonly Finding[]): Verdict {
   const finding = findings.find(({stops}) => stops === 'all') ?? findings.find(({stops}) => stops === 'some');
-  // What stops the whole cluster says more, and so does a change that is under way.
+  // A failure of the whole cluster, or a change that is under way, takes precedence over a finding about the application.
   const isExplained =
     verdict.writable !== true && !(finding?.stops === 'all' && ['unknown', 'down'].includes(verdict.level));
   if (finding === undefined || isExplained || findings.some(({code}) => code === 'R29')) return verdict;

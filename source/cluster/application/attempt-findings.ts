@@ -7,7 +7,7 @@ import {readAge} from '../verdict/node-facts.ts';
 import type {LoginAttempt} from './attempts.ts';
 import {overlaps, type Served, stopsAll, stopsSome} from './served.ts';
 
-/** What a login says, if it was tried since the primary is what it is now. */
+/** The result of pgaf's login as the application, unless that login began before the primary's last change of state. */
 export function loginOf({snapshot, now}: Evidence, {node}: Served): LoginAttempt | undefined {
   const {login} = snapshot;
   if (login === undefined || !('value' in login)) return undefined;
@@ -74,7 +74,7 @@ export function loginAttemptFindings(evidence: Evidence, served: Served): readon
 /** The probe has to fail for this long before pgaf reports it. A single commit may fail while a standby reconnects. */
 const lastingSeconds = 2;
 
-/** Commits of `:probe` that fail, although nothing else shows why. */
+/** Reports that the commits of `:probe` fail, when no other finding explains the failure. */
 export function probeFindings({snapshot: {probe}, now}: Evidence, {node}: Served): readonly Found[] {
   const seconds =
     probe?.node === node.name ? Math.min((now - probe.since) / 1000, node.stateAge ?? Number.POSITIVE_INFINITY) : 0;

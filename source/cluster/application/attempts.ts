@@ -1,16 +1,16 @@
 import type {Party} from './clients-reading.ts';
 
 /**
- * What became of a login with the address of the application. `standby` and `read-only`: it succeeded, and the session may not write. `refused`:
- * a server said no. `closed`: nothing listens there. `unreached`: no answer at all. `untried`: the address is missing or cannot be read.
+ * The result of a login at the application's address. `standby`, `read-only`: the login succeeded, but the session cannot write. `refused`: a server
+ * rejected it. `closed`: nothing listens. `unreached`: nothing answers. `untried`: the address is missing or invalid.
  */
 export type LoginAttempt = {
   result: 'writable' | 'read-only' | 'standby' | 'refused' | 'closed' | 'unreached' | 'untried';
-  /** Whom pgaf logged in as; absent where it did not try. */
+  /** The role and database of the login. Absent if pgaf did not try to log in. */
   party?: Party;
   /** What the server or the network answered, or the server that it reached. Never the password. */
   text: string;
 };
 
-/** The commits of `:probe` have failed on this node since that time of this machine's clock. */
+/** The commits of `:probe` fail on this node. `since` is the time of the first failure, by the local clock. */
 export type ProbeFailure = {node: string; since: number; text: string};

@@ -6,13 +6,13 @@ import {advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import {latest} from '../sample.ts';
 import {logged, quote, type Served, stopsAll, stopsSome} from './served.ts';
 
-/** Clients that do not accept the certificate of the primary. They say so to the server, which logs it. */
+/** Reports clients that reject the primary's TLS certificate. A client sends its reason to the server, which logs it. */
 export function certificateFindings(served: Served, now: number): readonly Found[] {
   const {node, clients} = served;
   const certificate = latest(node.host?.nodeSetup)?.value.certificate;
   const hasExpired = certificate !== undefined && certificate.expiresAt < now;
   const refusal = logged(served, 'certificate').find(({isBeforeReload}) => !isBeforeReload);
-  // Scanners and people distrust a sound certificate now and then.
+  // Port scanners and people sometimes reject a valid certificate, so a few such messages are not a finding.
   if (refusal === undefined || (!hasExpired && !refusal.text.includes('expired') && refusal.lastMinute < 3)) return [];
   const hasLoggedIn = clients.sessions?.some(({newestSeconds}) => newestSeconds < refusal.agoSeconds) === true;
   const isConnected = (clients.sessions ?? []).length > 0;
@@ -40,7 +40,7 @@ export function certificateFindings(served: Served, now: number): readonly Found
   ];
 }
 
-/** Signs the same certificate again with the same key. */
+/** A remedy that renews a self-signed certificate by signing it again with the same key. */
 function renew(node: NodeEvidence): Remedy {
   const setting = (name: string) => `$(${['psql', ...portOptions(node)].join(' ')} -d postgres -XAtc "show ${name}")`;
   const sign = 'openssl x509 -in "$c" -signkey "$k" -days 365 -out "$c.new" && mv "$c.new" "$c"';

@@ -1,29 +1,29 @@
 import type {Crowd, Culprit} from '../sessions/culprit.ts';
-/** What a server knows about its clients, and about what keeps them from writing. What is absent is empty. */
+/** What a server knows about its clients, and about what keeps them from writing. An absent field means that there is nothing to report. */
 export type ClientsReading = {
   /** The only ordinary role and the only database, where there is just one. */
   only: Party;
-  /** The largest groups first. Those of pgaf and pg_autoctl are left out. */
+  /** The client sessions in groups, largest group first. The sessions of pgaf and pg_autoctl are left out. */
   sessions?: readonly Sessions[];
   barriers?: readonly Barrier[];
-  /** From the last minutes of its log, newest first. */
+  /** Messages from the last minutes of the server log, newest first. */
   messages?: readonly LoggedMessage[];
-  /** What the statement that has waited longest for a lock waits for in the end. */
+  /** The session or prepared transaction at the root of the longest lock wait. */
   blocker?: Blocker;
-  /** The session with the oldest transaction, if that is seconds old. */
+  /** The session with the oldest transaction, if that transaction has been open for some seconds. */
   oldest?: Culprit;
   /** On a standby: the session for which the replay waits. */
   replayBlocker?: Culprit;
-  /** The largest group of sessions, while hardly any connection is free. */
+  /** The largest group of sessions. Present only while almost all connections are in use. */
   crowd?: Crowd;
   counters?: readonly Counter[];
   /** The oldest prepared transaction. It belongs to no session. */
   prepared?: {name: string; database: string; seconds: number};
-  /** WAL that waits for the archive, where none was archived in the last minute. */
+  /** The WAL files that wait to be archived. Present only if no file was archived in the last minute. */
   unarchived?: {files: number; oldestSeconds: number};
 };
 
-/** Some clients. What is absent stands for all. */
+/** A set of clients. An absent field matches every role, database or address. */
 export type Party = {role?: string; database?: string; address?: string};
 
 export type Sessions = Required<Party> & {count: number; newestSeconds: number};
@@ -43,12 +43,12 @@ export type LoggedMessage = Party & {
   kind: (typeof messageKinds)[number];
   text: string;
   agoSeconds: number;
-  /** How often it came. */
+  /** How often the message was logged in the last minute. */
   lastMinute: number;
   isOfSuperuser: boolean;
-  /** The server has loaded its files again since. */
+  /** The server has reloaded its configuration files since it logged the message. */
   isBeforeReload: boolean;
-  /** The standby in whose log it stands, where it counts for the primary. */
+  /** The standby that logged the message, if the message is counted for the primary. */
   standby?: string;
 };
 
@@ -59,11 +59,11 @@ export type Counter = {
   kind: 'transaction' | 'multixact';
   database: string;
   age: number;
-  /** Until PostgreSQL refuses new ones. */
+  /** How many IDs are left until PostgreSQL refuses to assign new ones. */
   left: number;
-  /** Since the last checkpoint. */
+  /** How many IDs were used since the last checkpoint, and in how many seconds. */
   lately: {used: number; seconds: number};
-  /** What has the oldest transaction ID that VACUUM must keep. `name`: a process number, the name of a transaction or of a slot. */
+  /** What holds the oldest transaction ID that VACUUM must keep. `name` is a process ID, or the name of a prepared transaction or a slot. */
   holder?: {kind: 'session' | 'prepared' | 'slot'; name: string; database: string; age: number; session?: Culprit};
   vacuumFailure?: {error: string; table?: string};
 };

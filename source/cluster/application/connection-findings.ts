@@ -9,7 +9,7 @@ import {logged, quote, type Served, stopsAll, stopsSome} from './served.ts';
 /** pgaf warns when this part of the allowed connections is in use. */
 const crowded = 0.95;
 
-/** A server with hardly any free connection. Of the primary, it stops the application. */
+/** Reports a server with almost no free connection. On the primary, that stops the application. */
 export function connectionFindings(served: Served, isPrimary: boolean): readonly Found[] {
   const {name, problem, postgres} = served.node;
   const full = `PostgreSQL of ${name} has no free connection: new clients are refused, open sessions work`;
@@ -25,8 +25,8 @@ export function connectionFindings(served: Served, isPrimary: boolean): readonly
   if (allowed <= 0 || used < allowed * crowded) return [];
   const [refusal] = logged(served, 'full');
   const {crowd} = served.clients;
-  // A pool may be just as large as the server allows: then nobody is refused.
-  // libpq gives up at a standby that refuses it, so there only those fail whose URL names it before the primary.
+  // A full server may refuse nobody, because a pool can be exactly as large as the limit. libpq gives up at a standby that refuses it, so a full
+  // standby stops only the clients whose URL lists that standby before the primary.
   const [ofFull, ofRefusing] = isPrimary ? [stopsSome, stopsAll] : [{}, stopsSome];
   const harm = refusal === undefined ? ofFull : ofRefusing;
   return [
@@ -47,7 +47,7 @@ function crowdWords(crowd: Crowd): string {
   return `${crowd.count} sessions of ${clientWords(crowd)} are ${crowd.state}, the longest for ${duration(crowd.seconds)}`;
 }
 
-/** Sessions that queue behind a lock are its victims: more of them would come. */
+/** Advises ending the lock holder if many sessions wait for a lock. Ending the waiting sessions would not help, because new ones would queue. */
 function remedyOf({node, clients: {crowd, blocker}}: Served): Remedy {
   const waiting = node.postgres?.activity?.lockWaits?.count ?? 0;
   if (blocker?.kind === 'session' && waiting >= (crowd?.count ?? 0) / 2)

@@ -9,10 +9,10 @@ import {logged, quote, type Served} from './served.ts';
 
 /** How long the finding stays after a crash, because a server that has crashed often crashes again. */
 const toldSeconds = 600;
-/** A container that has never come this close to its limit has got a higher one since. */
+/** If a container's peak memory stayed below this fraction of its limit, the limit was raised after the kernel killed the process. */
 const nearLimit = 0.9;
 
-/** When one process of PostgreSQL is killed, it ends every session and recovers. It is back in seconds, and the monitor sees nothing. */
+/** Reports a killed PostgreSQL process. PostgreSQL then ends every session and recovers within seconds, so the monitor notices nothing. */
 export function crashFindings(served: Served, now: number): readonly Found[] {
   const {node} = served;
   const crashes = logged(served, 'crash', toldSeconds);
@@ -54,7 +54,7 @@ function findStatement(name: string): string {
 
 const megabyte = 1024 ** 2;
 
-/** Half of what the machine has left stays for everything else on it. */
+/** A remedy that raises the container's memory limit by half of the machine's available memory. The other half stays for other programs. */
 function raise({node}: Served, {limitBytes}: ContainerMemory, availableBytes: number): Remedy {
   if (availableBytes < limitBytes) return `Its machine has little memory to spare. ${findStatement(node.name)}`;
   const limit = `${Math.floor((limitBytes + availableBytes / 2) / (128 * megabyte)) * 128}m`;

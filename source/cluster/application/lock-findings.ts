@@ -17,7 +17,7 @@ export function lockFindings(served: Served): readonly Found[] {
   const {node, clients} = served;
   const {blocker} = clients;
   const waits = node.postgres?.activity?.lockWaits;
-  // A young transaction has not kept anybody waiting for long, and one that waits for a standby has its own finding.
+  // A young transaction cannot have caused a long wait. A transaction that waits for a standby has its own finding.
   const isInnocent =
     blocker?.kind === 'session' && (blocker.transactionSeconds < longSeconds / 2 || blocker.waitsForStandby);
   if (waits === undefined || waits.longestSeconds < longSeconds || isInnocent) return timeouts(served);
@@ -49,7 +49,7 @@ function remedyOf({node}: Served, blocker: Blocker | undefined): Remedy {
   return advice`See which one it is, ${list}. Ask its owner, then type in its database: commit prepared 'GID', or rollback prepared 'GID'`;
 }
 
-/** With a lock_timeout, no statement waits long enough to be seen. */
+/** Reports repeated lock timeouts from the log. With a lock_timeout, no statement waits long enough for pgaf to see the wait. */
 function timeouts(served: Served): readonly Found[] {
   const {node} = served;
   const {oldest} = served.clients;

@@ -17,7 +17,7 @@ import {
   stopsSome,
 } from './served.ts';
 
-/** A primary that refuses logins of the application: by its catalogs, or by its log. */
+/** Reports a primary that refuses logins of the application, according to its catalogs or its log. */
 export function loginFindings(served: Served): readonly Found[] {
   return [...byCatalog(served), ...byAccessRules(served), ...byPassword(served), ...byPrivilege(served)].slice(0, 1);
 }
@@ -29,7 +29,7 @@ function byCatalog(served: Served): readonly Found[] {
     const refusal = logged(served, kind === 'expired' ? 'password' : kind).find(
       ({role, database}) => role === barrier.role && database === barrier.database,
     );
-    // A pool may be just as large as its limit, and a role that has expired may log in without a password.
+    // These two need a logged refusal as proof: a pool may be exactly as large as its limit, and an expired role may need no password.
     if (refusal === undefined && (kind !== 'no-login' || !isApplication(served, barrier))) return [];
     const {cause, seen, statement} = barrierWords(barrier);
     const change = inCase(sqlOn(served.node, statement));
@@ -67,7 +67,7 @@ function barrierWords({kind, role, database = ''}: Barrier): {cause: string; see
     : {cause: 'may not log in', seen: 'the role is NOLOGIN', statement: `${alter} login`};
 }
 
-/** Refusals that may still hold: nobody of them has logged in since. Strangers try the superuser all day, so it counts only where nobody is connected. */
+/** The logged refusals after which no such client has logged in. Scanners try the superuser all day, so those count only if nobody is connected. */
 export function refusals(served: Served, kind: LoggedMessage['kind'], seconds?: number): readonly LoggedMessage[] {
   const {sessions = []} = served.clients;
   return logged(served, kind, seconds).filter(
@@ -89,7 +89,7 @@ function byAccessRules(served: Served): readonly Found[] {
     }));
 }
 
-/** The first line that matches counts. A client that tries twice, with TLS and without, is named by its last attempt, so the line is for both. */
+/** Advises a line at the top of pg_hba.conf, because the first match wins. It is a `host` line, because a client may try with and without TLS. */
 function letIn({node}: Served, {role = '', database = '', address = ''}: Party): Remedy {
   const isPlain = [role, database].every(
     name => /^\w[\w.-]*$/.test(name) && !/^(?:all|same\w+|replication)$/.test(name),
@@ -111,7 +111,7 @@ function letIn({node}: Served, {role = '', database = '', address = ''}: Party):
 const unprovenSeconds = 30;
 /** An application that is still refused has tried again within this time. Seconds. */
 const stillSeconds = 5;
-/** A person mistypes fewer times in a minute. */
+/** This many refused passwords in a minute come from a program. A person mistypes less often. */
 const manyRefusals = 3;
 
 function byPassword(served: Served): readonly Found[] {

@@ -17,7 +17,7 @@ import {
 
 const parameter = 'default_transaction_read_only';
 
-/** pg_autoctl switches it off before it reports the end of a promotion. psql has seen that after this time. Seconds. */
+/** pg_autoctl turns off default_transaction_read_only before it reports the end of a promotion. psql sees that within this many seconds. */
 const promotedSeconds = 3;
 
 /** A primary whose transactions begin read-only: all of them, or those of a role or a database. */
@@ -48,7 +48,7 @@ function ofParty(served: Served): readonly Found[] {
   const closed = settings.filter(each => each.kind === 'read-only' && !hasException(each, settings, application));
   const own = closed.find(each => isApplication(served, each));
   const [refusal] = logged(served, 'read-only');
-  // A role that may only read is usual. The log does not say who was refused: a database is the likelier one.
+  // Read-only roles are common. The log does not say who was refused, so a read-only database is the more likely cause.
   const barrier = own ?? closed.find(({role}) => role === undefined) ?? (refusal && closed[0]);
   if (barrier === undefined) return [];
   const isGuess = own === undefined && barrier.role !== undefined && application !== undefined;
@@ -68,7 +68,7 @@ function ofParty(served: Served): readonly Found[] {
   ];
 }
 
-/** A setting for a role counts more than one for a database, and one for both counts most. */
+/** Whether a read-write setting overrides a read-only one. A role's setting beats a database's, and a setting for both beats either. */
 function hasException(barrier: Barrier, settings: readonly Barrier[], application: Party | undefined): boolean {
   const weight = ({role, database}: Party) => (role === undefined ? 0 : 2) + (database === undefined ? 0 : 1);
   return settings.some(

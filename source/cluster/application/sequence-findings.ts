@@ -7,13 +7,13 @@ import {readAge} from '../verdict/node-facts.ts';
 import {logged, quote, type Served, sqlOn, stopsSome} from './served.ts';
 import {timeLeftWords} from './wraparound-findings.ts';
 
-/** Parts of its numbers that a sequence has left when it is named, and when it needs work. */
+/** A sequence gets an info or a warning when less than this fraction of its numbers is left. */
 const partLeft = {info: 0.25, warning: 0.1};
 const soonSeconds = 30 * 86_400;
 /** How long an error of a sequence stays a finding. pgaf cannot see at once that the sequence was repaired. */
 const unprovenSeconds = 30;
 
-/** Sequences that run out. Their values are read on the standbys, or on a primary without one. Its log shows when inserts fail. */
+/** Reports sequences that run out. pgaf reads them on the standbys, or on a primary without standbys. The primary's log shows failed inserts. */
 export function sequenceFindings(served: Served, nodes: readonly NodeEvidence[], now: number): readonly Found[] {
   const {node} = served;
   const [newest] = nodes

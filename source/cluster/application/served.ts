@@ -24,7 +24,7 @@ export function servedBy({snapshot, now}: Evidence, node: NodeEvidence): Served 
   return {node, clients, application: current(snapshot.login)?.party ?? snapshot.cluster.application};
 }
 
-/** An application that is refused tries again sooner than this. Seconds. */
+/** An application whose login was refused tries again within this many seconds. */
 const latelySeconds = 60;
 
 /** The messages of one kind from the last minute, newest first. */
@@ -49,15 +49,15 @@ export function overlaps(party: Party, clients: Party): boolean {
   );
 }
 
-/** Whether the party is the application: by the configuration, or because the server has nobody else. */
+/** Whether these clients are the application: the configuration names them, or the server has no other role and database. */
 export function isApplication({application, clients}: Served, {role, database}: Party): boolean {
   const known = application ?? clients.only;
   return (role === undefined || role === known.role) && (database === undefined || database === known.database);
 }
 
 /**
- * What it means for the application that this party cannot write. Other clients that are connected may be the application, or a part of it.
- * Those in the database postgres are usually there to watch.
+ * How badly the application is affected when these clients cannot write. Other connected clients may be the application, or a part of it. Sessions in
+ * the database postgres do not count, because they are usually for monitoring.
  */
 export function harmTo(served: Served, party: Party): Pick<Found, 'severity' | 'stops'> {
   const {application, clients} = served;
@@ -80,12 +80,12 @@ export function partyWords({role, database}: Party): string {
   return parts.length === 0 ? 'every role' : parts.join(' in ');
 }
 
-/** Statements for the node, to be typed on its host. */
+/** The psql command that runs these statements on the node. The user types it on the node's host. */
 export function sqlOn(node: NodeEvidence, statements: string | readonly string[], database?: string): Move {
   return onHost(node.host?.name, psqlCommand(node, statements, database));
 }
 
-/** A name in SQL. It is always quoted: a plain word may be a key word. */
+/** Quotes an SQL identifier. Even a plain word is quoted, because it may be a key word. */
 export function identifier(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
 }

@@ -14,7 +14,7 @@ import {harmTo, partyWords, quote, type Served, stopsSome} from './served.ts';
 /** Roles, passwords and privileges are the same on every node. */
 const ofCatalogs: readonly LoggedMessage['kind'][] = ['password', 'no-login', 'privilege'];
 
-/** The primary, with the refusals of its standbys that it would have given too. */
+/** Adds to the primary's log messages those refused logins of its standbys that the primary would have refused too. */
 export function withRefusalsOf(standbys: readonly Served[], primary: Served): Served {
   const others = standbys.flatMap(({node, clients: {messages = []}}) =>
     messages.filter(({kind}) => ofCatalogs.includes(kind)).map(message => ({...message, standby: node.name})),
@@ -25,7 +25,7 @@ export function withRefusalsOf(standbys: readonly Served[], primary: Served): Se
   return {...primary, clients: {...primary.clients, messages}};
 }
 
-/** Logins that a standby has refused because of its own files. */
+/** Reports logins that a standby has refused because of its own pg_hba.conf or TLS certificate. */
 export function standbyRefusalFindings(standby: Served, primary: Served, now: number): readonly Found[] {
   if (standby.clients.messages === undefined) return [];
   const {sessions = []} = primary.clients;
@@ -37,7 +37,7 @@ export function standbyRefusalFindings(standby: Served, primary: Served, now: nu
   return [...certificateFindings(served, now), ...byAccessRules(served, primary)].slice(0, 1).map(found => ({
     ...found,
     evidence: [...found.evidence, why],
-    // Those who are connected to the primary have another URL, or have not had to connect again.
+    // Clients that are connected to the primary use another URL, or have not had to reconnect yet.
     ...(found.stops === 'all' && sessions.length > 0 ? stopsSome : {}),
   }));
 }
@@ -56,7 +56,7 @@ function byAccessRules(served: Served, {node}: Served): readonly Found[] {
   });
 }
 
-/** undefined: the primary would refuse this client too, so it is a stranger. */
+/** The remedy for a client that a standby refuses. Undefined if the primary would refuse the client too, because it is then not the application. */
 function letIn(
   standby: Server,
   primary: Server,

@@ -8,12 +8,12 @@ import {culpritName, endCulprit} from '../sessions/culprit.ts';
 import type {Counter} from './clients-reading.ts';
 import {type Served, sqlOn, stopsAll, stopsSome} from './served.ts';
 
-/** To cut empty pages off a table takes a transaction ID, and locks the table. */
+/** VACUUM runs without truncation, because truncating empty pages needs a transaction ID and locks the table. */
 const vacuum = 'vacuum (truncate false)';
 
 /** With fewer transaction IDs left than this, PostgreSQL itself warns. */
 const fewLeft = 40_000_000;
-/** A shorter time says nothing about the rate. Seconds. */
+/** The rate at which IDs are used counts only when it was measured over at least this many seconds. */
 const measurableSeconds = 10;
 
 /** Transaction IDs and multixacts that run out, because VACUUM does not get through. */
@@ -23,7 +23,7 @@ export function wraparoundFindings({node, clients}: Served): readonly Found[] {
     const what = kind === 'transaction' ? 'transaction IDs' : 'multixacts';
     const seconds =
       lately.used > 0 && lately.seconds >= measurableSeconds ? (left / lately.used) * lately.seconds : undefined;
-    // One that is much younger than the database is not what keeps it old.
+    // A session, prepared transaction or slot with less than half the age of the database is not the cause of that age.
     const holder = counter.holder !== undefined && counter.holder.age > age / 2 ? counter.holder : undefined;
     const out = kind === 'transaction' ? 'PostgreSQL refuses every write' : 'statements that share a row lock fail';
     return {

@@ -7,8 +7,8 @@ import {advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import {problemOf} from '../sample.ts';
 
 /**
- * For how long no node has reported, although the monitor connects to PostgreSQL of them all. That pg_autoctl has died on each of them at
- * once is not likely: the monitor refuses them. undefined: some node reports, or is away altogether.
+ * For how many seconds no node has reported, although the monitor connects to PostgreSQL on all of them. The monitor probably refuses the nodes,
+ * because pg_autoctl is unlikely to die everywhere at once. Returns undefined if some node reports or is down completely.
  */
 function secondsWithoutReports({monitor, nodes}: Evidence): number | undefined {
   const registered = nodes.filter(({row}) => row !== undefined && row.assignedState !== 'dropped');

@@ -11,10 +11,10 @@ type NoStream = {cause?: {code: FindingCode; title: string}; evidence: readonly 
 const ofReceiver =
   /^(?:could not (?:connect to the primary|start WAL streaming|receive data from WAL)|terminating walreceiver due to timeout)/;
 const unanswered = /timeout|timed out|No route to host|unreachable/i;
-/** An old connection has ended, or the primary was not up yet. That says nothing of why there is no new connection. */
+/** Errors that mean that an old connection ended or the primary was not up yet. They do not explain why there is no new connection. */
 const passing = /server closed the connection|closed unexpectedly|administrator command|the database system is/;
 
-/** Only the log of a standby can say it. Without an error there, nothing is blamed. */
+/** Looks in the logs of the standbys for the reason why they do not stream. Without an error there, the result names no cause. */
 export function whyNoStream(evidence: Evidence, primary: string, standbys: readonly NodeEvidence[]): NoStream {
   const names = fewNames(standbys.map(({name}) => name));
   const network = `the network between ${primary} and ${names}`;

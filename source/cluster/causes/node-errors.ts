@@ -2,17 +2,17 @@ import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import {current} from '../sample.ts';
 import {readAge} from '../verdict/node-facts.ts';
 
-/** An error is older than this: the node may fail for another reason by now. Seconds. */
+/** Errors that were read more than this many seconds ago are ignored, because the node may now fail for another reason. */
 const currentForSeconds = 90;
 
-/** What a server answers its own clients is in its log too, and is their fault. What another server has answered it follows other words. */
+/** Errors that a server sent to its own clients, and that are not the server's fault. An error from another server never begins the line. */
 const toldToClients =
   /^(?:no pg_hba\.conf entry|pg_hba\.conf rejects|password authentication failed|requested WAL segment)/;
 
 /** Errors from a log, oldest first. */
 export type NodeErrors = {source: string; lines: readonly string[]};
 
-/** The last errors of its container, which has ended with them, or those of its PostgreSQL. */
+/** The last errors of a node: those with which its container exited, or else those in the log of its PostgreSQL. */
 export function errorsOf(
   evidence: Evidence,
   {container, containerCurrent, containerName, host}: NodeEvidence,

@@ -7,7 +7,7 @@ const entryPattern = /^(?!\t)(.*?)\b(LOG|WARNING|ERROR|FATAL|PANIC|DETAIL|HINT|C
 const ofOneConnection =
   /^(?:the database system is|terminating |connection to |canceling |could not (?:connect|receive|send|start WAL)|no pg_hba|pg_hba\.conf rejects|\S+ authentication failed|(?:role|database) ".*" (?:does not|is not)|permission denied for|sorry, too many|too many connections|remaining connection|unsupported frontend|no PostgreSQL user|number of requested standby)/;
 
-/** After these, an earlier error is not what keeps the server down. */
+/** Log messages that show that the server has started or was stopped later. An error before them is not why the server is down. */
 const laterLife = /^(?:received \w+ shutdown request|database system is ready to accept|starting PostgreSQL)/;
 
 /** How many log entries explain a failed start. PostgreSQL names the file and the line in the entries before "contains errors". */
@@ -40,12 +40,12 @@ export function startFailureIn(log: string): string | undefined {
     .join('\n');
 }
 
-/** The process and the second. */
+/** The log prefix without milliseconds. Entries that one process logged in the same second have the same result. */
 function momentOf({prefix}: Entry): string {
   return prefix.replace(/\.\d{3}\b/, '');
 }
 
-/** The lines of the start failure among the errors of a log; none where there is none. */
+/** Finds the last FATAL or PANIC error among the errors of a log, and returns its lines. The result is empty if there is no such error. */
 export function startFailureAmong(errors: readonly string[]): readonly string[] {
   return errors.findLast(error => /^(?:FATAL|PANIC): /.test(error))?.split('\n') ?? [];
 }

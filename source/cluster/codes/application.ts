@@ -1,6 +1,6 @@
 import type {ExplainedCode} from './explained-code.ts';
 
-/** Every machine runs, and the application cannot write, now or soon. */
+/** The codes for an application that cannot write, now or soon, although every machine runs. */
 export const applicationCodes: readonly ExplainedCode[] = [
   {
     code: 'read-only',

@@ -10,7 +10,7 @@ import {settingCodes} from './settings.ts';
 import {setupCodes} from './setup.ts';
 import {startCodes} from './starts.ts';
 
-/** Every code that can stand on a screen or in JSON, by topic. `docs/findings.md`, `pgaf explain` and `:explain` come out of it. */
+/** Every code that can appear on a screen or in JSON, by topic. `docs/findings.md`, `pgaf explain` and `:explain` are built from this list. */
 export const codeTopics: ReadonlyArray<{title: string; codes: readonly ExplainedCode[]}> = [
   {title: 'Writes and replication', codes: commitCodes},
   {title: 'Failover and elections', codes: electionCodes},

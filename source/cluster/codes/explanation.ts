@@ -2,8 +2,8 @@ import {codeTopics} from './codes.ts';
 import type {ExplainedCode} from './explained-code.ts';
 
 /**
- * The explanation of a code for a terminal: its meaning and what to do, a paragraph a line. Two spaces after a dash keep its text in one
- * column. Lines that begin with a space are commands: whoever wraps the others leaves these whole, so that they can be copied.
+ * Formats the explanation of a code for a terminal, one paragraph per line. Two spaces after a dash keep the text in one column. Lines that begin
+ * with a space are commands. The caller must not wrap those lines, so that the user can copy them.
  */
 export function explanationLines({meaning, effect, whatToDo, avoid = []}: ExplainedCode): readonly string[] {
   const isTyped = [...whatToDo, ...avoid].some(step => step.includes('`:'));

@@ -1,6 +1,6 @@
 import type {ExplainedCode} from './explained-code.ts';
 
-/** PostgreSQL that works, and will not for long, or not for everybody. */
+/** The codes for a PostgreSQL that works now, but will fail soon or already fails for some clients. */
 export const serverCodes: readonly ExplainedCode[] = [
   {
     code: 'connections',

@@ -1,6 +1,6 @@
 import type {ExplainedCode} from './explained-code.ts';
 
-/** Settings that do not fit, and the rules behind planned work. */
+/** The codes for unsuitable settings, and for the rules of planned work. */
 export const settingCodes: readonly ExplainedCode[] = [
   {
     code: 'R47',

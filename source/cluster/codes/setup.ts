@@ -1,6 +1,6 @@
 import type {ExplainedCode} from './explained-code.ts';
 
-/** What the files of a server say about its next start, and about its time as the primary. */
+/** The codes for faults in a server's files that would show at its next start, or when it becomes the primary. */
 export const setupCodes: readonly ExplainedCode[] = [
   {
     code: 'would-not-start',

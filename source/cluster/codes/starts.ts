@@ -1,6 +1,6 @@
 import type {ExplainedCode} from './explained-code.ts';
 
-/** What the log of a node says when it does not start, or does not follow the primary. */
+/** The codes for logged errors that keep a node from starting or from following the primary. */
 export const startCodes: readonly ExplainedCode[] = [
   {
     code: 'R17',

@@ -2,10 +2,10 @@ import {duration} from '../../text/duration.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 
-/** An older backup lacks more than most people can afford. Seconds. */
+/** A backup that is older than this many seconds gets a finding, because few users can afford to lose that much data. */
 const oldSeconds = 7 * 86_400;
 
-/** Standbys copy every mistake, so a cluster without a recent backup is worth a line, always. */
+/** Reports a cluster without a recent backup. Standbys do not replace a backup, because they replicate every mistake. */
 export function backupFindings({snapshot, nodes, now}: Evidence): readonly Found[] {
   const {newestBackup} = snapshot;
   if (newestBackup === undefined || nodes.every(({row}) => row === undefined)) return [];

@@ -7,13 +7,13 @@ import {current, type Sample} from '../sample.ts';
 /** Clocks that differ by no more than this are called the same. Milliseconds. */
 const toleratedSkew = 2000;
 
-/** Clocks of hosts that differ (R51): ages do not depend on them, but logs merged by time do. */
+/** Reports hosts whose clocks differ (R51). Ages do not depend on these clocks, but the order of merged logs does. */
 export function skewFindings(evidence: Evidence): readonly Found[] {
   const offsets = clockOffsets(evidence).sort((a, b) => a.offset - b.offset);
   const slowest = offsets.toSorted((a, b) => a.most - b.most)[0];
   const fastest = offsets.at(-1);
   const tolerated = toleratedSkew * Math.max(1, evidence.snapshot.time?.pace ?? 1);
-  // A slow answer says less about the clock: only what is certain counts.
+  // A slow answer makes a clock's offset uncertain. Only the part of the difference that is certain counts.
   if (slowest === undefined || fastest === undefined || fastest.offset - slowest.most <= tolerated) return [];
   const difference = exactDuration((fastest.offset - slowest.offset) / 1000);
   const reference = evidence.snapshot.time === undefined ? 'this machine' : 'simulated time';
@@ -30,7 +30,7 @@ export function skewFindings(evidence: Evidence): readonly Found[] {
   ];
 }
 
-/** A host's clock against the cluster's time, in milliseconds: `offset` if it was read at the end of the answer's way, `most` if at its begin. */
+/** How many milliseconds a host's clock is ahead. `offset` assumes that it was read when the answer arrived, `most` when the query was sent. */
 type ClockOffset = {offset: number; most: number};
 
 export function clockOffsets({snapshot}: Pick<Evidence, 'snapshot'>): (ClockOffset & {host: string})[] {
@@ -38,7 +38,7 @@ export function clockOffsets({snapshot}: Pick<Evidence, 'snapshot'>): (ClockOffs
     const reading = current(sample);
     if (sample === undefined || reading === undefined || !Number.isFinite(reading.serverTime)) return undefined;
     const askedAt = sample.at - ('value' in sample ? (sample.tookMs ?? 0) : 0);
-    // Before that, time ran otherwise.
+    // Skip a sample from before the simulated clock last jumped or changed its pace.
     if (snapshot.time !== undefined && askedAt < snapshot.time.steadySince) return undefined;
     return {
       offset: reading.serverTime - clusterClock(snapshot, sample.at),

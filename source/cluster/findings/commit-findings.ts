@@ -14,7 +14,7 @@ import {startMonitor} from '../remedies/start-remedy.ts';
 import {current} from '../sample.ts';
 import {nodeFacts} from '../verdict/node-facts.ts';
 
-/** A cut link often heals by itself, and a keeper that has just fallen silent looks like one that reports. Seconds. */
+/** Seconds before pgaf advises commits without a standby. A cut link often recovers, and a keeper that has just died still looks alive. */
 const lastingSeconds = 10;
 
 /** R03 (standbys lost) and R30 (all report, and none streams): commits wait for an acknowledgement that does not come. */
@@ -25,7 +25,7 @@ export function commitFindings(evidence: Evidence, situation: GroupSituation): r
   const standbys = group.nodes.filter(node => node !== primary && node.row?.replicationQuorum === true);
   const green = standbys.filter(node => isSoundStandby(node) && isHeard(node));
   const cut = group.monitorCurrent && green.length > 0 && green.length >= standbys.length - blocked.live;
-  // pg_autoctl reports the same when PostgreSQL hangs, which has a finding of its own.
+  // pg_autoctl also reports no connected standby when its PostgreSQL hangs. That case has a finding of its own.
   const hangs = primary.problem?.kind === 'timeout' && current(primary.host?.link) !== undefined;
   if (cut && blocked.source === 'monitor' && hangs) return [];
   const waits = waitingWords(blocked, primary.name);
@@ -62,18 +62,18 @@ export function commitFindings(evidence: Evidence, situation: GroupSituation): r
   ];
 }
 
-/** A standby that has just fallen silent looks sound for a while: only one that is heard now is called running. */
+/** Whether a standby answers or reports right now. A standby that has just fallen silent still looks healthy on the monitor for a while. */
 function isHeard({answersNow, reportAge}: GroupNode): boolean {
   return answersNow || (reportAge !== null && reportAge < 2);
 }
 
-/** A primary that is cut off from the monitor too is replaced by itself, but only while its standbys may be promoted. */
+/** Advises waiting if the monitor is about to replace the primary. That failover needs standbys that are not in maintenance. */
 function waitRemedy({silence}: GroupSituation): Remedy | undefined {
   if (silence?.countdown === undefined) return undefined;
   return `Do nothing: ${failoverWords(silence.countdown.secondsLeft)}. Maintenance of a standby would prevent that`;
 }
 
-/** The order counts: with number_sync_standbys 0 first, the primary waits in apply_settings for a standby that it does not hear (R04). */
+/** The order matters. If number_sync_standbys is set to 0 first, the primary waits in apply_settings for an unreachable standby (R04). */
 function cutRemedy(
   {group}: GroupSituation,
   {stalledSeconds}: Blocked,
@@ -81,7 +81,7 @@ function cutRemedy(
   repair: Remedy,
 ): Remedy {
   const {primary} = group;
-  // With a silent keeper the monitor may fail over soon, and needs the standbys for it.
+  // If the primary's keeper is silent, the monitor may fail over soon and needs the standbys for that.
   if (stalledSeconds < lastingSeconds || (primary?.reportAge ?? Number.POSITIVE_INFINITY) > 3) return repair;
   const steps = [
     ...cut.map(node => inCase(act('maintenance-on', node.name))),
@@ -91,7 +91,7 @@ function cutRemedy(
   return advice`${repair}. Or accept commits without a standby${order}: ${joined(steps, ', ')}`;
 }
 
-/** What brings the monitor back, where it is down: a standby that is started without it does not come up (R59). */
+/** The remedy that starts the monitor, if it is down. This comes first, because a standby cannot start without the monitor (R59). */
 function monitorFirst({monitor, snapshot, nodeOn}: Evidence): Remedy | undefined {
   if (monitor?.current === true) return undefined;
   const reachability = monitorReachability(snapshot, nodeOn);
@@ -105,7 +105,7 @@ function lostRemedy(evidence: Evidence, {group, silence}: GroupSituation, standb
     node =>
       !inMaintenance(node) &&
       !isSoundStandby(node) &&
-      // With the machine of the monitor, the standby on it returns too.
+      // Skip a standby on the monitor's machine: bringing that machine back also brings the standby back.
       (monitor === undefined || remedyText(bringBack(node)) !== remedyText(monitor)),
   );
   const ways = [

@@ -65,7 +65,7 @@ export function noNodeContainer(
   problem: Problem,
   severity: Found['severity'],
 ): Found {
-  // A second container with the same data would destroy it.
+  // If the node still reports, do not advise creating a container. A second container on the same data would destroy the data.
   const runs = node.rowCurrent && node.reportAge !== null && node.reportAge < 10;
   return {
     code: 'container-missing',
@@ -117,26 +117,26 @@ function stoppedRemedy(
       ? 'Start the monitor: this node cannot start without it, and starts automatically afterwards'
       : 'Start the monitor first: this node does not start without it';
   }
-  // R57: started in any order, a standby may be promoted in place of the last primary.
+  // R57: if the nodes start in the wrong order, the monitor may promote a standby instead of the last primary.
   const nodes = situation?.group.nodes ?? [];
   const allDown =
     nodes.length > 1 && nodes.every(each => each.container !== undefined && each.container.state === 'exited');
   if (allDown) return advice`All nodes are down. Start them in the right order: ${act('cold-start')}`;
-  // Without a view of the monitor pgaf refuses its own action; the node may find the monitor all the same.
+  // pgaf refuses its start action while it cannot see the monitor. The node may still reach the monitor, so advise `docker start`.
   return node.rowCurrent || container.state !== 'exited'
     ? startRemedy(container, host, node.name)
     : advice`${onHost(host.name, `docker start ${container.name}`)}. It comes up only if it reaches the monitor`;
 }
 
 function containerEvidence(host: HostSnapshot, container: Container): readonly string[] {
-  // The end is by the host's clock: only the text of Docker is shown, no age is made of it.
+  // The exit time comes from the host's clock, so pgaf shows it as a time and does not calculate an age from it.
   const finished = container.finishedAt;
   const when =
     finished === undefined || !isTime(finished)
       ? ''
       : ` at ${new Date(finished).toISOString()} (clock of ${host.name})`;
   const restarts = container.restarts > 0 ? [`${container.restarts} restarts`] : [];
-  // Only for the monitor: the last error of a node has a finding of its own.
+  // Quote the last error only for the monitor. The last error of a node has a finding of its own.
   const error = container.name === host.monitor?.container ? (container.lastWords ?? []).slice(-1) : [];
   return [
     `docker on ${host.name}: ${containerWords(container)}${when}`,

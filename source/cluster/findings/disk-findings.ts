@@ -11,11 +11,11 @@ import type {DiskReading, Filesystem, HostSnapshot, ReplicationSlot} from '../sn
 import {readAge} from '../verdict/node-facts.ts';
 import {slotRemedy, unreadSlots} from './slot-findings.ts';
 
-/** Parts that are free, and times until full in seconds, below which it is said. */
+/** A disk gets a finding when its free fraction is below `low`, or when it will be full in fewer seconds than `soon`. */
 const low = {warning: 0.2, critical: 0.1};
 const soon = {warning: 3600, critical: 900};
 
-/** An older look says nothing of now: the next should have come three times. Seconds. */
+/** A disk reading that is older than this many seconds is ignored. Three newer readings should have arrived by then. */
 const currentForSeconds = 90;
 
 /** R32: disks that are full or soon will be. A full one stops PostgreSQL, and a failover follows. */
@@ -30,7 +30,7 @@ export function diskFindings(evidence: Evidence, situations: readonly GroupSitua
   );
 }
 
-/** A filesystem of a host, and what stands on it: a node, the monitor, or both. */
+/** A filesystem of a host, and whose data it holds: a node's, the monitor's, or both. */
 type Disk = {
   filesystem: Filesystem;
   node: NodeEvidence | undefined;
@@ -63,7 +63,7 @@ function disksIn(
   return reading.filesystems.map(filesystem => ({filesystem, ...holder, reading, source: sample.source, age}));
 }
 
-/** Two containers of a host see a disk of its own under the same device. */
+/** Whether two containers see the same filesystem. A disk of the host has the same device name in both. */
 function isSame(one: Filesystem, other: Filesystem): boolean {
   return one.device === other.device && one.totalBytes === other.totalBytes;
 }
@@ -75,7 +75,7 @@ function severityOf({filesystem, age}: Disk): Severity | undefined {
   return free < low.warning || left < soon.warning ? 'warning' : undefined;
 }
 
-/** PostgreSQL of this node has stopped, and the disk below it has no room, or has none any more by the forecast. */
+/** Whether the node's PostgreSQL has stopped and its disk is full, by the last reading or by the forecast. */
 export function hasFullDisk(evidence: Evidence, node: NodeEvidence): boolean {
   const {host, problem} = node;
   if (host === undefined || problem?.kind !== 'postgres-down') return false;
@@ -136,7 +136,7 @@ function slotLine({name, retainedBytes}: ReplicationSlot): string {
   return `replication slot ${name} keeps ${size(retainedBytes ?? 0)} of WAL, and nothing reads it`;
 }
 
-/** Whether the disk of the primary is full before anybody can make it larger, and another node can take over. */
+/** Whether to advise a switchover: the primary's disk will be full before anybody can enlarge it, and another node can take over. */
 function escapes(situations: readonly GroupSituation[], {node, filesystem, age}: Disk): boolean {
   const left = (secondsUntilFull(filesystem) ?? Number.POSITIVE_INFINITY) - age;
   const situation = situations.find(({group}) => node !== undefined && group.primary?.name === node.name);

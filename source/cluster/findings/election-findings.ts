@@ -106,7 +106,7 @@ function isAway(candidate: GroupNode | undefined): candidate is GroupNode {
   return candidate !== undefined && (candidate.gone !== null || problemOf(candidate.host?.link) !== undefined);
 }
 
-/** Once others wait for a candidate to accept writes, the monitor can ask them for no other election. */
+/** The remedy for a lost candidate. Once other nodes wait for its promotion, no new election is possible, so dropping it is not offered. */
 function returnOf(candidate: GroupNode, nodes: readonly GroupNode[]): Remedy {
   const {name, row} = candidate;
   const isFinal =
@@ -118,13 +118,13 @@ function returnOf(candidate: GroupNode, nodes: readonly GroupNode[]): Remedy {
     : advice`${back}. Only if ${name} is lost for good: ${forceDrop(candidate)}, which loses the commits that only ${name} had`;
 }
 
-/** By hand: an action of pgaf waits for the end of a change, and this one does not end. */
+/** Advises `docker restart` on the host. pgaf's own restart action would wait for the election to end, and this election is stuck. */
 function restartCandidate(candidate: GroupNode | undefined): Remedy {
   if (candidate === undefined) return 'Restart it';
   return advice`Restart it, ${onHost(candidate.host?.name, `docker restart ${containerWord(candidate)}`)}`;
 }
 
-/** A candidate that was the last to report may be told to fetch from itself, which never ends. */
+/** Advice for a candidate that reported last. The monitor may tell such a node to fetch WAL from itself, which never ends. */
 function fromItself(candidate: GroupNode | undefined): string {
   if (candidate?.row === undefined) return '';
   const sql = `update pgautofailover.node set goalstate = 'report_lsn' where nodeid = ${candidate.row.id} and goalstate = 'fast_forward'`;
@@ -133,7 +133,7 @@ function fromItself(candidate: GroupNode | undefined): string {
 
 /** The primary is silent, and the monitor cannot replace it (R27). */
 function noFailover(evidence: Evidence, {group, silence}: GroupSituation): readonly Found[] {
-  // A keeper that alone is silent has its own finding (R11).
+  // If only the keeper is silent and PostgreSQL runs, the finding R11 covers that.
   if (silence?.hindrance === undefined || onlyKeeperIsSilent(silence.node)) return [];
   const {node, hindrance, obstacle} = silence;
   // On a busy machine pg_autoctl reports late now and then.
@@ -155,17 +155,17 @@ function noFailover(evidence: Evidence, {group, silence}: GroupSituation): reado
   ];
 }
 
-/** Somebody wanted no automatic failover, and may want the primary back in place of one. */
+/** The remedy when every standby has candidate priority 0. That is usually intended, so bringing the primary back comes first. */
 function letTakeOver({nodes}: GroupSituation['group'], primary: GroupNode, silentSeconds: number): Remedy {
   const back = asSentence(bringBack(primary));
   const next = furthest(nodes.filter(node => node !== primary));
-  // Before that, the action does not believe that it is lost.
+  // The action that sets a priority treats the primary as lost only once its last report is no longer fresh.
   if (next === undefined || silentSeconds < freshReportSeconds) return advice`${back}. Until then nobody takes over`;
   const loss = next.row?.replicationQuorum === false ? ', which loses the newest commits' : '';
   return advice`${back}. Or let ${next.name} take over${loss}: ${act('set-priority', next.name, {value: 50})}`;
 }
 
-/** What lets an election complete. */
+/** The remedy that removes an obstacle to an election: end the maintenance, or bring the nodes back. */
 function clearing(evidence: Evidence, {kind, nodes}: Obstacle): Remedy {
   return kind === 'maintenance' ? endMaintenance(nodes) : bringAllBack(evidence, nodes);
 }
@@ -181,7 +181,7 @@ function forceDrop({name}: GroupNode): Remedy {
   return inCase(act('drop', name, {isForced: true}));
 }
 
-/** Said before the incident: with this node silent or absent, losing the primary stops writes for good. */
+/** Warns in advance of a standby that is silent or in maintenance. If the primary were lost now, no failover could complete. */
 function nextFailover(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {group, silence, change, starting} = situation;
   if (starting || silence !== undefined || !group.monitorCurrent || group.primary === undefined) return [];

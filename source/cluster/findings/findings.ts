@@ -28,7 +28,7 @@ const rank: Record<Severity, number> = {critical: 0, warning: 1, info: 2};
 
 type Rule = (evidence: Evidence, situations: readonly GroupSituation[]) => readonly Found[];
 
-/** In the order of their findings among equals: data path, elections, hosts, nodes. */
+/** Findings of equal severity appear in the order of these rules: replication, elections, hosts, nodes. */
 const rules: readonly Rule[] = [
   ofGroups(acuteFlawFindings),
   (evidence, all) => ofGroups(replicationFindings)(evidence, all).filter(found => !isExplainedPause(found, all)),
@@ -62,7 +62,7 @@ export function* findingsOf(evidence: Evidence, situations: readonly GroupSituat
     yield;
   }
   const hasNoIncident = found.every(({severity}) => severity === 'info');
-  // Clients that refuse a certificate say more than its date.
+  // If clients already reject a node's certificate, the finding about its expiry date adds nothing.
   const isNew = ({code, node}: Found) =>
     code !== 'certificate-expires' || !found.some(each => each.code === code && each.node === node);
   const standing = [
@@ -78,13 +78,13 @@ export function* findingsOf(evidence: Evidence, situations: readonly GroupSituat
   return withReasons(evidence, situations, [...found, ...standing]).toSorted((a, b) => place(a) - place(b));
 }
 
-/** What another finding leads to. Among equals the cause comes first: it says what to repair. */
+/** The codes of findings that result from another finding. At equal severity they come after their cause, which says what to repair. */
 function consequences({snapshot, nodes, nodeOn}: Evidence): readonly FindingCode[] {
   const host = snapshot.hosts.find(each => each.monitor !== undefined);
   const isGone = host !== undefined && (nodeOn(host)?.gone ?? null) !== null;
   const isMachineGone = snapshot.hosts.some(each => (nodeOn(each)?.gone ?? null) !== null);
   const dropped = nodes.filter(({row, identified}) => row === undefined && identified);
-  // A dropped node that restarts has a finding that says why. One that has exited has only this one.
+  // A dropped node in a restart loop has another finding that says why. A dropped node that has exited has only `not-registered`.
   const hasExited = dropped.some(({container}) => container?.state === 'exited');
   const always: readonly FindingCode[] = [
     ...(['next-failover-blocks', 'lagging'] as const),
@@ -107,12 +107,12 @@ function ofNodes(rule: Rule): Rule {
   return (evidence, situations) => withGroups(rule(evidence, situations), situations);
 }
 
-/** A finding that names no node would not say where to look. */
+/** Assigns a finding to a group. If the finding names no node, its title gets the number of the group. */
 function ofGroup(finding: Found, group: number): Found {
   return {...finding, group, title: finding.node === null ? `group ${group}: ${finding.title}` : finding.title};
 }
 
-/** Findings of hosts belong to the group of the node there, if one is there. */
+/** Assigns each finding that names a node to the group of that node, if the formation has several groups. */
 function withGroups(findings: readonly Found[], situations: readonly GroupSituation[]): readonly Found[] {
   if (situations.length < 2 || findings.length === 0) return findings;
   const groupOf = new Map(situations.flatMap(({group}) => group.nodes.map(node => [node.name, group.number])));

@@ -6,7 +6,7 @@ import type {Found} from '../assessment.ts';
 import type {HostSnapshot} from '../snapshot.ts';
 import {reportLine} from '../verdict/node-facts.ts';
 
-/** A machine from which everything fell silent together: one cause, and what happens next. */
+/** The single finding for a machine on which everything fell silent together. Its remedy says what the monitor does next. */
 export function goneFinding(
   evidence: Evidence,
   situations: readonly GroupSituation[],

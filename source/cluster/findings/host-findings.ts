@@ -20,7 +20,7 @@ export function hostFindings(evidence: Evidence, situations: readonly GroupSitua
   return evidence.snapshot.hosts.flatMap(host => {
     // Without an SSH connection to the host, a failed command is not Docker's fault.
     if (current(host.link) === undefined) return [];
-    // One cause for all of it: the machine.
+    // A machine that is gone has one finding of its own, which covers Docker, the containers and psql.
     if ((evidence.nodeOn(host)?.gone ?? null) !== null) return [];
     const docker = problemSince(host, host.containers);
     if (docker !== undefined) return [dockerFinding(evidence, host, docker)];
@@ -60,13 +60,13 @@ function nodeContainer(
       node.postgres === undefined ? (isPrimary ? 'critical' : 'warning') : isBack(evidence, loop) ? 'info' : 'warning';
     return [stoppedFinding(evidence, host, {...node, container: loop}, {severity, situation})];
   }
-  // Until it is known what is silent, nothing is blamed.
+  // Report nothing until pgaf knows whether SSH, Docker or PostgreSQL is silent.
   if (problem === undefined || node.silent === 'unknown') return [];
   // A server without free connections has a finding of its own.
   if (problem.kind === 'no-free-connection' && situation !== undefined) return [];
   const member = situation?.group.nodes.find(each => each.name === node.name);
   const hasStartFailure = startFailureAmong(errorsOf(evidence, node)?.lines ?? []).length > 0;
-  // Each of these causes has a finding of its own.
+  // A full disk and a cut network each have a finding of their own.
   const isExplained =
     hasFullDisk(evidence, node) ||
     (member !== undefined && unheardBy(member, evidence) !== undefined && !hasStartFailure);
@@ -92,7 +92,7 @@ function nodeContainer(
   return [silentPostgres(evidence, host, {...node, problem}, primary ? situation : undefined)];
 }
 
-/** The primary of the monitor's last reading, while nobody knows of another one. */
+/** Whether the node was the primary in the monitor's last reading, and no other primary is known. */
 function wasPrimary({row}: NodeEvidence, situation: GroupSituation | undefined): boolean {
   return situation !== undefined && situation.group.primary === undefined && row?.assignedState === 'primary';
 }

@@ -6,7 +6,7 @@ import {advice, onHost} from '../remedies/remedy.ts';
 import {latest} from '../sample.ts';
 import type {NodeIdentity} from '../snapshot.ts';
 
-/** R31: the monitor has another number for the database than the files in the container. R40: another formation has this node. */
+/** R31: the system identifier in a container differs from the one on the monitor. R40: the node is registered in another formation. */
 export function wrongClusterFindings({nodes, monitor}: Evidence): readonly Found[] {
   if (monitor?.current !== true) return [];
   const systems = new Set(nodes.flatMap(({row}) => row?.systemIdentifier ?? []));
@@ -14,7 +14,7 @@ export function wrongClusterFindings({nodes, monitor}: Evidence): readonly Found
     const {row, host, name, configured} = node;
     if (!configured) return [];
     const {nodeId, systemIdentifier: own} = latest(host?.identity)?.value ?? {};
-    // Of several groups each has a database of its own.
+    // In a formation of several groups, each group has its own system identifier.
     const expected = row?.systemIdentifier === undefined ? [...systems] : [row.systemIdentifier];
     const elsewhere = row === undefined ? monitor.reading.elsewhere?.find(({id}) => id === nodeId) : undefined;
     if (elsewhere !== undefined) return [anotherFormation(node, elsewhere.formation, monitor.reading.formation.name)];
@@ -46,7 +46,7 @@ function anotherFormation({name}: NodeEvidence, formation: string, wanted: strin
   };
 }
 
-/** Containers that were asked which node they are, and cannot be matched to one: nothing is changed in them. */
+/** Reports containers whose identity was read but matches no node. pgaf does not change anything in such containers. */
 export function identityFindings(evidence: Evidence): readonly Found[] {
   return evidence.nodes.flatMap(node => {
     const identity = latest(node.host?.identity)?.value;

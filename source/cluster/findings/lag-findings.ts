@@ -9,7 +9,7 @@ import type {Found} from '../assessment.ts';
 import {advice} from '../remedies/remedy.ts';
 import {culpritName, culpritState, endCulprit} from '../sessions/culprit.ts';
 
-/** Seconds behind from which on it is said. Queries on a standby may hold back its replay for 30 s (max_standby_streaming_delay). */
+/** The lag in seconds at which a standby gets a finding. Its queries may delay the replay for 30 s (max_standby_streaming_delay). */
 const noteworthySeconds = {arriving: 10, replaying: 40};
 /** Standbys acknowledge WAL within milliseconds. One that is silent for this long receives none, or hangs. */
 const owedForSeconds = 6;
@@ -17,7 +17,7 @@ const owedForSeconds = 6;
 /** Standbys that fall behind: by time, and by size (R24: too far to win an election), with the step that is slow. */
 export function lagFindings(evidence: Evidence, {group, blocked}: GroupSituation): readonly Found[] {
   const {primary, settings} = group;
-  // Where nothing is acknowledged at all, that is the finding.
+  // If commits are blocked, the finding about the commits replaces those about lag.
   if (primary === undefined || blocked !== undefined) return [];
   return group.nodes.flatMap((node): readonly Found[] => {
     const lag = replicationLag(node, primary);
@@ -26,7 +26,7 @@ export function lagFindings(evidence: Evidence, {group, blocked}: GroupSituation
     const isFar = lag.bytes > settings.promoteWalLogThreshold;
     const step = slowStep(lag);
     const owed = owedSeconds(node, primary);
-    // On a connection on which nothing comes back, PostgreSQL keeps the last time that it measured.
+    // While a standby sends no replies, pg_stat_replication keeps showing the last lag that was measured.
     const seconds = Math.max(owed, lag.seconds ?? 0);
     if (!isFar && (step === undefined || !isLate(step, seconds, owed))) return [];
     const query = step === 'replay' ? servedBy(evidence, node).clients.replayBlocker : undefined;
@@ -63,7 +63,7 @@ const stepWords: Readonly<Record<Step, string>> = {
   replay: 'the WAL arrives, and is replayed too slowly',
 };
 
-/** The step in which most of what is missing waits; undefined when only the sum is known. */
+/** The replication step that holds up the most WAL. Undefined when only the total lag is known. */
 function slowStep({steps}: Lag): Step | undefined {
   if (steps === null) return undefined;
   const [sent, written, flushed, replayed] = [steps.sent ?? 0, steps.write ?? 0, steps.flush ?? 0, steps.replay ?? 0];
@@ -81,7 +81,7 @@ function isLate(step: Step, seconds: number, owed: number): boolean {
   return seconds >= noteworthySeconds.arriving || owed >= owedForSeconds;
 }
 
-/** For how long a standby has acknowledged nothing of what it has still to flush. */
+/** For how many seconds a standby has had WAL to flush and has acknowledged none of it. */
 function owedSeconds(node: GroupNode, primary: GroupNode): number {
   const row = replicationRow(node, primary);
   return (row === undefined ? undefined : primary.postgres?.owedSeconds?.get(row.applicationName)) ?? 0;

@@ -11,12 +11,12 @@ import {readAge} from '../verdict/node-facts.ts';
 const littleMemory = 0.04;
 /** How long the finding stays after the kernel has killed a process. */
 const toldSeconds = 1800;
-/** Parts of the files that a filesystem can still have. */
+/** A filesystem gets a finding when less than this fraction of its inodes is free. */
 const fewFiles = {warning: 0.05, critical: 0.01};
-/** An older look says nothing of now. Seconds. */
+/** A reading of memory and inodes that is older than this many seconds is ignored. */
 const currentForSeconds = 90;
 
-/** What a machine runs out of beside bytes on its disks: memory, and files. */
+/** Reports machines that run out of memory or inodes. */
 export function machineFindings(evidence: Evidence): readonly Found[] {
   return evidence.snapshot.hosts.flatMap(host => {
     const sample = current(host.nodeDisk) === undefined ? host.monitorDisk : host.nodeDisk;
@@ -38,7 +38,7 @@ function memoryFindings(
   const {totalBytes, availableBytes, killedAt} = memory;
   const killedFor = killedAt === undefined ? undefined : (evidence.now - killedAt) / 1000;
   const isLow = availableBytes < totalBytes * littleMemory;
-  // The machine also counts what is killed at the limit of a container, which has a finding of its own.
+  // The machine's counter includes processes that were killed at a container's memory limit. Those have a finding of their own.
   const isKilled = killedFor !== undefined && killedFor < toldSeconds && containerMemory?.killedAt !== killedAt;
   if (!isLow && !isKilled) return [];
   return [

@@ -29,7 +29,7 @@ export function monitorAwayFindings(evidence: Evidence, situations: readonly Gro
   return [...fencingFinding(evidence, situations, reachability), ...away];
 }
 
-/** R18: nobody fails over, and a node that starts now does not come up. */
+/** R18: the monitor is down. No failover can happen, and a node that is started now does not come up. */
 function downFinding(
   evidence: Evidence,
   situations: readonly GroupSituation[],
@@ -63,7 +63,7 @@ function downFinding(
   ];
 }
 
-/** Every node is seen, and none has a PostgreSQL that runs: they have lost the monitor as well. */
+/** Whether pgaf sees the container of every node, and PostgreSQL answers in none. The nodes have then lost the monitor too. */
 function nodesAreLost({nodes}: Evidence, situations: readonly GroupSituation[]): boolean {
   const seen = nodes.every(node => node.containerCurrent && !node.pending);
   return (
@@ -71,7 +71,7 @@ function nodesAreLost({nodes}: Evidence, situations: readonly GroupSituation[]):
   );
 }
 
-/** The gate of a container that a bootstrap made does it automatically where it is safe. */
+/** The last resort when the monitor is lost. In a bootstrapped cluster, gate.sh starts a node without the monitor when that is safe. */
 const withoutMonitor = 'Only if the data of the monitor is lost for good: :explain R60';
 
 function unseenFinding(evidence: Evidence, {problem, host}: MonitorReachability): readonly Found[] {
@@ -99,8 +99,8 @@ function unseenFinding(evidence: Evidence, {problem, host}: MonitorReachability)
 }
 
 /**
- * R19: a primary without a monitor and without a standby cannot know that nobody replaced it. pg_autoctl stops PostgreSQL then, but only if it has
- * seen a standby while the monitor was away, now or at an earlier time: nobody else knows that.
+ * R19: a primary with neither monitor nor standby cannot know whether it was replaced. pg_autoctl then stops PostgreSQL, but only if it has ever seen
+ * a standby while the monitor was unreachable. pgaf cannot know whether it has, so the finding says "may".
  */
 function fencingFinding(
   evidence: Evidence,

@@ -9,7 +9,7 @@ import {act, advice, onHost, type Remedy} from '../remedies/remedy.ts';
 import {skewFindings} from './clock-skew.ts';
 import {monitorAwayFindings} from './monitor-away-findings.ts';
 
-/** The monitor away or freshly started, what it knows and the configuration does not (and the reverse), clocks that differ. */
+/** Reports a monitor that is away or has just started, nodes that only the monitor or the configuration knows, and clocks that differ. */
 export function monitorFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly Found[] {
   return [
     ...monitorAwayFindings(evidence, situations),
@@ -39,7 +39,7 @@ function startup(evidence: Evidence): readonly Found[] {
   ];
 }
 
-/** R22: a new monitor, or another formation than the nodes belong to. */
+/** R22: the monitor knows no node. Either the monitor is new, or the configuration names the wrong formation. */
 function empty(evidence: Evidence): readonly Found[] {
   const {monitor, snapshot} = evidence;
   if (monitor?.current !== true || monitor.reading.nodes.length > 0) return [];
@@ -58,7 +58,7 @@ function empty(evidence: Evidence): readonly Found[] {
 
 function strangers(evidence: Evidence): readonly Found[] {
   if (evidence.monitor?.current !== true) return [];
-  // A configured container that has not said which node it is may be the one.
+  // A configured container that is not identified yet may turn out to be the registered node.
   if (evidence.nodes.some(node => node.row === undefined && !node.identified)) return [];
   return evidence.nodes
     .filter(node => node.row !== undefined && !node.configured && node.row.assignedState !== 'dropped')
@@ -95,9 +95,9 @@ function unregistered(evidence: Evidence): readonly Found[] {
     });
 }
 
-/** A node may be registered under another name: only one that accepts writes beside the primary is a second one. */
+/** The remedy for an unregistered node that accepts writes. It may be the primary under another name, so stop it only if another one exists. */
 function strayRemedy(node: NodeEvidence, registered: readonly NodeEvidence[]): Remedy {
-  // Each group has a primary and a database of its own.
+  // Compare only nodes with the same system identifier, because each group has its own primary.
   const system = node.postgres?.systemIdentifier;
   const primary = registered.find(each => isOpen(each) && each.postgres?.systemIdentifier === system);
   if (primary === undefined) {

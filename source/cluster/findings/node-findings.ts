@@ -28,7 +28,7 @@ type Rule = (
   situation: GroupSituation,
 ) => (Omit<Found, 'node' | 'evidence'> & {evidence?: readonly string[]}) | undefined;
 
-/** What is wrong with a node by the monitor's row; the first rule that fits speaks for it. */
+/** Reports what the monitor's rows show to be wrong with the nodes. Each node gets the finding of the first rule that matches. */
 export function nodeFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {group} = situation;
   if (!group.monitorCurrent) return [];
@@ -117,7 +117,7 @@ const silent: Rule = (node, _evidence, {group, change, starting}) => {
   if (starting) return undefined;
   if (node.row === undefined || reports(node) || node.reportAge === null) return undefined;
   if (node === group.primary && change === undefined) return undefined;
-  // The host's or the container's own finding says why.
+  // For a lost node, the finding about its host or its container already gives the reason.
   if (isLost(node)) return undefined;
   if (node.problem !== undefined && !['query', 'no-free-connection'].includes(node.problem.kind)) return undefined;
   return {
@@ -161,7 +161,7 @@ const catchingUp: Rule = (node, _evidence, {group}) => {
   };
 };
 
-/** How far the base backup is that the primary sends. Of several at a time nobody knows whose is whose. */
+/** The progress of the base backup that the primary sends. With several base backups, pgaf cannot tell which belongs to this node. */
 function copyProgress(primary: GroupNode | undefined, seconds: number): {title: string; evidence: string} | undefined {
   const {baseBackups, copied} = primary?.postgres?.activity ?? {};
   if (primary === undefined || baseBackups !== 1 || copied === undefined || copied.totalBytes <= 0) return undefined;

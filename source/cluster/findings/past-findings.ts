@@ -8,7 +8,7 @@ import {readLog} from '../remedies/exec-command.ts';
 import {advice} from '../remedies/remedy.ts';
 import type {ClusterEvent} from '../snapshot.ts';
 
-/** What has happened lately and is over for the moment: nodes that come and go, and a network that was cut. Times are the monitor's clock. */
+/** Reports recent trouble that is over for now: nodes that fail repeatedly, and a network that was cut. Times use the monitor's clock. */
 export function pastFindings(evidence: Evidence, {group}: GroupSituation): readonly Found[] {
   const {monitor, snapshot} = evidence;
   if (monitor?.current !== true) return [];
@@ -33,9 +33,9 @@ const rememberedMs = 1_800_000;
 
 /** Two outages of a node that are further apart than this are unrelated. */
 const apartMs = 300_000;
-/** A node is trusted again when it has been there for this long, or for one and a half times as long as it last lasted. Milliseconds. */
+/** A node counts as steady again after this many milliseconds, or after 1.5 times the longest gap between its outages if that is longer. */
 const steadyMs = 60_000;
-/** An absence this soon after a switchover or a maintenance is a part of it. Milliseconds. */
+/** An outage within this many milliseconds after a switchover or a maintenance counts as part of that action. */
 const aftermathMs = 60_000;
 
 function timesOf(events: readonly ClusterEvent[], words: string): readonly number[] {
@@ -52,7 +52,7 @@ function unsteady(
   const found = timesOf(events, 'after it became unhealthy').filter(
     at => at < stopped && !actions.some(action => action <= at && at - action < aftermathMs),
   );
-  // The monitor has not noted the present absence yet.
+  // Count a current outage too, even if the monitor has not recorded an event for it yet.
   const isHeld = Number.isFinite(stopped) || node.container?.state === 'paused';
   const isNoted = reports(node) && node.row?.health !== 'bad';
   const isAway = !isNoted && !isHeld && node.row?.assignedState === 'secondary';
@@ -80,7 +80,7 @@ function unsteady(
   ];
 }
 
-/** When somebody stopped its container, if that is still stopped; else infinite. */
+/** When somebody stopped the node's container, if the container is still stopped. Otherwise infinity. */
 function stoppedSince({container, containerCurrent}: GroupNode): number {
   if (!containerCurrent || container === undefined || !isStoppedByHand(container)) return Number.POSITIVE_INFINITY;
   return container.finishedAt ?? 0;
@@ -89,7 +89,7 @@ function stoppedSince({container, containerCurrent}: GroupNode): number {
 /** After the start of a container the monitor may find PostgreSQL down for this long. Milliseconds. */
 const startMs = 60_000;
 
-/** The monitor could not connect to it several times while its container ran: nobody had stopped that. */
+/** Whether the monitor lost the node several times while its container kept running. A manual stop cannot explain that. */
 function isLostWhileItRan({container}: GroupNode, events: readonly ClusterEvent[], times: readonly number[]): boolean {
   const started = container?.startedAt;
   if (started === undefined) return false;
@@ -98,7 +98,7 @@ function isLostWhileItRan({container}: GroupNode, events: readonly ClusterEvent[
   return lost.length > 1;
 }
 
-/** The last times of the list, as far back as they follow each other closely. */
+/** The last run of times in the list that are at most `apartMs` apart. */
 function lastSeries(times: readonly number[]): readonly number[] {
   const begin = times.findLastIndex((at, index) => index > 0 && at - (times[index - 1] ?? at) > apartMs);
   return times.slice(Math.max(0, begin));
@@ -107,17 +107,17 @@ function lastSeries(times: readonly number[]): readonly number[] {
 /** The finding stays for this long after the network works again. Milliseconds. */
 const toldMs = 600_000;
 
-/** The monitor did not reach a node, and heard nothing from it, while its container ran: that was the network, or a paused container. */
+/** Reports a node that was unreachable and silent while its container kept running. The network was cut, or the container was paused. */
 function wasCutOff(node: GroupNode, events: readonly ClusterEvent[], time: number): readonly Found[] {
   const begin = events.findLastIndex(({description}) => description.includes('is marked as unhealthy'));
   const began = events[begin];
   const ended = events
     .slice(begin + 1)
     .find(({description}) => /^New state is reported by|is marked as healthy/.test(description));
-  // A machine that has just come back may have lost its power: only its Docker shows whether the container ran on.
+  // A machine that has just come back may have lost power. Only Docker's start time shows whether the container kept running.
   const started = node.containerCurrent ? node.container?.startedAt : undefined;
   if (began === undefined || ended === undefined || started === undefined || started > began.at - startMs) return [];
-  // PostgreSQL that was down is reported as such at once.
+  // If only PostgreSQL had been down, pg_autoctl would have reported that at once.
   const isReported = events.some(
     ({at, description}) => at > began.at - 30_000 && at < ended.at && /^New/.test(description),
   );

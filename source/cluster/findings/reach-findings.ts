@@ -8,7 +8,7 @@ import type {HostSnapshot} from '../snapshot.ts';
 import {lastSeen, problemLines, reportLine} from '../verdict/node-facts.ts';
 import {goneFinding} from './gone-findings.ts';
 
-/** Hosts that pgaf cannot reach. Those behind a jump host that is away are one finding: nothing is known to be wrong with them. */
+/** Reports hosts that pgaf cannot reach. The hosts behind an unreachable jump host share one finding, because they may be healthy. */
 export function reachFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly Found[] {
   const gone = evidence.snapshot.hosts.flatMap(host => {
     const node = evidence.nodeOn(host);
@@ -87,14 +87,14 @@ function hostFinding(evidence: Evidence, host: HostSnapshot, problem: Problem): 
   };
 }
 
-/** Without an answer nobody knows more than that: a machine that others still hear has an sshd that hangs. */
+/** The remedy for an unreachable host. If SSH times out while other machines still hear from the host, its sshd may hang. */
 function reachRemedy({name}: HostSnapshot, {kind, remedy}: Problem, runs: boolean): string {
   const check = `Check that ${name} is up and that ssh reaches it`;
   if (kind !== 'timeout') return remedy ?? check;
   return runs ? `${check}. If its sshd hangs, type on its own console: systemctl restart ssh` : check;
 }
 
-/** What others still hear of a machine that does not answer pgaf. */
+/** Evidence that an unreachable machine still runs: its node reports to the monitor, or streams from the primary. */
 export function stillThere(evidence: Evidence, host: HostSnapshot): readonly string[] {
   const node = evidence.nodeOn(host);
   if (node?.row === undefined) return [];

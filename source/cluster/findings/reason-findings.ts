@@ -20,7 +20,7 @@ const vague: readonly FindingCode[] = [
   'stuck-transition',
 ];
 
-/** What follows from a cause, and need not be said beside it. */
+/** For each cause, the findings that merely follow from it. They are left out when the same node has the cause. */
 const consequences: Partial<Record<FindingCode, readonly FindingCode[]>> = {
   R12: ['R34', 'node-silent', 'stuck-transition', 'unsteady'],
   R31: ['not-identified', 'not-registered', 'R12'],
@@ -28,8 +28,8 @@ const consequences: Partial<Record<FindingCode, readonly FindingCode[]>> = {
 };
 
 /**
- * Puts the reason that a log gives in the place of the findings that do not know it. An error that pgaf does not know is quoted in the first of
- * them.
+ * Replaces a node's vague findings with the reason that its log gives. If pgaf does not recognize the error in the log, the first vague finding
+ * quotes it.
  */
 export function withReasons(
   evidence: Evidence,
@@ -40,7 +40,7 @@ export function withReasons(
   const byNode = Map.groupBy(findings, finding => finding.node);
   for (const node of evidence.nodes) {
     const own = byNode.get(node.name) ?? [];
-    // Another timeline is only a guess while the server has failed to start for a reason of its own.
+    // A different timeline (R28) is only a guess at the cause while PostgreSQL fails to start with an error of its own.
     const hasFailed =
       own.length > 0 &&
       node.postgres === undefined &&
@@ -52,7 +52,7 @@ export function withReasons(
     const primary = situations.find(({group}) => group.nodes.some(({name}) => name === node.name))?.group.primary;
     const isPrimary = primary?.name === node.name;
     const failure = startFailure(first, node, isPrimary, errors);
-    // What a server has logged before the error that ended it is not why it is down.
+    // Errors that were logged before the fatal one are not why the server is down.
     const found = reasonIn(failure === undefined ? errors.lines : errors.lines.slice(-1), isPrimary);
     const quote = `${errors.source}: ${found?.line ?? errors.lines.at(-1)}`;
     if (found === undefined) {
@@ -85,7 +85,7 @@ function isOver({code, severity}: Found): boolean {
   return code === 'R12' && severity === 'info';
 }
 
-/** PostgreSQL does not run, and its log says why, whether pgaf knows the message or not. */
+/** The finding for a PostgreSQL that does not start. It quotes the fatal error in the log, even if pgaf does not recognize that error. */
 function startFailure(first: Found, node: NodeEvidence, isPrimary: boolean, errors: NodeErrors): Found | undefined {
   const [fatal, ...more] = startFailureAmong(errors.lines);
   if (fatal === undefined || node.postgres !== undefined) return undefined;

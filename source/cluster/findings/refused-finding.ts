@@ -60,7 +60,7 @@ function inMonitor({hosts}: Snapshot, line: string): Remedy {
   return [onHost(host.name, `${execCommand({name, containerName: name, container})} ${line}`)];
 }
 
-/** The first line that matches counts: at the end of the file, one that rejects or asks for a password would come before it. */
+/** Advises a line for the health check at the top of pg_hba.conf. The first match wins, so an earlier line could still refuse the monitor. */
 function letIn(node: NodeEvidence, from: string | undefined): Remedy {
   const address = from === undefined ? 'samenet' : `${from}/${from.includes(':') ? 128 : 32}`;
   const line = `host all pgautofailover_monitor ${address} trust`;
@@ -68,7 +68,7 @@ function letIn(node: NodeEvidence, from: string | undefined): Remedy {
   return [onHost(node.host?.name, `${execCommand(node)} sh -c '${edit}'`)];
 }
 
-/** The address in the configuration is another one than that at the monitor. Names can stand for the same machine. */
+/** Whether the configuration and the monitor have different IP addresses for a node. Host names are not compared, as they may be aliases. */
 function isElsewhere({host}: NodeEvidence, row: MonitorNode): boolean {
   const isAddress = (text: string | undefined) => /^[\d.]+$|:.*:/.test(text ?? '');
   return isAddress(host?.address) && isAddress(row.host) && host?.address !== row.host;

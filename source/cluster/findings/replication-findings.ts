@@ -43,7 +43,7 @@ function split(evidence: Evidence, {group}: GroupSituation): readonly Found[] {
       // The next primary accepts writes a moment before the monitor has heard of it.
       node.row?.assignedState !== 'stop_replication' &&
       node.row?.assignedState !== 'wait_primary' &&
-      // While its commits wait, none is acknowledged, and none can be lost. A living pg_autoctl stops it soon.
+      // A node whose commits wait acknowledges none, so none can be lost. A running pg_autoctl stops such a node soon.
       !(hasKeeper(evidence, node, group) && commitsWait(synchronousReplication(node, group.nodes))),
   );
   if (group.open.length > 1) {
@@ -92,7 +92,7 @@ function unfenced(evidence: Evidence, group: GroupSituation['group']): readonly 
     }));
 }
 
-/** What makes an old primary follow the new one. Where its container runs, pg_autoctl or PostgreSQL in it hangs, or has ended. */
+/** The remedy that makes an old primary follow the new one. A running container is restarted: pg_autoctl or PostgreSQL in it hangs or has died. */
 function asStandby(node: GroupNode): Remedy {
   const {host, container, containerCurrent, gone} = node;
   const hangs = containerCurrent && gone === null && container?.state === 'running';
@@ -186,7 +186,7 @@ function asynchronous(evidence: Evidence, situation: GroupSituation): readonly F
   ];
 }
 
-/** Somebody may be working on a node in maintenance, and writes continue without it. */
+/** The remedy for a missing standby. Ending a maintenance is not urgent: somebody may be working on the node, and writes continue. */
 function standbyRemedy(evidence: Evidence, lost: readonly GroupNode[]): Remedy {
   const gone = lost.filter(node => !inMaintenance(node));
   const [resting] = lost;
@@ -200,7 +200,7 @@ function standbyRemedy(evidence: Evidence, lost: readonly GroupNode[]): Remedy {
 function timelines(evidence: Evidence, {group, change}: GroupSituation): readonly Found[] {
   const {primary} = group;
   if (primary === undefined || (change !== undefined && !change.overdue && change.kind !== 'join')) return [];
-  // Of a PostgreSQL that hangs, pg_autoctl reports the timeline of its last checkpoint, which may be an old one.
+  // While PostgreSQL hangs, pg_autoctl reports the timeline of the last checkpoint, which may be an old one.
   const isKnown = primary.postgres !== undefined || primary.problem === undefined;
   return group.nodes.flatMap(node => {
     if (node === primary || (node.stateAge ?? 0) < 15 || (primary.stateAge ?? 0) < 15) return [];
@@ -227,7 +227,7 @@ function timelines(evidence: Evidence, {group, change}: GroupSituation): readonl
   });
 }
 
-/** A fast_forward leaves its recovery_target_lsn behind; to resume at a target promotes (PostgreSQL: recovery_target_action). */
+/** Reports a paused replay. fast_forward leaves recovery_target_lsn set, and resuming at a target promotes the node (recovery_target_action). */
 function pausedReplay(evidence: Evidence, {group}: GroupSituation): readonly Found[] {
   return group.nodes
     .filter(({postgres}) => postgres?.inRecovery === true && postgres.replayPaused)

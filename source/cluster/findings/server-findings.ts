@@ -10,14 +10,14 @@ import {advice, inCase, look} from '../remedies/remedy.ts';
 import {culpritName, culpritState, endCulprit} from '../sessions/culprit.ts';
 import {readAge} from '../verdict/node-facts.ts';
 
-/** A transaction this old was forgotten. Seconds. */
+/** A transaction that has been open for this many seconds was probably forgotten. */
 const forgottenSeconds = 3600;
 /** A failure to archive that is older than this is over: PostgreSQL retries every minute. */
 const retriedSeconds = 180;
-/** A single failure right after a success is repaired by the next attempt. Seconds. */
+/** An archive failure within this many seconds of a success is not reported, because the next attempt usually succeeds. */
 const passingSeconds = 60;
 
-/** PostgreSQL that works, and will not for long, or not for everybody. */
+/** Reports problems of a working PostgreSQL that get worse over time: WAL that is not archived, and forgotten transactions. */
 export function serverFindings(evidence: Evidence): readonly Found[] {
   return evidence.nodes.flatMap(node => {
     const {postgres} = node;
@@ -75,7 +75,7 @@ function archiving(node: NodeEvidence, {archiveFailure: failure}: ServerActivity
           : `the last success was ${duration(sinceSuccessSeconds)} ago`,
         'PostgreSQL keeps all WAL until it is archived, so the disk fills',
       ],
-      // `docker logs` has nothing of PostgreSQL's own log.
+      // The remedy does not name `docker logs`, because that does not show PostgreSQL's own log.
       remedy: `Repair the archive. The log of PostgreSQL says why it fails: press l on its row, or type \`pgaf logs ${node.name}\`. Do not delete files in pg_wal`,
     },
   ];

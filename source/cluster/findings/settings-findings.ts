@@ -6,7 +6,7 @@ import type {Found} from '../assessment.ts';
 import {readLog} from '../remedies/exec-command.ts';
 import {act, advice} from '../remedies/remedy.ts';
 
-/** Settings that do not fit the nodes there are, and leftovers of interrupted changes. */
+/** Reports settings that do not suit the registered nodes, and settings that an interrupted change has left behind. */
 export function settingsFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {group, change} = situation;
   if (!group.monitorCurrent || group.primary === undefined || (change !== undefined && !change.overdue)) return [];
@@ -87,7 +87,7 @@ function stalePriorities({group}: GroupSituation): readonly Found[] {
 }
 
 function noCandidate({group, silence}: GroupSituation): readonly Found[] {
-  // Of a lost primary, that is what keeps the monitor from replacing it (R27).
+  // If the primary is already silent, the finding R27 reports the priorities as the reason why there is no failover.
   if (silence !== undefined) return [];
   const standbys = group.nodes.filter(node => node !== group.primary && node.row?.assignedState !== 'dropped');
   if (standbys.length === 0 || standbys.some(node => (node.row?.candidatePriority ?? 0) > 0)) return [];

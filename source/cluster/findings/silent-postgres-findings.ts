@@ -44,7 +44,7 @@ function notLookedAt(node: NodeEvidence, problem: Problem): Found {
   };
 }
 
-/** A slow disk or a busy machine can keep PostgreSQL silent for some time. A restart of the primary stops all writes. Seconds. */
+/** Seconds of silence before pgaf advises a restart of the primary, which stops all writes. A slow disk or a busy machine may be the cause. */
 const hangsAfterSeconds = 30;
 
 /** PostgreSQL runs and answers nobody. The monitor does not replace it while its pg_autoctl reports. */
@@ -71,7 +71,7 @@ function hangingFinding(
   };
 }
 
-/** By hand: the action refuses to restart a primary that the monitor does not reach. */
+/** The remedy for a hung primary. It uses `docker restart`, because pgaf's action refuses a primary that the monitor cannot reach. */
 function hangingPrimaryRemedy(host: HostSnapshot, node: NodeEvidence, {group}: GroupSituation): Remedy {
   if ((node.lastAnswerAge ?? Number.POSITIVE_INFINITY) < hangsAfterSeconds)
     return `Wait until it has been silent for ${hangsAfterSeconds} s: it may only be busy, and a restart stops all writes`;
@@ -79,12 +79,12 @@ function hangingPrimaryRemedy(host: HostSnapshot, node: NodeEvidence, {group}: G
   const others = group.nodes.filter(each => each.name !== node.name);
   if (!others.some(isSoundStandby))
     return advice`See first whether it is only slow, by the load of ${host.name} and by its log: ${readLog(node)}. If it does nothing any more, ${inCase(restart)}. No standby can take over, so nobody can write until it is up again`;
-  // The restart is a failover.
+  // With a healthy standby, restarting the primary causes a failover.
   const isKept = others.some(({row}) => row?.replicationQuorum === true);
   return advice`${restart}. ${isKept ? 'No acknowledged commit is lost' : 'A standby may take over without the newest commits'}`;
 }
 
-/** PostgreSQL is stopped and started in every change of roles; nothing is wrong with it for a while. */
+/** Whether PostgreSQL is down only for a change of roles. pg_autoctl stops and starts PostgreSQL in every such change. */
 function isOnItsWay(node: NodeEvidence, problem: Problem): boolean {
   const row = node.row;
   if (problem.kind !== 'postgres-down' || !node.rowCurrent || row === undefined) return false;

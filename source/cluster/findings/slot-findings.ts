@@ -11,13 +11,13 @@ import {act, advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import {current, latest} from '../sample.ts';
 import type {Filesystem, ReplicationSlot} from '../snapshot.ts';
 
-/** Less WAL than this, or than this part of the disk, is what every restart of a standby leaves for a while. */
+/** A slot that retains less WAL than both of these limits is ignored. Every restart of a standby retains that much for a while. */
 const noteworthy = {bytes: 1024 ** 3, part: 0.05};
-/** The part of what could be free that a slot has taken, and seconds until the disk is full, from which on it is said. */
+/** A slot gets a finding when it holds more than the fraction `taken` of the space that could be free, or fills the disk in `soon` seconds. */
 const taken = {warning: 0.2, critical: 0.5};
 const soon = {warning: 86_400, critical: 3600};
 
-/** A slot that nobody reads keeps WAL without a limit: said while there is time, by its size and its growth. */
+/** Reports inactive replication slots before they fill the disk, judged by the size and the growth of the WAL that they retain. */
 export function slotFindings(evidence: Evidence): readonly Found[] {
   return evidence.nodes.flatMap(node =>
     unreadSlots(node).flatMap(slot => {
@@ -29,7 +29,7 @@ export function slotFindings(evidence: Evidence): readonly Found[] {
   );
 }
 
-/** R25: max_slot_wal_keep_size has let the WAL go that the reader of this slot needs. */
+/** R25: because of max_slot_wal_keep_size, PostgreSQL has removed WAL that the standby of this slot still needs. */
 function lostWal(evidence: Evidence, node: NodeEvidence, slot: ReplicationSlot): readonly Found[] {
   const standby = evidence.nodes.find(each => slot.nodeId !== undefined && numberOf(each) === slot.nodeId);
   if (standby === undefined) return [];
@@ -45,7 +45,7 @@ function lostWal(evidence: Evidence, node: NodeEvidence, slot: ReplicationSlot):
   ];
 }
 
-/** Slots that nobody reads from. Those for nodes count on the primary only: on a standby pg_autoctl moves them by itself. */
+/** The inactive replication slots of a node. Slots for other nodes count only on the primary, because pg_autoctl advances them on a standby. */
 export function unreadSlots({postgres}: NodeEvidence): readonly ReplicationSlot[] {
   return (postgres?.slots ?? []).filter(
     slot => !slot.active && (slot.nodeId === undefined || postgres?.inRecovery === false),
@@ -96,7 +96,7 @@ function finding(
   };
 }
 
-/** What ends the keeping of WAL, and what is lost with the slot. */
+/** The remedy for a slot that retains WAL. It also says what is lost if the slot is dropped. */
 export function slotRemedy(evidence: Evidence, node: NodeEvidence, slot: ReplicationSlot): Remedy {
   const standby = slot.nodeId === undefined ? undefined : evidence.nodes.find(each => numberOf(each) === slot.nodeId);
   if (standby !== undefined) {
@@ -104,7 +104,7 @@ export function slotRemedy(evidence: Evidence, node: NodeEvidence, slot: Replica
     const drop = inCase(act('drop', standby.name, {options: ['lost']}));
     return advice`The slot is for ${standby.name}. Bring it back: ${back}. If it is gone for good: ${drop}, which removes the slot too`;
   }
-  // A node that this reading of the monitor does not have may have joined since.
+  // The monitor's reading is old, so the slot may belong to a node that has joined since.
   if (slot.nodeId !== undefined && evidence.monitor?.current !== true)
     return `The slot is for node ${slot.nodeId} of pg_auto_failover, and the monitor does not say which one that is. Do not drop the slot: the node needs it to catch up`;
   // A logical slot can be dropped only from its own database.
@@ -115,12 +115,12 @@ export function slotRemedy(evidence: Evidence, node: NodeEvidence, slot: Replica
   return advice`Start the reader of ${slot.name}, ${readerOf(slot)}. If nothing needs it any more: ${inCase(drop)}. ${lossOf(slot)}`;
 }
 
-/** The number of a node at the monitor, which its container knows too. */
+/** The id of a node, from the monitor's row or else from the state file in its container. */
 function numberOf({row, host}: NodeEvidence): number | undefined {
   return row?.id ?? latest(host?.identity)?.value.nodeId;
 }
 
-/** Who reads from a slot that is no node's, as far as the slot tells. */
+/** Describes the likely consumer of a slot that belongs to no node, judged by the type of the slot. */
 export function readerOf({type, plugin, database}: ReplicationSlot): string {
   if (type !== 'logical') return 'such as barman, pg_receivewal or a standby that somebody created by hand';
   return `such as Debezium or a subscription (plugin ${nameOf(plugin)}, database ${nameOf(database)})`;

@@ -5,15 +5,15 @@ import type {Found} from '../assessment.ts';
 import {latest} from '../sample.ts';
 import type {DiskReading, HostSnapshot} from '../snapshot.ts';
 
-/** From here on the events of the monitor are worth deleting. */
+/** At this size, pgaf advises deleting old rows from the monitor's event table. */
 const large = {rows: 1_000_000, bytes: 1024 ** 3};
-/** Days before its end at which a certificate is named, and at which it becomes urgent. */
+/** How many days before its expiry a certificate gets a finding, and when that finding becomes urgent. */
 const expiry = {soon: 30, urgent: 7};
 const day = 86_400;
 
 /**
- * What does no harm today and makes the next incident worse. Only a certificate that others check makes the verdict worse. In an incident
- * (`hasNoIncident` is false) only what a person could do wrong then is said.
+ * Reports risks that do no harm today but make the next incident worse. Only an expiring certificate that clients check lowers the verdict. During an
+ * incident (`hasNoIncident` is false), only the risks that could lead the user into a mistake are reported.
  */
 export function standingFindings(evidence: Evidence, hasNoIncident: boolean): readonly Found[] {
   const {hosts} = evidence.snapshot;
@@ -32,10 +32,10 @@ type Watched = {
   node: string | null;
   host: HostSnapshot;
   reading: DiskReading;
-  /** From the reading of its setup, which follows every change of the file, wherever the configuration names it. */
+  /** The certificate from the setup reading if there is one. That reading follows every change of the file, wherever the file is. */
   certificate: DiskReading['certificate'];
   isDown: boolean;
-  /** Writes stop while its container is created again. */
+  /** Whether the node is the primary, so that recreating its container stops writes. */
   isPrimary: boolean;
 };
 
@@ -74,7 +74,7 @@ function containersOf(evidence: Evidence, host: HostSnapshot): readonly Watched[
   ];
 }
 
-/** R19: with this machine the cluster loses a node, and whoever could replace the primary. */
+/** R19: the monitor and a node share a machine. Losing that machine takes away a node and the automatic failover together. */
 function sharedMachine({snapshot, monitor, nodeOn}: Evidence): readonly Found[] {
   if (monitor?.current !== true) return [];
   return snapshot.hosts.flatMap(host => {
@@ -93,7 +93,7 @@ function sharedMachine({snapshot, monitor, nodeOn}: Evidence): readonly Found[] 
   });
 }
 
-/** R16: a new container, as after a change of its image, would not know its cluster. */
+/** R16: pg_autoctl's state is not on a volume. A recreated container, for example with a new image, would not know its cluster. */
 function lostState({name, node, host, reading}: Watched): readonly Found[] {
   if (reading.keepsState !== false) return [];
   return [
@@ -109,7 +109,7 @@ function lostState({name, node, host, reading}: Watched): readonly Found[] {
   ];
 }
 
-/** R36, before it happens. */
+/** Warns in advance of R36: pg_autoctl's pidfile is on a disk, so it would survive a power cut and block the next start. */
 function keptPidfile({name, node, host, reading, isDown, isPrimary}: Watched): readonly Found[] {
   if (reading.keepsPidfile !== true || isDown) return [];
   const order = reading.keepsState === false ? ', but only after its home folder is on a volume' : '';
@@ -125,7 +125,7 @@ function keptPidfile({name, node, host, reading, isDown, isPrimary}: Watched): r
   ];
 }
 
-/** R53. */
+/** R53: the monitor's event table has grown large. */
 function eventTable({monitor}: Evidence): readonly Found[] {
   const table = monitor?.reading.eventTable;
   if (monitor?.current !== true || table === undefined) return [];
@@ -142,7 +142,7 @@ function eventTable({monitor}: Evidence): readonly Found[] {
   ];
 }
 
-/** One that pg_autoctl signed itself is checked by nobody. */
+/** Reports a TLS certificate that expires soon. A self-signed one is only an info, because clients usually do not check it. */
 function certificate({now}: Evidence, {name, node, certificate: shown}: Watched): readonly Found[] {
   if (shown === undefined) return [];
   const {expiresAt, isSelfSigned} = shown;

@@ -1,13 +1,13 @@
 import {current, type Sample} from '../sample.ts';
 import type {PostgresReading} from '../snapshot.ts';
 
-/** Two looks further apart than this say nothing about what happened between them. Milliseconds. */
+/** Two readings that are more than this many milliseconds apart are not compared. */
 const furthestApart = 5000;
 
 /**
- * The sample with the time for which commits have waited and no synchronous standby has acknowledged anything, and since each of them has: the primary continues
- * showing a cut-off standby as streaming for wal_sender_timeout (30 s), and only that it gets no further tells. Both times of sampling
- * are this machine's clock.
+ * Adds to a sample how long commits have waited without an acknowledgement, and when each synchronous standby last sent one. The primary shows a
+ * cut-off standby as streaming for wal_sender_timeout (30 s), so only a flush position that stands still reveals the cut. The times of both samples
+ * come from the local clock.
  */
 export function withCommitStall(
   before: Sample<PostgresReading> | undefined,
@@ -30,7 +30,7 @@ function standsStill(old: PostgresReading, now: PostgresReading): boolean {
   return [...since].every(([name, position]) => then.get(name) === position);
 }
 
-/** A position that advances proves that its standby lives, whatever else is not heard of it. */
+/** Seconds since each standby's flush position last advanced. An advancing position proves that an otherwise silent standby is alive. */
 function flushedAgo(old: PostgresReading, now: PostgresReading, apart: number): ReadonlyMap<string, number> {
   const before = acknowledged(old);
   const ages = new Map<string, number>();
@@ -43,7 +43,7 @@ function flushedAgo(old: PostgresReading, now: PostgresReading, apart: number): 
   return ages;
 }
 
-/** A standby that had flushed everything at the last reading owed nothing then, however long ago its position advanced. */
+/** For how many seconds each standby has had WAL to flush without advancing. A standby that has flushed everything is left out. */
 function owed(old: PostgresReading, now: PostgresReading, apart: number): ReadonlyMap<string, number> {
   const before = acknowledged(old);
   const ages = new Map<string, number>();

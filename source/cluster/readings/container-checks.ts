@@ -1,9 +1,9 @@
 /** Facts about a container beside its disks, such as its memory and certificate. An absent field is not known. */
 export type ContainerChecks = {
   memory?: MachineMemory;
-  /** Absent without a limit. */
+  /** Absent if the container has no memory limit. */
   containerMemory?: ContainerMemory;
-  /** The one that PostgreSQL shows to clients; absent without TLS. Milliseconds since 1970. */
+  /** The TLS certificate that PostgreSQL shows to clients. Absent without TLS. `expiresAt` is in milliseconds since 1970. */
   certificate?: {expiresAt: number; isSelfSigned: boolean};
   /** pg_autoctl's state is on a volume: a new container finds it (R16). */
   keepsState?: boolean;
@@ -14,7 +14,7 @@ export type ContainerChecks = {
 /** Processes that the kernel has ended because no memory was left. */
 type Kills = {
   killed: number;
-  /** When there were more of them than at the reading before; this machine's clock. */
+  /** When pgaf last saw the number of killed processes rise, by the local clock. */
   killedAt?: number;
 };
 
@@ -24,7 +24,7 @@ export type MachineMemory = Kills & {totalBytes: number; availableBytes: number}
 /** The limit of a container, the most that it has used, and the kills since it started. */
 export type ContainerMemory = Kills & {limitBytes: number; peakBytes?: number};
 
-/** The memory with the time at which the kernel last ended a process, as far as looks have shown it. */
+/** Adds `killedAt` to a memory reading: the time of the last reading in which the number of killed processes rose. */
 export function withKills<T extends Kills>(before: T | undefined, after: T, at: number): T & Kills {
   if (before === undefined || after.killed < before.killed) return after;
   const killedAt = after.killed > before.killed ? at : before.killedAt;

@@ -2,7 +2,7 @@ import {latest, type Sample} from '../sample.ts';
 import type {DiskReading, Filesystem} from '../snapshot.ts';
 import {withKills} from './container-checks.ts';
 
-/** How far back looks are compared, and how far apart two must be to say how fast a disk fills. Milliseconds. */
+/** The fill rate of a disk comes from the readings of the last `windowMs`. These readings must span at least `shortestMs`. */
 const windowMs = 180_000;
 const shortestMs = 15_000;
 
@@ -12,7 +12,7 @@ const leastGrowthBytes = 33_554_432;
 /** pgaf forecasts a full disk only if less than this part is free. Otherwise every nightly backup would raise an alarm. */
 const halfFull = 0.5;
 
-/** The sample with the readings of the last minutes at each of its filesystems. Space that was made in between begins again. */
+/** Adds the free space of the last minutes to each filesystem of a sample. That history starts again when somebody frees space. */
 export function withTrend(
   before: Sample<DiskReading> | undefined,
   after: {value: DiskReading; at: number; source: string},
@@ -21,7 +21,7 @@ export function withTrend(
   const filesystems = after.value.filesystems.map(filesystem => {
     const same = old.find(each => each.mount === filesystem.mount && each.device === filesystem.device);
     const recent = (same?.trend ?? []).filter(({at}) => after.at - at <= windowMs && at < after.at);
-    // WAL that is recycled gives a little back now and then; more than that was made by a person.
+    // Recycled WAL frees a little space now and then. More than 1 % of the disk means that somebody has freed space.
     const made =
       filesystem.freeBytes - (recent.at(-1)?.freeBytes ?? filesystem.freeBytes) > filesystem.totalBytes / 100;
     return {...filesystem, trend: [...(made ? [] : recent), {at: after.at, freeBytes: filesystem.freeBytes}]};
@@ -35,13 +35,13 @@ export function withTrend(
   return {...after, value: {...after.value, filesystems, ...checks}};
 }
 
-/** The part that is free, 0 to 1, of what others than root may use. */
+/** The free fraction of a filesystem, from 0 to 1. The space that is reserved for root does not count. */
 export function freePart({usedBytes, freeBytes}: Pick<Filesystem, 'usedBytes' | 'freeBytes'>): number {
   const usable = usedBytes + freeBytes;
   return usable <= 0 ? 0 : freeBytes / usable;
 }
 
-/** Bytes a second by which it fills; undefined when it does not, or when that is not known yet. */
+/** How many bytes a second a filesystem fills by. Undefined if it is not filling, or if the rate is not known yet. */
 export function fillRate({trend = []}: Filesystem): number | undefined {
   const [first, last] = [trend[0], trend.at(-1)];
   if (first === undefined || last === undefined || last.at - first.at < shortestMs) return undefined;
@@ -49,13 +49,13 @@ export function fillRate({trend = []}: Filesystem): number | undefined {
   return growth > leastGrowthBytes ? growth / ((last.at - first.at) / 1000) : undefined;
 }
 
-/** Seconds from its last reading until it is full, at the rate of the last minutes; undefined when there is nothing to fear. */
+/** Seconds from the last reading until the filesystem is full, at the recent rate. Undefined if it is not filling or is over half free. */
 export function secondsUntilFull(filesystem: Filesystem): number | undefined {
   const rate = fillRate(filesystem);
   return rate === undefined || freePart(filesystem) > halfFull ? undefined : filesystem.freeBytes / rate;
 }
 
-/** Whether one should look again soon: little is left, or it is more than half full and fills. */
+/** Whether pgaf should read the disks again soon: a filesystem has little space left, or is more than half full and filling. */
 export function isFilling(reading: DiskReading): boolean {
   return reading.filesystems.some(each => freePart(each) < 0.25 || secondsUntilFull(each) !== undefined);
 }

@@ -4,7 +4,7 @@ import {maskPasswords} from '../secrets/mask-passwords.ts';
 /** How many of the last errors are kept. */
 const most = 5;
 
-/** Behind another severity, and in the further lines of a statement, the same words are an application's. */
+/** Matches an error of the server. After another severity, or in a continuation line, words such as ERROR come from an application. */
 const ownError =
   /^(?!\t)(?:(?!\b(?:LOG|NOTICE|WARNING|DETAIL|HINT|CONTEXT|STATEMENT|QUERY): {2}).)*?\b(?:FATAL|PANIC|ERROR):?\s+(?!invalid input |syntax error at )(\S.*)$/;
 

@@ -1,7 +1,7 @@
 import {current, latest, type Sample} from '../sample.ts';
 import type {PostgresReading} from '../snapshot.ts';
 
-/** The sample with the time that usually passes between two answers now: a busy server is late only if it is later than it usually is. */
+/** Adds to a sample the usual time between two answers of psql. A busy server then counts as late only if it is slower than usual. */
 export function withPollInterval(
   before: Sample<PostgresReading> | undefined,
   after: Sample<PostgresReading>,
@@ -9,7 +9,7 @@ export function withPollInterval(
   const now = current(after);
   if (now === undefined) return after;
   const usual = latest(before)?.value.answersEverySeconds;
-  // An outage says nothing about the rhythm.
+  // The gap after a failed attempt is an outage, and does not count as a usual interval.
   const gap = current(before) === undefined || before === undefined ? undefined : (after.at - before.at) / 1000;
   if (gap === undefined || gap < 0) return usual === undefined ? after : withUsual(after, now, usual);
   return withUsual(after, now, Math.max(gap, (usual ?? gap) * 0.8));
@@ -24,7 +24,7 @@ const soonestSeconds = 2.5;
 const unknownRhythmSeconds = 3.5;
 const latestSeconds = 10;
 
-/** From this age on the last answer says nothing about the present. */
+/** The age in seconds at which the last answer of psql no longer counts as current. */
 export function lateAfterSeconds(sample: Sample<PostgresReading> | undefined): number {
   const usual = latest(sample)?.value.answersEverySeconds;
   if (usual === undefined) return unknownRhythmSeconds;

@@ -4,8 +4,8 @@ export type Sequence = {
   name: string;
   total: number;
   left: number;
-  /** The column that it fills, where that is smaller than bigint. */
+  /** The column that the sequence fills, if the type of that column is smaller than bigint. */
   narrow?: {table: string; column: string};
-  /** pgaf's first reading of it; `at` is this machine's clock. */
+  /** pgaf's first reading of the sequence. `at` is a time of the local clock. */
   first?: {at: number; left: number};
 };

@@ -1,6 +1,6 @@
 import type {ClientsReading} from '../application/clients-reading.ts';
 
-/** What PostgreSQL of a node is asked every few seconds: facts from its catalogs, which change seldom. */
+/** Facts from a node's catalogs that rarely change. pgaf reads them every few seconds. */
 export type SeldomReading = {
   /** Changes when something has changed that the `SetupReading` describes. */
   setupStamp: string;
@@ -8,13 +8,13 @@ export type SeldomReading = {
   clients?: ClientsReading;
 };
 
-/** What clients do on a server, and what else keeps it busy. What is absent was not asked, or by an older look. */
+/** What clients do on a server, and what else keeps it busy. A field is absent if it was not queried, or if the reading is an older one. */
 export type ServerActivity = {
-  /** Of a client's open transaction, this console's own left out. */
+  /** The age of the oldest open client transaction. The sessions of this console do not count. */
   oldestTransactionSeconds: number | undefined;
-  /** pg_basebackup and the like, reading from here. */
+  /** The number of base backups that this server is sending, to pg_basebackup or a similar program. */
   baseBackups: number;
-  /** What they have sent of all that they will send. */
+  /** How many bytes of these base backups the server has sent, and their total size. */
   copied?: {sentBytes: number; totalBytes: number};
   /** Connections of clients, and how many there may be; those that PostgreSQL keeps for superusers are left out. */
   connections?: {used: number; allowed: number};

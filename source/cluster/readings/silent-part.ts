@@ -1,20 +1,20 @@
 import {current, failed, latest, problemOf, type Sample} from '../sample.ts';
 import type {HostSnapshot, Snapshot} from '../snapshot.ts';
 
-/** What does not answer between pgaf and the rows of PostgreSQL: SSH, PostgreSQL itself, or one of them or Docker. */
+/** The part that does not answer when psql is silent. `unknown` means that it may be SSH, Docker or PostgreSQL. */
 export type SilentPart = 'ssh' | 'postgres' | 'unknown';
 
 /** If Docker answered this much later than psql, then only PostgreSQL is silent. psql is asked once a second. */
 const outlivesMs = 2000;
 /** psql counts as silent after this time, even if its deadline has not passed. */
 const givenUpMs = 5000;
-/** A round trip is made every 5 s. Milliseconds. */
+/** SSH counts as silent after this many milliseconds without an answer. pgaf makes a round trip every 5 s. */
 const roundTripMs = 7500;
 
 /** What does not answer while psql is silent. undefined: psql answers, or another cause is known. */
 export function silentPart(host: HostSnapshot, now: number): SilentPart | undefined {
   if (!isSilent(host.postgres, now) || isFromBefore(host)) return undefined;
-  // Where Docker has not answered in time either, SSH may be why. A daemon that hangs is another problem.
+  // If Docker has timed out too, SSH may be the cause. A hung Docker daemon is reported as a different problem.
   const isLate = problemOf(host.containers)?.kind === 'timeout';
   if (current(host.link) === undefined || (current(host.containers) === undefined && !isLate)) return undefined;
   const lastAnswer = latest(host.postgres)?.at ?? Number.NEGATIVE_INFINITY;
@@ -27,12 +27,12 @@ function isSilent(postgres: Sample<unknown> | undefined, now: number): boolean {
   return 'error' in postgres ? postgres.error.kind === 'timeout' : now - postgres.at > givenUpMs;
 }
 
-/** psql was last heard of over an earlier connection, and is being asked again. */
+/** Whether the last result of psql is older than the current SSH connection. pgaf is then asking psql again. */
 function isFromBefore({postgres, link}: HostSnapshot): boolean {
   return (postgres?.at ?? 0) < (current(link)?.connectedAt ?? 0);
 }
 
-/** The snapshot with the hosts as lost whose SSH has answered nothing for some time: its own deadline comes later. */
+/** Marks the hosts whose SSH has been silent for some seconds as lost, without waiting for the later deadline of the SSH connection. */
 export function withSilentHosts(snapshot: Snapshot, now: number): Snapshot {
   if (!snapshot.hosts.some(host => silentPart(host, now) === 'ssh')) return snapshot;
   return {...snapshot, hosts: snapshot.hosts.map(host => (silentPart(host, now) === 'ssh' ? asLost(host) : host))};

@@ -1,12 +1,12 @@
 import {current, type Sample} from '../sample.ts';
 import type {PostgresReading, ReplicationSlot} from '../snapshot.ts';
 
-/** How far back looks are compared, how far apart those that are kept are, and how far apart two must be to say anything. Milliseconds. */
+/** The growth of a slot comes from the readings of the last `windowMs`, one every `stepMs`. They must span at least `shortestMs`. */
 const windowMs = 300_000;
 const stepMs = 10_000;
 const shortestMs = 20_000;
 
-/** The sample with the readings of the last minutes at each slot that nobody reads: how fast the WAL grows that is kept for it. */
+/** Adds to each inactive slot of a sample the WAL that it retained in the last minutes, which shows how fast that WAL grows. */
 export function withSlotTrends(
   before: Sample<PostgresReading> | undefined,
   after: Sample<PostgresReading>,
@@ -29,12 +29,12 @@ function withTrend(slot: ReplicationSlot, before: ReplicationSlot | undefined, a
   const recent = (before?.trend ?? []).filter(look => at - look.at <= windowMs && look.at <= at);
   const last = recent.at(-1);
   if (last !== undefined && at - last.at < stepMs) return {...slot, trend: recent};
-  // Somebody has read from it in the meantime: what was before says nothing.
+  // If the retained WAL has shrunk, a consumer has read from the slot, so the history starts again.
   const advanced = last !== undefined && slot.retainedBytes < last.bytes;
   return {...slot, trend: [...(advanced ? [] : recent), {at, bytes: slot.retainedBytes}]};
 }
 
-/** Bytes a second by which the WAL grows that is kept for it; undefined when that is not known yet, or when it does not. */
+/** How many bytes a second the WAL of a slot grows by. Undefined if it does not grow, or if the rate is not known yet. */
 export function slotGrowth({trend = []}: ReplicationSlot): number | undefined {
   const [first, last] = [trend[0], trend.at(-1)];
   if (first === undefined || last === undefined || last.at - first.at < shortestMs) return undefined;

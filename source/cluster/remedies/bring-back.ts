@@ -11,14 +11,14 @@ export function bringBack(node: NodeEvidence): Remedy {
   const {host, container, name} = node;
   if (host === undefined) return `start ${name}`;
   if (problemOf(host.link) !== undefined || node.gone !== null) return `bring the machine ${host.name} back`;
-  // Docker has not answered yet: that no container is known does not mean that there is none.
+  // Docker has not answered yet, so the container may exist although pgaf does not know it.
   if (host.containers === undefined) return `start ${name}`;
   if (problemOf(host.containers) !== undefined) return `repair Docker on ${host.name}`;
   if (container === undefined) return `create the container of ${name} again`;
   return isStandbyWithoutKeeper(node) ? [act('container-restart', name)] : startRemedy(container, host, name);
 }
 
-/** PostgreSQL answers, and pg_autoctl does not report (R11). Of a primary, a restart would stop the writes. */
+/** Whether a standby's PostgreSQL answers while its pg_autoctl is silent (R11). A primary does not count, because a restart would stop writes. */
 function isStandbyWithoutKeeper({container, postgres, rowCurrent, reportAge}: NodeEvidence): boolean {
   const isSilent = rowCurrent && reportAge !== null && reportAge > silentAfterSeconds;
   return isSilent && container?.state === 'running' && postgres?.inRecovery === true;
@@ -35,7 +35,7 @@ export function bringOneBack(evidence: Evidence, nodes: readonly GroupNode[]): R
   return joined(waysBack(evidence, nodes), '; or ');
 }
 
-/** Nothing is wrong with a node that only the network keeps away. */
+/** One remedy for each node. For a node that is only cut off, the remedy repairs the network and leaves the node alone. */
 function waysBack(evidence: Evidence, nodes: readonly GroupNode[]): readonly Remedy[] {
   return nodes.map(node => {
     const other = cutOffFrom(node, evidence);
@@ -45,7 +45,7 @@ function waysBack(evidence: Evidence, nodes: readonly GroupNode[]): readonly Rem
   });
 }
 
-/** Leaves a remedy as it is, unless it tells to type something on a machine that is gone: then that machine comes first. */
+/** Returns a function that replaces a remedy with "bring the machine back" if the remedy has a command for a machine that is gone. */
 export function withoutGoneMachine({snapshot, nodeOn}: Evidence): (remedy: Remedy) => Remedy {
   const machines = snapshot.hosts.filter(host => (nodeOn(host)?.gone ?? null) !== null);
   return remedy => {

@@ -17,12 +17,12 @@ export function execCommand(
   return ['docker exec', ...options, ...owner, containerWord({containerName, name})].join(' ');
 }
 
-/** The container of a node in a command line. Where nobody knows it, it is called like the node, and the monitor takes any text for that. */
+/** The name of a node's container, quoted for a shell. The fallback is the node's name, for which the monitor accepts any text. */
 export function containerWord({containerName, name}: Pick<NodeEvidence, 'containerName' | 'name'>): string {
   return singleQuoteWord(containerName ?? name);
 }
 
-/** A statement for PostgreSQL of a node, to be typed on its host. The user need not have a database of its name. */
+/** The psql command that runs statements on a node, to be typed on its host. It names a database, because the user may have none of its own. */
 export function psqlCommand(node: NodeEvidence, statements: string | readonly string[], database = 'postgres'): string {
   const options = [
     ...portOptions(node),
@@ -42,7 +42,7 @@ export function monitorPsqlCommand({hosts}: Snapshot, statement: string, use: Mo
   return {...onHost(host?.name, `${execCommand({name, containerName: name, container})} ${psql}`), use};
 }
 
-/** Double quotes read better, but a shell expands some characters between them, and names can have any. */
+/** Quotes a statement for a shell. Double quotes read better, but a statement with characters that the shell expands needs single quotes. */
 function quoted(statement: string): string {
   return /["$`\\!]/.test(statement) ? singleQuoteWord(statement) : `"${statement}"`;
 }
@@ -53,7 +53,7 @@ export function portOptions({host, container}: NodeEvidence): readonly string[] 
   return port === 5432 ? [] : ['-p', String(port)];
 }
 
-/** The configuration may have the port that the container publishes. */
+/** The port inside the container. The configuration may name the published port instead. */
 function portInside(port: number, container: Container | undefined): number {
   const ports = container?.ports ?? [];
   return ports.some(({inside}) => inside === port)

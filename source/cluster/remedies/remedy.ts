@@ -8,7 +8,7 @@ type Part = string | Move;
 export type Move = (ActionMove | CommandMove) & {use: Use};
 
 /**
- * `now`: right as it stands, so `!` starts it. `case`: right in one case only, or after some work: a person has to see first whether it is so.
+ * When to use a move. `now`: it is right as it stands, so the key `!` starts it. `case`: the user must first check a condition or do some work.
  * `look`: it only shows something.
  */
 type Use = 'now' | 'case' | 'look';
@@ -20,7 +20,7 @@ export type ActionMove = {
   node?: string;
   value?: number;
   options?: readonly string[];
-  /** With its checks overridden. */
+  /** The action runs with `:force`, which overrides its checks. */
   isForced?: true;
 };
 
@@ -70,7 +70,7 @@ export function look(host: string | undefined, line: string): Move {
   return {...onHost(host, line), use: 'look'};
 }
 
-/** What is right in one case only. */
+/** Marks the moves of a remedy as conditional: the user must check something first, so the key `!` does not start them. */
 export function inCase(remedy: Move | Remedy): Remedy {
   return partsOf(remedy).map(part => (typeof part === 'string' || part.use === 'look' ? part : {...part, use: 'case'}));
 }
@@ -83,13 +83,13 @@ export function advice(texts: TemplateStringsArray, ...values: readonly (number 
   });
 }
 
-/** Several of them with something between them, each once. */
+/** Joins remedies with a separator, and leaves out duplicates. */
 export function joined(remedies: readonly Remedy[], between: string): Remedy {
   const different = new Map(remedies.map(remedy => [remedyText(remedy), remedy]));
   return [...different.values()].flatMap((remedy, index) => [...(index === 0 ? [] : [between]), ...partsOf(remedy)]);
 }
 
-/** As a person reads it. */
+/** The remedy as the text that the user reads. */
 export function remedyText(remedy: Remedy): string {
   return partsOf(remedy).reduce<string>((text, part) => {
     if (typeof part === 'string') return text + part;
@@ -106,17 +106,17 @@ export function moveText(move: Move): string {
   return `:${isForced ? 'force ' : ''}${[words, ...options.map(option => `--${option}`)].join(' ')}`;
 }
 
-/** What it tells to type, in its order. */
+/** The actions and commands that a remedy names, in their order. */
 export function movesOf(remedy: Remedy): readonly Move[] {
   return partsOf(remedy).filter(part => typeof part !== 'string');
 }
 
-/** The same remedy with other moves. */
+/** Returns the remedy with each of its moves replaced by the result of `other`. */
 export function withMoves(remedy: Remedy, other: (move: Move) => Move): Remedy {
   return partsOf(remedy).map(part => (typeof part === 'string' ? part : other(part)));
 }
 
-/** With a capital letter. */
+/** Begins the remedy with a capital letter. */
 export function asSentence(remedy: Remedy): Remedy {
   const [first = '', ...rest] = partsOf(remedy);
   return [typeof first === 'string' ? sentence(first) : first, ...rest];

@@ -3,8 +3,8 @@ import type {Container} from '../snapshot.ts';
 import {advice, onHost, type Remedy} from './remedy.ts';
 
 /**
- * R36: after a power cut the /tmp of a container that has no tmpfs still holds the pidfile of pg_autoctl. The new process has the same
- * number, takes itself for another one that runs, and ends; Docker starts it again, for ever. A restart helps nothing, and neither do new data.
+ * R36: without a tmpfs, the container's /tmp keeps pg_autoctl's pidfile through a power cut. The new pg_autoctl gets the same process ID, concludes
+ * that another instance runs, and exits. Docker restarts it for ever. Neither a restart nor a new copy of the data helps.
  */
 export function stalePidfileRemedy(container: Container, host: string): Remedy {
   const {compose, name, stalePidfile = ''} = container;

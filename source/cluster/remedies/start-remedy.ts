@@ -4,7 +4,7 @@ import type {Container, HostSnapshot} from '../snapshot.ts';
 import {act, advice, look, onHost, type Remedy} from './remedy.ts';
 import {stalePidfileRemedy} from './stale-pidfile.ts';
 
-/** What starts a container that does not run, by the reason why it does not. `name` is what the actions of pgaf call it. */
+/** The remedy that starts a container, depending on why it does not run. `name` is the name that pgaf's actions use for it. */
 export function startRemedy(container: Container, host: HostSnapshot, name: string): Remedy {
   if (container.stalePidfile !== undefined) return stalePidfileRemedy(container, host.name);
   if (container.state === 'restarting') {

@@ -21,7 +21,7 @@ function uniqueNames(
   const meanings = new Map<string | null, number>();
   for (const {name, container, host} of all)
     for (const word of new Set([name, container, host])) meanings.set(word, (meanings.get(word) ?? 0) + 1);
-  // Of two with one name, the first is meant.
+  // If two nodes have the same name, the entry of the first one wins.
   return new Map(
     all
       .toReversed()
@@ -31,7 +31,7 @@ function uniqueNames(
   );
 }
 
-/** Makes the commands in a text such that they can be typed as they stand. */
+/** Returns a function that replaces ambiguous node names in the commands of a text, so that the user can type the commands as shown. */
 export function typableNames(...cluster: Parameters<typeof uniqueNames>): (text: string) => string {
   const replacements = [...uniqueNames(...cluster)].map(([name, unique]) => {
     const typed = new RegExp(`((?:^|[^\\w:]):[a-z][a-z -]* )${name.replaceAll(/[^\w]/g, '\\$&')}(?![\\w@-])`, 'g');

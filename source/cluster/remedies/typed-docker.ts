@@ -1,7 +1,7 @@
 import type {HostSnapshot} from '../snapshot.ts';
 import {type Remedy, withMoves} from './remedy.ts';
 
-/** Makes the command lines in a remedy such that they work where people type `sudo docker` or `podman` for `docker`. */
+/** Returns a function that rewrites `docker` in a remedy's commands to what each host needs, such as `sudo docker` or `podman`. */
 export function withTypedDocker(hosts: readonly Pick<HostSnapshot, 'name' | 'docker'>[]): (remedy: Remedy) => Remedy {
   const wordsOn = new Map(hosts.flatMap(({name, docker}) => (docker === undefined ? [] : [[name, docker] as const])));
   return remedy =>
@@ -11,7 +11,7 @@ export function withTypedDocker(hosts: readonly Pick<HostSnapshot, 'name' | 'doc
     });
 }
 
-/** Compose is a program of its own in some versions. It needs the same rights. */
+/** Replaces `docker` in a command line. `docker-compose` is a separate program, so it gets only the prefix, such as `sudo`. */
 function typedLine(line: string, docker: readonly string[]): string {
   const program = docker.findIndex(word => /(^|\/)(docker|podman)$/.test(word));
   const before = docker.slice(0, Math.max(program, 0));

@@ -1,7 +1,7 @@
-/** Where a secret that begins at `start` ends. `start` itself: there is none. */
+/** Returns the index at which a secret that begins at `start` ends. The result `start` means that there is no secret. */
 export type SecretEnd = (text: string, start: number) => number;
 
-/** Before the next match of a global expression. */
+/** The secret ends before the next match of `stop`, which needs the flag `g`. */
 export function until(stop: RegExp): SecretEnd {
   return (text, start) => {
     stop.lastIndex = start;
@@ -9,7 +9,7 @@ export function until(stop: RegExp): SecretEnd {
   };
 }
 
-/** Behind what a sticky expression matches there. */
+/** The secret is the text that `secret` matches at the start position. The expression needs the flag `y`. */
 export function matching(secret: RegExp): SecretEnd {
   return (text, start) => {
     secret.lastIndex = start;
@@ -17,7 +17,7 @@ export function matching(secret: RegExp): SecretEnd {
   };
 }
 
-/** The arguments of a function of SQL, if a literal is among them. */
+/** The end of the arguments of an SQL function. They count as a secret only if one of them is a string literal. */
 export function argumentsEnd(text: string, start: number): number {
   let hasLiteral = false;
   let at = start;
@@ -34,7 +34,7 @@ export function argumentsEnd(text: string, start: number): number {
   return hasLiteral ? at : start;
 }
 
-/** A literal of SQL: quoted, or between dollars. */
+/** The end of an SQL string literal, in single quotes or in dollar quotes. */
 export function literalEnd(text: string, start: number): number {
   const [prefix = ''] = /^(?:e|u&)?/i.exec(text.slice(start, start + 2)) ?? [];
   const quote = start + prefix.length;
@@ -45,8 +45,8 @@ export function literalEnd(text: string, start: number): number {
 }
 
 /**
- * Where what is quoted at `start` ends. Inside of another literal its quotes are doubled, and those in it once more: two quotes in a row open a
- * literal in a literal, three one that begins with a quote. Without an end it takes the rest.
+ * The end of the quoted text that begins at `start`, or the end of the text if no quote closes it. A nested literal has its quotes doubled at each
+ * level: two quotes in a row open a literal within a literal, and three open a literal that begins with a quote.
  */
 export function quotedEnd(text: string, start: number, escapes: boolean): number {
   const quote = text[start] ?? "'";
@@ -56,7 +56,7 @@ export function quotedEnd(text: string, start: number, escapes: boolean): number
     return end - at;
   };
   const opening = run(start);
-  // The greatest power of two in it: 1 for a literal, 2 for one in a literal.
+  // The largest power of two that divides the number of opening quotes: 1 for a plain literal, 2 for a nested one.
   const width = opening & -opening;
   let at = start + opening;
   while (at < text.length) {
@@ -71,7 +71,7 @@ export function quotedEnd(text: string, start: number, escapes: boolean): number
   return opening === 2 ? start + opening : text.length;
 }
 
-/** A value after an equals sign, as a shell, libpq, or libpq inside of SQL reads it: whoever takes the most. */
+/** The end of a value after an equals sign. A shell, libpq, and libpq inside SQL read it differently, and the longest reading wins. */
 export function assignedEnd(text: string, start: number): number {
   return Math.max(wordEnd(text, start, true), wordEnd(text, start, false));
 }
@@ -82,7 +82,7 @@ function wordEnd(text: string, start: number, escapes: boolean): number {
     const character = text[at];
     if (character === '\\') at += 2;
     else if (character === "'" || character === '"') {
-      // A quote that ends what is around it, as in `dblink('password=b')`.
+      // This quote closes the surrounding string, as in `dblink('password=b')`.
       if (at > start && /^['"]+(?:[\s,;)\]}]|$)/.test(text.slice(at))) return at;
       at = quotedEnd(text, at, escapes || character === '"');
     } else at++;

@@ -3,7 +3,7 @@ import {type SecretRule, secretName, secretRules} from './rules.ts';
 /** What stands in the place of a secret. */
 export const mask = '***';
 
-/** Hears of every secret that is masked, and by which rule. */
+/** A callback that gets every masked secret and the name of the rule that found it. */
 type MaskListener = (secret: string, rule: string) => void;
 
 /** Most lines of a log have no word that any rule needs. */
@@ -31,7 +31,7 @@ function maskBy(text: string, {name, before, end}: SecretRule, found: MaskListen
   let done = 0;
   for (const {0: heading, index} of text.matchAll(before)) {
     const start = index + heading.length;
-    // A name inside of a password is none.
+    // Skip a match inside a secret that is already masked.
     if (index < done) continue;
     const stop = end(text, start);
     if (stop === start) continue;
@@ -52,7 +52,7 @@ export function maskArgv(argv: readonly string[]): readonly string[] {
   return argv.map((word, index) => {
     const previous = argv[index - 1] ?? '';
     if (setting.test(previous) || (option.test(previous) && !word.startsWith('-'))) return mask;
-    // After -c comes a text of several words.
+    // The word after -c is a whole command or statement, so only the secrets inside it are masked.
     return assignment.test(word) && previous !== '-c' ? word.replace(assignment, `$1${mask}`) : maskPasswords(word);
   });
 }

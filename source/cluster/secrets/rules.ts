@@ -9,10 +9,10 @@ const keyKinds = 'access|account|api|auth|encryption|master|private|secret|servi
 export const secretName = `[\\w.-]{0,64}?(?:password|passwd|passphrase|secret|token|(?:${keyKinds})[-_]?key|(?<![a-z])(?:pass|pwd?))`;
 const named = new RegExp(`pass|pw|secret|token|(?:${keyKinds})[-_]?key`, 'i');
 
-/** Names that settings and environments use for secrets, and sentences for other things. */
+/** Names that mean a secret in a setting or an environment variable, but something harmless in ordinary sentences. */
 const settingName = `[\\w.-]{0,64}?(?:(?:${keyKinds})[-_]?keys?|\\w[-_](?:pass|pwd|key|auth)|credentials?|secrets|passwords|tokens|jwt)`;
 
-/** PASSWORD as people type it. */
+/** The word PASSWORD, including its usual misspellings. */
 const mistyped = '\\b(?:pa*s+w*o*r*w*o*d\\w*|pass\\w*|pwd)\\b';
 const ofRole = /role|user|group/i;
 const roleStatement = '\\b(?:alter|create)\\s+(?:role|user|group)\\s+(?!mapping\\b)';
@@ -25,7 +25,7 @@ const literal = "(?=(?:e|u&)?'|\\$\\w*\\$)";
 const value = matching(/"[^"\n]*"|'[^'\n]*'|[^\s"',;&]+/y);
 const restOfHeader = matching(/[^\n"']+/y);
 
-/** The lines of an entry are no further from each other. Characters. */
+/** The parts of one log entry are at most this many characters apart. */
 const near = 2000;
 const secretWord = new RegExp(`${mistyped}|${secretName}|crypt\\w*\\(`, 'i');
 const secretColumn = new RegExp(`(?<![\\w.-])${secretName}["\\s]*[,)]`, 'i');
@@ -39,16 +39,16 @@ function behind(name: string, hint: RegExp, before: string, end: SecretEnd): Sec
   return {name, hint, before: new RegExp(before, 'gi'), end};
 }
 
-/** Secrets that announce themselves. */
+/** Rules for secrets that are recognized by their own format, such as private keys and tokens. */
 const shapes: readonly SecretRule[] = [
-  // Its heading stays: where each line is an entry of its own, a report finds the rest by it.
+  // The BEGIN line stays. If each line of the key is a separate log entry, a report needs that line to find the others.
   behind(
     'private key',
     /private key/i,
     '-----BEGIN [A-Z ]*PRIVATE KEY(?: BLOCK)?-----',
     until(/-----END [A-Z ]*PRIVATE KEY|$/g),
   ),
-  // A whole line of a key that stands alone. A container's id has no capitals.
+  // One line of a private key on its own. A container ID does not match, because it has no capitals.
   shape('private key', /^[\w+/]{64}/, '^(?=.*[A-Z])(?=.*[a-z])[A-Za-z0-9+/]{64,76}$'),
   shape('private key', /AGE-SECRET/, 'AGE-SECRET-KEY-1\\w+'),
   shape('SCRAM verifier', /256\$/, 'SCRAM-SHA-256\\$[\\w+/=:$]+'),
@@ -77,7 +77,7 @@ const repetitions: readonly SecretRule[] = [
 ];
 
 const statements: readonly SecretRule[] = [
-  // A statement that is put together: format('… PASSWORD %L', …) and '… PASSWORD ' || ….
+  // A statement that is built from strings: format('… PASSWORD %L', …) and '… PASSWORD ' || ….
   behind(
     'SQL',
     named,
@@ -87,12 +87,12 @@ const statements: readonly SecretRule[] = [
   behind('SQL', /crypt|hmac/i, '\\b(?:(?:pgp_(?:sym|pub)_)?(?:en|de)?crypt(?:_bytea|_iv)?|hmac)\\(', argumentsEnd),
   // The value beside a name, as in `set_config('app.password', 'x', false)`.
   behind('SQL', named, `(?<!\\w)${secretName}'+${sqlBlank},${sqlBlank}${literal}`, literalEnd),
-  // What is inserted, where one of the columns before it has a secret: nobody counts which value is which.
+  // The VALUES of an INSERT that names a secret column. All values are masked, because the rule does not match values to columns.
   behind('SQL', named, '\\bvalues\\s*(?=\\()', (text, start) =>
     secretColumn.test(text.slice(text.lastIndexOf('(', start - 1) + 1, start)) ? text.length : start,
   ),
   behind('SQL', named, `(?<!\\w)${secretName}"?${sqlBlank}${literal}`, literalEnd),
-  // Whatever word stands before it, a role has no other literal than its password, its end and its settings.
+  // Any literal in CREATE or ALTER ROLE is a password, whatever word precedes it, unless it follows VALID UNTIL or SET.
   behind('SQL', ofRole, `${roleStatement}(?:(?!\\b(?:set|valid)\\b)[^;'$*]){0,300}?[\\s=(]${literal}`, literalEnd),
   behind(
     'SQL',
@@ -104,7 +104,7 @@ const statements: readonly SecretRule[] = [
 ];
 
 const addresses: readonly SecretRule[] = [
-  // postgresql://user:password@host. Up to the last @, as people forget to encode theirs.
+  // The password in postgresql://user:password@host. It runs to the last @, because people forget to encode an @ in a password.
   behind('URI', /:\/\//, '://[^:@/\\s]*:(?=\\S{0,2000}@)', until(/@(?!\S{0,2000}@)/g)),
   behind(
     'parameter of a URI',
@@ -118,7 +118,7 @@ const addresses: readonly SecretRule[] = [
     'hooks\\.slack\\.com/\\w+/|webhook\\.office\\.com/\\w+/|api\\.telegram\\.org/bot|https?://[^\\s"\']{1,200}?/(?:web)?hooks?/',
     matching(/[\w@/+:-]+/y),
   ),
-  // A long part of a path with letters and digits, other than the name of a WAL file.
+  // A long URL path segment with letters and digits, unless it is the name of a WAL file.
   behind(
     'address of a webhook',
     /:\/\//,
@@ -142,18 +142,18 @@ const settings: readonly SecretRule[] = [
   ),
   behind('passphrase of a key', named, 'passphrase_command["\']?\\s*=\\s*', value),
   behind('netrc', named, '\\blogin\\s+\\S+\\s+password\\s+', matching(/\S+/y)),
-  // An option, and pg_autoctl config set replication.password.
+  // The value after an option such as --password, or after a setting as in `pg_autoctl config set replication.password`.
   behind('option', named, `(?<=--|\\.)(?!no-)${secretName}\\s+(?=[^\\s'"-])`, until(/\s/g)),
   behind('option', /curl/i, '\\bcurl\\b[^\\n]{0,300}?\\s(?:-u|--user)[ =]?["\']?[^\\s:"\']+:', matching(/[^\s"']+/y)),
   behind('option', named, '\\bsshpass\\s+-p\\s*', value),
-  // A line of ~/.pgpass, which is no address of IPv6.
+  // The password in a line of ~/.pgpass. An IPv6 address looks similar, and must not match.
   behind(
     'password file',
     /:(?:\d{3,5}|\*):/,
     '(?<![^\\s\'"])(?![\\da-f:]+(?![^\\s\'",/)]))[^\\s:\'"]+:(?:\\d{3,5}|\\*):[^\\s:]+:[^\\s:]+:',
     until(/\s|['"](?=\s|$)/g),
   ),
-  // Nobody knows how a person says it: the rest of the comment goes.
+  // A comment that mentions a password can be worded in any way, so the whole rest of the comment is masked.
   behind(
     'comment',
     /pass|pw|secret|token|credential/i,
@@ -163,5 +163,5 @@ const settings: readonly SecretRule[] = [
   behind('text', named, '\\b(?:password|passphrase)\\s+(?:is|was)\\s+', matching(/(?![a-z]+\b[.,:;]?(?:\s|$))\S+/y)),
 ];
 
-/** In the order in which they are applied. */
+/** All rules for secrets, in the order in which they are applied. */
 export const secretRules: readonly SecretRule[] = [...repetitions, ...shapes, ...addresses, ...statements, ...settings];

@@ -31,7 +31,7 @@ export function culpritState({state, transactionSeconds}: Culprit): string {
   return `it is ${state}, and its transaction began ${duration(transactionSeconds)} ago`;
 }
 
-/** Ending it, where pgaf may. The dialog says what would be rolled back. */
+/** The remedy that ends a session, if pgaf may end it. The confirmation dialog says what would be rolled back. */
 export function endCulprit(node: string, {pid, of = 'client'}: Culprit): Remedy {
   const reason = protection(of);
   if (reason !== undefined)

@@ -1,9 +1,9 @@
 import type {ServerSession} from './session.ts';
 
-/** A session with those that wait for it. `blocks` counts them to any depth. */
+/** A session with the sessions that wait for it. `blocks` counts the direct and indirect waiters. */
 export type LockTree = {session: ServerSession; waiters: readonly LockTree[]; blocks: number};
 
-/** A prepared transaction holds locks, and has no session. */
+/** A placeholder session for prepared transactions, which hold locks but have no session. */
 const prepared: ServerSession = {
   ...{
     pid: 0,
@@ -20,7 +20,7 @@ const prepared: ServerSession = {
   query: 'a prepared transaction: pg_prepared_xacts names it',
 };
 
-/** Every session once: below the one that it waits for, or as a root. Of a deadlock, the session that comes first is the root. */
+/** Arranges sessions in trees, each session below the one that it waits for. In a deadlock, the first session becomes the root. */
 export function lockTrees(sessions: readonly ServerSession[]): readonly LockTree[] {
   const all = sessions.some(({blocker}) => blocker === 0) ? [prepared, ...sessions] : sessions;
   const pids = new Set(all.map(({pid}) => pid));

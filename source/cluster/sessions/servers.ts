@@ -4,7 +4,7 @@ import {current, problemOf, type Sample} from '../sample.ts';
 import type {Snapshot} from '../snapshot.ts';
 import type {SessionsReading} from './session.ts';
 
-/** A node or the monitor, with its sessions or the reason why there are none. Neither: they are being read. */
+/** A node or the monitor, with its sessions or the problem that hides them. If both are undefined, the sessions are being read. */
 export type Server = {
   name: string;
   role: 'primary' | 'standby' | 'monitor';
@@ -12,7 +12,7 @@ export type Server = {
   problem: Problem | undefined;
 };
 
-/** Every node, the primary by whichever is that now, or one node. */
+/** The servers whose sessions are shown: all of them, the current primary, or one node. */
 export type Scope = 'all' | 'primary' | {node: string};
 
 /** The nodes in the order of their table, then the monitor. */
@@ -39,7 +39,7 @@ export function serversOf({hosts}: Snapshot, {nodes}: Assessment): readonly Serv
   return [...ofNodes, ...ofMonitor];
 }
 
-/** The primary first. */
+/** The servers that a scope covers, with the primary first. */
 export function serversIn(scope: Scope, servers: readonly Server[]): readonly Server[] {
   const fitting = servers.filter(
     ({name, role}) => scope === 'all' || (scope === 'primary' ? role === 'primary' : name === scope.node),

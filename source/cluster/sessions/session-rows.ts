@@ -21,7 +21,7 @@ export type StatementRow = Keyed & {view: 'statements'; statement: StatementTime
 export type ListedRow = SessionRow | ConnectionRow | StatementRow;
 export type View = ListedRow['view'];
 
-/** The orders of each view. The first is the usual one. */
+/** The sort orders of each view. The first one is the default. */
 export const orders = {
   now: ['blocks', 'age', 'user', 'pid'],
   connections: ['count', 'idle', 'user'],
@@ -39,7 +39,7 @@ export function rowsOf(view: View, servers: readonly Server[], selection: Select
 
 const treesOf = memoize((reading: SessionsReading) => lockTrees(reading.sessions));
 
-/** What a filter looks at. It begins with the client, so that a group of connections can be looked up. */
+/** The text of a session that a filter searches. It begins with the client, so that a filter can select a group of connections. */
 export function sessionText({
   role,
   application,
@@ -55,8 +55,8 @@ export function sessionText({
 }
 
 /**
- * Each session that blocks, with those that wait for it below it. Without a filter, the sessions that do nothing and those of pgaf and replication are
- * left out. With one, the sessions that fit keep their blockers.
+ * The rows of the session list: each blocking session, with its waiters below it. Without a filter, idle sessions and those of pgaf and replication
+ * are left out. With a filter, the matching sessions are shown together with their blockers.
  */
 export function sessionRows(servers: readonly Server[], {order, fits}: Selection): readonly SessionRow[] {
   const isBusy = ({kind, state, blocker}: ServerSession) =>

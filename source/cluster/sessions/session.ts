@@ -1,7 +1,7 @@
 /** A row of pg_stat_activity, or as much of it as the title of a server process shows. */
 export type ServerSession = {
   pid: number;
-  /** With `pid`, it names one session for all time: microseconds since 1970, or for a process the kernel's ticks since the boot. */
+  /** The start time: microseconds since 1970, or kernel ticks since boot in a process list. With `pid`, it identifies a session uniquely. */
   began: number;
   kind: SessionKind;
   role: string;
@@ -13,18 +13,18 @@ export type ServerSession = {
   state: string;
   /** `Lock:relation`, `IPC:SyncRep`; empty when it waits for nothing, or only for its client. */
   wait: string;
-  /** null: it has no transaction, or the process list does not say. */
+  /** null if the session has no transaction, or if the process list does not show it. */
   transactionSeconds: number | null;
   stateSeconds: number | null;
   /** Microseconds since 1970. With `pid` and `began`, it names one statement. */
   queryBegan: number | null;
-  /** Its transaction has changed or locked rows. null: not known. */
+  /** Whether the session's transaction has changed or locked rows. null if that is not known. */
   hasWritten: boolean | null;
-  /** The process that it waits for. 0 is a prepared transaction. */
+  /** The process ID that the session waits for. 0 means a prepared transaction. */
   blocker: number | null;
-  /** The lock that it waits for. */
+  /** The lock that the session waits for. */
   lock: {mode: string; table: string} | null;
-  /** Without secrets. Of a process only the first word: `SELECT`. */
+  /** The statement, with secrets masked. A process list shows only its first word, such as `SELECT`. */
   query: string;
 };
 
@@ -35,14 +35,14 @@ export type SessionKind = 'client' | 'autovacuum' | 'backup' | 'replication' | '
 export type SessionsReading = {
   /** `processes`: PostgreSQL has no free connection, so this comes from the process list of its container. */
   source: 'server' | 'processes';
-  /** When it was read, in the unit of `began`. */
+  /** When the sessions were read, in the unit of `began`. */
   readAt: number;
   sessions: readonly ServerSession[];
   maxConnections: number | null;
   statements?: StatementTimes;
 };
 
-/** Where the time of the last seconds went. */
+/** How much time each statement has taken in the last seconds, or why that is not known. */
 export type StatementTimes =
   | {kind: 'known'; seconds: number; statements: readonly StatementTime[]}
   | {kind: 'unknown'; why: string};
@@ -57,17 +57,17 @@ export type StatementTime = {
   query: string;
 };
 
-/** Names that programs give themselves. The patterns suit both PostgreSQL and JavaScript, without regard to case. */
+/** Patterns for the application names of known programs. They work in both PostgreSQL and JavaScript, and are matched ignoring case. */
 export const ownPatterns = {
   pgaf: '^(pgaf|gate )',
   backup: '^(pg_dump|pg_basebackup|pgbackrest|barman|wal-g|pg_probackup)',
-  /** Of a role or an application. */
+  /** This pattern applies to both role names and application names. */
   pgAutoctl: '^(pgautofailover|pg_autoctl|autoctl_node)',
 } as const;
 
 type Origin = Pick<ServerSession, 'role' | 'application' | 'address'> & {backendType: string; isOwner: boolean};
 
-/** `isOwner`: its role is that of pgaf and pg_autoctl. pg_autoctl gives its local session no name. */
+/** Classifies a session. `isOwner` means that it uses the role of pgaf and pg_autoctl. pg_autoctl's local session has no application name. */
 export function kindOf({backendType, role, application, address, isOwner}: Origin): SessionKind {
   const fits = (pattern: string, name: string) => new RegExp(pattern, 'i').test(name);
   if (backendType === 'autovacuum worker') return 'autovacuum';
@@ -84,7 +84,7 @@ export function protection(kind: SessionKind): string | undefined {
   return kind === 'client' || kind === 'autovacuum' ? undefined : `belongs to ${owners[kind]}`;
 }
 
-/** Its commit is on the disk of the primary, and no standby has confirmed it yet. */
+/** Whether the session's commit is on the primary's disk and waits for a standby to acknowledge it. */
 export function waitsForStandby({wait}: Pick<ServerSession, 'wait'>): boolean {
   return wait.endsWith('SyncRep');
 }

@@ -6,14 +6,14 @@ import type {Client, ServerSetup} from './setup-reading.ts';
 /** A login that the primary lets in by `rule`. The standby decides by `instead`, or has no rule for it. */
 export type AccessDifference = {login: Login; rule: AccessRule; instead: AccessRule | undefined};
 
-/** pg_autoctl writes their rules on each node, and they differ from node to node. */
+/** The roles that are not compared. pg_autoctl writes their pg_hba.conf rules, which differ from node to node. */
 const ownRoles = ['pgautofailover_replicator', 'pgautofailover_monitor'];
 const passwordMethods = ['md5', 'scram-sha-256', 'password'];
 /** The most logins that are compared. Each one costs a pass through both pg_hba.conf files. */
 const mostLogins = 1000;
 const mostExtra = 20;
 
-/** Where the rules of a standby do not let in whom those of the primary do. Logins from the machine itself do not follow a failover. */
+/** The logins that the primary's pg_hba.conf accepts and a standby's does not. Local logins are left out: they do not move in a failover. */
 export const accessDifferences = memoize((primary: ServerSetup) =>
   memoize((standby: ServerSetup): readonly AccessDifference[] => {
     const [ofPrimary, ofStandby] = [primary.access, standby.access];
@@ -29,7 +29,7 @@ export const accessDifferences = memoize((primary: ServerSetup) =>
     const narrowed = extra.flatMap(login => usual.map(other => bothOf(login, other)));
     return [...lacking, ...extra, ...usual, ...narrowed].slice(0, mostLogins).flatMap(login => {
       const instead = ofStandby.find(each => matches(each, login) === 'yes');
-      // A rule that only the standby has can also shut out a part of `samenet`.
+      // A rule that only the standby has can also reject some of the addresses that `samenet` covers on the primary.
       const isExtra = instead !== undefined && !own.includes(ruleText(instead));
       const rule = isExtra
         ? decidingRules(ofPrimary, login)[0]
@@ -39,7 +39,7 @@ export const accessDifferences = memoize((primary: ServerSetup) =>
   }),
 );
 
-/** The clients of one server whom the rules of another, or its own, certainly refuse. */
+/** The connected clients of one server that a pg_hba.conf would certainly refuse. The file may be that server's own or another server's. */
 export const refusedClients = memoize((serving: ServerSetup) =>
   memoize(({access}: ServerSetup): readonly {client: Client; rule: AccessRule | undefined}[] =>
     access === undefined
@@ -66,13 +66,13 @@ function isAsGood(rule: AccessRule | undefined, wanted: AccessRule): boolean {
   return (isSame || rule.method === 'trust') && rule.options.every(option => wanted.options.includes(option));
 }
 
-/** Where one stands for all databases or roles, it takes those of the other. */
+/** Narrows the first login: where its database or role is `all`, it takes the value of the second login. */
 function bothOf(one: Login, other: Login): Login {
   const {database, user} = one;
   return {...one, database: database === 'all' ? other.database : database, user: user === 'all' ? other.user : user};
 }
 
-/** Logins that stand for all whom a rule is about. */
+/** Sample logins that cover every combination of database, role and TLS that a pg_hba.conf rule names. */
 function loginsOf({type, databases, users, address}: AccessRule): readonly Login[] {
   const ways = type === 'hostssl' ? [true] : type === 'hostnossl' ? [false] : [true, false];
   return databases

@@ -27,8 +27,8 @@ export function lockouts(server: Server): readonly Flaw[] {
 }
 
 /**
- * A standby would not let in whom the primary does. `isCompared`: whether a client of the primary would come to this standby. `addresses`: those
- * of the nodes, for which pg_autoctl writes a rule on the first of them only.
+ * Finds logins that the primary accepts and a standby would refuse. `isCompared` says whether a client of the primary would move to this standby.
+ * `addresses` are those of the nodes, for which pg_autoctl writes a rule only on the first node.
  */
 export function accessFlaws(
   standby: Server,
@@ -87,12 +87,12 @@ function refusalWords({user, database, address}: Client, rule: AccessRule | unde
   return `${placeWords(rule)} asks ${who} for a password (${rule.method}) that the role does not have`;
 }
 
-/** The narrowest rules that let clients in again, unless `rule` is in their way. Who has no password needs a decision of a person. */
+/** Advises the narrowest rules that admit the clients, or correcting `rule` if it refuses them. Clients without a password are left to the user. */
 function admit(server: Server, clients: readonly Client[], rule: AccessRule | undefined): Remedy {
   if (rule !== undefined)
     return advice`Correct that line. If it is not needed, disable it, ${inCase(disableLine(server, rule))}`;
   const file = server.setup.server?.accessFile ?? '';
-  // In pg_hba.conf another name could mean more than this role or database.
+  // Only plain names go into a rule. In pg_hba.conf, a name such as `all` matches more than one role or database.
   const isPlain = (name: string) => /^(?!(all|same(user|role|group))$)[\w.-]+$/.test(name);
   const isClear = ({user, database, address, password}: Client) =>
     isPlain(user) && isPlain(database) && (password !== 'none' || address === 'local');
@@ -106,7 +106,7 @@ function admit(server: Server, clients: readonly Client[], rule: AccessRule | un
   return advice`If that is not intended, let it in again, ${inCase(inFiles(server, ['sed', '-i', ...edits, file]))}`;
 }
 
-/** Each rule goes behind those that precede it on the primary, so that it lets in no more than it does there. */
+/** Advises copying the missing rules. Each goes after the rules that precede it on the primary, so that it admits no more clients than there. */
 function copyRules(
   standby: Server,
   own: readonly AccessRule[],

@@ -11,7 +11,7 @@ export type AccessRule = {
   /** `10.0.0.0/24`, `all`, `samehost`, `samenet` or a host name; `local` for the socket. */
   address: string;
   method: string;
-  /** Without the values of passwords. */
+  /** The options of the rule, with passwords masked. */
   options: readonly string[];
   error?: string;
 };
@@ -19,7 +19,7 @@ export type AccessRule = {
 /** `database` is `replication` for a standby. `address`: an IP address, `local` for the socket, or the address of a rule. */
 export type Login = {user: string; database: string; address: string; isEncrypted: boolean};
 
-/** `maybe`: that depends on a name server, on the interfaces of the machine or on the members of a role. */
+/** Whether a rule matches a login. `maybe` means that this depends on DNS, on the machine's interfaces or on the members of a role. */
 type Match = 'yes' | 'no' | 'maybe';
 
 /** The rules that may decide on a login, in their order, up to the first that certainly does. None: the login is refused. */
@@ -39,7 +39,7 @@ export function matches(rule: AccessRule, login: Login): Match {
   return parts.includes('no') ? 'no' : parts.includes('maybe') ? 'maybe' : 'yes';
 }
 
-/** As it could stand in pg_hba.conf. */
+/** Formats a rule as a line of pg_hba.conf. */
 export function ruleText({type, databases, users, address, method, options}: AccessRule): string {
   const list = (names: readonly string[]) => names.map(name => (/[\s,#]/.test(name) ? `"${name}"` : name)).join(',');
   const values = options.map(option => option.replace(/=(.*[\s,#].*)$/, '="$1"'));
@@ -66,7 +66,7 @@ function matchesDatabase(name: string, {database, user}: Login): Match {
   return name !== database && ['samerole', 'samegroup'].includes(name) ? 'maybe' : matchesName(name, database);
 }
 
-/** `+` begins a role with its members, `/` a regular expression. */
+/** Whether a name in pg_hba.conf matches. The prefix `+` means a role with its members, and `/` means a regular expression. */
 function matchesName(name: string, given: string): Match {
   if (name === 'all' || name === given || name === `+${given}`) return 'yes';
   return /^[+/]/.test(name) ? 'maybe' : 'no';

@@ -3,7 +3,7 @@ import {clientParameters, libraryParameters} from './compared-parameters.ts';
 import {disableLine, type Flaw, placeWords, type Server, setParameters} from './flaw.ts';
 import type {Certificate, Parameter} from './setup-reading.ts';
 
-/** The files of the primary would shut out its own clients, without a change of the rules of access. */
+/** Finds changed parameters in the primary's files that would lock out its connected clients once they take effect. */
 export function closingParameters(primary: Server, connections: number | undefined): readonly Flaw[] {
   const {parameters = {}, clients = []} = primary.setup.server ?? {};
   const cases: readonly (readonly [name: string, closes: (next: string) => boolean, why: string])[] = [
@@ -29,7 +29,7 @@ export function closingParameters(primary: Server, connections: number | undefin
   });
 }
 
-/** Parameters, libraries and the certificate: where clients would notice that this standby has taken the place of the primary. */
+/** Finds the differences in parameters, libraries and certificate that clients would notice if this standby became the primary. */
 export function clientFlaws(
   standby: Server,
   primary: Server,
@@ -66,7 +66,7 @@ type Difference = {name: string; own: string | undefined; wanted: string | undef
 function differentParameters(standby: Server, primary: Server): readonly Difference[] {
   const [own, serving] = [standby.setup.server?.parameters, primary.setup.server?.parameters];
   if (own === undefined || serving === undefined) return [];
-  // Names with a dot are those of an application, or of a library. The latter only tune it.
+  // A parameter with a dot belongs to an application or a library. Only the application's are compared, because the others are for tuning.
   const custom = Object.keys(serving).filter(name => serving[name]?.isCustom === true);
   const tests: readonly (readonly [names: readonly string[], differs: (own: string, of: Parameter) => boolean])[] = [
     [[...clientParameters, ...custom], (value, {next}) => value.toLowerCase() !== next.toLowerCase()],
@@ -104,7 +104,7 @@ function sameValue(standby: Server, name: string, wanted = ''): Remedy {
     : advice`Set the same value, ${setParameters(standby, [[name, wanted]])}. Then: ${apply}`;
 }
 
-/** One that the primary lacks as well is not missed. */
+/** The libraries that functions need and that the standby lacks. A library that the primary lacks too does not count. */
 function missingLibraries({setup}: Server, primary: Server): readonly string[] {
   const lacking = setup.badFiles.flatMap(({need, path}) => (need === 'function' ? librariesIn(path) : []));
   return lacking.filter(library => primary.setup.libraries?.includes(library) === true);

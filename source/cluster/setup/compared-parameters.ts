@@ -1,6 +1,6 @@
 /**
- * PostgreSQL of a standby does not start with less of these than its primary has (CheckRequiredParameterValues of xlogrecovery.c). So with more of
- * one the standbys are the first to restart, and with less the primary (PostgreSQL documentation, Hot Standby, Administrator's Overview).
+ * A standby does not start if one of these parameters is lower than on its primary (CheckRequiredParameterValues in xlogrecovery.c). To raise one,
+ * restart the standbys first. To lower one, restart the primary first (PostgreSQL documentation, Hot Standby, Administrator's Overview).
  */
 export const requiredParameters: readonly string[] = [
   ...['max_connections', 'max_worker_processes', 'max_wal_senders', 'max_prepared_transactions'],
@@ -16,7 +16,7 @@ export const clientParameters: readonly string[] = [
   ...['ssl_min_protocol_version', 'ssl_max_protocol_version'],
 ];
 
-/** Each names libraries that PostgreSQL loads. */
+/** The parameters that list libraries for PostgreSQL to load. */
 export const libraryParameters: readonly string[] = ['shared_preload_libraries', 'session_preload_libraries'];
 
 /** With one of these a standby stops its replay at a certain point. */

@@ -13,7 +13,7 @@ export function acuteFlawFindings(_evidence: Evidence, situation: GroupSituation
   return findingsOf(situation, true).map(found => ({...found, severity: hasStopped ? 'critical' : 'warning'}));
 }
 
-/** PostgreSQL has paused the replay itself, and would stop if somebody resumed it. */
+/** Whether a too low parameter explains a paused replay. PostgreSQL has then paused itself, and would stop if somebody resumed the replay. */
 export function isExplainedPause({code, node}: Found, situations: readonly GroupSituation[]): boolean {
   const explains = ({name, parameter = ''}: Flaw) => name === node && requiredParameters.includes(parameter);
   return code === 'replay-paused' && situations.some(({flaws}) => flaws.some(explains));
@@ -29,7 +29,7 @@ export function monitorFlawFindings(evidence: Evidence): readonly Found[] {
   return flaws.slice(0, 1).map(flaw => ({...findingOf(flaw, flaws, false), node: null}));
 }
 
-/** One for each node: the others show when this one is repaired. */
+/** One finding for each node, about its first flaw. The next flaw gets the finding once the first one is repaired. */
 function findingsOf({group, flaws}: GroupSituation, acute: boolean): readonly Found[] {
   return [...Map.groupBy(flaws, ({name}) => name)].flatMap(([name, own]) => {
     const [flaw] = own;

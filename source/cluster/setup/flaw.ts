@@ -8,9 +8,9 @@ import type {FilePosition, SetupReading} from './setup-reading.ts';
 /** Something in the setup of a server that does no harm until the server is restarted or promoted. */
 export type Flaw = {
   /**
-   * `start`: it would not come back from a restart. `login`: the primary would not let it in again. `lockout`: its own files would shut out those who use it now. `clients`: as the primary it
-   * would not serve them as the present one does. `election`: after a change of the primary some node could not follow. `paused`: it has stopped
-   * its replay, and a restart ends that.
+   * `start`: the server would not start again. `login`: the primary would refuse its next replication connection. `lockout`: its own files would lock
+   * out its current clients. `clients`: as the primary, it would not serve the clients as the current primary does. `election`: some node could not
+   * follow after a change of the primary. `paused`: the server has paused its replay and needs a restart.
    */
   kind: 'start' | 'login' | 'lockout' | 'clients' | 'election' | 'paused';
   code: FindingCode;
@@ -18,7 +18,7 @@ export type Flaw = {
   name: string;
   /** What is wrong, as the end of a sentence. */
   cause: string;
-  /** The parameter that it is about, where that is one. */
+  /** The parameter that causes the flaw, if a single one does. */
   parameter?: string;
   evidence: readonly string[];
   remedy: Remedy;
@@ -31,7 +31,7 @@ export function placeWords({file, line}: FilePosition): string {
   return `line ${line} of ${file.split('/').at(-1)}`;
 }
 
-/** A command for the files of a server. A container that does not run takes no `docker exec`, so another one borrows its volumes. */
+/** A command that works on a server's files. `docker exec` needs a running container, so otherwise a new container borrows the volumes. */
 export function inFiles(server: Server, argv: readonly string[], as: 'owner' | 'root' = 'owner'): Move {
   const {container, host, setup} = server;
   const [program = '', ...words] = argv.map(singleQuoteWord);
@@ -49,7 +49,7 @@ export function disableLine(server: Server, {file, line}: FilePosition): Move {
   return inFiles(server, ['sed', '-i', `${line}s/^/#/`, file]);
 }
 
-/** What ALTER SYSTEM does, also while PostgreSQL is down. */
+/** A command that appends parameters to postgresql.auto.conf. Unlike ALTER SYSTEM, it also works while PostgreSQL is down. */
 export function setParameters(server: Server, values: readonly (readonly [name: string, value: string])[]): Move {
   const lines = values.flatMap(([name, value]) => {
     const written = /^\w+$/.test(value) ? value : `'${value.replaceAll("'", "''").replaceAll('\\', '\\\\\\\\')}'`;

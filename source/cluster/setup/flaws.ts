@@ -55,7 +55,7 @@ export function monitorServer({snapshot}: Pick<Evidence, 'snapshot'>): Server | 
   return setup && {name: monitorName, host, container, containerName, setup};
 }
 
-/** What PostgreSQL has said before its last start is no longer true. */
+/** A node with its setup reading. What PostgreSQL reported before its last start is outdated, and is left out. */
 export function serverOf<Node extends NodeEvidence>(node: Node): (Node & Server) | undefined {
   const setup = node.configured ? setupOf(node.host?.nodeSetup, node.container?.state) : undefined;
   if (setup === undefined) return undefined;
@@ -65,7 +65,7 @@ export function serverOf<Node extends NodeEvidence>(node: Node): (Node & Server)
   return {...node, setup: isOld ? ofFiles : setup};
 }
 
-/** A container that Docker starts again and again can be looked into only now and then. */
+/** The usable setup reading. A container in a restart loop can be read only now and then, so its last good reading counts. */
 function setupOf(sample: Sample<SetupReading> | undefined, state: string | undefined): SetupReading | undefined {
   return state === 'restarting' ? latest(sample)?.value : current(sample);
 }
@@ -97,7 +97,7 @@ function comparison(
       ...refusedReplication(evidence, server, primary.name, isOneLetIn),
       ...values,
     ];
-    // On its way to the primary pg_autoctl changes parameters itself.
+    // Do not compare a standby that is being promoted, because pg_autoctl itself changes parameters then.
     if (!promotable.includes(server) || !['secondary', 'maintenance'].includes(server.row?.assignedState ?? ''))
       return following;
     const isCompared = ({standby}: Client) =>

@@ -6,7 +6,7 @@ import {requiredParameters} from './compared-parameters.ts';
 import {type Flaw, inFiles, nextValue, type Server, setParameters} from './flaw.ts';
 import {startFlaw} from './start-flaws.ts';
 
-/** A standby needs at least the values of its primary. `promotable`: the standbys that may become the primary. */
+/** Finds parameters that are too low: a standby needs at least its primary's values. `promotable` are the standbys that may become primary. */
 export function lowValues(server: Server, primary: Server, promotable: readonly Server[]): readonly Flaw[] {
   const rows = requiredParameters.map(name => {
     const inEffect = Number(primary.setup.server?.parameters[name]?.now);
@@ -73,8 +73,8 @@ export function isOnVolume({container}: Pick<Server, 'container'>, path: string)
 }
 
 /**
- * A standby that the primary would refuse. Its present connection stays, so nothing shows until it reconnects. `isAlone`: another standby is
- * let in, so the fault is on this side.
+ * Finds a standby whose next replication connection the primary would refuse. Nothing fails until the standby reconnects. `isAlone` means that the
+ * primary accepts another standby, so the fault is on this one.
  */
 export function refusedReplication(
   evidence: Evidence,
@@ -109,7 +109,7 @@ export function refusedReplication(
   ];
 }
 
-/** The commit must not wait for a standby, which may be unable to connect before it. */
+/** The remedy for any other refusal. Its ALTER ROLE commits locally, because no standby may be able to connect until it has committed. */
 function otherRefusal(said: string, primary: NodeEvidence | undefined): Remedy {
   if (primary === undefined || !/not permitted to log in|replication role|WAL sender/.test(said))
     return 'Correct what this message names, before its connection ends';

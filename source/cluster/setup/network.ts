@@ -14,7 +14,7 @@ export function contains(outer: Network, inner: Network): boolean {
   return outer.size === inner.size && outer.length <= inner.length && outer.bits >> rest === inner.bits >> rest;
 }
 
-/** Whether all of it is the machine itself. */
+/** Whether a host name, an address or a whole network is the loopback. */
 export function isLoopback(text: string): boolean {
   const network = parseNetwork(text);
   if (network === undefined) return text === 'localhost';

@@ -12,7 +12,7 @@ import {isLoopback} from './network.ts';
 
 const dockerSharedMemory = 64 * 1024 ** 2;
 
-/** What a working cluster should have set up otherwise. None of it makes the verdict worse, and in an incident (not `hasNoIncident`) most of it waits. */
+/** Advice on the setup of a working cluster. It never lowers the verdict. During an incident, only changes not yet in effect are reported. */
 export function setupFindings(evidence: Evidence, hasNoIncident: boolean): readonly Found[] {
   const nodes = evidence.nodes.flatMap(node => serverOf(node) ?? []);
   const all = [...nodes, ...[monitorServer(evidence) ?? []].flat()];
@@ -84,7 +84,7 @@ function restartOf({nodes}: Evidence, [first, ...others]: readonly Server[]): Re
   return advice`${isOne ? act('restart', first?.name) : act('rolling-restart')}`;
 }
 
-/** In a network of Docker the loopback is that of the container, which nobody else reaches. */
+/** Reports `trust` on the loopback with host networking. In a Docker network, nobody outside the container can reach its loopback. */
 function loopbackTrust(evidence: Evidence, servers: readonly Server[]): readonly Found[] {
   const open = servers.filter(each => each.container?.making?.network === 'host' && trusting(each).length > 0);
   const [first] = open;
@@ -131,7 +131,7 @@ function trusting({setup}: Server): readonly AccessRule[] {
   });
 }
 
-/** The database postgres counts only where it has tables. The templates count only while there is no other database. */
+/** Reports the encoding SQL_ASCII. The database postgres counts only if it has tables, and the templates only if no other database exists. */
 function withoutEncoding(primaries: readonly Server[]): readonly Found[] {
   return primaries.flatMap(({name: node, setup: {server}}) => {
     const {databases = [], defaultEncoding} = server ?? {};

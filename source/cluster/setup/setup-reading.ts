@@ -4,7 +4,7 @@ import type {AccessRule, Login} from './access-rules.ts';
 /** How the PostgreSQL of a container is set up, according to its files. The files count at its next start, whatever is in effect now. */
 export type SetupReading = {
   dataDirectory: string;
-  /** Of the owner of PGDATA. */
+  /** The user ID of the owner of PGDATA. */
   userId: number;
   /** What `postgres` says when it refuses its configuration files. */
   refusal: readonly string[];
@@ -12,7 +12,7 @@ export type SetupReading = {
   badFiles: readonly BadFile[];
   /** The size of /dev/shm. */
   sharedMemoryBytes?: number;
-  /** Of the machine: memory and swap together, and its huge pages. */
+  /** The machine's memory including swap, and the size of its huge pages in total. */
   memory?: {totalBytes: number; hugeBytes: number};
   /** The folders of its tablespaces. */
   tablespaces: readonly string[];
@@ -20,15 +20,15 @@ export type SetupReading = {
   libraries?: readonly string[];
   /** While PostgreSQL does not run: the values in its files that must not be lower than on the primary. */
   stoppedValues?: Readonly<Record<string, string>>;
-  /** Of a standby that does not run: the same values as its primary last had them, according to its control file. */
+  /** On a standby that does not run: the primary's last values of the same parameters, from the standby's control file. */
   replayedValues?: Readonly<Record<string, string>>;
-  /** The one that its configuration names; absent without TLS. */
+  /** The TLS certificate that the server's configuration names. Absent without TLS. */
   certificate?: Certificate;
   /** Why the primary refuses a new replication connection of this standby. */
   replicationRefusal?: string;
-  /** Of a standby, or of a primary without one: the fullest sequences. They are read here, because this reading visits every database anyway. */
+  /** The fullest sequences, on a standby or on a primary without standbys. They are part of this reading because it visits every database. */
   sequences?: readonly Sequence[];
-  /** There are too many databases to visit each time. Sequences and the libraries of functions are those of `lastAt`, by this machine's clock. */
+  /** Present if this reading skipped the databases because there are too many. Sequences and function libraries then date from `lastAt`. */
   unvisited?: {lastAt?: number};
   /** Absent while PostgreSQL does not answer. */
   server?: ServerSetup;
@@ -45,7 +45,7 @@ export type Certificate = {issuer: string; isSelfSigned: boolean; expiresAt: num
 
 /** What a running PostgreSQL says about its files. */
 export type ServerSetup = {
-  /** Milliseconds since 1970, by its own clock. */
+  /** When PostgreSQL started, in milliseconds since 1970 by the server's clock. */
   startedAt: number;
   /** The role that pgaf and pg_autoctl log in as. */
   owner: string;
@@ -54,13 +54,13 @@ export type ServerSetup = {
   /** Lines of its configuration files that it cannot apply. */
   mistakes: readonly SettingError[];
   accessFile: string;
-  /** The rules in that file, in their order; absent when it cannot be read. */
+  /** The rules of pg_hba.conf in their order. Absent when the file cannot be read. */
   access?: readonly AccessRule[];
-  /** The file has changed since PostgreSQL loaded it, so other rules may be in effect. */
+  /** pg_hba.conf has changed since PostgreSQL loaded it, so other rules may be in effect. */
   isAccessUnloaded: boolean;
   /** The lines of pg_ident.conf; absent before PostgreSQL 15, which does not list them. */
   userMaps?: {file: string; lines: readonly UserMapping[]};
-  /** Who is connected, each kind once. */
+  /** The connected clients, without duplicates. */
   clients: readonly Client[];
   /** The databases of applications, with their encodings. */
   databases: readonly {name: string; encoding: string}[];

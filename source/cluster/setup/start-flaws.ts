@@ -27,7 +27,7 @@ export function startFlaw({name}: Server, cause: string, remedy: Remedy, evidenc
 
 /** PostgreSQL lists a rule for TLS as an error while TLS is off, and starts all the same. */
 export function isFatal({type, error}: AccessRule): boolean {
-  // For some errors it has no message, and lists the line without its type.
+  // For some errors, pg_hba_file_rules has no message and lists the line without a type.
   return type === '' || (error !== undefined && !/cannot match because/.test(error));
 }
 
@@ -35,7 +35,7 @@ function correctLine(server: Server, place: FilePosition): Remedy {
   return advice`Correct that line, or disable it, ${disableLine(server, place)}`;
 }
 
-/** `postgres` names the line of a syntax error, but of a wrong value only the parameter. */
+/** Finds the line for which `postgres` refuses its configuration. It names the line of a syntax error, but only the parameter of a bad value. */
 function refusedConfiguration(server: Server): readonly Flaw[] {
   const {refusal, server: running} = server.setup;
   const [said, ...more] = refusal;
@@ -84,7 +84,7 @@ const faultWords: Readonly<Record<FileFault, string>> = {
 
 function badFile(server: Server, file: BadFile): readonly Flaw[] {
   const {need, path, fault} = file;
-  // These two kinds of faults can only be judged with the primary's setup.
+  // Missing function libraries and tablespace folders are judged elsewhere, by comparison with the primary.
   if (need === 'function' || need === 'replay') return [];
   if (need === 'leftover') {
     const remedy = advice`Rename it, ${inFiles(server, ['mv', path, `${path}.old`])}`;
@@ -118,7 +118,7 @@ function fileRemedy(server: Server, {need, path, fault}: BadFile): Remedy {
     : advice`${repair}, or correct ${placeWords(place)}. If that line is not needed, disable it, ${inCase(disableLine(server, place))}`;
 }
 
-/** This needs no primary, and an election that waits for this standby has none. */
+/** Finds values below those in a stopped standby's control file. This check also works during an election, when there is no primary. */
 function belowReplayed(server: Server): readonly Flaw[] {
   const {stoppedValues = {}, replayedValues = {}} = server.setup;
   const low = Object.entries(replayedValues).filter(([name, value]) => Number(stoppedValues[name]) < Number(value));

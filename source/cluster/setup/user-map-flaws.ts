@@ -3,7 +3,7 @@ import {type AccessRule, decidingRules} from './access-rules.ts';
 import {disableLine, type Flaw, inFiles, placeWords, type Server} from './flaw.ts';
 import type {UserMapping} from './setup-reading.ts';
 
-/** After a restart, the pg_ident.conf of a server would refuse clients whom its pg_hba.conf sends there. */
+/** Finds faults in pg_ident.conf that would lock out clients after a restart, because pg_hba.conf uses a user name map for them. */
 export function userMapLockouts(server: Server): readonly Flaw[] {
   const {access = [], clients = [], userMaps} = server.setup.server ?? {};
   if (userMaps === undefined || mapsOf(access).length === 0) return [];
@@ -54,14 +54,14 @@ export function userMapFlaws(standby: Server, primary: Server): readonly Flaw[] 
   ];
 }
 
-/** The finding comes again for the rest. */
+/** The most lines that one remedy copies. If more are missing, the finding appears again for the rest. */
 const mostLines = 4;
 
 function mapsOf(rules: readonly AccessRule[]): readonly string[] {
   return rules.flatMap(({options}) => options.flatMap(option => /^map=(.*)/.exec(option)?.[1] ?? []));
 }
 
-/** As it could stand in pg_ident.conf. */
+/** Formats a mapping as a line of pg_ident.conf. */
 function mappingText({map, systemUser, role}: UserMapping): string {
   return [map, systemUser, role]
     .map(name => (/[\s,#"]/.test(name) ? `"${name.replaceAll('"', '""')}"` : name))

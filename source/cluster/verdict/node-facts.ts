@@ -23,7 +23,7 @@ function monitorFact(evidence: Evidence, node: GroupNode): string | undefined {
 function containerFact(evidence: Evidence, node: GroupNode): string | undefined {
   const sample = latest(node.host?.containers);
   if (node.container === undefined || sample === undefined || node.host === undefined) return undefined;
-  // A container's state is pushed by Docker: it has no age while the connection holds.
+  // Docker reports every change of a container's state, so the state has no age while the connection is up.
   const age = node.containerCurrent ? '' : readAge((evidence.now - sample.at) / 1000);
   return `docker on ${node.host.name}${age}: ${node.container.name} ${containerWords(node.container)}`;
 }
@@ -35,7 +35,7 @@ function postgresFact(node: GroupNode): string | undefined {
   return `${node.name} itself${readAge(node.postgresAge)}: ${role}, timeline ${reading.timeline}`;
 }
 
-/** ` 12 s ago` for what is not from this moment; '' for what is. */
+/** Formats the age of a reading as `, 12 s ago`. The result is empty for a reading that is less than 2 s old. */
 export function readAge(seconds: number): string {
   return seconds < 2 ? '' : `, ${duration(seconds)} ago`;
 }

@@ -5,8 +5,8 @@ import type {Verdict} from '../assessment.ts';
 import {latest, problemOf} from '../sample.ts';
 
 /**
- * The verdict while the monitor does not answer: from the nodes' own words, and never healthy, because nothing fails over then. Unknown
- * unless they prove something.
+ * The verdict while the monitor does not answer, based on what the nodes report. It is never healthy, because no failover is possible then. It is
+ * unknown unless the nodes prove something.
  */
 export function verdictWithoutMonitor(evidence: Evidence, situation: GroupSituation | undefined): Verdict {
   const away = evidence.snapshot.monitor !== undefined;
@@ -26,7 +26,7 @@ export function verdictWithoutMonitor(evidence: Evidence, situation: GroupSituat
       ? `${seen}: no failover`
       : seen;
   const proven = provenByNodes(situation, away ? trouble : 'the monitor has not answered yet');
-  // In the first moments the monitor is merely still being connected to: that is no trouble of the cluster's.
+  // While pgaf is still making its first connection to the monitor, the cluster does not count as degraded.
   if (proven !== undefined) return !away && proven.level === 'degraded' ? {...proven, level: 'unknown'} : proven;
   if (problem !== undefined) {
     return {...nothingKnown, summary: `${seen}; it is not known whether writes work`};

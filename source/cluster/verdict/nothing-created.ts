@@ -7,7 +7,7 @@ import type {Container, HostSnapshot, Snapshot} from '../snapshot.ts';
 const remedy =
   'Press B, or run `pgaf bootstrap`: it checks the hosts, shows its plan and asks. If the cluster exists, correct the names of its containers in the configuration';
 
-/** Bare hosts are no outage: where Docker answers everywhere and has nothing of a cluster, the assessment says that it can be created. */
+/** If Docker answers on every host and has no container of a cluster, reports that the cluster can be created instead of an outage. */
 export function orNothingCreated(snapshot: Snapshot, assessment: Assessment, now: number): Assessment {
   if (!isNothingCreated(snapshot)) return assessment;
   if (typeof snapshot.newestBackup === 'number')
@@ -32,7 +32,7 @@ export function orNothingCreated(snapshot: Snapshot, assessment: Assessment, now
   };
 }
 
-/** A backup on this machine proves that the cluster has existed. */
+/** The assessment for empty hosts when a local backup proves that the cluster once existed. */
 function allLost({hosts, cluster}: Snapshot, {verdict, nodes}: Assessment, ageSeconds: number): Assessment {
   const restore = 'pgaf bootstrap --restore latest';
   const advice = `Restore the backup: \`${restore}\`. It refuses if a volume still has data: \`pgaf bootstrap\` then starts the cluster with that data, which is newer`;
@@ -63,7 +63,7 @@ export function asBeingCreated({verdict, nodes}: Assessment): Assessment {
   };
 }
 
-/** A host that does not answer may have the cluster, and a monitor that has answered before belongs to one. */
+/** Whether no cluster exists yet. Every host must answer and have no such container, and the monitor must never have answered. */
 export function isNothingCreated({hosts, monitor}: Snapshot): boolean {
   return (
     hosts.some(host => host.monitor !== undefined) &&
@@ -76,7 +76,7 @@ export function isNothingCreated({hosts, monitor}: Snapshot): boolean {
   );
 }
 
-/** A container of another name may be a node that the configuration calls by a wrong one. */
+/** Whether a container may belong to the cluster. The name alone does not decide, because the configuration may have a wrong one. */
 function mayBeOfCluster({name, image, making}: Container, {node, monitor}: HostSnapshot): boolean {
   const isNamed = name === node?.container || name === monitor?.container;
   return (

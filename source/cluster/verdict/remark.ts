@@ -6,7 +6,7 @@ import type {GroupSituation} from '../analysis/situation.ts';
 import {formatLsn} from '../lsn.ts';
 import {current} from '../sample.ts';
 
-/** A few words about a node's part in what happens now; undefined when there is nothing to add to its states. */
+/** A few words about a node's current role for the node table. Undefined when there is nothing to add to its states. */
 export function remarkOf(node: GroupNode, situation: GroupSituation): string | undefined {
   return identityRemark(node) ?? fenceRemark(node) ?? electionRemark(node, situation) ?? standbyRemark(node, situation);
 }

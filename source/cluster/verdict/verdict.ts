@@ -35,7 +35,7 @@ export function verdictOf(
     : formationVerdict(populated, findings);
 }
 
-/** The worst group speaks for the formation, and it is said how many others are not well. */
+/** The verdict for a formation of several groups: the worst group's verdict, with the number of other groups that are not healthy. */
 function formationVerdict(situations: readonly GroupSituation[], findings: readonly Finding[]): Verdict {
   const findingsOf = Map.groupBy(findings, finding => finding.group);
   const judged = situations.map(situation => {
@@ -61,7 +61,7 @@ function formationVerdict(situations: readonly GroupSituation[], findings: reado
   };
 }
 
-/** A group that survives no loss is known to be one, whatever is not known of the others. */
+/** The fewest failures that any group tolerates. If one group tolerates none, the result is 0 even when other groups are unknown. */
 function toleratedByAll(groups: readonly (number | null)[]): number | null {
   if (groups.includes(0)) return 0;
   return groups.reduce((least, group) => (least === null || group === null ? null : Math.min(least, group)));
@@ -87,7 +87,7 @@ function groupVerdict(situation: GroupSituation, findings: readonly Finding[], b
   const {group, change, countdown, noWritesSeconds, blocked, tolerates} = situation;
   const said = judge(situation, findings, blindSpots);
   const proof = provenNow(group.primary) ?? (group.nodes.some(node => provenNow(node) === null) ? null : false);
-  // One that was dropped by force continues as before, seen or not.
+  // A node that was dropped by force keeps running and may accept writes, even if pgaf cannot see it.
   const elsewhere =
     group.unfenced.length > 0 ||
     (blocked?.unless.length ?? 0) > 0 ||
@@ -114,7 +114,7 @@ function groupVerdict(situation: GroupSituation, findings: readonly Finding[], b
   return forApplication(verdict, findings);
 }
 
-/** The row of the monitor alone proves nothing of this second while the node's own host is still being asked. */
+/** Whether a node provably accepts writes now. The monitor's row alone is no proof while pgaf still waits for the node's own answer. */
 function provenNow(node: GroupNode | undefined): boolean | null {
   return node === undefined || (node.pending && node.proof.writable === true) ? null : node.proof.writable;
 }
@@ -131,7 +131,7 @@ function judge(situation: GroupSituation, findings: readonly Finding[], blindSpo
     return {level: 'unknown', summary: unfencedWords(unfenced), sinceSeconds: unfenced.stateAge};
   }
   if (stuck) return downWords(situation, findings);
-  // Within the first seconds of its silence the monitor's row alone would still prove writes.
+  // In the first seconds of a primary's silence, the monitor's row still shows it as writable. So only the node's own answer counts.
   const proven = group.primary?.proof.writable === true && group.primary.proof.source === 'node';
   if (silence !== undefined && !proven) return silenceVerdict(situation);
   if (silence?.countdown !== undefined && group.primary?.row?.health === 'bad') return silenceVerdict(situation);
@@ -166,13 +166,13 @@ function blockedWords(situation: GroupSituation, blocked: Blocked): Said {
   };
 }
 
-/** What an application that is still connected there can do, whatever becomes of the primary. */
+/** Says that a replaced or unregistered node accepts writes, or may, from applications that are still connected to it. */
 function unfencedWords({name, row, proof}: GroupNode): string {
   const what = row === undefined ? 'is not registered with the monitor' : 'is no longer the primary';
   return `${name} ${what}, but ${proof.source === 'node' ? 'accepts writes' : 'may still accept writes'}`;
 }
 
-/** Since the last standby that could acknowledge fell silent; null when they are not silent (a cut link). */
+/** Seconds since the last quorum standby stopped reporting. null if a standby still reports, as when only replication is cut. */
 function shortestSilence({group}: GroupSituation): number | null {
   const ages = group.nodes
     .filter(node => node !== group.primary && node.row?.replicationQuorum === true)
@@ -215,7 +215,7 @@ function silenceVerdict(situation: GroupSituation): Said {
   const seconds = silence?.seconds ?? 0;
   if (silence?.countdown !== undefined) {
     const writes = timeWords('no writes for ', noWritesSeconds ?? null);
-    // Alone, the time until the failover would read like the end of the outage.
+    // Add when writes resume. Otherwise the reader would take the time until the failover for the end of the outage.
     const resume = resumeWords(secondsUntilWrites(situation) ?? 0);
     return {level: 'changing', summary: `${silence.countdown.text}, ${resume}${writes}`, sinceSeconds: seconds};
   }
@@ -236,7 +236,7 @@ function changingWords(situation: GroupSituation): string {
   if (countdown?.kind === 'demote-timeout' && change.to !== null) {
     return `${change.kind} to ${change.to}, ${countdown.text}${silent}`;
   }
-  // What somebody who was just woken asks first. An election says itself how long there have been no writes.
+  // Say first that the primary accepts writes if the change concerns another node. An election states its own time without writes.
   const {primary} = group;
   const isAside = silent === '' && change.from === null && change.to !== null && change.to !== primary?.name;
   const writes = isAside && primary?.proof.writable === true ? `${primary.name} accepts writes; ` : '';
@@ -256,7 +256,7 @@ function runningWords(
   const loss = lossWords(situation);
   const isFlawless = worst === undefined && loss === undefined;
   if (unheard.length > 0 && (isFlawless || provenNow(group.primary) !== true)) {
-    // Hosts that are merely still being connected to are no trouble of the cluster's.
+    // Hosts that pgaf is still connecting to make the verdict unknown, not degraded.
     const writes = provenNow(group.primary) === true ? `${name} accepts writes; ` : '';
     return {level: 'unknown', summary: `${writes}no answer yet from ${fewNames(unheard)}`, sinceSeconds: null};
   }
@@ -268,7 +268,7 @@ function runningWords(
     };
   }
   const reason = worst?.title ?? unreadable;
-  // The standbys look silent then, and nothing is wrong with them.
+  // When the monitor refuses reports, healthy standbys look silent. The summary must not blame them.
   if (worst?.code === 'no-reports' || (worst?.code === 'connections' && worst.node === null))
     return {level: 'degraded', summary: worst.title, sinceSeconds: null};
   const summary = [causeWords(situation, unreachable) ?? reason, loss].filter(part => part !== undefined).join(': ');

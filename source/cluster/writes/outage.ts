@@ -9,15 +9,15 @@ import {latest} from '../sample.ts';
 const leftStates: readonly ReplicationState[] = ['report_lsn', 'fast_forward', 'prepare_promotion', 'stop_replication'];
 
 /**
- * Nobody sees the node, and it commits nothing all the same: each commit needs a standby, and no standby hears from it. So it does not
- * matter whether its machine has lost its power or only its network.
+ * Whether a silent node certainly cannot commit: each commit needs a standby, and no standby hears from the node. It then does not matter whether its
+ * machine has lost power or only its network.
  */
 export function cannotCommit(node: GroupNode, {nodes}: Group): boolean {
   const names = latest(node.host?.postgres)?.value.synchronousStandbyNames;
   const needsStandby =
     names === undefined ? ['sync', 'quorum'].includes(node.row?.replicationState ?? '') : names !== '';
   const others = nodes.filter(each => each !== node);
-  // The monitor assigns this state only after the standbys have left it.
+  // The monitor assigns demote_timeout only after the standbys have left the old primary.
   const isReplaced = node.rowCurrent && node.row?.assignedState === 'demote_timeout';
   const isAlone = isReplaced || others.every(other => hasLeft(other) || hearsNothing(other, node.gone));
   return needsStandby && !reports(node) && isAlone;

@@ -6,7 +6,7 @@ export function writesWords({writable}: Pick<Verdict, 'writable'>): string {
   return writable === null ? 'writes ?' : writable ? 'can write' : 'NO WRITES';
 }
 
-/** When it is expected to write again; undefined while it can, and where nobody knows. */
+/** Says when the application is expected to write again. Undefined while it can write, or if the time is not known. */
 export function returnWords({writable, level, resumesInSeconds: seconds}: Verdict): string | undefined {
   if (writable === true) return undefined;
   if (seconds !== undefined) return `back in ~${duration(Math.max(1, seconds))}`;
