@@ -1,9 +1,9 @@
-/** A smaller difference may come from the measurement, and hardly changes the order of lines. */
+/** A smaller difference between clocks may be a measuring error, and hardly changes the order of log lines. */
 const smallestMs = 1000;
 
 /**
- * Which hosts have a clock unlike the others, and by how much it is ahead of them; `usual` is how far the others are ahead of ours. Given are the
- * differences from our own clock in milliseconds, NaN where nobody could measure them.
+ * Finds the hosts whose clock differs from the median, and by how much. `usual` is how far the median is ahead of the local clock. `offsets` has each
+ * host's difference from the local clock in milliseconds, or NaN if it could not be measured.
  */
 export function compareClocks(offsets: ReadonlyMap<string, number>): {
   usual: number;
@@ -17,8 +17,8 @@ export function compareClocks(offsets: ReadonlyMap<string, number>): {
 }
 
 /**
- * How far a clock is ahead of ours that has said `time` between our `before` and `after`. A busy host answers late in that span, so a time
- * within it shows no difference.
+ * How far a host's clock is ahead of the local one, if the host reported `time` between the local times `before` and `after`. A busy host may answer
+ * at any point of that span, so a time within the span counts as no difference.
  */
 export function offsetOfAnswer(time: number, before: number, after: number): number {
   return time >= before && time <= after ? 0 : Math.round(time - (before + after) / 2);

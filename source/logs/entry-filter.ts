@@ -2,15 +2,15 @@ import {type LogEntry, searchableText} from './log-entry.ts';
 import {type LogLevel, logLevels} from './severity.ts';
 
 type EntryFilterOptions = {
-  /** This level and those that are worse. */
+  /** Only entries of this level or a worse one are shown. */
   level?: LogLevel | undefined;
   /** Only entries from this moment on are shown, and those without a time. */
   since?: number | undefined;
-  /** Tested on everything that an entry says, its prefix and its further lines too. */
+  /** A test for the whole text of an entry, including its prefix and its continuation lines. */
   matches?: ((text: string) => boolean) | undefined;
 };
 
-/** Whether an entry is shown. What pgaf itself says of a log always is. */
+/** Returns the test that decides whether an entry is shown. pgaf's own remarks about a log are always shown. */
 export function entryFilter({level, since, matches}: EntryFilterOptions): (entry: LogEntry) => boolean {
   const least = level === undefined ? 0 : logLevels.indexOf(level);
   return entry =>

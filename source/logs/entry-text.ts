@@ -1,6 +1,6 @@
 import {type LogEntry, maskEntry} from './log-entry.ts';
 
-/** Whose entry it is, beside what the entry says itself. */
+/** The log that an entry comes from, and the host of that log. */
 type EntrySource = {name: string; host: string | null};
 
 type EntryFormat = {
@@ -48,7 +48,7 @@ export function entryJson(given: LogEntry, source: EntrySource, secrets: boolean
   return `${JSON.stringify({at: time, ...who, severity, level, pid, component, message, lines})}\n`;
 }
 
-/** The second that was written last, with its text up to the decimal point: the entries of a log mostly share theirs. */
+/** The last formatted second, with its text up to the decimal point. Consecutive entries usually share their second. */
 let known = {second: Number.NaN, text: ''};
 
 /** A moment as `2026-12-20 10:40:05.123Z`. */

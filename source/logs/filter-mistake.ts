@@ -4,14 +4,14 @@ import {parseFilter} from './filter.ts';
 /** Why a filter is no valid expression, and which character is wrong. */
 export type FilterMistake = {at: number; why: string};
 
-/** Undefined for a valid filter. */
+/** Finds the mistake in a filter's regular expression. Returns undefined for a valid filter. */
 export function filterMistake(input: string): FilterMistake | undefined {
   const pattern = /^!?\/(.+?)\/?$/.exec(input)?.[1];
   if (pattern === undefined || parseFilter(input).ok) return undefined;
   return {at: input.indexOf('/') + 1 + mistakeAt(pattern), why: whyInvalid(pattern) ?? 'it cannot be read'};
 }
 
-/** The first character after which nothing makes the expression valid; else the bracket that is not closed. */
+/** The index of the first character that makes the expression invalid whatever follows, or else of the bracket that is not closed. */
 function mistakeAt(pattern: string): number {
   const groups: number[] = [];
   let set: number | undefined;

@@ -6,7 +6,7 @@ export type LineFilter = {
   /** The places to highlight: [start, end) in characters, in order. None for an inverted filter. */
   ranges(text: string): readonly (readonly [start: number, end: number])[];
   inverted: boolean;
-  /** Finds every text that matches also within a longer text; undefined where that depends on what is around it. */
+  /** A pattern that finds every match even when many lines are searched as one text. Undefined for an inverted or anchored filter. */
   within: RegExp | undefined;
 };
 
@@ -38,7 +38,7 @@ export function parseFilter(input: string): Outcome<LineFilter> {
   }
 }
 
-/** Anchors, the edges of words, what has to stand before or behind, and references to other parts. */
+/** Whether a pattern depends on its surroundings: it has anchors, word boundaries, lookarounds or backreferences. */
 function isAboutPlace(pattern: string | undefined): boolean {
   return pattern !== undefined && /[\^$]|\\[bB\dk]|\(\?(?!:)/.test(pattern.replaceAll('[^', '['));
 }

@@ -7,7 +7,7 @@ import type {LogLevel} from './severity.ts';
  */
 export type LogComponent = 'postgres' | 'pg_autoctl' | 'entrypoint' | 'docker' | 'monitor' | 'pgaf';
 
-/** One thing that a log says, with all lines that belong to it. */
+/** One log message, with all the lines that belong to it. */
 export type LogEntry = {
   /** Milliseconds since 1970; null where nothing says when it was written. */
   at: number | null;
@@ -16,29 +16,29 @@ export type LogEntry = {
    * entry before it.
    */
   order: number;
-  /** As it stands in the log: `LOG`, `WARN`, `FEHLER`; null for a line without one. */
+  /** The severity as the log has it: `LOG`, `WARN`, `FEHLER`. null for a line without one. */
   severity: string | null;
-  /** How bad it is. Not always what the severity says: PostgreSQL tells of the crash of a process as LOG. */
+  /** How serious the entry is. This can differ from the severity: PostgreSQL logs the crash of a process as LOG. */
   level: LogLevel;
   pid: number | null;
   component: LogComponent;
-  /** The first line of what is said, without time, pid and severity. */
+  /** The first line of the message, without time, pid and severity. */
   message: string;
-  /** What goes with it: further lines, DETAIL, HINT, CONTEXT, STATEMENT. */
+  /** The further lines of the entry: continuation lines, DETAIL, HINT, CONTEXT, STATEMENT. */
   lines: readonly string[];
   /** The first line of the entry as it stands in the log. It ends with the message. */
   text: string;
-  /** Of logs that are several in one, such as the output of `docker compose logs`: whose line it is. */
+  /** The container that wrote the entry, in a combined log such as the output of `docker compose logs`. */
   origin?: string;
 };
 
-/** Ends a text of which the rest was too long to keep. */
+/** The mark at the end of a text that pgaf has cut because it was too long. */
 export const cutMark = ' [cut by pgaf]';
 
-/** Most entries have but one line, and share this. */
+/** The empty list of further lines, which all entries of a single line share. */
 export const noLines: readonly string[] = [];
 
-/** What a search looks at: everything that was written. The states of an event are found where they show. */
+/** The text that a search looks at: all lines of the entry. For a monitor event, the states before its message are left out. */
 export function searchableText({text, lines, component, message}: LogEntry): string {
   const first = component === 'monitor' ? message : text;
   return lines.length === 0 ? first : `${first}\n${lines.join('\n')}`;
@@ -53,17 +53,17 @@ export function maskEntry(entry: LogEntry): LogEntry {
   return {...entry, message, lines};
 }
 
-/** An entry with the number of its log, and whether later ones stand before it. */
+/** An entry with the number of its log. `isLate` means that it arrived after newer entries had been shown. */
 export type KeptEntry = LogEntry & {source: number; isLate: boolean};
 
-/** `original`: the entry that says the same, where this one is only a copy. */
+/** A test for an entry. If the entry only repeats another one, `original` is that other entry. */
 export type EntryTest = (entry: KeptEntry, original?: KeptEntry) => boolean;
 
-/** What shows when nobody has chosen anything. */
+/** The default filter: it shows every entry that is not a copy. */
 export const isNoCopy: EntryTest = (_entry, original) => original === undefined;
 
 /**
- * Every entry that passes a test has a match of this global expression in its text; also where that is a part of a longer one. `decides`: and every
- * entry that has one passes.
+ * A shortcut for a test. The global `pattern` matches the text of every entry that passes, even within a longer text. `decides` means that the
+ * reverse holds too: every entry with a match passes.
  */
 export type EntryHint = {pattern: RegExp; decides: boolean};

@@ -8,7 +8,7 @@ export type LogInput = {
   /** The container, or the file as it was named. */
   name: string;
   host: string | null;
-  /** Only this many of the newest entries that it has at the beginning; undefined: all. */
+  /** How many of the existing entries to show at the start, counted from the newest. Undefined means all. */
   newest?: number | undefined;
   /** The log begins with old entries, so the merge waits for its first one. */
   hasPast?: boolean;
@@ -17,31 +17,31 @@ export type LogInput = {
 
 export type LogInputListener = {
   entry(entry: LogEntry): void;
-  /** What was written before takes longer to read than usual, and is worth waiting for. */
+  /** The existing entries take longer to read than usual, and the merge should wait for them. */
   delayed?(): void;
-  /** What there was is read; what comes from here on is new. */
+  /** The existing entries have been read. All further entries are new. */
   caughtUp(): void;
-  /** Why nothing comes at the moment; it is tried again. */
+  /** The log cannot be read at the moment. The input keeps trying. */
   problem(problem: Problem): void;
-  /** What a person should know about how it is read. */
+  /** A note for the user about how the log is read, such as its guessed encoding. */
   note?(note: Problem): void;
-  /** The log is read, also after a problem, even if it has nothing to say. */
+  /** The log is being read, perhaps again after a problem, even if it has no new entries. */
   following?(): void;
-  /** Nothing more comes. */
+  /** The log has ended, and no more entries follow. */
   ended(problem: Problem | undefined): void;
 };
 
 export type RunningInput = {
-  /** Gives out the entry that more lines might have belonged to, when nothing has come for a while. */
+  /** Emits the last entry without waiting for further lines. Call this when no data has arrived for a while. */
   settle(): void;
   pause(): void;
   resume(): void;
-  /** Tries at once when it waits for its next attempt. */
+  /** Skips the wait before the next attempt to read the log. */
   retryNow?(): void;
   close(): void;
 };
 
-/** What pgaf says about a log, in its place among the log's entries. A file that it names may have any name. */
+/** Creates an entry with pgaf's own remark about a log. The text is sanitized, because it may contain any file name. */
 export function remark(at: number, text: string): LogEntry {
   const message = safeLine(text);
   const component: LogComponent = 'pgaf';

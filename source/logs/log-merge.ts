@@ -1,13 +1,13 @@
 import type {LogEntry} from './log-entry.ts';
 
-/** Takes the merged entries; `isLate`: later ones were given out before it. */
+/** Receives the merged entries. `isLate` means that newer entries were emitted before this one. */
 type MergedListener = (entry: LogEntry, source: number, isLate: boolean) => void;
 
 /** One log's entries that wait, sorted by time from `head` on. */
 type Queue = {
   entries: LogEntry[];
   head: number;
-  /** Of all entries that came. */
+  /** The newest time among all entries that this log has delivered. */
   newest: number;
   isOpen: boolean;
   offsetMs: number;
@@ -16,13 +16,13 @@ type Queue = {
 type LogMergeOptions = {
   /** How far the lines of one log may be out of order. */
   disorderMs: number;
-  /** How long an entry waits for logs that say nothing; for ever where all of them come to an end. */
+  /** How long an entry waits for silent logs. It is infinite if every log will end. */
   patienceMs: number;
 };
 
 /**
- * Merges the entries of several logs by time; those of the same moment stay in the order of their logs and of their arrival. An entry waits until
- * every open log has come past its time, or until its patience is over. Nothing is lost: what comes too late is given out at once and marked.
+ * Merges the entries of several logs by time. Entries with the same time keep the order of their logs and of their arrival. An entry waits until
+ * every open log has passed its time, or for `patienceMs`. An entry that arrives too late is still emitted, and is marked as late.
  */
 export class LogMerge {
   /** Entries that came after later ones had been given out. */
@@ -31,7 +31,7 @@ export class LogMerge {
   readonly #options: LogMergeOptions;
   readonly #onEntry: MergedListener;
   readonly #queues: Queue[] = [];
-  /** The newest time that had come by a moment: what is not newer has waited since then. */
+  /** For each moment of arrival, the newest entry time so far. Every entry up to that time has been waiting since that moment. */
   #arrivals: {at: number; newest: number}[] = [];
   #newest = Number.NEGATIVE_INFINITY;
   /** The time of the newest entry that was given out. */
@@ -42,13 +42,13 @@ export class LogMerge {
     this.#onEntry = onEntry;
   }
 
-  /** One more log; `offsetMs` is how far its clock is ahead. The number stands for it from here on. */
+  /** Adds a log and returns its number. `offsetMs` is how far the clock of the log is ahead. */
   open(offsetMs = 0): number {
     const newest = Number.NEGATIVE_INFINITY;
     return this.#queues.push({entries: [], head: 0, newest, isOpen: true, offsetMs: Math.round(offsetMs)}) - 1;
   }
 
-  /** Nothing more comes from this log, or for this long that nobody should wait for it. */
+  /** Stops waiting for a log, because it has ended or will be silent for a long time. */
   close(source: number): void {
     const queue = this.#queues[source];
     if (queue !== undefined) queue.isOpen = false;
@@ -75,12 +75,12 @@ export class LogMerge {
     return queue === undefined ? 0 : queue.entries.length - queue.head;
   }
 
-  /** Gives out what has waited long enough by now; `isOpening`: as long as a log has said nothing, it may still have older entries. */
+  /** Emits the entries that have waited long enough. With `isOpening`, silent logs are awaited, because they may still deliver older entries. */
   release(now: number, isOpening = false): void {
     this.#giveUntil(isOpening ? this.#passed() : Math.max(this.#passed(), this.#ripe(now)));
   }
 
-  /** Makes room when every log has more than may wait: also gives out what might still be out of order. */
+  /** Makes room when every log has too many waiting entries, by also emitting the entries that might still be out of order. */
   makeRoom(): void {
     this.#giveUntil(this.#passed() + this.#options.disorderMs);
   }
@@ -92,7 +92,7 @@ export class LogMerge {
     if (newest !== undefined && entries.length - head > most) this.#giveUntil(newest.order);
   }
 
-  /** Gives out everything. */
+  /** Emits all waiting entries. */
   end(): void {
     this.#giveUntil(Number.POSITIVE_INFINITY);
   }
@@ -138,7 +138,7 @@ export class LogMerge {
     return found;
   }
 
-  /** Up to which time a log stays the earliest, so that the others need no look. Times have whole milliseconds. */
+  /** The time up to which one log's entries come first, so that they can be emitted without comparing. Times are whole milliseconds. */
   #earliestBeside(source: number): number {
     let until = Number.POSITIVE_INFINITY;
     for (let other = 0; other < this.#queues.length; other++) {
@@ -168,7 +168,7 @@ export class LogMerge {
   }
 }
 
-/** After the entries of the same time. Where Docker rotates a log quickly, thousands of newer ones may wait. */
+/** Where to insert an entry: after those with the same time. It is a binary search, as thousands may wait when Docker rotates a log quickly. */
 function placeOf({order}: LogEntry, {entries, head}: Queue): number {
   let from = head;
   let to = entries.length;

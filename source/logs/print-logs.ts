@@ -4,11 +4,11 @@ import type {LogInput} from './log-input.ts';
 import {LogMerge} from './log-merge.ts';
 
 type PrintOptions = {
-  /** Go on with what is written later. */
+  /** Keep printing the entries that are written later. */
   follow: boolean;
-  /** How long an entry waits for logs that say nothing while they are followed; in this time the others have told what they had to tell. */
+  /** How long an entry waits for older entries from silent logs, while the logs are followed. */
   patienceMs?: number;
-  /** At the beginning the logs come one after the other: no longer than this is waited for the first words of one. */
+  /** The longest wait for the first entry of each log at the start, when the logs open one after the other. */
   openingMs?: number;
   /** How far the clock of a log's host is ahead. */
   offsetMs(input: LogInput): number;
@@ -16,21 +16,21 @@ type PrintOptions = {
   print(entry: LogEntry, input: LogInput, isLate: boolean): void;
   /** Called once for each problem of a log, and again when it changes. */
   problem(problem: Problem, input: LogInput): void;
-  /** What a person should know about how a log is read. */
+  /** Receives a note for the user about how a log is read, such as its guessed encoding. */
   note?(note: Problem, input: LogInput): void;
   now(): number;
   signal: AbortSignal;
 };
 
-/** A log is not read on while this many of its entries wait for those of others. */
+/** Reading of a log pauses while more than this many of its entries wait for other logs. */
 const mostWaiting = 40_000;
-/** A flood does not wait for logs that say nothing: garbage collections would take as long as reading it. */
+/** With more waiting entries than this, a log stops waiting for silent logs. Keeping them would make garbage collection too slow. */
 const mostOfFlood = 5000;
 const tickMs = 100;
 const usualOpeningMs = 5000;
 /** At the start, how long the merge waits for a log that may be empty, once the others have delivered their lines. */
 const quietMs = 400;
-/** The two outputs of a container come side by side. */
+/** How far a container's lines may be out of order, because its stdout and stderr arrive separately. */
 const disorderMs = 50;
 
 /** Reads several logs at once and gives out their entries merged; resolves with those that could be read when all have ended. */
@@ -84,7 +84,7 @@ export function printLogs(inputs: readonly LogInput[], options: PrintOptions): P
     const isBeginning = opening();
     merge.release(options.now(), isBeginning);
     if (options.follow && !isBeginning) for (const {source} of runs) merge.relieve(source, mostOfFlood);
-    // Otherwise all of them would be held back, each for the others.
+    // If every log is full, all would be paused and wait for each other for ever.
     const open = runs.filter(({isOpen}) => isOpen);
     if (open.length > 0 && open.every(({source}) => merge.waiting(source) > mostWaiting)) merge.makeRoom();
     for (const [index, run] of runs.entries()) {
@@ -132,7 +132,7 @@ export function printLogs(inputs: readonly LogInput[], options: PrintOptions): P
         merge.close(run.source);
         if (problem === undefined) readable.push(run.input);
         else tell(run, problem);
-        // The others may not have begun yet.
+        // Decide later, because a log can end before the other logs have been started.
         setImmediate(() => {
           if (runs.some(each => each.isOpen)) release();
           else finish();
@@ -160,7 +160,7 @@ class Newest {
     this.#count = count;
   }
 
-  /** False when the entry is not kept back. */
+  /** Holds an entry back. Returns false if entries are not being held back. */
   keep(entry: LogEntry): boolean {
     if (this.#count === undefined) return false;
     this.#entries.push(entry);
@@ -168,7 +168,7 @@ class Newest {
     return true;
   }
 
-  /** What was kept; from here on nothing is. */
+  /** Returns the entries that were held back, and stops holding entries back. */
   take(): readonly LogEntry[] {
     if (this.#count !== undefined) this.#cut(this.#count);
     const entries = this.#entries;

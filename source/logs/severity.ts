@@ -3,7 +3,7 @@ export type LogLevel = 'debug' | 'info' | 'warning' | 'error' | 'fatal';
 /** From the least to the worst. */
 export const logLevels: readonly LogLevel[] = ['debug', 'info', 'warning', 'error', 'fatal'];
 
-/** What a word before `:  ` says: how bad an entry is, or that the line belongs to the entry before it. */
+/** The meaning of the word before `:  ` in a log line: a level, or `part` for a line such as DETAIL that continues an entry. */
 export type SeverityWord = LogLevel | 'part';
 
 /** The words of PostgreSQL in the languages that its messages are translated to. */
@@ -58,24 +58,24 @@ export function autoctlLevel(word: string): LogLevel | undefined {
   }
 }
 
-/** "terminated by signal 9" in every language: the kernel or a defect ended a process of the server. Behind a colon stand an application's words. */
+/** Matches "terminated by signal 9" in every language, but not after a colon, where an application's text could imitate it. */
 const killed = /^(?:[^:："]|"[^"]*"){0,80}\(PID \d+\).*(?:signa|señal|segnale|シグナル|시그널|сигнал|სიგნალ|信号)/i;
 const exited = /^(?!background worker|archiver)[\w /]+ process \(PID \d+\) exited with exit code [1-9]/;
 const unclean =
   /^(?:database system was (?:interrupted|not properly shut down)|terminating any other active server processes|all server processes terminated|archive command failed|aborting startup)/;
 
-/** PostgreSQL says LOG for what nobody may overlook: the crash of a process, and what follows from it. */
+/** Raises the level of important LOG messages. PostgreSQL logs the crash of a process, and the recovery after it, only as LOG. */
 export function levelOfServerLog(message: string): LogLevel {
   if (message.includes('(PID ') && (killed.test(message) || exited.test(message))) return 'error';
   return unclean.test(message) ? 'warning' : 'info';
 }
 
-/** pg_autoctl says INFO also when a node is lost or an election waits. */
+/** Raises the level of important INFO messages. pg_autoctl logs a lost node and a waiting election only as INFO. */
 export function levelOfAutoctlInfo(message: string): LogLevel {
   return message.includes('unhealthy') || message.startsWith('Failover still in progress') ? 'warning' : 'info';
 }
 
-/** pg_autoctl says ERROR of the end of a process that is not its own, such as one that `docker exec` left in the container. */
+/** Lowers the level of a harmless ERROR. pg_autoctl logs one whenever an orphan exits, such as a process that `docker exec` left behind. */
 export function levelOfAutoctlError(message: string): LogLevel {
   return message.startsWith('Unknown subprocess died with pid ') ? 'info' : 'error';
 }

@@ -10,7 +10,7 @@ const reported = new RegExp(String.raw`^New state is reported by ${node}(?: with
 const assigned = new RegExp(String.raw`^Setting goal state of ${node}(?: ?at LSN \S+)? to "?(\w+)"?`);
 const transition = /^FSM transition from "(\w+)" to "(\w+)"/;
 
-/** `pg_node2 report_lsn → prepare_promotion`, or `pg_node2 is primary`, where pg_autoctl says this; undefined for other messages. */
+/** Shortens a state message of pg_autoctl to `pg_node2 report_lsn → prepare_promotion` or `pg_node2 is primary`. Undefined for others. */
 export function stateChange(message: string): string | undefined {
   const [, name, before = '', after = ''] = message.startsWith('New state for ') ? (states.exec(message) ?? []) : [];
   return name === undefined ? undefined : changeText(name, before, after);
@@ -30,7 +30,7 @@ export function shortMessage({message, component, text}: Pick<LogEntry, 'message
   const [, name, before, after] = /^(.*) (\w+) → (\w+)$/.exec(ofEvent) ?? [];
   if (name === undefined || !assigned.test(message)) return short;
   const decision = `${name} → ${after}`;
-  // One decision may be about two nodes, and is an event of each.
+  // One decision of the monitor may concern two nodes, and then appears as one event for each node.
   return short.startsWith(decision)
     ? `${name} ${before} → ${after}${short.slice(decision.length)}`
     : `${ofEvent}: ${short}`;

@@ -1,17 +1,17 @@
 import type {OverflowFile} from './overflow-file.ts';
 
 /**
- * Keeps the newest bytes in a piece of memory that is written round and round. With a file, the bytes that are overwritten move there. The garbage
- * collector never looks at this memory. Old blocks in its heap would let the program grow, as the collector frees them late and in parts.
+ * A ring buffer for the newest bytes. With a file, the bytes that would be overwritten move to that file. The buffer is outside the JavaScript heap.
+ * Old blocks in the heap would make the program grow, because the garbage collector frees them late and in parts.
  */
 export class BlockMemory {
-  /** Bytes ever appended. The place of a byte is the number of bytes before it. */
+  /** The number of bytes ever appended. The position of a byte is the number of bytes appended before it. */
   end = 0;
   readonly #size: number;
   readonly #file: OverflowFile | undefined;
-  /** In pieces that are made when they are needed: a short log takes little. */
+  /** The buffer, in pieces that are allocated on demand, so that a short log takes little memory. */
   readonly #pieces: Uint8Array[] = [];
-  /** Everything from here on can be read. */
+  /** The position from which all bytes can still be read. */
   #oldest = 0;
 
   constructor(size: number, file?: OverflowFile) {
@@ -29,14 +29,14 @@ export class BlockMemory {
     return Math.min(this.end, this.#size);
   }
 
-  /** Gives the place of the first byte. Of more bytes than there is memory none stay. */
+  /** Appends bytes and returns the position of the first one. Without a file, a block that is larger than the buffer cannot be read again. */
   append(bytes: Uint8Array): number {
     const place = this.end;
     for (let done = 0; done < bytes.length; done += this.#size) this.#write(bytes.subarray(done, done + this.#size));
     return place;
   }
 
-  /** Fills an array with the bytes from a place on. */
+  /** Fills an array with the bytes that begin at a position. */
   read(into: Uint8Array, place: number): void {
     const inFile = Math.max(0, Math.min(into.length, this.end - this.#size - place));
     if (inFile > 0) this.#file?.read(into.subarray(0, inFile), place);
@@ -68,7 +68,7 @@ export class BlockMemory {
     return true;
   }
 
-  /** The memory of some bytes, which may go over the end of a piece. */
+  /** The parts of the buffer that hold a range of bytes. A range has several parts if it crosses the end of a piece. */
   #parts(place: number, length: number): readonly Uint8Array[] {
     const parts: Uint8Array[] = [];
     for (let done = 0; done < length; ) {

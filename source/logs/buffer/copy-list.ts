@@ -1,6 +1,6 @@
-/** Which entries of a log only say again what another one says. All of them are sequence numbers. */
+/** Records which log entries only repeat another entry. Copies and originals are stored as sequence numbers. */
 export class CopyList {
-  /** In ascending order, each with its original at the same index. */
+  /** The copies in ascending order. `#originals` has the original of each copy at the same index. */
   #copies: number[] = [];
   #originals: number[] = [];
 
@@ -32,12 +32,12 @@ export class CopyList {
     return this.#firstWhere(copy => copy >= sequence);
   }
 
-  /** The number of an entry when the copies are not counted, as a number that counts them. */
+  /** Converts an entry number that skips the copies into a sequence number, which counts them. */
   withCopies(number: number): number {
     return number + this.#firstWhere((copy, index) => copy - index > number);
   }
 
-  /** Entries before this one are gone. A copy that has lost its original is none any more. */
+  /** Forgets the entries before `first`. A copy whose original is forgotten becomes an ordinary entry. */
   forgetBefore(first: number): void {
     if (!this.#originals.some((original, index) => original < first || (this.#copies[index] ?? first) < first)) return;
     const kept = this.#copies.map((copy, index) => ({copy, original: this.#originals[index] ?? 0}));
@@ -46,7 +46,7 @@ export class CopyList {
     this.#originals = left.map(({original}) => original);
   }
 
-  /** The first index from which on a condition holds. */
+  /** Binary search for the first index at which a condition holds. */
   #firstWhere(holds: (copy: number, index: number) => boolean): number {
     let [low, high] = [0, this.#copies.length];
     while (low < high) {

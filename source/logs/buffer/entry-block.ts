@@ -1,7 +1,7 @@
 import {type KeptEntry, type LogComponent, type LogEntry, noLines} from '../log-entry.ts';
 import type {LogLevel} from '../severity.ts';
 
-/** What few entries differ in: one object for all that are alike. */
+/** The fields that have few distinct values. All entries with the same values share one object. */
 type EntryKind = {
   severity: string | null;
   level: LogLevel;
@@ -11,12 +11,12 @@ type EntryKind = {
   isLate: boolean;
 };
 
-/** Many entries in one string. An entry's text begins at `starts`, its message at `messages`; what it differs in from others is `kinds[kindOf]`. */
+/** Many entries in one string. `starts` and `messages` are the offsets of each entry's text and message. `kindOf` indexes `kinds`. */
 export type EntryBlock = {
   text: string;
   starts: Uint32Array;
   messages: Uint32Array;
-  /** NaN where there is none. */
+  /** The time of each entry, or NaN for an entry without a time. */
   times: Float64Array;
   orders: Float64Array;
   pids: Float64Array;
@@ -24,7 +24,7 @@ export type EntryBlock = {
   kindOf: Uint16Array;
 };
 
-/** Bytes of the numbers of one entry. */
+/** The bytes that the numeric fields of one entry take. */
 export const fixedBytes = 34;
 
 export type EntryFlags = {source: number; isLate: boolean};
@@ -38,7 +38,7 @@ export class BlockWriter {
   /** Blocks mostly have the same kinds, and share one list of them. */
   #kinds: readonly EntryKind[] = [];
 
-  /** The bytes are there until the next call. */
+  /** Encodes entries as a block. The returned bytes are valid only until the next call. */
   write(entries: readonly LogEntry[], marks: readonly EntryFlags[]): BlockShape & {bytes: Uint8Array} {
     const text = entries.map(wholeText).join('');
     const count = entries.length;
@@ -71,10 +71,10 @@ export class BlockWriter {
   }
 }
 
-/** A list of kinds that has grown longer than this is not given on to the next block. */
+/** A list of kinds that is longer than this is not shared with the next block. */
 const mostShared = 100;
 
-/** The memory may have more than the block. */
+/** Decodes a block from the start of `memory`, which may be larger than the block. */
 export function readBlock(memory: ArrayBuffer, {length, count, isWide, kinds}: BlockShape): EntryBlock {
   const start = fixedBytes * count;
   const text = Buffer.from(memory, start, length - start).toString(isWide ? 'utf16le' : 'latin1');
@@ -109,7 +109,7 @@ export function entryOf(block: EntryBlock, index: number): KeptEntry | undefined
   const whole = block.text.slice(start, block.starts[index + 1] ?? block.text.length);
   const end = whole.indexOf('\n');
   const text = end === -1 ? whole : whole.slice(0, end);
-  // Written out, as a search makes a million of them: copying fields would take longer than the search.
+  // The fields are listed one by one, because a search creates a million entries and spreading would take longer than the search.
   const entry: KeptEntry = {
     at: numberOrNull(block.times[index]),
     order: block.orders[index] ?? 0,
@@ -127,7 +127,7 @@ export function entryOf(block: EntryBlock, index: number): KeptEntry | undefined
   return entry;
 }
 
-/** The entry in which a place of the block's text is. */
+/** The index of the entry that contains a position in the block's text. */
 export function indexAt({starts}: EntryBlock, place: number): number {
   let low = 0;
   let high = starts.length - 1;

@@ -15,18 +15,18 @@ import {
 } from './entry-block.ts';
 import type {OverflowFile} from './overflow-file.ts';
 
-/** Entries in a row. `isPlain`: what they say in short is what they say, and none is from pgaf or an event of the monitor. */
+/** A block of consecutive entries. `isPlain`: no entry has a shortened message, and none comes from pgaf or the monitor's events. */
 type Part = BlockShape & {first: number; isPlain: boolean; place: number};
 
 /**
- * The newest entries of merged logs, bounded by the memory that they take. Each has a sequence number that never changes, so a reader's place holds
- * while older ones drop out. With a file for the overflow nothing drops out. Entries are kept as bytes, in blocks of many: a hundred thousand objects
- * would be copied and traced by every garbage collection, and a key would wait for it.
+ * The newest entries of merged logs, up to a memory limit. Each entry has a sequence number that never changes, so a reader keeps its position while
+ * older entries are dropped. With an overflow file, nothing is dropped. Entries are stored as bytes in blocks, because every garbage collection would
+ * have to trace a hundred thousand objects, and that would delay key presses.
  */
 export class EntryRing {
   /** Entries ever pushed. */
   seen = 0;
-  /** Entries that had to make room. */
+  /** The number of entries that were dropped to make room. */
   dropped = 0;
   late = 0;
   readonly copies: CopyList = new CopyList();
@@ -35,9 +35,9 @@ export class EntryRing {
   readonly #writer = new BlockWriter();
   /** Full blocks, oldest first; the newest entries are in `#open`. */
   #parts: Part[] = [];
-  /** Blocks that were read last, by their first entry. */
+  /** A cache of the blocks that were read last, by the sequence number of their first entry. */
   readonly #loaded = new Map<number, EntryBlock>();
-  /** The block that a search has looked at last. All of them use the same memory, or a search would leave as much of it as the log has. */
+  /** The block that was searched last. Searched blocks share one buffer, or a search would leave garbage as large as the whole log. */
   #searched: {first: number; block: EntryBlock} | undefined;
   #searchMemory = new ArrayBuffer(0);
   #open: LogEntry[] = [];
@@ -50,7 +50,7 @@ export class EntryRing {
     this.#memory = new BlockMemory(Math.max(maxBytes >> 2, maxBytes - blockBytes), overflow);
   }
 
-  /** Memory of what is held, roughly. */
+  /** The approximate memory that the entries take. */
   get bytes(): number {
     return this.#memory.bytes + this.#openBytes;
   }
@@ -88,10 +88,10 @@ export class EntryRing {
       : entryOf(this.#blockOf(part), sequence - part.first);
   }
 
-  /** The sequence numbers of the entries that pass, from `begin` to before `end`. The hint spares making most of the others. */
+  /** The sequence numbers from `begin` up to `end` (exclusive) whose entries pass a test. The hint avoids decoding most other entries. */
   passing(begin: number, end: number, test: EntryTest, hint?: EntryHint): readonly number[] {
     const found: number[] = [];
-    /** Where most entries pass, looking at each of them is faster. */
+    /** Whether many entries of the previous block passed. Testing each entry is then faster than using the hint. */
     let isDense = false;
     for (let at = this.#partOf(begin); at < this.#parts.length; at++) {
       const part = this.#parts[at];
@@ -111,7 +111,7 @@ export class EntryRing {
     return found;
   }
 
-  /** Gives the original of each copy between two entries; undefined when none of them is a copy. */
+  /** Returns a function that finds the original of a copy in a range of entries. Undefined when the range has no copies. */
   #originals(from: number, to: number): OriginalOf | undefined {
     if (!this.copies.hasBetween(from, to)) return undefined;
     return sequence => {
@@ -120,7 +120,7 @@ export class EntryRing {
     };
   }
 
-  /** The first entry whose time is not before a moment; `end` when there is none. Entries that came late are not looked for. */
+  /** The first entry at or after a moment, or `end` if there is none. The binary search may miss entries that arrived out of order. */
   since(moment: number): number {
     let [low, high] = [this.first, this.end];
     while (low < high) {
@@ -200,7 +200,7 @@ function lookAtEach(block: EntryBlock, {part, from, to, test, found, originalOf}
   }
 }
 
-/** Looks for a pattern in the text of all entries together. A match may begin in one and end in the next: then only the test knows. */
+/** Searches the text of a whole block for the hint's pattern. A match may span two entries, and then the test has to decide. */
 function lookInto(
   block: EntryBlock,
   {part, from, to, test, found, originalOf}: Look,

@@ -1,9 +1,9 @@
-/** Errors in parts of time of the same length, oldest first. */
+/** The number of errors in each of several time intervals of equal length, oldest first. */
 export type ErrorCounts = {counts: readonly number[]; total: number; spanMs: number};
 
 const mostParts = 16;
 
-/** Counts errors over time. When the time outgrows the parts, each two of them become one. */
+/** Counts errors over time. When the intervals no longer cover the time, each pair of intervals is merged into one. */
 export class ErrorHistory {
   #begin = Number.NaN;
   #partMs = 5000;

@@ -2,32 +2,32 @@ import type {LogEntry} from '../log-entry.ts';
 import {stateChange} from '../short-message.ts';
 import {statesOfEvent} from '../sources/monitor-entry.ts';
 
-/** Sequence numbers: of a line, and of the event that says the same. */
+/** The sequence numbers of a log line and of the monitor's event that it repeats. */
 type Copy = {copy: number; original: number};
 
 type Event = {order: number; sequence: number; said: string; states: string; copiedBy: Set<string>};
 
-/** `writer`: an event has at most one line of each program in each log. */
+/** `writer` identifies the log and the program. Each writer repeats an event at most once. */
 type Line = {order: number; sequence: number; said: string; writer: string};
 
-/** An event has the time when its transaction began, which may have waited for a lock. */
+/** How far apart an event and its copy can be. An event has the start time of its transaction, which may have waited for a lock. */
 const mostApartMs = 5000;
-/** A busy host may send its old lines after all events. */
+/** How many events are remembered. A busy host may send its old lines only after all events have arrived. */
 const mostEvents = 5000;
 const mostAlike = 50;
 const mostLines = 500;
 
 /**
- * Finds the lines that say what the monitor's events say. In the monitor's log, PostgreSQL writes each event, and pg_autoctl writes it twice, as a
- * sentence and as a change of states. pg_autoctl of each node writes the change of states too. Any other line, and one too many, is no copy.
+ * Finds the log lines that repeat the monitor's events. In the monitor's log, PostgreSQL writes each event once, and pg_autoctl writes it as a
+ * sentence and as a state change. Each node's pg_autoctl logs the state change too. Further repetitions do not count as copies.
  */
 export class EventCopies {
-  /** By what a line has to say, as most lines of a busy log say something else. */
+  /** The events, indexed by the text that a copy would have. Most lines of a busy log then need only one failed lookup. */
   readonly #events = new Map<string, Event[]>();
   /** Lines whose event may still come. */
   #lines: Line[] = [];
 
-  /** An event; gives the lines before it that say the same. */
+  /** Records an event, and returns the earlier lines that repeat it. */
   event(entry: LogEntry, sequence: number): readonly Copy[] {
     const event: Event = {
       ...{order: entry.order, sequence, said: entry.message},
@@ -43,7 +43,7 @@ export class EventCopies {
     return found.map(line => ({copy: line.sequence, original: sequence}));
   }
 
-  /** A line that may be a copy, and the number of its log; gives the event that says the same. */
+  /** Records a line from the log with the number `log`, and returns the event that the line repeats, if any. */
   line({order, message, component}: LogEntry, sequence: number, log: number): Copy | undefined {
     const states = stateChange(message);
     const writer = `${log} ${component}${states === undefined ? '' : ' states'}`;
@@ -61,7 +61,7 @@ export class EventCopies {
 
   #remember(said: string, event: Event): void {
     const before = this.#events.get(said) ?? [];
-    // The newest ones are the last in the map.
+    // Delete and set again, so that the map stays ordered from oldest to newest.
     this.#events.delete(said);
     this.#events.set(said, [...before.slice(-mostAlike), event]);
     const [oldest] = this.#events.keys();

@@ -2,12 +2,12 @@ import type {EntryHint, EntryTest, KeptEntry} from '../log-entry.ts';
 import type {EntryRing} from './entry-ring.ts';
 import {NumberRow} from './number-row.ts';
 
-/** The number of entries that are tested at once. A key waits for no more. */
+/** The number of entries that are tested in one step, so that a key press never waits for more. */
 const atOnce = 10_000;
 
 /**
- * What a filter lets through of a ring, by position: 0 is the oldest. A place that has to hold while entries come and drop out is the sequence
- * number of an entry; `positionOf` finds it again.
+ * The entries of a ring that pass a filter, by position, where 0 is the oldest. Positions change as entries arrive and are dropped. To keep a place,
+ * remember the entry's sequence number and convert it with `positionOf`.
  */
 export class LogView {
   readonly #ring: EntryRing;
@@ -15,7 +15,7 @@ export class LogView {
   #hint: EntryHint | undefined;
   /** Sequence numbers of what the filter lets through, oldest first. */
   #shown = new NumberRow();
-  /** From here on the ring was looked at, and up to `#looked`. */
+  /** The entries from `#begin` up to `#looked` have been tested. */
   #begin = 0;
   #looked = 0;
   #hasNewer: boolean = false;
@@ -25,8 +25,8 @@ export class LogView {
   }
 
   /**
-   * Without a test, every entry shows that is no copy. With one, the entries near `around` are tested at once, or the newest ones. `lookBack`
-   * and `lookOn` test the others.
+   * Sets the filter. Without a test, every entry except the copies is shown. With a test, only the entries near `around`, or the newest ones, are
+   * tested at once. `lookBack` and `lookOn` test the others.
    */
   setFilter(
     test: EntryTest | undefined,
@@ -52,7 +52,7 @@ export class LogView {
     return this.#hasNewer;
   }
 
-  /** Tests some of the older ones. */
+  /** Tests the next batch of older entries. */
   lookBack(width = atOnce): void {
     if (!this.hasOlder) return;
     const begin = Math.max(this.#ring.first, this.#begin - width);
@@ -60,14 +60,14 @@ export class LogView {
     this.#begin = begin;
   }
 
-  /** Tests some of the newer ones. */
+  /** Tests the next batch of newer entries. */
   lookOn(width = atOnce): void {
     const end = Math.min(this.#ring.end, this.#looked + width);
     this.#take(end);
     this.#hasNewer = end < this.#ring.end;
   }
 
-  /** Tests all that are not older than this one. */
+  /** Tests older entries until the one with this sequence number has been tested. */
   lookBackTo(sequence: number): void {
     while (this.hasOlder && this.#begin > sequence) this.lookBack();
   }
@@ -150,7 +150,7 @@ export class LogView {
     return undefined;
   }
 
-  /** Tests what has come, and forgets what has dropped out. */
+  /** Tests the entries that have arrived, and forgets those that the ring has dropped. */
   #look(): void {
     const {first, end} = this.#ring;
     if (!this.#hasNewer) this.#take(end);

@@ -1,4 +1,4 @@
-/** Whole numbers that follow one another: a bit says of each whether it is in the row. `start` is the place of the first one that is. */
+/** A bitmap for a range of consecutive integers. `start` is the position in the row of the first integer whose bit is set. */
 type Block = {start: number; bits: Uint32Array};
 
 /**
@@ -7,7 +7,7 @@ type Block = {start: number; bits: Uint32Array};
  */
 export class NumberRow {
   #blocks: Block[] = [];
-  /** The number of the first block, counted from that which begins with 0. */
+  /** The index of the first stored block, where block 0 is the one that begins with the integer 0. */
   #first = 0;
   /** Places are counted from the first number that was ever added. */
   #begin = 0;
@@ -31,7 +31,7 @@ export class NumberRow {
     return (this.#first + low) * blockSize + bitAt(bits, place - start);
   }
 
-  /** Numbers that are greater than all in the row. */
+  /** Appends numbers. They must be greater than every number in the row. */
   append(more: readonly number[]): void {
     for (const number of more) {
       const block = this.#blockOf(number);
@@ -41,7 +41,7 @@ export class NumberRow {
     }
   }
 
-  /** Numbers that are less than all in the row. */
+  /** Prepends numbers. They must be less than every number in the row. */
   prepend(more: readonly number[]): void {
     for (const number of more.toReversed()) {
       const block = this.#blockOf(number);
@@ -57,7 +57,7 @@ export class NumberRow {
     }
   }
 
-  /** Takes numbers away at the beginning. */
+  /** Removes the first `count` numbers. */
   drop(count: number): void {
     const first = this.at(count);
     if (first === undefined) {
@@ -87,7 +87,7 @@ export class NumberRow {
     return block.start - this.#begin + before;
   }
 
-  /** The index of the block for a number. The first number of all decides where they begin. */
+  /** The index of the block that holds a number. In an empty row, that block becomes the first one. */
   #blockOf(number: number): number {
     const block = Math.floor(number / blockSize);
     if (this.#blocks.length === 0) this.#first = block;

@@ -3,18 +3,18 @@ import {closeSync, openSync, readSync, unlinkSync, writeSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 
-/** Where there is room for more than in memory: /tmp often is memory. */
+/** The folders to try for the overflow file. /var/tmp comes before /tmp, because /tmp is often in memory. */
 const folders = [process.env.TMPDIR ?? '/var/tmp', tmpdir()];
 
 /**
- * Keeps on disk what has no room in memory. The file has no name and only its owner may read it, so it is gone when the program ends, however
- * that happens.
+ * Keeps on disk what does not fit in memory. Only its owner may read the file. The file is unlinked at once, so it disappears however the program
+ * ends.
  */
 export class OverflowFile {
   #file: number | undefined;
   #isFull: boolean = false;
 
-  /** False when the disk has no room for the bytes, and from then on. */
+  /** Writes bytes at an offset. Returns false if that fails, as on a full disk, and on every later call. */
   write(bytes: Uint8Array, offset: number): boolean {
     if (this.#isFull) return false;
     try {

@@ -1,4 +1,4 @@
-/** Letters of a language that are not ASCII, the most frequent first; capitals are meant too. */
+/** The non-ASCII letters of a language, the most frequent first. Each letter also stands for its capital. */
 type Alphabet = string;
 
 /** An encoding with one byte for a character, and the languages that are written in it. */
@@ -7,7 +7,7 @@ export type CodePage = {encoding: string; script: string; alphabets: readonly Al
 /** An encoding with two bytes for most characters. */
 export type DoubleByte = {encoding: string; ranges: readonly ByteRange[]};
 
-/** Pairs of bytes. If such a text has a given pair of the range once in N characters, `cost` is the natural logarithm of N. */
+/** A range of byte pairs. If a given pair of the range occurs once in N characters of text, `cost` is the natural logarithm of N. */
 type ByteRange = {first: readonly [number, number]; second: readonly [number, number]; cost: number};
 
 const western: readonly Alphabet[] = [
@@ -30,7 +30,7 @@ const central: readonly Alphabet[] = [
 ];
 const cyrillic: readonly Alphabet[] = ['оеаинтсрвлкмдпуяыьгзбчйхжшюцщэфъё', 'оанивтерсілкумдпзяьбгчйхжїцшюєщфґ'];
 
-/** Where two fit alike, the first one is meant. */
+/** The single-byte encodings that pgaf can guess. If two fit equally well, the earlier one wins. */
 export const codePages: readonly CodePage[] = [
   {encoding: 'windows-1252', script: 'Latin', alphabets: western},
   {encoding: 'windows-1251', script: 'Cyrillic', alphabets: cyrillic},
@@ -52,7 +52,7 @@ export const codePages: readonly CodePage[] = [
 const high: ByteRange['second'] = [0xa1, 0xfe];
 const wide: ByteRange['second'] = [0x40, 0xfe];
 
-/** The first range that has a pair counts. */
+/** The double-byte encodings that pgaf can guess. A byte pair gets the cost of the first range that contains it. */
 export const doubleBytes: readonly DoubleByte[] = [
   {
     encoding: 'gb18030',
@@ -75,7 +75,7 @@ export const doubleBytes: readonly DoubleByte[] = [
   {
     encoding: 'shift_jis',
     ranges: [
-      // Hiragana and katakana, punctuation, the usual Chinese characters, the others.
+      // In this order: hiragana, katakana, punctuation, the common kanji, the rare kanji.
       {first: [0x82, 0x82], second: [0x9f, 0xf1], cost: 5},
       {first: [0x83, 0x83], second: [0x40, 0x96], cost: 5.8},
       {first: [0x81, 0x82], second: [0x40, 0xfc], cost: 7},

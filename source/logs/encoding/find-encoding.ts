@@ -11,7 +11,7 @@ export const encodings: readonly string[] = [
   ...['gbk', 'gb18030', 'big5', 'shift_jis', 'euc-jp', 'iso-2022-jp', 'euc-kr'],
 ];
 
-/** What PostgreSQL, Windows and Python call them. */
+/** The names that PostgreSQL, Windows and Python use for some encodings, with TextDecoder's name for each. */
 const otherNames: Readonly<Record<string, string>> = {
   ...{euccn: 'gbk', uhc: 'euc-kr', latin9: 'iso-8859-15', utf16: 'utf-16le', win866: 'ibm866'},
   ...{cp874: 'windows-874', cp932: 'shift_jis', cp936: 'gbk', cp949: 'euc-kr', cp950: 'big5'},
@@ -43,18 +43,18 @@ function lettersOf(name: string): string {
   return name.toLowerCase().replaceAll(/[^a-z0-9]/g, '');
 }
 
-/** Tells a person in which encoding lines are read that are not UTF-8; not if that is certain, and nothing else was said before. */
+/** Returns a function that tells the user which encoding pgaf has guessed. A certain guess is reported only if it corrects an earlier one. */
 export function encodingNotes(tell: ((note: Problem) => void) | undefined): (guess: EncodingGuess) => void {
   let hasNote = false;
   return guess => {
-    // What was said before is no longer true.
+    // After an earlier note, even a certain guess is reported, because that note is now wrong.
     if (guess.isCertain && !hasNote) return;
     hasNote = true;
     tell?.(notUtf8(guess));
   };
 }
 
-/** What the log may be instead is what a person would try next. */
+/** The note about a guessed encoding. Its remedy suggests the next most likely encoding. */
 function notUtf8({encoding, next}: EncodingGuess): Problem {
   const remedy = `if that is wrong, try --encoding ${next}`;
   return bad('configuration', `not UTF-8, read as ${encoding}`, {remedy}).problem;

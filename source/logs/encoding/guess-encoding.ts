@@ -1,19 +1,19 @@
 import {severityWord} from '../severity.ts';
 import {type CodePage, codePages, type DoubleByte, doubleBytes} from './code-pages.ts';
 
-/** What some text is written in. */
+/** The guessed encoding of a text. */
 export type EncodingGuess = {
-  /** As TextDecoder names it. */
+  /** The name that TextDecoder uses for the encoding. */
   encoding: string;
   /** PostgreSQL's own words are in the text, and no other encoding fits as well. */
   isCertain: boolean;
-  /** What it is most likely if not that, of those for the same script where there are others. */
+  /** The next most likely encoding, preferably one for the same script. */
   next: string;
 };
 
 /**
- * Guesses in which encoding some lines are that are not UTF-8. Each encoding has its price for the text: how unlikely these bytes are in one of its
- * languages. The words that PostgreSQL puts before its messages decide where there are any.
+ * Guesses the encoding of lines that are not UTF-8. Each encoding gets a price, which measures how unlikely the bytes are in its languages.
+ * PostgreSQL's translated severity words take precedence over the price, if the text has any.
  */
 export function guessEncoding(text: Uint8Array): EncodingGuess {
   const telling = tellingBytes(text);
@@ -42,18 +42,18 @@ const likely = 6;
 /** The lead in price from which one encoding clearly wins. It is then twenty thousand times as likely as the next. */
 const clear = 10;
 
-/** The bytes beyond ASCII with their neighbours, as many as are enough. */
+/** The first non-ASCII bytes of a text with their neighbours, which are enough for a guess. */
 function tellingBytes(text: Uint8Array): Uint8Array {
   const isHigh = (index: number) => (text[index] ?? 0) > 127;
   return text.filter((_, index) => isHigh(index) || isHigh(index - 1) || isHigh(index + 1)).subarray(0, 1500);
 }
 
-/** Most of these logs come from Western Europe. */
+/** The extra price of every encoding but the first, windows-1252, because most such logs come from Western Europe. */
 function unusual(index: number): number {
   return index === 0 ? 0 : 3;
 }
 
-/** How many words of PostgreSQL's headings there are that need more than ASCII: `СООБЩЕНИЕ`, `错误`. */
+/** Counts PostgreSQL's translated severity words with non-ASCII letters in a text, such as `СООБЩЕНИЕ` or `错误`. */
 function knownWords(text: string): number {
   return text.split(/[\s:,"]+/).filter(word => /[^\0-\x7f]./.test(word) && severityWord(word) !== undefined).length;
 }
@@ -70,7 +70,7 @@ function priceInPage(text: Uint8Array, {encoding, script, alphabets}: CodePage):
   );
 }
 
-/** `characters` has those of the bytes from 128 on. */
+/** The price of a text in one language. `characters` are the decoded characters for the bytes 128 to 255. */
 function priceInAlphabet(
   text: Uint8Array,
   characters: readonly Character[],
@@ -92,7 +92,7 @@ function priceInAlphabet(
     const kind = kindOf[byte] ?? kinds.none;
     price += costs[byte] ?? 0;
     if (before !== kinds.none && kind !== kinds.none) {
-      // Latin letters stand beside each other in a word, and beside no others.
+      // A word is unlikely to mix ASCII letters with another script, or to have a capital after a small letter.
       const isMixed = !isLatin && (before === kinds.ascii) !== (kind === kinds.ascii);
       if (isMixed || (before === kinds.small && kind === kinds.capital)) price += disorder;
     }
@@ -103,7 +103,7 @@ function priceInAlphabet(
 
 const disorder = 4;
 
-/** `strange` is its price in a language that does not have it. */
+/** Classifies a character. `strange` is its price in a language whose alphabet does not have it. */
 function characterOf(character: string): Character {
   const [small, capital] = [character.toLowerCase(), character.toUpperCase()];
   if (small !== capital) {

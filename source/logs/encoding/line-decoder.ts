@@ -9,9 +9,9 @@ export class LineDecoder {
   readonly #text: LineText;
   readonly #longest: number;
   readonly #chosen: string | undefined;
-  /** The first bytes, as long as they are too few to have a mark. */
+  /** The first bytes of the log, kept until there are enough to check for a byte order mark. */
   #start: Buffer | undefined = Buffer.alloc(0);
-  /** Makes UTF-8 of an encoding in which a line feed is no byte of its own. */
+  /** Converts to UTF-8 an encoding that cannot be split at the byte of a line feed, such as UTF-16. */
   #stream: InstanceType<typeof TextDecoder> | undefined;
   /** Lines end with a carriage return alone; undefined until the first line has ended. */
   #isMac: boolean | undefined;
@@ -40,19 +40,19 @@ export class LineDecoder {
     if (this.#start.length >= 4) this.#begin(this.#start);
   }
 
-  /** Nothing has come for a while: lines that wait for more are given out. */
+  /** Emits the lines that are held back. Call this when no data has arrived for a while. */
   settle(): void {
     this.#text.settle();
   }
 
-  /** The log has no more at present. If no line has ended by now, none ends with a line feed. */
+  /** Call this at the current end of the log. If no line has ended by then, the log may use carriage returns as line ends. */
   caughtUp(): void {
     if (this.#start !== undefined) this.#begin(this.#start);
     if (this.#isMac === undefined && this.#restLength > 0) this.#chooseLineEnd(Buffer.alloc(0));
     this.settle();
   }
 
-  /** The log has ended: what is left is a line of its own. */
+  /** Call this when the log has ended. The remaining bytes become its last line. */
   end(): void {
     if (this.#start !== undefined) this.#begin(this.#start);
     if (this.#stream !== undefined) this.#take(Buffer.from(this.#stream.decode()));
@@ -61,7 +61,7 @@ export class LineDecoder {
     this.settle();
   }
 
-  /** The log broke off: what is left is half a line, and forgotten. */
+  /** Discards the incomplete last line, after the log was interrupted. */
   reset(): void {
     this.#rest = [];
     this.#restLength = 0;
@@ -113,26 +113,26 @@ export class LineDecoder {
     this.#text.give(Buffer.from(whole.buffer, whole.byteOffset, whole.byteLength));
   }
 
-  /** No line has ended with a line feed where the first one should have. */
+  /** Decides whether carriage returns end the lines, when no line feed has arrived where the first line should have ended. */
   #chooseLineEnd(more: Uint8Array): void {
     const bytes = Buffer.concat([...this.#rest, more]);
-    // The last byte may be half of a line end of Windows.
+    // Ignore the last byte, because it may be the first half of a Windows line end.
     this.#isMac = bytes.subarray(0, Math.min(this.#longest, bytes.length - 1)).includes(carriageReturn);
     this.#restart(more);
   }
 
-  /** Cuts what was kept again, now that it is known how lines end. */
+  /** Splits the kept bytes again, now that the kind of line end is known. */
   #restart(more: Uint8Array): void {
     const bytes = Buffer.concat([...this.#rest, more]);
     this.reset();
     this.#take(bytes);
   }
 
-  /** One byte more than a line may have is kept of it, which shows that it was longer. */
+  /** Keeps the bytes of an incomplete line, up to one byte over the limit. That extra byte shows later that the line was too long. */
   #keep(chunk: Uint8Array): void {
     const room = this.#longest + 1 - this.#restLength;
     if (room <= 0) return;
-    // The chunk's memory may be written again.
+    // Copy the bytes, because the caller may reuse the memory of the chunk.
     const part = Uint8Array.from(chunk.subarray(0, room));
     this.#rest.push(part);
     this.#restLength += part.length;
@@ -140,8 +140,8 @@ export class LineDecoder {
 }
 
 /**
- * Bytes that become one string, of which the lines are parts. V8 puts longer ones where only a full garbage collection finds them, and the program
- * would grow while it reads.
+ * The most bytes that are decoded into one string, from which the lines are sliced. V8 frees longer strings only in a full garbage collection, so the
+ * program would grow while it reads.
  */
 const mostAtOnce = 64 * 1024;
 

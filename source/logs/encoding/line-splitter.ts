@@ -25,13 +25,13 @@ export class LineSplitter {
     this.#take(this.#decoder.write(chunk));
   }
 
-  /** The stream ended: what is left is a line of its own. */
+  /** Call this when the stream has ended. The remaining text becomes its last line. */
   end(): void {
     this.#take(this.#decoder.end());
     if (this.#partial !== '' || this.#partialIsCut) this.#take('\n');
   }
 
-  /** The stream broke off: what is left is half a line, and forgotten. */
+  /** Discards the incomplete last line, after the stream was interrupted. */
   reset(): void {
     this.#decoder.end();
     this.#partial = '';
@@ -59,7 +59,7 @@ export class LineSplitter {
   }
 
   #keep(text: string): void {
-    // One more character than may stay: a \r\n could end exactly there.
+    // Keep one character over the limit, because it may be the \r of a \r\n.
     const room = this.#maxLineLength + 1 - this.#partial.length;
     if (text.length > room) this.#partialIsCut = true;
     this.#partial += text.length > room ? text.slice(0, Math.max(0, room)) : text;

@@ -8,20 +8,20 @@ export type LineListener = (lines: readonly string[], isPlain: boolean) => void;
 export type LineTextOptions = {
   /** Lines with more bytes are cut there, marked and counted. */
   longest?: number;
-  /** The first line is half of one, and left out. */
+  /** The log begins in the middle of a line, so its first line is left out. */
   isCut?: boolean;
-  /** Of lines that are not UTF-8. */
+  /** The encoding of the lines that are not UTF-8. */
   encoding?: string | undefined;
   /**
-   * Called with the encoding of lines that are not UTF-8, and again when more of them say that it is another one. Without it, that is the usual one
-   * of Western Europe.
+   * Called with the guessed encoding of lines that are not UTF-8, and again if later lines change the guess. Without this callback and without
+   * `encoding`, such lines are read as windows-1252.
    */
   onGuess?: (guess: EncodingGuess) => void;
 };
 
 /**
- * Decodes whole lines. A log may have lines in two encodings, as PostgreSQL writes those of a database in its own: what is UTF-8 is read as that. To
- * guess the other one, lines are held back from the first one on that is not UTF-8, until there are enough of them.
+ * Decodes whole lines. A log may mix two encodings, because PostgreSQL logs in the encoding of each database. Valid UTF-8 is read as UTF-8. From the
+ * first line that is not UTF-8, lines are held back until there are enough to guess the other encoding.
  */
 export class LineText {
   /** Lines that were cut so far. */
@@ -30,15 +30,15 @@ export class LineText {
   readonly #onLines: LineListener;
   readonly #longest: number;
   readonly #onGuess: LineTextOptions['onGuess'];
-  /** Of lines that are not UTF-8; undefined as long as it is not known. */
+  /** The decoder for lines that are not UTF-8. Undefined until their encoding is known. */
   #other: OtherText | undefined;
   #guessed: string | undefined;
   /** Later lines do not change the guess. */
   #isSure: boolean;
-  /** The text from which it was guessed, and what has come since then. */
+  /** The lines from which the encoding was guessed, and the lines that were not UTF-8 since then. */
   #sample = Buffer.alloc(0);
   #guessedFrom = 0;
-  /** Bytes beyond the first one of the characters that UTF-8 lines had, as long as the guess may change. */
+  /** The number of continuation bytes in the UTF-8 lines. It is counted only while the guess may still change. */
   #utf8Bytes = 0;
   #held: Buffer[] = [];
   #heldLength = 0;
@@ -53,7 +53,7 @@ export class LineText {
     if (this.#isSure) this.#other = new OtherText(encoding ?? 'windows-1252');
   }
 
-  /** Lines without the end of the last one. Their memory may be written again later. */
+  /** Takes whole lines without the final line feed. The caller may reuse their memory afterwards. */
   give(given: Buffer): void {
     if (this.#isCut) {
       this.#isCut = false;
@@ -81,7 +81,7 @@ export class LineText {
     if (odd !== -1) this.#hold(bytes.subarray(odd));
   }
 
-  /** Gives out what is held back: nothing more comes, or not for a while. */
+  /** Emits the lines that are held back. Call this when the log has ended or paused. */
   settle(): void {
     if (this.#held.length > 0) this.#decide(false);
   }
@@ -104,7 +104,7 @@ export class LineText {
     if (end !== -1) this.give(held.subarray(end + 1));
   }
 
-  /** Guesses from these lines and those before. Where lines come slowly, the first ones may be too few: twice as many are asked again. */
+  /** Guesses the encoding from these lines and the earlier ones. The first lines may be too few, so it guesses again when the sample doubles. */
   #guess(lines: Buffer): void {
     this.#sample = Buffer.concat([this.#sample, this.#oddText(lines)]).subarray(0, mostSample);
     const {length} = this.#sample;
@@ -129,7 +129,7 @@ export class LineText {
     return utf8Bytes > Math.max(otherBytes, highBytes(this.#sample) / 2);
   }
 
-  /** The careful way: a line is too long, or in another encoding than UTF-8, and the others are not. */
+  /** The slow path: decodes the lines one by one, because some are too long or are not UTF-8. */
   #eachDecoded(bytes: Buffer): string[] {
     const lines: string[] = [];
     for (const line of linesOf(bytes)) {
@@ -150,7 +150,7 @@ export class LineText {
     return -1;
   }
 
-  /** Of the lines those that are in another encoding than UTF-8, as many as are enough to guess from. */
+  /** The lines that are not UTF-8, up to the size of the sample for a guess. */
   #oddText(bytes: Buffer): Buffer {
     const odd: Buffer[] = [];
     let length = 0;
@@ -176,9 +176,9 @@ export class LineText {
   }
 }
 
-/** The text of lines that are not UTF-8. */
+/** Decodes the lines that are not UTF-8. */
 class OtherText {
-  /** Most characters have two bytes, which may be one of UTF-8 too. Where most text is UTF-8, they are that. */
+  /** Whether text in this double-byte encoding can pass for valid UTF-8. False if most of the log really is UTF-8. */
   readonly looksLikeUtf8: boolean;
   readonly #decoder: InstanceType<typeof TextDecoder>;
 
@@ -211,7 +211,7 @@ function highBytes(bytes: Uint8Array): number {
   return bytes.reduce((count, byte) => count + (byte >> 7), 0);
 }
 
-/** Of longer lines no more than this stays. */
+/** Cuts each line to at most `longest` bytes. */
 function withoutSurplus(bytes: Buffer, longest: number): Buffer {
   const lines = [...linesOf(bytes)].flatMap(line => [line.subarray(0, longest), lineEnd]);
   return Buffer.concat(lines).subarray(0, -1);
@@ -223,13 +223,13 @@ function decoded(bytes: Buffer): string | undefined {
   return isUtf8(bytes) ? bytes.toString('utf8') : undefined;
 }
 
-/** UTF-8 in which a few characters are damaged has more that are not. Pairs of other bytes look like its short ones now and then. */
+/** Whether a text is damaged UTF-8, with more valid than invalid characters. `isDouble` ignores two-byte ones, which may be chance. */
 function isDamagedUtf8(text: string, isDouble = false): boolean {
   const whole = text.match(isDouble ? /[^\0-\u07ff\ufffd]/gu : /[^\0-\x7f\ufffd]/gu)?.length ?? 0;
   return whole > text.split('\ufffd').length - 1;
 }
 
-/** UTF-8 with characters of two bytes at most: in a log in Chinese, Japanese or Korean it may just look like that. */
+/** Whether a text has UTF-8 characters of at most two bytes. Chinese, Japanese or Korean in another encoding can look like that by chance. */
 function isShortUtf8(text: string): boolean {
   return /[^\0-\x7f]/.test(text) && !/[\u0800-\uffff]/.test(text);
 }

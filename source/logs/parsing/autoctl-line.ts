@@ -3,7 +3,7 @@ import {isDigit, twoDigits} from './dated-time.ts';
 
 /** What the beginning of a line of pg_autoctl says: `08:45:36 22 INFO  `. The message begins at `start`. */
 type AutoctlHeading = {
-  /** Milliseconds since midnight, where the container is. */
+  /** Milliseconds since midnight, in the container's time zone. */
   timeOfDay: number;
   pid: number;
   severity: string;
@@ -14,7 +14,7 @@ type AutoctlHeading = {
 /** With level DEBUG, pg_autoctl says where in its source a message comes from. */
 const place = /(?:[\w./-]+\.[ch]:\d+:? )?/y;
 
-/** Undefined: it is no such line. A date before `from` is the caller's. */
+/** Parses the heading of a pg_autoctl line that begins at `from`, or returns undefined. The caller handles a date before `from`. */
 export function readAutoctlHeading(text: string, from: number): AutoctlHeading | undefined {
   if (text.charCodeAt(from + 2) !== colon || text.charCodeAt(from + 5) !== colon) return undefined;
   const hours = twoDigits(text, from);
@@ -31,7 +31,7 @@ export function readAutoctlHeading(text: string, from: number): AutoctlHeading |
   const severity = wordEnd === -1 ? text.slice(wordAt) : text.slice(wordAt, wordEnd);
   const level = autoctlLevel(severity);
   if (level === undefined) return undefined;
-  // The severity fills five places.
+  // pg_autoctl pads the severity to five characters.
   const start = Math.min(text.length, wordAt + 6);
   place.lastIndex = start;
   return {timeOfDay, pid, severity, level, start: start + (place.exec(text)?.[0].length ?? 0)};

@@ -7,17 +7,17 @@ import {severityWord} from '../severity.ts';
 export class DatedTime {
   /** Milliseconds since 1970; NaN where nobody knows the zone. */
   at = Number.NaN;
-  /** Where the text continues after it. */
+  /** The index at which the text continues after the timestamp. */
   end = 0;
   /** Whether a zone was there; without one the time is taken for UTC. */
   hasZone: boolean = false;
 
-  /** `2025-08-13 01:`, and what it is in milliseconds with the zone `#zone`. */
+  /** The last date and hour, such as `2025-08-13 01:`. `#hourMs` is that hour in milliseconds since 1970, in the zone `#zone`. */
   #hour = '';
   #hourMs = 0;
   #zone = '';
 
-  /** False when there is none at `from`. */
+  /** Reads the timestamp that begins at `from`. Returns false if there is none. */
   read(text: string, from: number): boolean {
     return this.#readKnown(text, from) || this.#readAny(text, from);
   }
@@ -32,7 +32,7 @@ export class DatedTime {
       thousandths = digit(text, end + 1) * 100 + twoDigits(text, end + 2);
       end += 4;
     }
-    // Anything odd, such as microseconds or another zone, is for the careful way.
+    // Leave anything unusual, such as microseconds or another zone, to the slower `#readAny`.
     if (!text.startsWith(this.#zone, end) || isWordCharacter(text.charCodeAt(end + this.#zone.length))) return false;
     const at = this.#hourMs + minutes * 60_000 + seconds * 1000 + thousandths;
     if (Number.isNaN(at)) return false;
@@ -89,7 +89,7 @@ export function twoDigits(text: string, at: number): number {
   return digit(text, at) * 10 + digit(text, at + 1);
 }
 
-/** Minutes east of UTC for the abbreviations that PostgreSQL writes after a time. Where one has two meanings, the one with more people. */
+/** Minutes east of UTC for the zone abbreviations in PostgreSQL's log. An ambiguous abbreviation stands for the zone with more people. */
 const offsets: Readonly<Record<string, number>> = {
   ...{UTC: 0, UCT: 0, GMT: 0, UT: 0, Z: 0, ZULU: 0, WET: 0, WEST: 60, BST: 60, CET: 60, CEST: 120, MET: 60, MEST: 120},
   ...{MEZ: 60, MESZ: 120, EET: 120, EEST: 180, FET: 180, TRT: 180, MSK: 180, MSD: 240, SAMT: 240, GST: 240},

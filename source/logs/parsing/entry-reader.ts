@@ -15,11 +15,11 @@ import {UndatedTime} from './undated-time.ts';
 
 export type EntryReaderOptions = {
   now: () => number;
-  /** Who writes the lines that do not say it. */
+  /** The component for lines that do not show which program wrote them. */
   component?: LogComponent;
   /** The day of the first time without a date: milliseconds since 1970 at its midnight. The newest possible one when it is not known. */
   firstDay?: number | undefined;
-  /** The log does not begin at its beginning: lines that belong to an entry before it are left out. */
+  /** The log is read from the middle, so leading lines that continue an earlier entry are left out. */
   isCut?: boolean;
 };
 
@@ -45,9 +45,9 @@ export class EntryReader {
   #quotedBy: number | undefined;
   /** The lines of a CSV record that has not ended. */
   #record: {text: string; isOpen: boolean; takenAt: number} | undefined;
-  /** Of the newest entry. */
+  /** The `order` of the newest entry. */
   #order = 0;
-  /** How bad the newest entry of a process was, where it was not just information. */
+  /** The level of the newest entry of each process ID, if that level is not `info`. */
   readonly #levels = new Map<number, LogEntry['level']>();
 
   constructor(options: EntryReaderOptions, onEntry: (entry: LogEntry) => void) {
@@ -75,17 +75,17 @@ export class EntryReader {
     if (pid !== undefined) this.#entry.pid ??= pid;
   }
 
-  /** A line without control sequences, and when Docker took it. */
+  /** Takes a line without control sequences, and the time at which Docker received it. */
   stamped(text: string, takenAt: number): void {
     this.#read(text, takenAt);
   }
 
-  /** Nothing has come for a while: the last entry is given out. A line that belongs to it and comes later is an entry of its own. */
+  /** Emits the last entry, after a pause in the log. If a line of that entry arrives later, it becomes an entry of its own. */
   settle(): void {
     this.#emit();
   }
 
-  /** Nothing more comes: also half a CSV record is given out. */
+  /** Emits everything at the end of the log, even an incomplete CSV record. */
   flush(): void {
     const record = this.#record;
     this.#record = undefined;
@@ -137,7 +137,7 @@ export class EntryReader {
     const {timeOfDay, pid, severity, level, start} = heading;
     const quoted = isDigit(text.charCodeAt(start)) ? readPostgresHeading(text, start, this.#time) : undefined;
     if (quoted !== undefined && !Number.isNaN(quoted.at)) {
-      // The quoted time may be long over; the line belongs where pg_autoctl has it.
+      // The quoted line may be much older, so the entry is ordered by the time at which pg_autoctl logged it.
       this.#postgres(text, quoted, Number.isNaN(takenAt) ? this.#undated.at(timeOfDay) : takenAt);
       this.#quotedBy = pid;
       return true;
@@ -175,14 +175,14 @@ export class EntryReader {
     const level = meaning === 'part' ? this.#levelOfPart(pid) : levelOf(meaning, message);
     if (pid !== null && meaning !== 'part') this.#noteLevel(pid, level);
     const ownTime = Number.isNaN(time) ? null : time;
-    // Written out, as this is what most lines come to: copying fields would take longer than reading them.
+    // The fields are listed one by one, because most lines end up here and spreading would take longer than parsing.
     this.#begin(
       {at: ownTime, order: 0, severity, level, pid, component: 'postgres', message, lines: noLines, text},
       takenAt,
     );
   }
 
-  /** Where something stands between an entry and its DETAIL, that is as bad as the entry. */
+  /** The level of a DETAIL or similar line that other lines separate from its entry. It gets the level of its process's last entry. */
   #levelOfPart(pid: number | null): LogEntry['level'] {
     return this.#levels.get(pid ?? Number.NaN) ?? 'info';
   }
@@ -201,7 +201,7 @@ export class EntryReader {
     return record !== undefined;
   }
 
-  /** False when the line begins another record: this one has lost its end. */
+  /** Adds a line to the open CSV record. Returns false if the line begins a new record, which means that the open one was cut off. */
   #continueRecord(text: string): boolean {
     if (beginsCsvRecord(text)) {
       this.flush();
@@ -231,7 +231,7 @@ export class EntryReader {
     else this.#fromRecord(read, record.takenAt);
   }
 
-  /** What is no whole record stays as it is. */
+  /** Emits text that is not a valid CSV record as a plain entry. */
   #unread({text, takenAt}: {text: string; takenAt: number}): void {
     const [first = '', ...lines] = text.split('\n');
     this.#plain(first, takenAt);
@@ -253,11 +253,11 @@ export class EntryReader {
     );
   }
 
-  /** A line that continues with what is before it. */
+  /** Handles a continuation line, which belongs to the entry before it. */
   #further(text: string, takenAt: number): void {
-    // What pg_ctl says after its dots.
+    // pg_ctl prints these words after its progress dots. They do not continue an entry.
     const isPgCtl = text === ' done' || text === ' stopped waiting';
-    // One tab is how the log marks such a line; what is behind it belongs to the text.
+    // The log marks a continuation line with one tab. Any indentation after that tab is part of the text.
     const line = text.startsWith(tab) ? text.slice(tab.length) : text.trimStart();
     if (this.#entry === undefined && this.#isCut) return;
     if (this.#entry !== undefined && !isPgCtl) this.#add(line);
@@ -283,7 +283,7 @@ export class EntryReader {
     const entry = this.#entry;
     if (entry === undefined) return;
     if (this.#isComplete) {
-      // The entry was given out: what comes late is told as its own, with the same time and level.
+      // The entry was already emitted, so the late line becomes an entry of its own with the same time and level.
       this.#begin({...entry, message: line, text: line, lines: noLines}, entry.order);
       return;
     }
@@ -291,7 +291,7 @@ export class EntryReader {
     this.#lines.push(line);
   }
 
-  /** `takenAt` is where the entry belongs among those of other logs, when that is not its own time. */
+  /** Emits the previous entry and begins a new one. If `takenAt` is given, the entry is merged by that time instead of its own. */
   #begin(entry: LogEntry | undefined, takenAt = Number.NaN): void {
     this.#emit();
     if (entry !== undefined) {

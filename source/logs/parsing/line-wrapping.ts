@@ -3,14 +3,14 @@ import {safeLine} from '../../text/safe-line.ts';
 import {cutMark} from '../log-entry.ts';
 import {TimestampReader} from './timestamp.ts';
 
-/** A line without what others have put around it. */
+/** A log line without the prefix that Docker, Compose or syslog has added. */
 type UnwrappedLine = {
   text: string;
-  /** When Docker or syslog took it, in milliseconds since 1970; NaN where nobody said. */
+  /** When Docker or syslog received the line, in milliseconds since 1970. NaN if that is not known. */
   takenAt: number;
-  /** Of the process that wrote it, as syslog knows it. */
+  /** The ID of the process that wrote the line, according to syslog. */
   pid?: number;
-  /** Whose it is among several in one log. */
+  /** The container that wrote the line, in a combined log of Compose. */
   origin?: string;
 };
 
@@ -37,7 +37,7 @@ export class LineUnwrapper {
     if (stamped === undefined) return {text: line, takenAt: Number.NaN};
     if (!isLetter(stamped.text.charCodeAt(0))) return {text: stamped.text, takenAt: stamped.at};
     const syslog = syslogHeading.exec(stamped.text);
-    // The files in which Podman and Kubernetes keep a container's log.
+    // Podman and Kubernetes put the stream and a flag before each line in a container's log file.
     const text = stamped.text.replace(/^std(?:out|err) [FP] /, '');
     return {...(syslog === null ? {text} : fromSyslog(syslog)), takenAt: stamped.at};
   }
@@ -51,7 +51,7 @@ export class LineUnwrapper {
     return {text: cleanLine(value.log.replace(/\r?\n$/, '')), takenAt};
   }
 
-  /** `Dec 20 10:40:05 vm1 postgres[123]: [5-1] `, which has no year: the newest one in which that moment is over. */
+  /** Unwraps `Dec 20 10:40:05 vm1 postgres[123]: [5-1] `. syslog omits the year, so this takes the latest year that is not in the future. */
   #unwrapSyslog(line: string): UnwrappedLine | undefined {
     const date = /^([A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d) (.*)$/.exec(line);
     const match = syslogHeading.exec(date?.[2] ?? '');
@@ -70,7 +70,7 @@ const syslogHeading = /^\S+ ([\w./-]+)\[(\d+)\]: (?:\[\d+(?:-(\d+))?\] )?(.*)$/;
 const partHeading = /^(?!\d)(?:[^\t]{0,200}[\s,:|>])?\p{Lu}{3,}\s?: {2}/u;
 
 function fromSyslog([, program = '', pid, line = '1', text = '']: RegExpExecArray): {text: string; pid: number} {
-  // A tab is written as its number there, and further lines of a message have none of their own.
+  // syslog writes a tab as #011, and the continuation lines of a message may lack their leading tab.
   const tab = ' '.repeat(8);
   const rest = text.replaceAll('#011', tab);
   if (program.includes('postgres') && partHeading.test(rest)) return {text: `[${pid}] ${rest}`, pid: Number(pid)};
@@ -93,12 +93,12 @@ export function parseObject(text: string): Readonly<Record<string, unknown>> | u
     const value: unknown = JSON.parse(text.endsWith(cutMark) ? closed(text) : text);
     return isJsonObject(value) ? value : undefined;
   } catch {
-    // A line that only begins like JSON, or was cut off, stays what it is.
+    // A line that only begins like JSON, or that was cut off, is treated as plain text.
     return undefined;
   }
 }
 
-/** An object that was cut within a text, perhaps in the middle of an escape. */
+/** Completes a JSON object that pgaf has cut inside a string, possibly in the middle of an escape sequence. */
 function closed(text: string): string {
   const kept = text.slice(0, -cutMark.length);
   const lastEscape = kept.lastIndexOf('\\');
@@ -112,8 +112,8 @@ const outerHeading = /^(?:[a-z0-9][\w.-]* *\| )?(?:\d{4}-\d\d-\d\dT\S+ )?/;
 const wholeHeading = /^(?:[a-z0-9][\w.-]* *\| )?(?:\d{4}-\d\d-\d\dT\S+ )?(?:\d\d:\d\d:\d\d \d+ [A-Z]+ +)?/;
 
 /**
- * A line as it can be shown: without control sequences, and of a progress that overwrites itself with carriage returns only the last state. A
- * power cut leaves zero bytes in a file.
+ * Cleans a line for display. It removes control sequences, and the zero bytes that a power cut leaves in a file. Of a progress display that
+ * overwrites itself with carriage returns, only the last state remains.
  */
 export function cleanLine(line: string): string {
   const text = line.includes('\0') ? line.replaceAll('\0', '') : line;
@@ -123,10 +123,10 @@ export function cleanLine(line: string): string {
   return withoutEnd(safeLine(end.includes('\r') ? lastState(end) : end));
 }
 
-/** The time before a line that was copied from a web page, which has other blanks there. */
+/** Matches a line that was copied from a web page, which has a no-break space after the time. */
 const pastedHeading = /^[\d:.TZ-]+\u00a0.*$/;
 
-/** Blanks at the end say nothing; of a line of blanks one stays, as it may be a line of a statement. */
+/** Removes trailing spaces. A line of only spaces keeps one, because it may be an empty line within a statement. */
 export function withoutEnd(line: string): string {
   if (line.charCodeAt(line.length - 1) !== space) return line;
   const text = line.trimEnd();

@@ -1,6 +1,6 @@
 import type {LogEntry} from '../log-entry.ts';
 
-/** The clock of the other node may be ahead by as much. Milliseconds. */
+/** The clock of the node that the files were copied from may be ahead by this many milliseconds. */
 const aheadMs = 60_000;
 
 /** The first entry of a server, "starting PostgreSQL 15.8 … compiled by …". Its version is the same in every language. */
@@ -15,7 +15,7 @@ export class OwnEntries {
   copiedAt = 0;
   #isCopied: boolean = false;
 
-  /** Takes the entries in the order of the files. False: another node wrote it. */
+  /** Takes the entries in the order of the files. Returns false for an entry that another node wrote. */
   accept({at, message}: LogEntry): boolean {
     if (at === null) return !this.#isCopied;
     this.#isCopied = at < this.copiedAt || (this.#isCopied && at < this.copiedAt + aheadMs && !start.test(message));

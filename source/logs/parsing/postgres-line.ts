@@ -22,7 +22,7 @@ export function readPostgresHeading(text: string, from: number, time: DatedTime)
   return (isDated ? readUsual(text, at, after) : undefined) ?? readAny(text, {from, after, at, isDated, time});
 }
 
-/** ` [123] LOG:  `, the rest of PostgreSQL's own default. */
+/** The fast path for the rest of PostgreSQL's default prefix after the time: ` [123] LOG:  `. */
 function readUsual(text: string, at: number, after: number): PostgresHeading | undefined {
   if (text.charCodeAt(after) !== space || text.charCodeAt(after + 1) !== openingBracket) return undefined;
   let index = after + 2;
@@ -62,7 +62,7 @@ function readAny(text: string, {from, after, at, isDated, time}: Beginning): Pos
   const {severity, meaning, start} = found;
   if (isDated) return {at, pid: pidIn(text.slice(after, found.wordAt)), severity, meaning, start};
   if (prefix === '') return {at, pid: null, severity, meaning, start};
-  // Some put the time behind the pid or in brackets, or have no time at all, as syslog has one.
+  // Some prefixes have the time after the pid or in brackets. Others have no time, because syslog adds one.
   const [stamp] = /\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/.exec(prefix) ?? [];
   if (stamp !== undefined && time.read(text, from + prefix.indexOf(stamp))) {
     const rest = prefix.replace(text.slice(from + prefix.indexOf(stamp), time.end), '');
@@ -76,12 +76,12 @@ function readAny(text: string, {from, after, at, isDated, time}: Beginning): Pos
   return /\[\d+(?:-\d+)?\]/.test(prefix) ? {at, pid: pidIn(prefix), severity, meaning, start} : undefined;
 }
 
-/** A prefix is not longer. */
+/** The most characters of a log_line_prefix in which pgaf looks for a severity. */
 const longestPrefix = 600;
 
 /**
- * The first severity with a colon and two spaces behind it. Users, databases and applications in the prefix may have any name, also that of a
- * severity: a word is none if more of the prefix follows it, or if it is behind an equals sign and another one comes within the length of a name.
+ * Finds the first severity that a colon and two spaces follow. A user, database or application in the prefix may be named like a severity. So a word
+ * is skipped if more of the prefix follows it, or if it follows an equals sign and another severity comes within 64 characters.
  */
 function findSeverity(text: string, from: number) {
   const end = from + longestPrefix;
@@ -103,7 +103,7 @@ function findSeverity(text: string, from: number) {
 
 const laterSeverity = /^[^'"]{0,64}(?:^|[\s:|>\]])\p{Lu}{3,}\s?: {2}/u;
 
-/** Where the prefix does not end with a space, and a name runs into the severity: `db=ordersLOG:  `. */
+/** Finds a severity that is joined to a name, because the prefix does not end with a space: `db=ordersLOG:  `. */
 function findJoinedSeverity(text: string, from: number) {
   if (!text.includes(':  ', from)) return undefined;
   const match = /(?<=[^\sA-Z])[A-Z]{3,9}(?=: {2})/.exec(text.slice(from, from + longestPrefix));
@@ -116,7 +116,7 @@ function findJoinedSeverity(text: string, from: number) {
 /** `x,client=192.0.2.1 ERROR:  `: what looked like a severity was a part of a value. */
 const moreOfPrefix = /^[^,=]*(?:,\w+=[^,=\s]*)+:? [^\s:]+: {2}/;
 
-/** Where somebody has pressed the spaces together: `[123] LOG: `. */
+/** Finds a severity with only one space after its colon, as in a log whose spaces were collapsed: `[123] LOG: `. */
 function findNarrowSeverity(text: string, from: number) {
   if (!text.includes('[', from)) return undefined;
   const match = /^(?:[^[\]]{0,60}\[\d+(?:-\d+)?\]:? ?)([^\s:]+): (?=\S)/.exec(text.slice(from, from + 120));
@@ -126,7 +126,7 @@ function findNarrowSeverity(text: string, from: number) {
   return {severity, meaning, wordAt: from + whole.length - severity.length - 2, start: from + whole.length};
 }
 
-/** `[123]`, `[123-1]`, `pid=123`, the second half of a session `[64098c19.296f]`, or a number that stands alone. */
+/** The pid in a prefix: `[123]`, `[123-1]`, `pid=123`, the second half of a session ID `[64098c19.296f]`, or a number on its own. */
 function pidIn(prefix: string): number | null {
   const session = /\b[0-9a-f]{8}\.([0-9a-f]+)\b/.exec(prefix)?.[1];
   const found =

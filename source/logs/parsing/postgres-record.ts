@@ -2,7 +2,7 @@ import {safeLine} from '../../text/safe-line.ts';
 import type {SeverityWord} from '../severity.ts';
 import {severityWord} from '../severity.ts';
 
-/** A record of PostgreSQL's csvlog or jsonlog, in the order in which its plain log tells the same. */
+/** A record of PostgreSQL's csvlog or jsonlog, with its parts in the order of the plain log. */
 export type PostgresRecord = {
   timestamp: string;
   pid: number | null;
@@ -32,7 +32,7 @@ export function beginsCsvRecord(text: string): boolean {
 const csvBeginning =
   /^"?\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(?:\.\d+)? [^,"]{1,12}"?,(?:"(?:[^"]|"")*"|[^",]*),(?:"(?:[^"]|"")*"|[^",]*),"?\d*"?,/;
 
-/** How many quotes a line has, modulo two: a field continues in the next line where a record has an odd number. */
+/** Whether a line has an odd number of quotes. If a record has an odd number so far, its field continues on the next line. */
 export function hasOpenQuote(text: string): boolean {
   let isOpen = false;
   for (let at = text.indexOf('"'); at !== -1; at = text.indexOf('"', at + 1)) isOpen = !isOpen;
@@ -40,7 +40,7 @@ export function hasOpenQuote(text: string): boolean {
 }
 
 /**
- * The columns of versions 9 to 18: later versions only add some at the end. Undefined: the text has other columns, or too few of them because
+ * Parses a csvlog record of PostgreSQL 9 to 18. Later versions only add columns at the end. Returns undefined if the text has other columns, or if
  * the record was cut off before its message.
  */
 export function readCsvRecord(text: string): PostgresRecord | undefined {
@@ -80,7 +80,7 @@ function csvColumns(text: string): readonly string[] {
   return columns;
 }
 
-/** An object of the jsonlog; undefined for any other. */
+/** Parses a record of the jsonlog. Returns undefined for any other JSON object. */
 export function readJsonRecord(value: Readonly<Record<string, unknown>>): PostgresRecord | undefined {
   const text = (name: string) => {
     const field = value[name];

@@ -3,13 +3,13 @@
  * the costly part of the parsing is remembered.
  */
 export class TimestampReader {
-  /** `2026-11-24T14:15:16.`; empty before the first line. */
+  /** The last timestamp up to its decimal point, such as `2026-11-24T14:15:16.`. Empty before the first line. */
   #second = '';
   #secondMs = Number.NaN;
 
   /** Splits `2026-11-24T14:15:16.123456789Z text`; undefined when the line does not begin with a timestamp. */
   split(line: string): {stamp: string; at: number; text: string} | undefined {
-    // Docker always writes nine digits and Z; no search, and nothing made that is not kept.
+    // Fast path: Docker always writes nine decimals and Z, so fixed positions avoid searching and temporary strings.
     if (
       line.charCodeAt(29) === letterZ &&
       line.charCodeAt(30) === space &&

@@ -20,9 +20,9 @@ export class UndatedTime {
   at(timeOfDay: number): number {
     this.#day ??= this.#newestDay(timeOfDay);
     if (this.#last === undefined) {
-      // The first time of all.
+      // The first time in the log has no earlier time to compare with.
     } else if (timeOfDay < this.#last - disorderMs) {
-      // Nothing was written tomorrow: where the first day was a guess, it was too late.
+      // Midnight has passed. The day is capped at today, because the guess for the first day may have been too late.
       this.#day = Math.min(this.#day + dayMs, this.#newestDay(timeOfDay));
     } else if (this.#last < disorderMs && timeOfDay > dayMs - disorderMs) {
       return this.#day - dayMs + timeOfDay;
@@ -31,14 +31,14 @@ export class UndatedTime {
     return this.#day + timeOfDay;
   }
 
-  /** Another line of the same log has a date. */
+  /** Takes the current day from a line of the same log that has a full date. */
   learn(at: number): void {
     const timeOfDay = at % dayMs;
     this.#day = at - timeOfDay;
     this.#last = timeOfDay;
   }
 
-  /** The last day on which this time is over; clocks may differ by a few minutes. */
+  /** The latest day on which this time of day is not in the future, allowing ten minutes for clocks that differ. */
   #newestDay(timeOfDay: number): number {
     const latest = this.#now() + 600_000;
     return Math.floor((latest - timeOfDay) / dayMs) * dayMs;

@@ -5,9 +5,9 @@ import {setTimeout as delay} from 'node:timers/promises';
 const lookAgainMs = 300;
 
 type GrowingFileListener = {
-  /** What the file had is read. */
+  /** The existing content of the file has been read. */
   caughtUp(): void;
-  /** Another file has its name now, as after a rotation, or it was emptied. */
+  /** The file was emptied, or another file has taken its name, as after a rotation. */
   replaced(): void;
 };
 
@@ -18,7 +18,7 @@ export function growingFile(path: string, listener: GrowingFileListener): Readab
   return stream;
 }
 
-/** A stream can end a generator only at a `yield`, and a quiet file leads to none. So this one asks `isDestroyed`. */
+/** Yields a growing file's bytes. It polls `isDestroyed`: a stream ends a generator only at a `yield`, and a quiet file reaches none. */
 async function* growingBytes(
   path: string,
   listener: GrowingFileListener,
@@ -55,7 +55,7 @@ async function isReplaced(path: string, file: FileHandle, position: number): Pro
     // The old file may have grown before it was rotated, so it is read to its end first.
     return named.ino === own.ino ? named.size < position : own.size <= position;
   } catch {
-    // Between two files of a rotation there may be none of that name.
+    // During a rotation, no file may have that name for a moment.
     return false;
   }
 }

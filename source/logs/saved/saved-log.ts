@@ -15,8 +15,8 @@ import {markBytes, NotUnpacked, packingOf, unpacked} from './unpack.ts';
 const dayMs = 86_400_000;
 
 /**
- * Reads a saved log, which may be compressed, or a pipe with a name. With `follow`, it continues with what is written to the file later. `encoding` is for lines that are not
- * UTF-8. Without it, pgaf guesses.
+ * Reads a saved log, which may be compressed, or a named pipe. With `follow`, it continues with what is written to the file later. `encoding` applies
+ * to lines that are not UTF-8. Without it, pgaf guesses.
  */
 export function fileInput(path: string, now: () => number, follow: boolean, encoding?: string): LogInput {
   return {
@@ -47,7 +47,7 @@ export function fileInput(path: string, now: () => number, follow: boolean, enco
 /** How much of a long log is shown before all of it is read. */
 const endBytes = 256 * 1024;
 
-/** The last lines of a long log that somebody has saved; undefined for a short one, and where only reading all of it tells what it says. */
+/** Reads only the end of a long saved log. Undefined for a short log, a pipe, or a format that has to be read from the start. */
 export function fileEndInput(path: string, now: () => number, encoding?: string): LogInput | undefined {
   const {size, mtimeMs} = statSync(path);
   if (size < 8 * endBytes || isPipe(path)) return undefined;
@@ -58,7 +58,7 @@ export function fileEndInput(path: string, now: () => number, encoding?: string)
     name: path,
     host: null,
     start(listener) {
-      // Times without a date are those of the day on which the file was written last.
+      // Times without a date get the day on which the file was last written.
       const running = startStream(() => Math.min(mtimeMs, now()), listener, {isCut: true, encoding});
       running.read(createReadStream(path, {start: size - endBytes}), undefined);
       return running;
@@ -171,9 +171,7 @@ function unreadable(path: string, error: unknown): Problem {
   return bad('configuration', `${path} cannot be read: ${errorText(error)}`).problem;
 }
 
-/**
- * The day of the first line of a log without dates, so that its last line was written when the file was. Undefined where its lines have dates.
- */
+/** The day of a log's first line, if its last line was written at the file's modification time. Undefined if the lines have dates. */
 async function firstDayOf(path: string, now: () => number, encoding?: string): Promise<number | undefined> {
   const days = new DayCount();
   const decoder = new LineDecoder(
@@ -202,9 +200,9 @@ class DayCount {
   hasDates: boolean = false;
   /** Milliseconds from the midnight before the first line to the last one. */
   last: number | undefined;
-  /** The first day, by the date of a line of PostgreSQL that pg_autoctl quotes. */
+  /** The day of the first line, calculated from the date in a PostgreSQL line that pg_autoctl quotes. */
   quoted: number | undefined;
-  /** Counts as the reader will, from day 0 on, and knows no last day. */
+  /** Counts the days as the entry reader will, but from day 0 and without an upper limit. */
   readonly #time = new UndatedTime({firstDay: 0, now: () => Number.POSITIVE_INFINITY});
 
   line(raw: string): void {

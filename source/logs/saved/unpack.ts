@@ -9,7 +9,7 @@ const packings: readonly Packing[] = [
   {name: 'gzip', mark: '1f8b', command: 'gzip -dc', kind: 'gzip'},
   {name: 'xz', mark: 'fd377a585a00', command: 'xz -dc', kind: 'program'},
   {name: 'zstd', mark: '28b52ffd', command: 'zstd -dc', kind: 'program'},
-  // As pzstd writes it.
+  // pzstd begins its files with these bytes instead.
   {name: 'zstd', mark: '502a4d18', command: 'zstd -dc', kind: 'program'},
   {name: 'lz4', mark: '04224d18', command: 'lz4 -dc', kind: 'program'},
   {name: 'bzip2', mark: '425a683', command: 'bzip2 -dc', kind: 'program'},
@@ -21,14 +21,14 @@ const tar: Packing = {name: 'tar', mark: '', command: 'tar -xOf', kind: 'archive
 /** Enough of the first bytes to recognize every format. */
 export const markBytes = 265;
 
-/** How a file that begins like this is packed; undefined: not at all. */
+/** The compression or archive format of a file with these first bytes. Undefined for a plain file. */
 export function packingOf(begin: Buffer): Packing | undefined {
   if (/^ustar(?:\0| {2}\0)/.test(begin.toString('latin1', 257, markBytes))) return tar;
   const digits = begin.toString('hex', 0, 6);
   return packings.find(({mark}) => digits.startsWith(mark));
 }
 
-/** Why a log is not unpacked, in words for a person. */
+/** The error for a log that cannot be unpacked, with a message and a remedy for the user. */
 export class NotUnpacked extends Error {
   readonly remedy: string;
 
@@ -54,7 +54,7 @@ export function unpacked(source: Readable): Readable {
   const take = (chunk: Buffer) => {
     begin = Buffer.concat([begin, chunk]);
     const digits = begin.toString('hex', 0, 6);
-    // The first line of a pipe must not wait for a second one.
+    // Decide as soon as no format can match any more, so that the first line of a pipe does not wait for more data.
     if (!packings.some(({mark}) => mark.length > digits.length && mark.startsWith(digits))) choose();
   };
   source.on('data', take).once('end', choose);
@@ -88,13 +88,13 @@ function decompressed(source: Readable, {name, command, kind}: Packing): Readabl
     if (status === 0) output.end();
     else afterReading(output, () => damaged(words.trim().split('\n')[0] ?? ''));
   });
-  // A program that has given up reads no more, and says why.
+  // Ignore write errors: a decompressor that fails closes its input, and reports the reason on stderr.
   source.pipe(child.stdin.on('error', () => undefined));
   child.stdout.pipe(output, {end: false});
   return output.once('close', () => child.kill());
 }
 
-/** An error would discard what a stream still holds. */
+/** Calls back once a stream's buffer has been read. Destroying the stream with an error before that would discard the buffer. */
 function afterReading(stream: PassThrough, then: () => void): void {
   const isRead = stream.destroyed || stream.readableLength + stream.writableLength === 0;
   if (isRead) setImmediate(then);

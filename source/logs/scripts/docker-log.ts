@@ -1,7 +1,7 @@
 /** The line on standard error at the place where lines are missing. */
 export const damageMark = 'pgaf: the log is damaged here';
 
-/** No more lines than this are counted, or looked for behind a damaged place. */
+/** The script counts at most `mostCounted` lines, and looks for at most `longestTail` lines after a damaged place. */
 const mostCounted = 20_000;
 const longestTail = 1_000_000;
 

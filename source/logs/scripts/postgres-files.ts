@@ -1,9 +1,9 @@
 import {dataScript} from '../../docker/data-directory.ts';
 
-/** The exit status when there is no PGDATA, or nobody lets us in. */
+/** The exit status when PGDATA or the log folder does not exist or cannot be entered. */
 export const noFolderStatus = 3;
 
-/** The exit status when it is too early to stay in the container: start the script again. */
+/** The exit status when the script must not stay in the container yet, as during pg_rewind. The caller starts it again. */
 export const tooEarlyStatus = 4;
 
 /** The exit status when the file is no longer the one that was being read: it was emptied or deleted, or another node's data has replaced it. */
@@ -13,17 +13,17 @@ export const replacedStatus = 5;
 export const copyMarks = ['backup_label', 'backup_label.old', 'backup_manifest'];
 
 /**
- * Sends PostgreSQL's own log out of a container: what the logging collector writes into files. $1 is 1 to continue with what is written later; $2
- * and $3 say where to begin: `lines N`, `seconds N` (files that were written to within that time), or `FILE OFFSET COPIED SUM`. Before every piece
- * comes the line `OFFSET LENGTH COPIED SUM FILE`, as a file may end anywhere. A piece without a length follows when everything that there was has been
- * sent. Ends when its standard input does, so that nothing is left of it.
+ * Prints the files of PostgreSQL's logging collector from a container. $1 is 1 to follow the log. $2 and $3 say where to begin: `lines N`, `seconds
+ * N` (the files that changed within that time), or `FILE OFFSET COPIED SUM`. The line `OFFSET LENGTH COPIED SUM FILE` precedes every piece, because a
+ * file may end anywhere. A piece of length 0 marks the current end of the log. The script ends when its standard input ends, so no process is left
+ * behind.
  *
- * COPIED is when the files came from another node with PGDATA, in seconds since 1970, or 0. SUM is the checksum of the file's first line, or 0 where
- * nobody knows it: names such as postgresql-Mon.log come again with other lines. For the same reason, files are read in the order of their last change.
+ * COPIED is when the files were copied from another node with PGDATA, in seconds since 1970, or 0. SUM is the checksum of the file's first line, or 0
+ * if unknown. SUM is needed because names such as postgresql-Mon.log are reused. For the same reason, files are read by modification time.
  *
- * It waits for everything that it starts: pg_autoctl is the first process of the container, and logs an error for each process that it inherits.
- * And it does not stay where it could get the process number that a killed PostgreSQL left in its pid file: pg_autoctl would take it for PostgreSQL,
- * and start none.
+ * The script waits for all its children, because pg_autoctl is process 1 of the container and logs an error for each orphan. The script also exits if
+ * it could get the process ID that a killed PostgreSQL left in its pid file. pg_autoctl would mistake that process for PostgreSQL, and would not
+ * start the server.
  */
 export const postgresFilesScript = `
 ${dataScript}

@@ -17,11 +17,11 @@ type ContainerInputOptions = {
   follow: boolean;
   /** The number of newest lines; undefined: all since `since`. */
   tail: number | undefined;
-  /** A moment of this machine's clock. */
+  /** The time of the oldest wanted entry, by the local clock. */
   since?: number | undefined;
-  /** What PostgreSQL has left in a stopped container is read quickly: only the end of its newest file. */
+  /** For a stopped container, read only the end of PostgreSQL's newest log file, which is quick. */
   onlyLastWords?: boolean;
-  /** Of PostgreSQL's lines that are not UTF-8. Without it, pgaf guesses. Docker keeps nothing but UTF-8. */
+  /** The encoding of PostgreSQL's lines that are not UTF-8. Without it, pgaf guesses. Docker's own log is always UTF-8. */
   encoding?: string | undefined;
   clock: AdapterClock;
 };
@@ -30,7 +30,7 @@ const longestLine = 1024 * 1024;
 /** An entry that is this much older than the newest one is stale. No clock is set back that far. */
 const staleMs = 12 * 3_600_000;
 
-/** What pg_autoctl and everything before it writes: `docker logs`. */
+/** Reads `docker logs` of a container, which has the output of pg_autoctl and of the scripts that run before it. */
 export function dockerLogInput(options: ContainerInputOptions): LogInput {
   const {host, container, follow, tail, clock} = options;
   return {
@@ -75,7 +75,7 @@ export function dockerLogInput(options: ContainerInputOptions): LogInput {
   };
 }
 
-/** What PostgreSQL writes: pg_auto_failover turns the logging collector on, so it is in files in the container and not in `docker logs`. */
+/** Reads PostgreSQL's log from its files in the container. It is not in `docker logs`, because pg_auto_failover turns the logging collector on. */
 export function postgresLogInput(options: ContainerInputOptions): LogInput {
   const {host, container, tail, since = 0, clock} = options;
   return {
@@ -84,9 +84,9 @@ export function postgresLogInput(options: ContainerInputOptions): LogInput {
     hasPast: true,
     start(listener) {
       let newest = 0;
-      /** Up to here entries come a second time. */
+      /** After an inexact resume, the entries up to this time are repetitions and are skipped. */
       let repeatedUntil = 0;
-      /** A file whose name has come again may still begin with the lines of that time: PostgreSQL empties it only if it runs at the rotation. */
+      /** Entries up to this time are left over in a reused file name. PostgreSQL empties such a file only if it is running at the rotation. */
       let staleUntil = 0;
       const own = new OwnEntries();
       const reader = new EntryReader({now: clock.now, isCut: true, component: 'postgres'}, entry => {

@@ -23,33 +23,33 @@ type ContainerLogOptions = {
   host: HostConnection;
   docker: readonly string[];
   container: string;
-  /** Lines of the past to begin with. */
+  /** How many existing lines to show at the start. */
   tail: number | 'all';
   /** Nothing from before this moment, by this machine's clock. */
   since?: number | undefined;
-  /** False: the log is read to its present end, and `ended` says so. */
+  /** If false, the log is read only to its current end, and then `ended` is called. */
   follow?: boolean;
   clock: AdapterClock;
-  /** What is made of a line's text; without it, control sequences and passwords are taken out. */
+  /** Cleans the text of each line. The default removes control sequences and masks passwords. */
   clean?: (text: string, isPlain: boolean) => string;
   /** Longer lines are cut. */
   longestLine?: number;
 };
 
 type ContainerLogListener = {
-  /** In the order of arrival, in batches. */
+  /** Receives the lines in batches, in the order of their arrival. */
   lines(lines: readonly LogLine[]): void;
   /** Whether the log is being followed, and if not, why. */
   state(state: Sample<{following: true}>): void;
-  /** A log that is not followed was read to its end, or the problem kept it from that. */
+  /** Called when a log that is not followed has been read to its end, or has failed with a problem. */
   ended?(problem: Problem | undefined): void;
 };
 
 export type ContainerLog = {
   close(): void;
-  /** Try at once when it waits for its next attempt. */
+  /** Skips the wait before the next attempt to read the log. */
   retryNow(): void;
-  /** Reads nothing for a while: the host keeps the rest back. */
+  /** Stops reading until `resume`. The unread lines stay on the host. */
   pause(): void;
   resume(): void;
   /** How many lines were too long and were cut. */
@@ -141,7 +141,7 @@ export function followContainerLog(options: ContainerLogOptions, listener: Conta
     stderr: chunk => stderr.splitter.push(chunk),
     ended: end => {
       for (const {splitter} of [stdout, stderr]) {
-        // Half a line would hide the whole one, which comes when the log is read again.
+        // Discard an incomplete line. It would make the whole line look like a repetition when the log is read again.
         if (end.exitCode === null || end.problem !== undefined) splitter.reset();
         else splitter.end();
       }
@@ -154,7 +154,7 @@ export function followContainerLog(options: ContainerLogOptions, listener: Conta
       }
       const problem = whyEnded(end);
       const stopped = problem.kind === 'container-not-running';
-      // This has the time of the last line. The container may have stopped much later: Docker's events say when.
+      // The remark gets the time of the last line. The container may have stopped much later, as Docker's events show.
       if (stopped && interruption?.stopped !== true) listener.lines([gap(`end of the log: ${container} has stopped`)]);
       interruption = {since: interruption?.since ?? clock.now(), stopped};
       report(failed(state, problem, clock.now(), source));
@@ -182,10 +182,10 @@ export function followContainerLog(options: ContainerLogOptions, listener: Conta
   };
 }
 
-/** Stands before the first line behind a damaged place. */
+/** The remark that is shown before the first line after a damaged part of Docker's log file. */
 export const damageText = "lines are missing here: Docker's log file is damaged, as after a power cut";
 
-/** Why the log of a container stands still. */
+/** The problem for a log that has no new lines because its container does not run. */
 export function notRunning(container: string, host: string): Problem {
   return {
     kind: 'container-not-running',
@@ -199,7 +199,7 @@ function resumedText(interruption: {since: number; stopped: boolean}, now: numbe
   return interruption.stopped ? `started again after ${seconds} s` : `reconnected after ${seconds} s`;
 }
 
-/** The two streams arrive side by side, the one a little behind the other: go back a little from the newest line seen. */
+/** How far before the newest line reading resumes. stdout and stderr arrive separately, so one may be a little behind the other. */
 const overlapMs = 2000;
 
 /** Where to read again from: `--since` of the next start; undefined when nothing was read yet. */

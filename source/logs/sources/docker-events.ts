@@ -16,18 +16,18 @@ type DockerEventsOptions = {
   containers: readonly string[];
   /** Nothing from before this moment, by this machine's clock. Docker keeps the last few hundred events. */
   since: number;
-  /** False: those until now are read, and `ended` says so. */
+  /** If false, only the past events are read, and then `ended` is called. */
   follow: boolean;
   clock: AdapterClock;
 };
 
-/** `died` and `remove` are podman's words. What `docker exec` does is an event too, and no news. */
+/** The events that pgaf shows. `died` and `remove` are podman's names. The events of `docker exec` are left out as noise. */
 const actions = [
   ...['create', 'start', 'restart', 'kill', 'die', 'died', 'stop', 'oom', 'pause', 'unpause'],
   ...['rename', 'destroy', 'remove', 'health_status'],
 ];
 
-/** What Docker does with containers: who ended, and with which status. The `origin` of an entry is its container. */
+/** Reads Docker's events, such as starts and exits of containers, as a log. The `origin` of an entry is its container. */
 export function dockerEventsInput({host, docker, containers, since, follow, clock}: DockerEventsOptions): LogInput {
   const filters = [
     'type=container',
@@ -39,7 +39,7 @@ export function dockerEventsInput({host, docker, containers, since, follow, cloc
     host: host.name,
     start(listener) {
       let newest: number | undefined;
-      /** Of the newest moments, which are read twice after a lost connection. */
+      /** The last lines that were emitted. They arrive again after a lost connection, and are then skipped. */
       let told: readonly string[] = [];
       const decoder = new LineDecoder(lines => {
         for (const line of lines) {
@@ -64,7 +64,7 @@ export function dockerEventsInput({host, docker, containers, since, follow, cloc
         settledAfterMs: 5000,
         started: process => process.stdout.on('data', (chunk: Buffer) => decoder.push(chunk)),
         ended({exitCode, stderr, problem}) {
-          // The log of a container says why its host cannot be read.
+          // Report no problem while following, because the container logs already report why the host cannot be read.
           if (follow) return decoder.reset();
           decoder.end();
           kept.close();
@@ -100,7 +100,7 @@ function meaningOf({action, exitCode, signal}: ContainerEvent): readonly [level:
     case 'kill':
       return ['warning', signal === undefined ? 'container gets a signal' : `container gets signal ${signal}`];
     case 'die':
-      // 143: it was asked to stop.
+      // Exit status 143 means SIGTERM: somebody asked the container to stop.
       return [
         exitCode === 0 ? 'info' : exitCode === 143 ? 'warning' : 'error',
         `container ended with exit status ${exitCode ?? '?'}`,

@@ -3,7 +3,7 @@ import {safeLine} from '../../text/safe-line.ts';
 import {type LogEntry, noLines} from '../log-entry.ts';
 import {levelOfAutoctlInfo} from '../severity.ts';
 
-/** An event says which state a node has and which one it gets, before the words of the monitor. */
+/** Turns a monitor event into a log entry. Its text has the node's reported and assigned state before the description. */
 export function entryOfEvent({at, description, nodeName, reportedState, assignedState}: ClusterEvent): LogEntry {
   const states = changeText(nodeName, reportedState, assignedState);
   if (description === '') return monitorEntry(at, states);
@@ -11,7 +11,7 @@ export function entryOfEvent({at, description, nodeName, reportedState, assigned
   return {...entry, text: `${safeLine(states)}${separator}${entry.message}`};
 }
 
-/** What the monitor says, in one line. */
+/** Turns a message of the monitor into a log entry of one line. */
 export function monitorEntry(at: number, said: string): LogEntry {
   const message = safeLine(said.replaceAll('\n', ' '));
   return {

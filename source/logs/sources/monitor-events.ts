@@ -6,9 +6,9 @@ import {entryOfEvent, monitorEntry} from './monitor-entry.ts';
 
 type MonitorEventsOptions = MonitorOptions & {
   follow: boolean;
-  /** Only the newest of its events. */
+  /** How many of the existing events to show at the start, counted from the newest. */
   newest: number | undefined;
-  /** A moment of this machine's clock by that of the monitor's host. */
+  /** Converts a time of the local clock to the clock of the monitor's host. */
   hostTime(at: number): number;
 };
 
@@ -49,7 +49,7 @@ export function monitorEventsInput(options: MonitorEventsOptions): LogInput {
   };
 }
 
-/** A message of the monitor may be an event too: among this many of the newest. */
+/** A message of the monitor counts as a repetition if it matches one of this many newest events. */
 const newestEvents = 50;
 
 /** The messages of the monitor that do not repeat one of its events. */

@@ -15,7 +15,7 @@ type PostgresFilesOptions = {
   follow: boolean;
   /** Where to begin: with the last N lines, or with the files that were changed after a time (of this machine's clock). */
   begin: {lines: number} | {since: number};
-  /** Of a stopped container, only the end of the newest file. */
+  /** For a stopped container, read only the end of the newest file. */
   onlyLastWords?: boolean | undefined;
   clock: AdapterClock;
 };
@@ -23,16 +23,16 @@ type PostgresFilesOptions = {
 type PostgresFilesListener = {
   /** Whole lines, each with its end. `copiedAt`: when the files came from another node, by the host's clock; 0: they did not. */
   bytes(chunk: Buffer, copiedAt: number): void;
-  /** What there was has been read; what comes from here on is new. */
+  /** The existing lines have been read. All further lines are new. */
   caughtUp?(): void;
   /** PostgreSQL writes into another file now. */
   continues(file: string): void;
-  /** The log is read again after the connection or the container was away; `isExact`: from where it was, so that no line comes twice. */
+  /** Reading resumes after a lost connection or a stopped container. `isExact` means that it resumes at the same byte, so no line repeats. */
   resumed(isExact: boolean): void;
-  /** The container does not run: what it has left is copied out of it. */
+  /** The container does not run, so pgaf copies the log files out of it. */
   stopped(): void;
   problem(problem: Problem): void;
-  /** A log that is not followed was read to its end, or the problem kept it from that. */
+  /** Called when a log that is not followed has been read to its end, or has failed with a problem. */
   ended(problem: Problem | undefined): void;
 };
 
@@ -51,7 +51,7 @@ export function readPostgresFiles(options: PostgresFilesOptions, listener: Postg
   let isInterrupted = false;
   let pieces: FilePieces | undefined;
   const closing = new AbortController();
-  /** What a stopped container has is read once, and before the container is asked again. */
+  /** The reading of a stopped container's files. It happens once, and has to finish before the next attempt to run the script. */
   let stopped: Promise<void> | undefined;
   let isReadingStopped = false;
 
@@ -65,7 +65,7 @@ export function readPostgresFiles(options: PostgresFilesOptions, listener: Postg
     listener.bytes(data, next.copiedAt);
   };
 
-  /** The place is in no file any more. The files that have changed since the last line have what follows it. */
+  /** Drops a position that no longer exists in any file. Reading then resumes with the files that changed since the last line. */
   const forgetPlace = () => {
     place = undefined;
     if (heardAt !== undefined) begin = {since: heardAt - lateMs};
@@ -91,7 +91,7 @@ export function readPostgresFiles(options: PostgresFilesOptions, listener: Postg
     return undefined;
   };
 
-  /** The problem comes after what was read: who has heard of it waits no longer. */
+  /** Reads a stopped container's files, and only then reports the problem, because a listener stops waiting for lines after a problem. */
   const followStopped = async (why: Problem) => {
     isReadingStopped = true;
     const problem = await readStopped();
@@ -105,7 +105,7 @@ export function readPostgresFiles(options: PostgresFilesOptions, listener: Postg
       const message = `PostgreSQL's log in ${container} on ${host.name} was replaced while it was being read`;
       return follow ? undefined : bad('command-failed', message, {remedy: 'read it again'}).problem;
     }
-    // A container that stops or is killed takes what runs in it along.
+    // A container that stops or is killed also kills the script, which then ends by a signal without a message.
     if (exitCode !== null && exitCode > 128 && stderr === '') return notRunning(container, host.name);
     if (exitCode !== noFolderStatus) return dockerProblem({exitCode, stderr, host: host.name, docker, container});
     const message = `the folder with PostgreSQL's log cannot be opened in ${container} on ${host.name}`;
@@ -168,10 +168,10 @@ export function readPostgresFiles(options: PostgresFilesOptions, listener: Postg
   };
 }
 
-/** A line may have been on its way for this long. Milliseconds. */
+/** The longest time in milliseconds that a line may take from its file to pgaf. */
 const lateMs = 60_000;
 
-/** A place in a file, and what the script recognizes the file by. */
+/** A position in a log file. The script recognizes the file by `copiedAt` and by the checksum `sum` of its first line. */
 type Place = {file: string; offset: number; copiedAt: number; sum: string};
 
 type PieceListener = (behind: Place, data: Buffer) => void;
@@ -180,7 +180,7 @@ type PieceListener = (behind: Place, data: Buffer) => void;
 class FilePieces {
   readonly #onLines: PieceListener;
   readonly #onPresentEnd: () => void;
-  /** The first line of a piece, as far as it has come, or the half line of its file. */
+  /** The received bytes that are not parsed yet, such as an incomplete header line of a piece. */
   #rest: Buffer = Buffer.alloc(0);
   #piece: {place: Place; left: number} | undefined;
   /** A line whose end has not come, and where it begins. */
@@ -219,7 +219,7 @@ class FilePieces {
     }
   }
 
-  /** The last line of a file may lack its end. */
+  /** Emits the last line of a file even if it has no line feed. */
   end(): void {
     const half = this.#half;
     this.#half = undefined;

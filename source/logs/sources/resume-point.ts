@@ -7,7 +7,7 @@ import {compareStamps} from '../parsing/timestamp.ts';
 export class ResumePoint {
   #stamp: string | undefined;
   #count = 0;
-  /** Lines with the timestamp `#stamp` that are still to come again. */
+  /** Whether the stream is repeating old lines. `#repeated` counts the lines with the timestamp `#stamp` that have come again. */
   #repeating: boolean = false;
   #repeated = 0;
 

@@ -14,15 +14,15 @@ type StoppedFilesOptions = {
   onlyLastWords?: boolean | undefined;
 };
 
-/** Of PostgreSQL's logs in a stopped container, the newest of this many bytes are read. PostgreSQL begins a new file after 10 MB. */
+/** pgaf reads at most this many of the newest log bytes from a stopped container. PostgreSQL begins a new file after 10 MB. */
 const mostBytes = 16 * 1024 * 1024;
 const lastWordsBytes = 2 * 1024 * 1024;
 /** Enough of an archive for the name and the time of its first file. */
 const headerBytes = 4096;
-/** Passes on the `head` or the `tail` ($1), of $2 bytes, of what the command behind them prints, as an archive of all logs may be large. */
+/** Runs a command and prints only the `head` or `tail` ($1) of its output, $2 bytes long, because an archive of all logs may be large. */
 export const partOfOutputScript = 'part=$1 most=$2; shift 2; "$@" | "$part" -c "$most"';
 
-/** Oldest first. `copiedAt`: when they came from another node with PGDATA; 0: they did not. */
+/** The log files, oldest first. `copiedAt` is when they were copied from another node with PGDATA, or 0 if they were not. */
 type StoppedFiles = {files: readonly ArchivedFile[]; copiedAt: number};
 
 /** The deadline for `docker cp`. Docker has to copy the whole folder before pgaf gets its end. */
@@ -32,8 +32,8 @@ const deadlineMs = 60_000;
 const usualData = ['/var/lib/postgres/pgaf', '/var/lib/postgresql/pgaf', '/var/lib/postgresql/data'];
 
 /**
- * The log files that PostgreSQL has left in a container that does not run. `docker cp` reads them out of it and changes nothing. None:
- * there are no such files.
+ * Reads the log files that PostgreSQL has left in a stopped container, with `docker cp`, which changes nothing. The result is empty if there are no
+ * such files.
  */
 export async function readStoppedFiles(options: StoppedFilesOptions): Promise<Outcome<StoppedFiles>> {
   const {host, docker, container, signal} = options;
@@ -65,8 +65,8 @@ export async function readStoppedFiles(options: StoppedFilesOptions): Promise<Ou
 }
 
 /**
- * Docker sends a folder in the order of its names, and of a large one only the end is read. With names such as postgresql-Mon.log that end is not the
- * newest part: then the current file alone is.
+ * Chooses between the files of the log folder and the current file alone. Docker sends a folder sorted by name, and pgaf reads only the end of a
+ * large one. With names such as postgresql-Mon.log, that end may lack the current file, and then only the current file is used.
  */
 function withoutGaps(ofFolder: readonly ArchivedFile[], current: readonly ArchivedFile[]): readonly ArchivedFile[] {
   const [newest] = current;
@@ -82,7 +82,7 @@ async function timeOfCopy(options: StoppedFilesOptions, data: string): Promise<n
 /** Where the wanted part of the files begins: behind a place in one of them, at the last lines, or at the files that were written after a moment. */
 type BeginOfFiles = {file: string; offset: number} | {lines: number} | {since: number};
 
-/** The clocks of the machines may differ by as much: a file too many does no harm. */
+/** How far the clocks of the machines may differ. The margin is generous, because reading one file too many does no harm. */
 const clockMs = 300_000;
 
 /** The requested part of the files, in whole lines. */
@@ -102,7 +102,7 @@ function lastLines(files: readonly ArchivedFile[], count: number): readonly Arch
   for (const file of files.toReversed()) {
     if (left <= 0) break;
     const {data} = file;
-    // The end of the last line is not one between two lines.
+    // Start before the final line feed, because it does not separate two lines.
     let from = data.length - 1;
     for (; from > 0 && left > 0; left--) from = data.lastIndexOf('\n', from - 1);
     parts.unshift({...file, data: from > 0 ? data.subarray(from + 1) : data});
@@ -124,13 +124,13 @@ function behind(
     .map(each => (each.name === file ? {...each, data: each.data.subarray(offset)} : each));
 }
 
-/** The last line may lack its end, as after a power cut. */
+/** Adds a final line feed if the last line has none, as after a power cut. */
 function withLastEnd(file: ArchivedFile): ArchivedFile {
   const {data} = file;
   return data.at(-1) === 10 ? file : {...file, data: Buffer.concat([data, Buffer.from('\n')])};
 }
 
-/** What PostgreSQL notes of the log that it writes: `stderr log/postgresql-2026-12-20_000000.log`. */
+/** Finds the current log file in the text of current_logfiles, such as `stderr log/postgresql-2026-12-20_000000.log`. */
 function currentPlace(text: string): {file: string; folder: string; end: string} {
   const [, path = 'log/postgresql.log'] = /^stderr (.+)$/m.exec(text) ?? /^(?:csv|json)log (.+)$/m.exec(text) ?? [];
   const [, folder = '.', end = ''] = /^(.*)\/[^/]*?(\.[^./]*)?$/.exec(path) ?? [];
@@ -168,7 +168,7 @@ async function copied(
   if (problem !== undefined) return {ok: false, problem};
   const files = filesInArchive(Buffer.concat(chunks));
   if (files.length > 0 || stderr.trim() === '' || isMissing.test(stderr)) return good(files);
-  // The status is that of head or tail.
+  // The pipeline's exit status is that of head or tail, so assume the status 1 for Docker.
   return {ok: false, problem: dockerProblem({exitCode: 1, stderr, host: host.name, docker, container})};
 }
 

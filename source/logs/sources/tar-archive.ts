@@ -4,8 +4,8 @@ export type ArchivedFile = {name: string; size: number; modifiedAt: number; data
 const blockBytes = 512;
 
 /**
- * The files of a tar archive, in its order. An archive whose beginning was cut off, at a multiple of 512 bytes, begins with the rest of a file whose
- * name nobody knows: that is left out when other files follow, and has an empty name and no size (NaN) when it is all there is.
+ * The files of a tar archive, in their order. The start of the archive may be cut off at a multiple of 512 bytes, and then holds the rest of an
+ * unnamed file. That rest is left out if other files follow. Otherwise it is returned with an empty name and the size NaN.
  */
 export function filesInArchive(archive: Buffer): readonly ArchivedFile[] {
   const files: ArchivedFile[] = [];
@@ -30,7 +30,7 @@ export function filesInArchive(archive: Buffer): readonly ArchivedFile[] {
   return files;
 }
 
-/** `ustar`, and the sum of its bytes, in which those of the sum itself count as blanks. A log may quote the word. */
+/** Whether a block is a tar header. It needs both the word `ustar` and a valid checksum, because a log may contain that word. */
 function isHeader(archive: Buffer, at: number): boolean {
   if (archive.toString('latin1', at + 257, at + 262) !== 'ustar') return false;
   let sum = 8 * 32;
@@ -42,7 +42,7 @@ function textAt(archive: Buffer, at: number, length: number): string {
   return archive.toString('utf8', at, at + length).replace(/\0.*$/s, '');
 }
 
-/** Octal digits; numbers that need more of them are binary, with the first bit set. */
+/** Reads a number of a tar header. It has octal digits, or is binary with the first bit set if it is too large for them. */
 function numberAt(archive: Buffer, at: number, length: number): number {
   if (((archive[at] ?? 0) & 0x80) !== 0) return archive.readUIntBE(at + length - 6, 6);
   return Number.parseInt(textAt(archive, at, length).trim() || '0', 8);
