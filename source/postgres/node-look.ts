@@ -18,10 +18,10 @@ import {parseSetup} from './setup/parse-setup.ts';
 import {setupMark} from './setup/setup-queries.ts';
 import {runSetup, setupInput, takeSetup} from './setup/setup-script.ts';
 
-/** The line between what psql says and what is said of the disk. */
+/** The line that separates the output of psql from the output about the disk. */
 export const diskMark = 'pgaf_disk';
 
-/** psql, and after its end the disk and the setup, also where PostgreSQL is down: they may be the cause. */
+/** Runs psql, and then reads the disk and the setup. Both are read even if PostgreSQL is down, because they may be the cause. */
 export const nodeLookScript = `
 ${takeSetup}
 (
@@ -37,13 +37,13 @@ ${runSetup}
 )
 exit "$status"`.trim();
 
-/** What one reading tells. */
+/** The callbacks that receive the parts of one reading of a node. */
 type NodeLook = {
   identity(identity: NodeIdentity): void;
   postgres(sample: Sample<PostgresReading>): void;
   seldom(sample: Sample<SeldomReading>): void;
   setup(sample: Sample<SetupReading>): void;
-  /** Only of a server that is down or receives nothing. It comes before the disk, which ends the reading. */
+  /** The errors in the log of a server that is down or does not stream. It is called before `disk`, which is always the last call. */
   errors(sample: Sample<readonly string[]>): void;
   disk(sample: Sample<DiskReading>): void;
 };

@@ -4,7 +4,7 @@ import {dataScript} from '../docker/data-directory.ts';
 /** The first word of the line that says who owns PGDATA, and where it is. */
 export const ownerMark = 'pgaf_owner';
 
-/** Begins a script that has to run as the owner of PGDATA (`data`). Run as somebody else, it only names the owner. */
+/** The start of a script that has to run as the owner of PGDATA (`data`). Run as another user, the script prints the owner and exits. */
 export const asOwnerOnly = `
 ${dataScript}
 owner=$(stat -c %u "$data" 2>/dev/null)

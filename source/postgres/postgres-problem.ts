@@ -12,7 +12,7 @@ type PsqlEnd = {
   port: number;
 };
 
-/** Turns the end of psql into the person's words: PostgreSQL down, starting, the role missing, or docker's own problem. */
+/** Turns psql's exit into a problem for the user: PostgreSQL is down or starting, the role is missing, or Docker has failed. */
 export function postgresProblem(end: PsqlEnd): Problem {
   const {stderr, container, host, port} = end;
   const detail = stderr.trim();

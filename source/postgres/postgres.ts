@@ -38,18 +38,18 @@ export type PostgresOptions = {
 
 export type PostgresWatch = {
   close(): void;
-  /** Reads at once; when psql does not run, starts it at once. */
+  /** Reads the server now. If psql does not run, starts it without waiting for the next attempt. */
   refresh(): void;
   /** Runs statements in the open psql, so they need no free connection. Resolves with their lines; a statement that fails has none. */
   ask(statements: string): Promise<Outcome<readonly string[]>>;
-  /** As whom psql runs, where that is not the container's user. */
+  /** The user that psql runs as, if that is not the container's default user. */
   owner(): ContainerOwner | undefined;
 };
 
-/** The lines between these two belong to `ask`. */
+/** psql prints these two marks around the answer to a call of `ask`. */
 const [beginMark, endMark] = ['pgaf_begin', 'pgaf_end'];
 
-/** Texts of other databases may have any encoding, and PostgreSQL would refuse to convert them. An error must not end psql. */
+/** Wraps statements for `ask`. Errors must not end psql, and encoding conversion is off, because other databases may have any encoding. */
 function framed(statements: string): string {
   const [raw, usual] = ['SQL_ASCII', 'UTF8'].map(encoding => `set client_encoding = '${encoding}';`);
   return `\\set ON_ERROR_STOP off\n${raw}\nselect '${beginMark}';\n${statements}\nselect '${endMark}';\n${usual}\n\\set ON_ERROR_STOP on\n`;
@@ -60,21 +60,21 @@ const answerMs = 3000;
 const firstAnswerMs = 8000;
 /** psql reports the free space of the disk after every fourth answer. */
 const answersPerSpace = 4;
-/** The seldom statement follows the first answer, and then every fifth. */
+/** The catalog statement (`askSeldom`) runs after the first answer, and then after every fifth. */
 const answersPerSeldom = 5;
 
-/** The free space, and the processes that the kernel has killed. */
+/** The psql command that prints the free disk space and the number of processes that the kernel has killed. */
 export const askAside = `\\! ${spaceLine}; ${killsLine}`;
 
-/** What the watch learns beside the readings. */
+/** Callbacks for the facts that the watch learns besides the readings. */
 type Aside = {
-  /** At each start, also when PostgreSQL is down. */
+  /** Called at each start of psql, even when PostgreSQL is down. */
   identity?(identity: NodeIdentity): void;
-  /** At each start, and every few seconds. */
+  /** Called with the free disk space at each start of psql, and every few seconds. */
   space?(space: Space): void;
   /** The kernel has killed another process of the container for lack of memory. */
   killed?(): void;
-  /** At each start, and every few seconds. A statement that fails leaves the last sample, which then grows old. */
+  /** Called with the catalog reading at each start, and every few seconds. It is not called if the statement fails, so the last sample ages. */
   seldom?(sample: Sample<SeldomReading>): void;
 };
 
@@ -94,7 +94,7 @@ export function watchPostgres(
   let sample: Sample<PostgresReading> | undefined;
   let process: RemoteProcess | undefined;
   let request = 0;
-  /** The question under way; undefined between two. */
+  /** The number of the request that is waiting for its answer. Undefined between two requests. */
   let asked: number | undefined;
   let askedAt = 0;
   let firstRequest = 0;
@@ -123,7 +123,7 @@ export function watchPostgres(
     asked = request;
     askedAt = clock.now();
     timer = setTimeout(giveUp, deadlineMs);
-    // A command of psql's own. It runs when psql has printed the answer.
+    // `askAside` is a psql meta-command, so it runs only after psql has printed the answer.
     const space = request % answersPerSpace === 0 ? `${askAside}\n` : '';
     const seldom = (request - firstRequest) % answersPerSeldom === 0 ? askSeldom : '';
     process?.write(executeStatement(request) + seldom + space);
@@ -135,7 +135,7 @@ export function watchPostgres(
       message: `PostgreSQL in ${container} on ${host.name} does not answer`,
       remedy: `check the load of ${host.name} and its Docker daemon`,
     };
-    // A frozen process may take its time to end: say it now.
+    // Report the timeout now, because a frozen process may take long to end.
     deliver(failed(sample, silent, clock.now(), source));
     kept.restart();
   };
@@ -244,8 +244,8 @@ export function watchPostgres(
 }
 
 /**
- * Says which node the container is and how much room it has, then starts psql with its arguments. Run as somebody else than the owner of
- * PGDATA, it only names that one.
+ * Prints the node's identity and its free disk space, and then starts psql with the script's arguments. Run as another user than the owner of PGDATA,
+ * the script only prints the owner.
  */
 export const psqlScript = `
 ${asOwnerOnly}

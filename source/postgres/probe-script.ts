@@ -4,7 +4,7 @@ import {findServingServer} from './serving-server.ts';
 /** The first word of each answer; number of the request, exit status and what psql printed follow. */
 export const probeMark = 'pgaf_probe';
 
-/** What a transaction that can only be read prints in place of a position in the WAL: PostgreSQL would let the message through. */
+/** The probe prints this word instead of an LSN if the transaction is read-only. PostgreSQL itself would accept the logical message. */
 export const readOnlyAnswer = 'read-only';
 
 /**

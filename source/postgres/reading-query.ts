@@ -8,7 +8,7 @@ export const answerMark = 'pgaf_answer';
 
 const isWaiting = `${waitsForLock} and backend_type = 'client backend' and query_start < clock_timestamp() - interval '5 s'`;
 
-/** The parameter is on in this session, which may be the doing of its role or its database. Then the files say what holds for the server. */
+/** Whether the whole server is read-only, given that this session is. If its role or database sets the parameter, the files decide. */
 export const readOnlyOfServer = `
 select case when s.source not in ('global', 'database', 'user', 'database user') or (
          select f.setting::bool from pg_file_settings f where lower(f.name) = s.name and f.applied order by f.seqno desc limit 1)

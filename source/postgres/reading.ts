@@ -100,7 +100,7 @@ function nodeIdIn(name: string): number | undefined {
   return id === undefined ? undefined : Number(id);
 }
 
-/** The standby's answer may be newer than the primary's own position in the same row: that is no lag. */
+/** A lag in bytes, never negative. A standby's position may be newer than the primary's position in the same row. */
 function bytes(value: unknown): number | undefined {
   const lag = number(value);
   return lag === undefined ? undefined : Math.max(0, lag);

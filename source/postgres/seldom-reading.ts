@@ -4,10 +4,10 @@ import {clientsQueries} from './clients/clients-queries.ts';
 import {parseClients} from './clients/parse-clients.ts';
 import {stampQuery} from './setup/setup-queries.ts';
 
-/** What stands in front of the answer. */
+/** The first word of the line with the answer to `seldomStatement`. */
 export const seldomMark = 'pgaf_seldom';
 
-/** Each gives one value. They read catalogs that all databases share and the end of the log, and never a table of an application. */
+/** The queries of the catalog reading, each with a single value. They read shared catalogs and the log, never an application's table. */
 const parts: Readonly<Record<string, string>> = {
   setup_stamp: stampQuery,
   ...clientsQueries,
@@ -15,13 +15,13 @@ const parts: Readonly<Record<string, string>> = {
 
 const fields = Object.entries(parts).map(([name, query]) => `'${name}', (${query})`);
 
-/** One statement, so that all of it ends after the session's statement_timeout. On one line. */
+/** All queries as a single statement on one line, so that one statement_timeout limits them all. */
 export const seldomStatement = `select '${seldomMark} ' || jsonb_build_object(${fields.join(', ')})::text;`.replaceAll(
   /\s*\n\s*/g,
   ' ',
 );
 
-/** For the psql that reads once a second. A catalog can be locked, and that must not end psql. */
+/** The input that runs `seldomStatement` in the long-lived psql. An error, as from a locked catalog, must not end that psql. */
 export const askSeldom = `\\set ON_ERROR_STOP off\n${seldomStatement}\n\\set ON_ERROR_STOP on\n`;
 
 /** The reading in a line that psql printed; undefined for any other line. */

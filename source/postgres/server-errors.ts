@@ -9,8 +9,8 @@ import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
 /**
- * The end of what PostgreSQL wrote when it was started, and of its newest log, where they are from the last minutes. A start that fails early
- * opens no log: the newest one is then of an earlier life. pg_basebackup and pg_rewind bring the logs of another node along, with new dates.
+ * Prints the end of startup.log and of PostgreSQL's newest log file, if they changed in the last minutes. It skips the newest log after a start that
+ * failed before opening one. It also skips logs that pg_basebackup or pg_rewind copied from another node, which have new dates.
  */
 export const serverErrorsScript = `
 ${dataScript}
@@ -24,7 +24,7 @@ for each in startup.log "$newest"; do
 done
 true`.trim();
 
-/** A server that is started, or a standby that reconnects, has no reason in its log yet. Milliseconds. */
+/** Milliseconds to wait before reading the log. A server that is just starting, or a standby that reconnects, has logged no reason yet. */
 const patienceMs = 5000;
 const restMs = 30_000;
 const deadlineMs = 3000;
@@ -50,8 +50,8 @@ export async function readServerErrors(
 }
 
 /**
- * Reads the errors in the log of a server that is down, or of a standby that receives nothing: only there the reason can be found. Once in 30 s,
- * as long as it lasts. undefined: it is over.
+ * Watches the log errors of a server that is down, or of a standby that does not stream, because only the log gives the reason. The log is read every
+ * 30 s while the fault lasts. The listener gets undefined when the fault is over.
  */
 export function watchServerErrors(
   place: LogPlace,
@@ -91,7 +91,7 @@ export function watchServerErrors(
   };
 }
 
-/** Whether its log is worth reading. */
+/** Whether a server is down, or is a standby that does not stream. Its log is then worth reading. */
 export function isInTrouble(sample: Sample<PostgresReading>): boolean {
   const reading = current(sample);
   if (reading === undefined) return problemOf(sample)?.kind === 'postgres-down';

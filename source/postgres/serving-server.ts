@@ -1,4 +1,4 @@
-/** What is printed when sessions keep PostgreSQL from stopping after such a recovery. */
+/** The message that `findServingServer` prints when open sessions keep PostgreSQL from stopping after its crash recovery. */
 export const waitsForSessions = 'PostgreSQL waits until every session has ended';
 
 /**

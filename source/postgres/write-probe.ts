@@ -21,7 +21,7 @@ export type ProbeOptions = {
   clock: AdapterClock;
 };
 
-/** A commit that takes longer did not get through. Seconds. */
+/** A commit of the probe that takes more than this many seconds counts as failed. */
 const probeSeconds = 3;
 /** The time between an answer and the next commit. */
 const periodMs = 500;
@@ -34,7 +34,7 @@ export function probeWrites(options: ProbeOptions, listener: (answer: ProbeAnswe
     PGUSER: '',
     PGAPPNAME: 'pgaf probe',
     PGCONNECT_TIMEOUT: '3',
-    // A cancelled wait is a warning in the log of the server, which would read as if a commit of the application was in danger.
+    // PostgreSQL logs a warning for a cancelled wait for a standby. That would read as if a commit of the application were at risk.
     PGOPTIONS: '-c log_min_messages=error',
     LC_ALL: 'C',
   };

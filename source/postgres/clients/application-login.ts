@@ -22,7 +22,7 @@ type Answer = Pick<LoginAttempt, 'result' | 'text'>;
 
 /** Logs in from this machine as libpq would: one server after the other, until one fits or refuses the login. */
 export async function tryLogin(url: string, signal: AbortSignal): Promise<LoginAttempt> {
-  // Drivers add their names to the scheme.
+  // Remove what drivers add to the scheme, as in `jdbc:postgresql:` or `postgresql+psycopg:`.
   const plain = url.trim().replace(/^(?:jdbc:)?(postgres(?:ql)?)(?:\+\w+)?:/, '$1:');
   const [parsed, values] = [parseConnectionString(plain), connectionValues(plain)];
   const servers = values === undefined ? [] : serversOf(values);
@@ -39,7 +39,7 @@ export async function tryLogin(url: string, signal: AbortSignal): Promise<LoginA
     const isPassedOver = ['standby', 'read-only'].includes(answer.result) && wantsPrimary;
     if (!isPassedOver && answer.result !== 'closed' && answer.result !== 'unreached') break;
   }
-  // The server that may be the primary says most.
+  // Report the answer of the server that is most likely the primary.
   const order = [
     'writable',
     'refused',
@@ -53,7 +53,7 @@ export async function tryLogin(url: string, signal: AbortSignal): Promise<LoginA
   return {result: 'unreached', text: 'not tried', ...best, party: {role, database}};
 }
 
-/** `prefer` and `allow` try the other way too, unless the password was refused. */
+/** Logs in to one server. With sslmode `prefer` or `allow`, a refusal by pg_hba.conf or TLS is retried with encryption switched. */
 async function tryServer(address: Address, server: Server, signal: AbortSignal): Promise<Answer> {
   const {sslMode = 'prefer'} = address.target;
   const isEncrypted = sslMode !== 'disable' && sslMode !== 'allow';
@@ -75,13 +75,13 @@ async function logIn(
   const {Client} = await import('pg');
   const client = new Client({
     ...{host, port, user, database, ssl, application_name: 'pgaf'},
-    // A function, or pg looks for a ~/.pgpass of this machine.
+    // The password is passed as a function, because pg would otherwise look in the local ~/.pgpass.
     password: () => password ?? '',
     ...(options === undefined ? {} : {options}),
     connectionTimeoutMillis: attemptMs,
     query_timeout: attemptMs,
   });
-  // What breaks is also the answer of the call that waits.
+  // Ignore the event, because the pending connect or query rejects with the same error.
   client.on('error', () => undefined);
   const destroy = () => client.connection.stream.destroy();
   signal.addEventListener('abort', destroy);

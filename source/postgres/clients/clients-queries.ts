@@ -1,4 +1,4 @@
-/** A wait for one of these is a wait for another transaction. Advisory locks are left out: applications wait for them on purpose. */
+/** Matches sessions that wait for another transaction's lock. Advisory locks are left out, because applications wait for them on purpose. */
 export const waitsForLock = `wait_event_type = 'Lock' and wait_event in ('relation', 'transactionid', 'tuple', 'object')`;
 
 /** Matches sessions of clients. It leaves out pgaf, and pg_autoctl, which logs in as pgaf does. */
@@ -7,7 +7,7 @@ const isClient = `backend_type = 'client backend' and application_name not like 
 
 const age = (time: string) => `round(extract(epoch from clock_timestamp() - ${time})::numeric, 1)`;
 
-/** The row `a` of pg_stat_activity as a finding names it. The text of a statement may hold secrets. */
+/** Describes the row `a` of pg_stat_activity for a finding. The statement's text is left out, because it may hold secrets. */
 const culprit = `jsonb_build_object('pid', a.pid, 'role', a.usename, 'application', a.application_name, 'type', a.backend_type,
   'address', coalesce(host(a.client_addr), 'local'), 'owner', a.usename = session_user, 'state', a.state,
   'began', floor(extract(epoch from a.backend_start)), 'age', ${age('a.xact_start')}, 'wait', a.wait_event)`;
@@ -16,7 +16,7 @@ const oldest = `
 select ${culprit} from pg_stat_activity a
  where backend_type = 'client backend' and xact_start < now() - interval '5 s' order by xact_start limit 1`;
 
-/** The replay waits for a lock, which a session holds, or for the oldest snapshot. pg_blocking_pids() does not know the startup process. */
+/** Finds the session that holds up the replay with a lock or the oldest snapshot. pg_blocking_pids() does not cover the startup process. */
 const replayBlocker = `
 select ${culprit} from pg_stat_activity s, pg_stat_activity a
  where s.backend_type = 'startup' and a.backend_type = 'client backend' and a.pid <> pg_backend_pid()
@@ -51,7 +51,7 @@ select jsonb_build_object('role', (select min(rolname::text) from ${ordinaryRole
 const inUse = (column: string) =>
   `(select ${column} as oid, count(*) as used from pg_stat_activity where backend_type = 'client backend' group by 1) u using (oid)`;
 
-/** What the catalogs hold against a role, a database or a pair of them. */
+/** Finds the catalog settings that keep a role, a database or a pair of them from logging in or writing. */
 const barriers = `
 select jsonb_agg(b) from (
   select case when setting ~* '=(on|t.*|y.*|1)$' then 'read-only' else 'read-write' end as kind, r.rolname as role, d.datname as database
@@ -77,12 +77,12 @@ with recursive queue(pid, depth) as (
 select ${culprit} || jsonb_build_object('pid', q.pid)
   from queue q left join pg_stat_activity a using (pid) where q.pid is not null and depth > 0 order by depth desc limit 1`;
 
-/** The end of the log, if it was written to lately. Other bytes than ASCII are escaped: they need not be valid in any encoding. */
+/** Reads the end of the server log, if it changed lately. Non-ASCII bytes are escaped, because they may be invalid in every encoding. */
 const logEnd = `
 select encode(pg_read_binary_file(file, greatest(0, size - 65536), 65536, true), 'escape') as text
   from pg_current_logfile('stderr') file, pg_stat_file(file, true) where modification > now() - interval '10 min'`;
 
-/** What has the oldest transaction ID that VACUUM has to respect. */
+/** Finds the session, prepared transaction or slot that holds the oldest transaction ID that VACUUM must keep. */
 const holder = `
 select to_jsonb(h) || jsonb_build_object('session', (select ${culprit} from pg_stat_activity a where h.kind = 'session' and a.pid::text = h.name)) from (
   select 'session' as kind, pid::text as name, datname as database,
@@ -100,7 +100,7 @@ select jsonb_build_array(substring(entry from '^[^\\n]*'), substring(entry from 
  where place > 1 and entry ~* 'automatic vacuum of table "|STATEMENT:  vacuum' and entry !~ '^(canceling|database is not accepting)'
  order by place desc limit 1`;
 
-/** Only of a counter that autovacuum should have turned back long ago. The last checkpoint shows how fast it runs. */
+/** Finds the oldest database for an ID counter, if autovacuum should have frozen it long ago. The last checkpoint gives the rate of use. */
 const counter = (kind: string, ageOf: string, oldest: string, setting: string, atCheckpoint: string) => `
 (select '${kind}' as kind, datname as database, ${ageOf}(${oldest}) as age, ${ageOf}(${atCheckpoint}) as used
    from pg_database where datconnlimit <> -2 and ${ageOf}(${oldest}) > least(current_setting('${setting}')::int, 1400000000) + 200000000
@@ -116,14 +116,14 @@ select jsonb_agg(to_jsonb(c) || jsonb_build_object('seconds', ${age('k.checkpoin
 const prepared = `
 select jsonb_build_object('name', gid, 'database', database, 'age', ${age('prepared')}) from pg_prepared_xacts order by prepared limit 1`;
 
-/** A command that hangs, or none at all, counts no failure. */
+/** Counts WAL files that wait for the archive. pg_stat_archiver shows no failure when archive_command hangs or is empty. */
 const unarchived = `
 select case when current_setting('archive_mode') <> 'off' and coalesce(last_archived_time < now() - interval '1 min', true) then (
     select jsonb_build_object('files', count(*), 'age', ${age(`(pg_stat_file('pg_wal/archive_status/' || min(name), true)).modification`)})
       from pg_ls_dir('pg_wal/archive_status') name where name like '%.ready') end
   from pg_stat_archiver`;
 
-/** Messages of the log by what they show, each from its beginning. The patterns suit both PostgreSQL and JavaScript. */
+/** Patterns for the start of the log messages that pgaf looks for, by kind. They work in both PostgreSQL and JavaScript. */
 export const messagePatterns = {
   access: '(no pg_hba.conf entry for|pg_hba.conf rejects connection for) host ',
   password: '[A-Za-z]+ authentication failed for user ',
@@ -138,7 +138,7 @@ export const messagePatterns = {
   crash: '[a-z "]+ [(]PID [0-9]+[)] was terminated by signal',
 } as const;
 
-/** Each of those messages has one of these. To search for them costs a fraction of the patterns. */
+/** Every message in `messagePatterns` contains one of these words. Searching for them first is much cheaper than the patterns. */
 const keyWords = [
   'FATAL:  ',
   'read-only transaction',
@@ -155,8 +155,8 @@ const localTime = (time: string) =>
   `to_char((${time}) at time zone current_setting('log_timezone'), 'YYYY-MM-DD HH24:MI:SS')`;
 
 /**
- * The newest of those messages, and how often each came in the last minute. The first severity of a line counts, so the text of a statement is never
- * taken for a message. A role that does not exist is a stranger's guess, or a password typed in the wrong place: it stays on the server.
+ * Finds the newest log messages that match `messagePatterns`, and counts each in the last minute. Only the first severity of a line counts, so a
+ * statement's text is never mistaken for a message. Unknown role names stay on the server: they may be a guess or a misplaced password.
  */
 const messages = `
 select jsonb_build_object('now', ${localTime('now()')}, 'loaded', ${localTime('pg_conf_load_time()')}, 'messages', jsonb_agg(m)) from (
@@ -172,7 +172,7 @@ select jsonb_build_object('now', ${localTime('now()')}, 'loaded', ${localTime('p
      and (text not like '% user "%' or r.rolname not like 'pgautofailover%')
    group by 1 order by 2 desc limit 12) m`;
 
-/** What a server knows about its clients. Each gives one value. */
+/** The queries about a server's clients. Each query returns a single value. */
 export const clientsQueries = {
   sessions,
   only,

@@ -13,7 +13,7 @@ import {kindOf} from '../../cluster/sessions/session.ts';
 import {type JsonObject, number, record, records, text, texts} from '../../text/json.ts';
 import {messagePatterns} from './clients-queries.ts';
 
-/** What the queries about the clients have answered. What is empty is left out: a recording keeps every reading. */
+/** Parses the answers of the queries about clients. Empty fields are left out, because a recording stores every reading. */
 export function parseClients(row: JsonObject): ClientsReading {
   const sessions = records(row.sessions).map(each => ({
     role: text(each.role) ?? '',
@@ -92,7 +92,7 @@ function parseClient(row: JsonObject): Pick<Crowd, 'role' | 'application' | 'add
   };
 }
 
-/** PostgreSQL refuses to count on this close to the end (varsup.c, multixact.c). */
+/** How many IDs before the wraparound PostgreSQL stops assigning new ones (varsup.c, multixact.c). */
 function marginOf(kind: Counter['kind'], version: number): number {
   if (version >= 140_000) return 3_000_000;
   return kind === 'transaction' ? 1_000_000 : 100;
@@ -126,7 +126,7 @@ function parseCounter(row: JsonObject): Counter {
 }
 
 function parseMessages(log: JsonObject): readonly LoggedMessage[] {
-  // All are in the zone of the log, whichever that is.
+  // All times are in the time zone of the log. Only their differences matter, so they are parsed as UTC.
   const secondsOf = (time: unknown) => Date.parse(`${text(time)?.replace(' ', 'T')}Z`) / 1000;
   return records(log.messages).flatMap(row => {
     const message = unescaped(text(row.text) ?? '');

@@ -14,8 +14,8 @@ select s.seqrelid, s.seqstart, a.attrelid, a.attnum, row_number() over () / 25 a
  where not s.seqcycle and least(s.seqmax::numeric - s.seqmin, t.most) < 1e15`;
 
 /**
- * The value as of the last checkpoint. The file of a sequence is one page with one row, whose first eight bytes are the value, the lowest first.
- * A page that was never written has only zeros.
+ * Reads a sequence's value as of the last checkpoint from its file. The file is one page with one row, whose first eight bytes are the value in
+ * little-endian order. A page that was never written has only zeros.
  */
 const inFile = `
 select nullif(($$x$$ || string_agg(substr(bytes, at, 2), $$$$ order by at desc))::bit(64)::bigint, 0)
@@ -31,8 +31,8 @@ select $$sequence $$ || jsonb_build_object($$database$$, current_database(), $$n
  where abs(value - first) * 2 >= abs(last - first)`;
 
 /**
- * psql's input for the sequences of a database that are half used up. To ask one for its value takes a lock, which `ALTER SEQUENCE` would wait for.
- * So a primary reads its file instead. On a standby each transaction asks a few: thousands in one would fill the table of locks.
+ * psql's input that lists a database's sequences that are half used up. Querying a sequence takes a lock that `ALTER SEQUENCE` would wait for, so a
+ * primary reads the file instead. A standby queries a few in each transaction, because thousands at once would fill the lock table.
  */
 export const sequencesStatement =
   `select format('${ofBatch}', array_agg(seqrelid), array_agg(seqstart), array_agg(last),
@@ -40,7 +40,7 @@ export const sequencesStatement =
 
 const mostKept = 5;
 
-/** The fullest of those that the statement has printed. */
+/** Parses the output of `sequencesStatement`, and keeps the sequences that are closest to running out. */
 export function parseSequences(lines: readonly string[]): readonly Sequence[] {
   const all = lines.flatMap((line): readonly Sequence[] => {
     const row = parseJsonObject(line) ?? {};
@@ -55,7 +55,7 @@ export function parseSequences(lines: readonly string[]): readonly Sequence[] {
   return all.toSorted((one, other) => one.left / one.total - other.left / other.total).slice(0, mostKept);
 }
 
-/** Each sequence remembers where it was when pgaf first saw it: that shows how fast it runs. */
+/** Adds to each sequence pgaf's first reading of it, which shows how fast its numbers are used. */
 export function withFirstLooks(
   before: Sample<SetupReading> | undefined,
   after: SetupReading,

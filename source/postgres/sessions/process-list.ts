@@ -1,6 +1,6 @@
 import {kindOf, type ServerSession, type SessionsReading} from '../../cluster/sessions/session.ts';
 
-/** The start and the title of every process of a container. Many images have no `ps`. The title of a session says whose it is and what it does. */
+/** Prints the start time and title of every PostgreSQL process from /proc, as many images have no `ps`. A title shows client and activity. */
 export const processesScript = `
 for process in /proc/[0-9]*; do
   title=; read -r title <"$process/cmdline"
@@ -56,7 +56,7 @@ export function parseProcesses(output: string): SessionsReading {
 }
 
 /**
- * Sends SIGTERM, as pg_terminate_backend() does, to the processes $1 whose title still has the client $2 and ends with the activity $3. One that began
- * after the tick $4 is another process with the same number.
+ * Sends SIGTERM, as pg_terminate_backend() does, to the processes $1 whose title still has the client $2 and ends with the activity $3. It skips a
+ * process that started after the kernel tick $4, because that is a new process with a reused ID.
  */
 export const terminateScript = `for p in /proc/$1; do t=; read -r t <$p/cmdline; case $t in postgres:*"$2("*") $3") [ $(cut -d" " -f22 $p/stat) -le $4 ] && kill \${p#/proc/};; esac; done; true`;

@@ -22,7 +22,7 @@ waits as (
   select w.pid, (array_remove(blockers, w.pid))[1] as blocker, b.mode, coalesce(b.relation, t.relation) as relation
     from blocked b cross join unnest(pids) w(pid) left join locks t on t.pid = w.pid and t.granted)`;
 
-/** A line about the server, then one for each session. Each is an array of JSON. */
+/** Prints one line about the server, and then one line for each session. Each line is a JSON array. */
 export const sessionsStatement = `
 with activity as materialized (
   select * from pg_stat_activity where backend_type in ('client backend', 'walsender', 'autovacuum worker', 'startup')), ${waits}
@@ -39,7 +39,7 @@ select json_build_array(pid, ${epoch('backend_start')}, backend_type, usename, a
 /** The reading, and the schema of pg_stat_statements where the extension is created. */
 type Parsed = {reading: SessionsReading; statementsSchema: string | undefined};
 
-/** undefined: the statement has failed. `tableName` gets the database and the OID of a table. */
+/** Parses the output of `sessionsStatement`, or returns undefined if the statement failed. `tableName` names a table by database and OID. */
 export function parseSessions(
   lines: readonly string[],
   tableName: (database: string, oid: number) => string,
@@ -48,7 +48,7 @@ export function parseSessions(
   const [now, maxConnections] = [number(server?.[0]), number(server?.[1])];
   if (server?.length !== 4 || now === undefined || maxConnections === undefined) return undefined;
   const ago = (time: unknown) => (typeof time === 'number' ? Math.max(0, now - time) : null);
-  // Hundreds of sessions run the same statement.
+  // Mask each distinct statement only once, because hundreds of sessions may run the same one.
   const masked = new Map<string, string>();
   const sessions = rows.map((row): ServerSession => {
     const [

@@ -11,17 +11,17 @@ export function signalStatement(signal: Signal, condition: string): string {
   return `select count(pg_${signal}_backend(pid)) || ' signalled' from pg_stat_activity where ${condition} and wait_event is distinct from 'SyncRep'`;
 }
 
-/** This session, and no other one that has got its process number since. */
+/** An SQL condition that matches this session, but not a later session with the same process ID. */
 export function isSession({pid, began}: ServerSession): string {
   return `pid = ${pid} and backend_start = ${timestamp(began)}`;
 }
 
-/** The statement that this session runs, and not its next one. */
+/** An SQL condition that matches the session only while it still runs the same statement. */
 export function isStatement(session: ServerSession): string {
   return `${isSession(session)} and query_start = ${timestamp(session.queryBegan ?? 0)}`;
 }
 
-/** The sessions of one client in one state, which were connected at `readAt`. */
+/** An SQL condition for the sessions with the same client and state as this one that were already connected at `readAt`. */
 export function isLike({role, application, address, state}: ServerSession, readAt: number): string {
   const client = [role, application, address, state].map(literal).join(', ');
   return `(usename, application_name, coalesce(host(client_addr), 'local'), state) = (${client}) and backend_type = 'client backend' and backend_start <= ${timestamp(readAt)}`;

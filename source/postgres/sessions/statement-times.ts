@@ -3,11 +3,11 @@ import type {StatementTime, StatementTimes} from '../../cluster/sessions/session
 import {number, text} from '../../text/json.ts';
 import {jsonRows} from './sessions-query.ts';
 
-/** The time of so many seconds is summed up, and so many statements are kept. */
+/** Statement times are summed over the last `windowMs`, and the `mostStatements` busiest statements are kept. */
 const windowMs = 10_000;
 const mostStatements = 50;
 
-/** The counters of all statements, without their texts, which PostgreSQL would read from a file. pgaf's own statements stop counting. */
+/** Reads the counters of pg_stat_statements without the texts, which would need a file read. It also turns off tracking for pgaf's session. */
 export function countersStatement(schema: string): string {
   return [
     "set pg_stat_statements.track = 'none';",
@@ -24,7 +24,7 @@ export function textsStatement(schema: string, ids: readonly string[]): string {
 type Counters = ReadonlyMap<string, StatementTime>;
 type Ask = (statement: string) => Promise<readonly string[]>;
 
-/** Returns what reads pg_stat_statements again, and subtracts the counters of some seconds ago. It never resets them. */
+/** Returns a function that reads pg_stat_statements and subtracts the counters of some seconds ago. It never resets the counters. */
 export function statementTimes(ask: Ask, now: () => number): (schema: string | undefined) => Promise<StatementTimes> {
   let earlier: readonly {at: number; counters: Counters}[] = [];
   let texts = new Map<string, string>();
@@ -62,12 +62,12 @@ function parseCounters(lines: readonly string[]): Counters | undefined {
       ...{id: text(id) ?? '', role: text(role) ?? '', database: text(database) ?? '', query: ''},
       ...{calls: number(calls) ?? 0, milliseconds: number(milliseconds) ?? 0, rows: number(count) ?? 0},
     }))
-    // The ID goes into SQL.
+    // Accept only numeric IDs, because they are later put into SQL.
     .filter(({id}) => /^-?\d+$/.test(id));
   return new Map(statements.map(each => [`${each.id} ${each.role} ${each.database}`, each]));
 }
 
-/** The most time first. Counters that are lower than before were reset, and count from zero. */
+/** The growth of each statement's counters, the most time first. Counters that are lower than before were reset, and count from zero. */
 function differences(before: Counters, after: Counters): readonly StatementTime[] {
   return [...after]
     .map(([key, now]) => {

@@ -19,8 +19,8 @@ const periodMs = 2000;
 const deadlineMs = 8000;
 
 /**
- * Reads the sessions of a server every two seconds, through the psql that is open already. If psql gets no connection, the process list of the
- * container has to do.
+ * Reads the sessions of a server every two seconds, through the psql that is already open. If PostgreSQL has no free connection for psql, it reads
+ * the container's process list instead.
  */
 export function watchSessions(
   options: PostgresOptions,
@@ -83,7 +83,7 @@ export function watchSessions(
   };
 }
 
-/** Only a connection to its own database can name a table. Each table is asked for once; until then, or if that fails, it has its OID. */
+/** A cache of table names, which need a connection to the table's database. Each is queried once. Until that succeeds, the OID is shown. */
 function tableNames(options: PostgresOptions, psql: Pick<PostgresWatch, 'owner'>) {
   const names = new Map<string, string>();
   const wanted: {database: string; oid: number}[] = [];
@@ -95,7 +95,7 @@ function tableNames(options: PostgresOptions, psql: Pick<PostgresWatch, 'owner'>
       names.set(key, name);
       return name;
     },
-    /** Resolves with whether it has asked. */
+    /** Queries the missing table names. Resolves with true if any were missing. */
     async lookUp(): Promise<boolean> {
       const databases = Map.groupBy(wanted.splice(0), ({database}) => database);
       for (const [database, tables] of databases) {

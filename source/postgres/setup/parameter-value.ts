@@ -1,4 +1,4 @@
-/** In bytes, or in milliseconds. */
+/** The units of PostgreSQL's parameters, in bytes or in milliseconds. */
 const units = new Map(
   Object.entries({
     ...{B: 1, kB: 1024, MB: 1024 ** 2, GB: 1024 ** 3, TB: 1024 ** 4},

@@ -33,7 +33,7 @@ export function parseServer(row: JsonObject, wanted: readonly string[]): ServerS
   };
 }
 
-/** pg_autoctl passes the port and the addresses there, so what the files say about them does not count. */
+/** Whether a parameter is set on the command line, which overrides the files. pg_autoctl passes the port and the addresses that way. */
 function fromCommandLine({parameters}: JsonObject, name: string): boolean {
   return records(parameters).some(each => each.name === name && each.source === 'command line');
 }

@@ -6,7 +6,7 @@ import {parseSequences} from '../clients/sequences.ts';
 import {parseServer} from './parse-server.ts';
 import {setupMark} from './setup-queries.ts';
 
-/** The lines about one subject, without their first two words. */
+/** Returns the script's output lines about one subject, without the mark and the subject at their start. */
 type Said = (subject: string) => readonly string[];
 
 /** What the script printed; undefined when it has not come to its end. */
@@ -64,13 +64,13 @@ function parseBadFile(line: string): readonly BadFile[] {
   return fault === undefined ? [] : [{need, path, fault}];
 }
 
-/** A `postgres` that the kernel has ended, or that may not run, has refused nothing. */
+/** The messages with which `postgres` refused its files. Empty if it failed otherwise, as when it was killed or could not be run. */
 function refusalOfFiles(lines: readonly string[]): readonly string[] {
   if (!lines.some(line => /FATAL: |could not access the server configuration/.test(line))) return [];
   return lines.slice(0, 10).map(line => maskLine(line.replace(/^.*?\b(?:LOG|FATAL|WARNING): +|^\S*postgres: /, '')));
 }
 
-/** A primary that is away or busy has not refused the standby. */
+/** The message with which the primary refused a standby's login. A primary that is down or busy does not count as refusing. */
 function refusalOfPrimary(lines: readonly string[]): string | undefined {
   const refused =
     /authentication failed|no password supplied|pg_hba\.conf|not permitted to log in|replication role|start WAL sender|role ".*" does not exist|certificate|does not support SSL/;

@@ -5,7 +5,7 @@ export const setupMark = 'pgaf_setup';
 
 const list = (names: readonly string[]) => names.map(name => `'${name}'`).join(', ');
 
-/** The last line for each parameter counts. */
+/** The value of each parameter in the configuration files. If a parameter appears several times, its last line wins. */
 const written = `
 select distinct on (lower(name)) lower(name) as name, setting, sourcefile, sourceline
   from pg_file_settings where name is not null order by lower(name), seqno desc`;
@@ -13,7 +13,7 @@ select distinct on (lower(name)) lower(name) as name, setting, sourcefile, sourc
 const changed = (file: string) => `(pg_stat_file(${file}, true)).change`;
 const isUnloaded = (file: string) => `(pg_stat_file(${file}, true)).modification > pg_conf_load_time()`;
 
-/** Changes with the files, the replication role and the tablespaces. `chmod` and `chown` move the time that it reads of a file. */
+/** A hash that changes with the configuration files, the replication role and the tablespaces. It uses ctime, so `chmod` and `chown` count. */
 export const stampQuery = `
 select md5(concat(pg_postmaster_start_time(), pg_conf_load_time(), pg_is_in_recovery(),
   (select string_agg(f::text, '') from pg_file_settings f),
@@ -25,19 +25,19 @@ select md5(concat(pg_postmaster_start_time(), pg_conf_load_time(), pg_is_in_reco
   (select count(*) from pg_database where encoding = 0),
   (select pid from pg_stat_wal_receiver where status = 'streaming')))`;
 
-/** A text leaves the server only if it is known to hold no secret. */
+/** A parameter's value as pgaf may see it. A string becomes a short hash unless the parameter is known to hold no secret. */
 const shown = (value: string) => `
 case when s.vartype <> 'string' or coalesce(lower(s.name), '') in (${list([...comparedParameters, ...targetParameters])})
        or ${value} = '' then ${value}
      else '#' || left(md5(lower(${value})), 4) end`;
 
-/** Reading pg_file_settings sets pending_restart in this session, so it comes first. */
+/** Lists the errors in the configuration files. This query runs first, because reading pg_file_settings sets pending_restart in the session. */
 const mistakesQuery = `
 select jsonb_build_object('mistakes', jsonb_agg(jsonb_build_object(
     'file', sourcefile, 'line', sourceline, 'name', lower(name), 'error', error) order by seqno))
   from pg_file_settings where error is not null and sourcefile is not null`;
 
-/** pg_settings does not show the parameters of an application, or of a library that is not loaded. */
+/** Reads the parameters from pg_settings and the files. pg_settings lacks those of an application, or of a library that is not loaded. */
 const parametersQuery = `
 select jsonb_build_object('parameters', jsonb_agg(jsonb_build_object(
     'name', coalesce(w.name, lower(s.name)), 'type', s.vartype, 'unit', s.unit, 'source', s.source, 'context', s.context,
@@ -47,13 +47,13 @@ select jsonb_build_object('parameters', jsonb_agg(jsonb_build_object(
   from pg_settings s full join (${written}) w on w.name = lower(s.name)
  where w.name is not null or s.pending_restart or lower(s.name) in (${list(comparedParameters)})`;
 
-/** Fails when the file cannot be read, so it is a statement of its own. */
+/** Reads the rules of pg_hba.conf. It is a separate statement, because it fails when the file cannot be read. */
 const accessQuery = `
 select jsonb_build_object('access', coalesce(jsonb_agg(to_jsonb(r) || jsonb_build_object('options',
     array(select regexp_replace(o, '^(ldapbindpasswd|radiussecrets)=.*', '\\1=***') from unnest(r.options) o))), '[]'))
   from pg_hba_file_rules r`;
 
-/** The view is there since PostgreSQL 15. */
+/** Reads pg_ident.conf. The view pg_ident_file_mappings exists since PostgreSQL 15. */
 const userMapsQuery = `
 select jsonb_build_object('ident_file', current_setting('ident_file'), 'user_maps', jsonb_agg(m)) from pg_ident_file_mappings m`;
 
@@ -76,7 +76,7 @@ select jsonb_build_object(
      and (datname <> 'postgres' or exists (select from pg_class where oid >= 16384 and relkind = 'r'))),
   'default_encoding', (select pg_encoding_to_char(encoding) from pg_database where datname = 'template1'))`;
 
-/** Lines with a word, the parameter and a path: what the next start would open. The script then looks at each. */
+/** Prints `needs PARAMETER PATH` for each file that the next start would open. The setup script then checks each file. */
 const neededFilesQuery = `
 with next as (select s.name, coalesce(w.setting, case when s.source = 'override' then s.setting end, s.boot_val) as value
                 from pg_settings s left join (${written}) w using (name)),
@@ -96,12 +96,12 @@ const asJson = (query: string) => `select '${setupMark} server ' || (${oneLine(q
 
 /** psql's input for all that a running server knows about its setup. */
 export const setupStatements = [
-  // With options of the connection, pg_settings would not show the values that the server has.
+  // Use SET here. Options of the connection would hide the server's own values in pg_settings.
   "set statement_timeout = 2000; set lock_timeout = 1000; set search_path = pg_catalog; set lc_messages = 'C';",
   ...[mistakesQuery, parametersQuery, accessQuery, userMapsQuery, serverQuery].map(asJson),
   `select 'libraries ' || setting from pg_config where name = 'PKGLIBDIR';`,
   `${oneLine(neededFilesQuery)};`,
-  // The name becomes part of psql's input. A primary leaves the visits to its standbys.
+  // Only plain database names are listed, because they become part of psql's input. A primary with standbys leaves this work to them.
   `select 'database ' || datname from pg_database where (pg_is_in_recovery() or not exists (select from pg_stat_replication where application_name like 'pgautofailover_standby%')) and datallowconn and not datistemplate and datconnlimit <> -2 and datname ~ '^[[:alnum:]_][[:alnum:]_.-]*$';`,
 ].join('\n');
 

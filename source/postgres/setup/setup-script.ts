@@ -35,7 +35,7 @@ elif ! { sed -n 8p postmaster.pid | grep -q ready && [ -d "/proc/$(sed -n 1p pos
     done
 fi`;
 
-/** Looks at what the parameter `$1` names. Of a key it prints only the public half. */
+/** A shell function that checks the file $2, which the parameter $1 names. Of a private key, it prints only the public key. */
 const lookAtFile = `
 look() {
   case $1 in
@@ -68,10 +68,10 @@ look() {
   esac
 }`;
 
-/** A visit to a hundred databases takes seconds. Where there are more than these, it has to be asked for. */
+/** With more databases than this, the script connects to them only on request, because a hundred databases take seconds. */
 const fewDatabases = 10;
 
-/** A standby has the catalogs of its primary, so it can tell itself which libraries it lacks. */
+/** The checks that need a running server. A standby has its primary's catalogs, so it can find its own missing libraries. */
 const ofServer = `
 ${findServingServer}
 export PGPORT="$(sed -n 4p "$pid")" PGCLIENTENCODING=SQL_ASCII PGOPTIONS="$PGOPTIONS -c search_path=pg_catalog -c lc_messages=C"
@@ -115,13 +115,13 @@ ${ofServer.trim()}
 ) 2>/dev/null </dev/null
 echo '${setupMark} end'`.trim();
 
-/** The lines are too long for the command of an SSH session, so they travel as the first line of the input. */
+/** The setup script as one line for standard input. It is too long for the command line of an SSH session. */
 export const setupInput = `${setupLines.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`;
 
-/** The same, with a visit to every database, however many there are. */
+/** Like `setupInput`, but the script connects to every database, however many there are. */
 export const visitingInput = `visits_all=yes; ${setupInput}`;
 
-/** Takes that line from the input, and no more. */
+/** Reads the line with the setup script from standard input, and leaves the rest of the input unread. */
 export const takeSetup = 'IFS= read -r setup';
 
 export const runSetup = `${asOwnerOnly}\neval "$(printf %b "$setup")"`;

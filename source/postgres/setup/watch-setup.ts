@@ -15,19 +15,19 @@ export type SetupWatch = {
   refresh(): void;
   /** Resolves when a reading that began after this call has ended. */
   lookAgain(): Promise<void>;
-  /** The server has said its stamp: looks at once if that is a new one. */
+  /** Takes the server's hash of its setup, and reads the setup at once if the hash has changed. */
   see(stamp: string): void;
-  /** PostgreSQL has stopped: looks soon, unless it is back by then. */
+  /** Call this when PostgreSQL has stopped. The setup is then read soon, unless PostgreSQL is back by then. */
   seeStop(): void;
 };
 
-/** The stamp does not show every change, such as a library that is installed. */
+/** The time between two readings of a sound setup. The hash misses some changes, such as a newly installed library. */
 const calmMs = 300_000;
 /** The time until the next reading while the setup has a fault, because its repair may not change the hash of the files. */
 const soonMs = 30_000;
-/** A restart takes less. */
+/** How long to wait after PostgreSQL has stopped before reading the setup. A normal restart takes less time. */
 const stoppedMs = 4000;
-/** The rest after a visit to many databases is this many times as long as the visit: about 0.2 % of a core. */
+/** After reading many databases, pgaf pauses this many times as long as the reading took. That costs about 0.2 % of a core. */
 const restPerVisit = 500;
 const longestRestMs = 1_800_000;
 const deadlineMs = 12_000;
@@ -71,7 +71,7 @@ export function watchSetup(
 
   const isVisitDue = () => current(sample)?.unvisited !== undefined && options.clock.now() >= nextVisitAt;
 
-  /** A visit that takes too long must not cost the rest of the reading. */
+  /** Reads the setup including every database. If that fails or takes too long, reads the setup again without the databases. */
   const visit = async (): Promise<Outcome<SetupReading>> => {
     const began = options.clock.now();
     const outcome = await read(visitingInput);
@@ -127,7 +127,7 @@ export function watchSetup(
       timer = setTimeout(refresh, stoppedMs);
     },
     see(next) {
-      // The first stamp comes together with the first reading.
+      // The first hash arrives together with the first reading. It needs a new reading only if that one found no running server.
       const isNew =
         stamp === undefined ? sample !== undefined && current(sample)?.server === undefined : next !== stamp;
       stamp = next;
@@ -136,7 +136,7 @@ export function watchSetup(
   };
 }
 
-/** What the last visit to the databases has found stays until the next one. */
+/** Keeps the sequences and missing libraries from the last reading that included the databases. */
 function withLastVisit(before: Sample<SetupReading> | undefined, after: SetupReading): SetupReading {
   const last = latest(before);
   if (last === undefined) return after;
