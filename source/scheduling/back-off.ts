@@ -1,4 +1,4 @@
-/** The clock (milliseconds) and the randomness (0 to 1) that the adapters use, so that tests can hold them. */
+/** The clock (milliseconds) and the random numbers (0 to 1) that the adapters use. Tests replace both. */
 export type AdapterClock = {now(): number; random(): number};
 
 /** How long to wait before the next attempt after `failures` failures in a row (1 is the first): doubling, jittered by a quarter, bounded. */

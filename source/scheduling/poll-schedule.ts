@@ -5,13 +5,13 @@
 export type PollSchedule = {leadMs: number};
 
 const periodMs = 1000;
-/** Time for an answer on a local network. */
+/** The shortest time between a poll and the next drawing of the screen. It is enough for an answer on a local network. */
 const shortestLeadMs = 20;
-/** The answers of more hosts at once would delay a key. */
+/** How many hosts are polled at the same moment. Handling more answers at once would delay key presses. */
 const hostsAtOnce = 6;
 const betweenPollsMs = 19;
 const shortestRestMs = 100;
-/** A source that takes longer for an answer may be overloaded. */
+/** A source that takes longer than this to answer may be overloaded, and is not polled on the schedule. */
 const quickMs = 100;
 
 /** The schedule of the host with this place in the configuration, from 0. */

@@ -2,17 +2,17 @@ import {machineTimer, type Timer} from './timer.ts';
 
 /** Something that is drawn when it has changed, but not too often. */
 type Throttle = {
-  /** It has changed: run at once when the last run is long enough ago, else as soon as it is; never more than once for many requests. */
+  /** Requests a run. It happens at once if the last run is long enough ago, and later otherwise. Many requests lead to one run. */
   request(): void;
-  /** A key was pressed: run now, whenever the last run was. */
+  /** Runs at once, however recent the last run was. This is for key presses. */
   now(): void;
   stop(): void;
 };
 
 type ThrottleOptions = {
-  /** At least this long between two runs. */
+  /** The shortest time between two runs. */
   readonly intervalMs: number;
-  /** After each run at least so many times as long as it took, so that what is slow does not take all the time. Default 0. */
+  /** After a run, wait this many times its duration, so that slow runs do not use all the time. The default is 0. */
   readonly rest?: number;
   /** While true, runs wait: the terminal is still taking the last frame. */
   readonly busy?: () => boolean;

@@ -10,7 +10,7 @@ export const machineTimer: Timer = {
   },
 };
 
-/** The answer, or undefined when it takes longer. */
+/** Resolves with the result of a promise, or with undefined if the promise takes longer than `milliseconds`. */
 export async function withinMs<T>(answer: Promise<T>, milliseconds: number): Promise<T | undefined> {
   const limit = Promise.withResolvers<undefined>();
   const timer = setTimeout(() => limit.resolve(undefined), milliseconds);

@@ -8,7 +8,7 @@ export class WakeUp {
     this.#resolve?.();
   }
 
-  /** What was rung for is about to be done. */
+  /** Clears a pending ring, because the loop is about to do the work anyway. */
   forget(): void {
     this.#rung = false;
   }
@@ -30,7 +30,7 @@ export class WakeUp {
   }
 }
 
-/** Calls back once at the limit, unless it is forgotten before. */
+/** Calls back once when the time is over or the signal aborts. Returns a function that cancels the call. */
 function atLimit(limit: number | AbortSignal, then: () => void): () => void {
   if (typeof limit === 'number') {
     const timer = setTimeout(then, limit);
