@@ -7,7 +7,7 @@ export type Ask = {
   passphrase(keyFile: string, again: boolean): Promise<string | undefined>;
   /** The password of `user` on `host` (its name, with the address where that differs). `again`: the last one was refused. `refusedKeys`: what the host did not accept before. */
   password(user: string, host: string, again: boolean, refusedKeys?: readonly string[]): Promise<string | undefined>;
-  /** What the server wants to know (a one-time code, a PAM password): one answer a prompt. */
+  /** Asks the server's own prompts, such as a one-time code or a PAM password. Returns one answer for each prompt. */
   keyboardInteractive(question: InteractiveQuestion): Promise<readonly string[] | undefined>;
   /** Whether the unknown key of a host should be trusted from now on. False and undefined refuse it. */
   trustHostKey(question: HostKeyQuestion): Promise<boolean | undefined>;
@@ -19,7 +19,7 @@ export type InteractiveQuestion = {
   /** The server's title and explanation; often empty. */
   title: string;
   instructions: string;
-  /** `echo` false: type it unseen. */
+  /** If `echo` is false, the answer must be hidden while the user types it. */
   prompts: readonly {text: string; echo: boolean}[];
 };
 
@@ -35,7 +35,7 @@ export type HostKeyQuestion = {
   file: string | undefined;
 };
 
-/** Answers nothing: for commands that no person watches. */
+/** An `Ask` that answers no question, for commands that run unattended. */
 export const askNobody: Ask = {
   passphrase: () => Promise.resolve(undefined),
   password: () => Promise.resolve(undefined),

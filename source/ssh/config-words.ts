@@ -1,6 +1,6 @@
 /**
- * The words of a line of ssh_config, as OpenSSH splits them: both kinds of quotes group, inside of a word as well; a backslash takes the
- * meaning of a quote, a backslash or (outside of quotes) a space; a `#` that begins a word ends the line.
+ * Splits a line of ssh_config into words, as OpenSSH does. Both kinds of quotes group text, also inside a word. A backslash escapes a quote, a
+ * backslash or (outside quotes) a space. A `#` at the start of a word ends the line.
  */
 export function configWords(line: string): string[] {
   const words: string[] = [];
@@ -17,7 +17,7 @@ function plainPart(_part: string, escaped?: string, double?: string, single?: st
   return escaped ?? (double ?? single ?? '').replaceAll(/\\(['"\\])/g, '$1');
 }
 
-/** Criteria of `Match` that stand alone. */
+/** The criteria of `Match` that take no value. */
 const withoutValue = /^!?(all|canonical|final)$/i;
 
 /** The criteria of a `Match` line, each followed by its value: `host=vm2` is two words. */

@@ -17,13 +17,13 @@ export type HostConnection = {
   subscribe(listener: () => void): () => void;
   /** Try again at once (a key was pressed); questions that were left unanswered may be asked again. */
   retryNow(): void;
-  /** Runs argv on the host to its end, waiting for the connection if need be, all within the deadline. Its remains are ended when it is given up. */
+  /** Runs argv on the host to its end. The deadline includes waiting for the connection. If the call is given up, the remote processes are ended. */
   run(argv: readonly string[], options: RunOptions): Promise<Outcome<CommandResult>>;
   /** Starts a long-lived process; the deadline is for its start. When the stream is closed, or this program dies, the remote process ends. */
   stream(argv: readonly string[], options: StreamOptions): Promise<Outcome<RemoteProcess>>;
   /**
-   * Starts a process for a person or a pipe: bytes both ways, on a terminal of its own, or with its outputs apart and the end of its input
-   * passed on. The deadline is for its start. It ends with the session, however that ends.
+   * Starts a process for a user or a pipe, with bytes in both directions. It gets either a terminal, or separate outputs and an input that can end.
+   * The deadline covers only the start. The process ends whenever the session ends.
    */
   session(argv: readonly string[], options: SessionOptions): Promise<Outcome<Session>>;
   /** A byte stream to host:port as seen from this host (direct-tcpip). Ends and breaks as a socket does. */
@@ -34,10 +34,10 @@ export type HostConnection = {
 
 export type RunOptions = {
   deadlineMs: number;
-  /** Sent to the command, then its standard input ends. */
+  /** Text for the command's standard input, which is closed afterwards. */
   stdin?: string;
   signal?: AbortSignal;
-  /** Each of the two outputs is cut there and the command ended with a problem; default 4 MiB. */
+  /** The limit for each of the two outputs. A command that exceeds it is ended with a problem. The default is 4 MiB. */
   maxBytes?: number;
 };
 
@@ -48,7 +48,7 @@ export type StreamOptions = {
   signal?: AbortSignal;
   /** The process reads what write() sends. Without it, its standard input is empty. */
   stdin?: boolean;
-  /** For much output of a process that reads nothing: it comes in large pieces, so the last lines may come only with its end. */
+  /** For a process with much output and no input. The output arrives in large blocks, so the last lines may arrive only when it exits. */
   inBulk?: boolean;
 };
 
@@ -65,26 +65,26 @@ export type RemoteProcess = {
 export type SessionOptions = {
   deadlineMs: number;
   signal?: AbortSignal;
-  /** `type` is TERM there. */
+  /** The terminal for the process. `type` is the value of TERM on the host. */
   terminal?: {type: string; size: WindowSize};
   /**
-   * Run on the host when the session is lost, for what does not end with it: a process in a container outlives the `docker exec` that started it.
-   * undefined, without a terminal: the process is ended soon after its input, as that of `stream`.
+   * A cleanup command that runs on the host when the session is lost, because a process in a container outlives its `docker exec`. If it is undefined
+   * and there is no terminal, the process is ended soon after its input ends, as with `stream`.
    */
   afterLoss: readonly string[] | undefined;
 };
 
-/** In characters. */
+/** The size of a terminal window, in characters. */
 export type WindowSize = {columns: number; rows: number};
 
 export type Session = {
-  /** Takes bytes without an error until the end and after it. */
+  /** The input of the process. Writing to it after the process has ended is not an error. */
   stdin: Writable;
-  /** Has to be read; what is not read holds the process back. On a terminal, everything. */
+  /** The caller has to read this output, or the process blocks. On a terminal, it carries all output. */
   stdout: Readable;
-  /** As stdout; on a terminal it is empty. */
+  /** The caller has to read this output too. On a terminal, it is empty. */
   stderr: Readable;
-  /** The window has another size now; nothing without a terminal. */
+  /** Tells the process the new window size. Without a terminal, it does nothing. */
   resize(size: WindowSize): void;
   /** Resolves once, when the process has ended and both outputs are complete. `problem`: the connection was lost, or the caller's signal came. */
   ended: Promise<ProcessEnd>;
@@ -98,7 +98,7 @@ export type HostEnvironment = {
   ask: Ask;
   now: () => number;
   random: () => number;
-  /** The first attempt waits for it. */
+  /** The first attempt to connect waits for this promise. */
   begin?: Promise<void>;
   /** Every attempt to connect waits for its turn among those of the other hosts. */
   turns?: Slots;

@@ -1,13 +1,13 @@
 import {shownCommand} from './quote.ts';
 /** How one host is reached: what pgaf's configuration and ssh_config say, resolved. Paths are absolute. */
 export type HostSettings = {
-  /** The name of the configuration, or of the jump host. */
+  /** The host's name in pgaf's configuration, or the name of a jump host. */
   name: string;
   /** DNS name or IP address. */
   address: string;
   port: number;
   user: string;
-  /** Private keys in the order in which they are offered; the defaults among them exist. */
+  /** The private keys in the order in which they are offered. A default key is listed only if its file exists. */
   identityFiles: string[];
   /** Offer these keys only, not all that the agent holds. */
   identitiesOnly: boolean;
@@ -31,17 +31,17 @@ export type HostSettings = {
   sshWords?: string[];
   /** ProxyCommand of ssh_config, with its tokens: a program that is run in place of a TCP connection. */
   proxyCommand?: string;
-  /** The command hands over a connected socket instead of passing bytes on. */
+  /** ProxyUseFdpass of ssh_config: the ProxyCommand passes a connected socket back instead of relaying the bytes. */
   proxyUseFdpass?: true;
   /** Jump hosts, nearest first. Their own `jump` is empty: the chain is flat. */
   jump: HostSettings[];
-  /** What differs from the default timing. */
+  /** The timeouts that differ from `defaultTiming`. */
   timing?: Partial<ConnectionTiming>;
 };
 
 /** How long each step of a connection may take, and how its death is noticed. Milliseconds. */
 export type ConnectionTiming = {
-  /** Name resolution and TCP. */
+  /** How long name resolution and the TCP connection may take. */
   connectMs: number;
   /** How long the server may be silent from TCP to the verified host key; a person's time to answer does not count. */
   handshakeMs: number;
@@ -65,7 +65,7 @@ export function commandOf({sshWords, name}: Pick<HostSettings, 'sshWords' | 'nam
   return shownCommand(['ssh', ...(sshWords ?? [name])]);
 }
 
-/** A host for a person: `vm2 (10.77.0.12:22)`; the name alone where it says it all. */
+/** The label of a host in messages: `vm2 (10.77.0.12:22)`. It is only the name if that is also the address and the port is 22. */
 export function hostLabel({name, address, port}: Pick<HostSettings, 'name' | 'address' | 'port'>): string {
   if (name === address && port === 22) return name;
   return `${name} (${address.includes(':') ? `[${address}]` : address}:${port})`;

@@ -26,7 +26,7 @@ export function openHost(settings: HostSettings, environment: HostEnvironment): 
   const reconnecting = new Reconnecting(settings, environment);
   const over = new AbortController();
 
-  /** Runs within the deadline, and while neither the caller nor close() ends it. */
+  /** Waits for the connection and starts a command. It gives up when `limit` aborts, by the deadline, the caller or close(). */
   const start = async (
     argv: readonly string[],
     limit: AbortSignal,
@@ -113,7 +113,7 @@ export function openHost(settings: HostSettings, environment: HostEnvironment): 
       if (!wrapped.ok) return wrapped;
       const pty = terminal === undefined ? undefined : ptyOptions(terminal);
       const started = await startLasting(argv, wrapped.value, options, pty);
-      // A terminal has one output; the other one has to be read all the same.
+      // On a terminal, stderr stays empty. It still has to be read, or the channel never closes.
       if (started.ok && pty !== undefined) started.value.stderr.resume();
       return started;
     },
@@ -143,8 +143,8 @@ export function openHost(settings: HostSettings, environment: HostEnvironment): 
 }
 
 /**
- * What is typed before the program has set the terminal as it wants it is neither echoed, nor changed, nor cut at a line's length; only
- * Ctrl-C ends a program that does not come up. Everything that has a meaning later is the program's own choice.
+ * The initial terminal modes. Until the program sets its own, input is not echoed, translated or cut at the line length. Only Ctrl-C works, so that
+ * the user can end a program that does not start.
  */
 function ptyOptions({type, size}: NonNullable<SessionOptions['terminal']>): PseudoTtyOptions {
   return {
@@ -173,12 +173,12 @@ class Limit {
     }
   }
 
-  /** Aborted by the deadline or one of the others. */
+  /** A signal that aborts at the deadline, or when one of the other signals aborts. */
   get signal(): AbortSignal {
     return this.#controller.signal;
   }
 
-  /** Whether it was one of the others. */
+  /** Whether one of the other signals has aborted, as opposed to the deadline. */
   cancelled(): boolean {
     return this.#others.some(signal => signal.aborted);
   }

@@ -37,6 +37,6 @@ const reserved = new Set(
 );
 
 function quoteCommand(word: string): string {
-  // NAME=value would be an assignment.
+  // Quote a first word with `=`, because the shell would read NAME=value as an assignment.
   return reserved.has(word) || word.includes('=') ? quoted(word) : quoteWord(word);
 }

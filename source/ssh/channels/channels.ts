@@ -15,8 +15,8 @@ export type ProgramChannel = Duplex & {
 export type TunnelChannel = Duplex & {close(): void};
 
 /**
- * What a connection opens: the SSH library's client, or the system's ssh in its place. A refusal of the server has its `reason`, a number
- * of RFC 4254.
+ * Opens the channels of a connection, through the SSH library's client or the system's ssh. If the server refuses a channel, the error has a `reason`
+ * code from RFC 4254.
  */
 export type Channels = {
   exec(

@@ -17,9 +17,9 @@ export function withLifeline(argv: readonly string[], input: LifelineInput): str
 }
 
 /**
- * Wraps argv for a session of a person or a pipe, so that it ends when the session is lost; then `afterLoss` is run, for what that does not
- * reach. A terminal that is hung up ends what runs on it. Without one the end of the input is the command's own affair: it is not given up
- * before the sshd of its connection is gone.
+ * Wraps argv for an interactive session or a pipe, so that the command ends when the session is lost. `afterLoss` then runs to clean up what the
+ * signals do not reach. On a terminal, the hang-up ends the command. Without a terminal, the end of the input does not count as a loss: the command
+ * is ended only when the sshd of its connection is gone.
  */
 export function withSession(
   argv: readonly string[],
@@ -32,8 +32,8 @@ export function withSession(
 }
 
 /**
- * A hang-up ends the leader of the session, and with it everything in the foreground, except the one who waits for the exit status: when that
- * does not come, or there is no terminal any more, the session was lost.
+ * The wrapper for a terminal. A hang-up ends the session leader and everything in the foreground, except the shell that waits for the exit status. If
+ * no status arrives, or the terminal is gone, the session was lost.
  */
 const onTerminal = [
   'last=$1',
@@ -67,7 +67,7 @@ function onPipe(argv: readonly string[]): string {
  * A command that sudo started as root cannot be signalled by its user, but by sudo.
  */
 function endGroup(argv: readonly string[], then?: string): string {
-  // A script may start it.
+  // Look for sudo anywhere in argv, because a script may get it as an argument and start it.
   const sudo = argv.includes('sudo');
   return [
     'trap "" TERM HUP',
@@ -102,9 +102,9 @@ const inLargePieces = [
 ];
 
 /**
- * The command reads what a pump passes on; the pump's shell is the watchdog. A streamed command gets five seconds to end by itself after
- * the end of its input; one with a given number of bytes runs on until the channel closes. No process but the pump holds the channel's
- * input, or sshd would wait for it after the command's end.
+ * Wraps a command that reads input. `cat` or `head` copies the channel's input to the command, and the shell of that copier is the watchdog. A
+ * streamed command gets five seconds to exit after its input ends. A command with a fixed number of bytes runs until the channel closes. Only the
+ * copier holds the channel's input, or sshd would wait for the other holder after the command has ended.
  */
 function fed(input: {kind: 'bytes'; count: number} | {kind: 'stream'}, argv: readonly string[]): string {
   const pump = input.kind === 'bytes' ? `head -c ${input.count}` : 'cat';
@@ -124,7 +124,7 @@ function fed(input: {kind: 'bytes'; count: number} | {kind: 'stream'}, argv: rea
 
 const fedCommand = fedThen();
 
-/** A command whose reader has gone may end by that (SIGPIPE) before the watchdog knows of it. */
+/** Runs the cleanup after a lost session too, because SIGPIPE may end the command before the watchdog notices the loss. */
 const pipedCommand = fedThen(
   'case $status in (141) lost=1;; esac',
   'test -d /proc/$sshd || lost=1',

@@ -9,7 +9,7 @@ export const outputMark: string = 'pgaf:begins:';
 /** Prints the mark. It never stands in the command line as a whole, so a login shell that prints what it runs does not print the mark. */
 const printMark = 'printf %s pgaf: begins:';
 
-/** Messages in English: pgaf recognises what sudo and others complain about. The character set stays as it is. */
+/** Sets the language of messages to English, so that pgaf recognises the errors of sudo and others. The character set stays the same. */
 const speakEnglish = 'test -z "$LC_ALL" || LANG=$LC_ALL; export LANG LC_ALL= LC_MESSAGES=C';
 
 /** Restores the script and runs it in the same shell. */
@@ -52,14 +52,14 @@ export function playLoginShell(line: string, outputs: {stdout: Writable; stderr:
   return `sh -c ${singleQuoted(script.slice(end + 1))} sh ${script.slice('set -- '.length, end)}`;
 }
 
-/** A terminal has one output. */
+/** The start of the command line for the login shell. A terminal has only one output, so the mark is printed there only once. */
 function opening(terminal: boolean): string {
   return `/bin/sh -c '${terminal ? '' : `${printMark} >&2; `}${printMark}; ${speakEnglish}; ${runScript}' sh `;
 }
 
 const partPattern = new RegExp(`(?:\\\\0[0-7]{3}|[^\\\\]){1,${longestPart}}`, 'g');
 
-/** A script has hundreds of the four ASCII characters, and seldom any other. */
+/** Encodes a script with octal escapes. Four ASCII characters occur hundreds of times and are replaced directly. Others are rare. */
 function escaped(text: string): string {
   return text
     .replaceAll('\\', '\\0134')

@@ -11,10 +11,10 @@ import type {TunnelChannel} from './channels.ts';
 import {lineForLoginShell} from './login-shell.ts';
 import {remoteProcess} from './remote-process.ts';
 
-/** Why no session could be opened: the server has too many already (which waiting or a second connection may help), or else. */
+/** Why no session could be opened. `limit` means that the server has too many sessions, so waiting or a second connection may help. */
 type SessionRefusal = {limit: boolean; problem: Problem};
 
-/** Starts a script of /bin/sh in a session of its own, on a terminal if one is asked for. One that comes after the signal was aborted is closed. */
+/** Starts a /bin/sh script in a new SSH session, on a terminal if requested. A session that opens after the signal has aborted is closed. */
 export function execute(
   connection: SshConnection,
   script: string,
@@ -42,7 +42,7 @@ export function execute(
             const refused = 'reason' in error && typeof error.reason === 'number';
             return refuse(refused, refused ? sessionLimit(connection, error) : notStarted(connection, error));
           }
-          // Listened to at once: the end may come in the same packet as the start.
+          // Add the listeners at once, because the end of the command may arrive in the same packet as its start.
           const closed = new Promise<void>(over => void channel.once('close', () => over()));
           const process = remoteProcess(channel, connection, pty !== undefined);
           stopWaiting();

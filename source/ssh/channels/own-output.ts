@@ -3,7 +3,7 @@ import {outputMark} from './login-shell.ts';
 
 const mark = Buffer.from(outputMark);
 
-/** A greeting is shorter. Without the mark by then, everything is taken for the command's output. */
+/** The most bytes that a login shell may print before the mark. If the mark has not come by then, everything counts as the command's output. */
 const longestGreeting = 1024 * 1024;
 
 /**
@@ -12,7 +12,7 @@ const longestGreeting = 1024 * 1024;
  */
 export class OwnOutput extends Readable {
   readonly #source: Readable;
-  /** What came before the mark; undefined once it was found. */
+  /** The bytes that came before the mark. Undefined once the mark was found. */
   #greeting: Buffer | undefined = Buffer.alloc(0);
 
   constructor(source: Readable) {
@@ -29,7 +29,7 @@ export class OwnOutput extends Readable {
       this.push(null);
     };
     source.on('end', end);
-    // A channel that was cut off has no end of its own.
+    // A channel that was cut off closes without an `end` event.
     source.on('close', () => {
       if (source.destroyed || source.readableLength === 0) end();
     });
@@ -39,7 +39,7 @@ export class OwnOutput extends Readable {
     this.#source.resume();
   }
 
-  /** What is still to come is read and thrown away: a channel is only over when it is read. */
+  /** Reads and discards the remaining output, because a channel closes only after all its output has been read. */
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {
     this.#source.resume();
     done(error);
@@ -47,7 +47,7 @@ export class OwnOutput extends Readable {
 
   #afterMark(before: Buffer, chunk: Buffer): Buffer {
     const all = Buffer.concat([before, chunk]);
-    // The mark may have begun in an earlier chunk; what lies before that was searched then.
+    // The mark may have begun in an earlier chunk. The bytes before that have been searched already.
     const at = all.indexOf(mark, Math.max(0, before.length - mark.length));
     this.#greeting = at >= 0 || all.length > longestGreeting ? undefined : all;
     if (at >= 0) return all.subarray(at + mark.length);

@@ -6,7 +6,7 @@ import {whenClosed} from '../transport/when-closed.ts';
 import type {ProgramChannel} from './channels.ts';
 import {OwnOutput} from './own-output.ts';
 
-/** A process that was started in a channel, until its end, the connection's, or close(). A terminal has one output. */
+/** Wraps a channel as a process, which lasts until it exits, the connection is lost, or close() is called. A terminal has only one output. */
 export function remoteProcess(
   channel: ProgramChannel,
   connection: SshConnection,
@@ -34,7 +34,7 @@ export function remoteProcess(
     exited = true;
     exitCode = code;
     signal = name ?? null;
-    // The output is passed on later: start, output and end may come in one packet, before anybody has begun to read.
+    // Drain an unread stderr only later. Start, output and exit may arrive in one packet, before the caller has begun to read.
     setImmediate(() => {
       if (stderr.readableFlowing === null) stderr.resume();
     });
@@ -43,7 +43,7 @@ export function remoteProcess(
   channel.stderr.on('error', ignoreChannelError);
   channel.on('close', () => {
     if (exited || over) return void Promise.all([wholeRead(stdout), wholeRead(stderr)]).then(() => finish());
-    // The connection's own reason, where it is the cause, is known a moment later.
+    // Wait a moment: if a lost connection has closed the channel, the connection reports its reason slightly later.
     setImmediate(() => finish(connection.lost() ?? unexplainedEnd(connection)));
   });
   const forget = whenClosed(connection, problem => {
@@ -70,7 +70,7 @@ export function remoteProcess(
   };
 }
 
-/** The input of a channel. A bare channel never calls back for what is written after its end; here that is taken and forgotten. */
+/** The input of a channel. It discards writes after the channel has ended, for which a bare channel would never call back. */
 class ChannelInput extends Writable {
   readonly #channel: ProgramChannel;
   #pending: (() => void) | undefined;
@@ -113,7 +113,7 @@ function unexplainedEnd({settings}: SshConnection): Problem {
   };
 }
 
-/** Resolves when a stream that has come to its end was read to it. */
+/** Resolves when a stream has been read to its end, or was destroyed. */
 function wholeRead(stream: Readable): Promise<void> {
   return new Promise(resolve => {
     if (stream.readableEnded || stream.destroyed) resolve();

@@ -11,22 +11,20 @@ const keptForShort = 3;
 /** A second connection that is not used any more is closed after this time. */
 const idleMs = 30_000;
 
-/** After this time the server may allow more again: a session that was left behind counts there until its process has ended. */
+/** After this time, a lowered session limit is raised again. The server counts an abandoned session only until its process has ended. */
 const recoveryMs = 30_000;
 
 /** The sessions of one connection. `lasting`: how many of the used ones will not end soon. `served`: the server has allowed a session before. */
 type Slots = {connection: SshConnection; used: number; lasting: number; limit: number; served: boolean};
 
 type StartOptions = {
-  /** Runs until somebody ends it. */
+  /** The session is long-lived, such as a followed log. */
   isLasting?: boolean;
-  /** On a terminal of its own. */
+  /** The terminal for the session, if it needs one. */
   pty?: PseudoTtyOptions | undefined;
 };
 
-/**
- * The sessions of one host, over its first connection and, when that is full, a second one. What finds no place waits for one.
- */
+/** The SSH sessions of one host. They use the first connection, and a second one when the first is full. If both are full, a new session waits. */
 export class SessionPool {
   readonly #connectSecond: () => Promise<Outcome<SshConnection>>;
   readonly #waiting = new Set<() => void>();
@@ -62,7 +60,7 @@ export class SessionPool {
     return {ok: false, problem: refusal ?? sessionLimit(this.#first.connection)};
   }
 
-  /** Closes the second connection; the first is its owner's. */
+  /** Closes the second connection. The first one belongs to the caller, who closes it. */
   async close(): Promise<void> {
     clearTimeout(this.#idleTimer);
     for (const timer of this.#recoveries) clearTimeout(timer);
@@ -70,7 +68,7 @@ export class SessionPool {
     if (second?.ok === true) await second.value.connection.close();
   }
 
-  /** Starts it in a place that was taken for it, which becomes free again at its end. */
+  /** Starts a script in a slot that was reserved for it, and frees the slot when the script ends. */
   async #startIn(slots: Slots, script: string, signal: AbortSignal, {isLasting = false, pty}: StartOptions) {
     if (isLasting) slots.lasting++;
     const started = await execute(slots.connection, script, signal, pty);
@@ -79,7 +77,7 @@ export class SessionPool {
       void started.closed.then(() => this.#release(slots, isLasting));
       return started;
     }
-    // The connection has room for this many sessions, or for none if this was the first. One that has just ended may count there for a moment yet.
+    // Lower the limit to the other open sessions. Keep at least 1 if a session has worked before: the server may still count one that has just ended.
     if (started.refusal.limit) this.#narrow(slots, Math.max(slots.used - 1, slots.served ? 1 : 0));
     this.#release(slots, isLasting);
     return started;
@@ -103,8 +101,8 @@ export class SessionPool {
   }
 
   /**
-   * Takes a place in one of the connections; undefined when the signal came before there was one. It is taken in the same moment in which it is
-   * found free: several may wait for it.
+   * Reserves a slot on one of the connections, or returns undefined if the signal aborts first. The slot is reserved in the same step in which it is
+   * found free, because several callers may wait for it.
    */
   async #takePlace(signal: AbortSignal, isLasting: boolean): Promise<Outcome<Slots | undefined>> {
     while (!signal.aborted) {
@@ -124,7 +122,7 @@ export class SessionPool {
   async #openSecond(): Promise<Outcome<Slots>> {
     const connected = await this.#connectSecond();
     if (!connected.ok) {
-      // Tried again with the next command that finds the first one full.
+      // The next command that finds the first connection full tries the second connection again.
       this.#second = undefined;
       return connected;
     }

@@ -9,7 +9,7 @@ const turnMs = 8;
  */
 export function throttleReads(socket: Duplex): void {
   let beganAt: number | undefined;
-  /** By this function: what others have paused stays so. */
+  /** Whether this function has paused the socket. A socket that other code has paused must stay paused. */
   let isPaused = false;
   const next = () => {
     beganAt = undefined;

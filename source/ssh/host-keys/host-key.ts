@@ -13,10 +13,10 @@ import {
 import {addKnownHost, fileForNewKeys, readKnownHosts} from './known-hosts-files.ts';
 import {isRevoked} from './revoked-keys.ts';
 
-/** Keys that were trusted while no file could take them, by the name in known_hosts. */
+/** Host keys that the user has trusted but that could not be saved in a file, by their known_hosts name. */
 const trustedForNow = new Map<string, Buffer>();
 
-/** OpenSSH's own order, without what cannot be verified here. */
+/** The host key algorithms in OpenSSH's order, without those that pgaf cannot verify. */
 const usualAlgorithms = [
   'ssh-ed25519',
   'ecdsa-sha2-nistp256',
@@ -61,8 +61,8 @@ export async function preferredAlgorithms(settings: HostSettings): Promise<Outco
 type AcceptedKey = {unsafe?: string};
 
 /**
- * Whether the key (in wire form) is the host's own: known_hosts says so, or a person does, in which case it is added there. A changed or
- * revoked key is refused without a question. StrictHostKeyChecking changes that as it does for ssh.
+ * Verifies a host key (in wire form) against known_hosts, or asks the user and then adds the key there. A changed or revoked key is refused without a
+ * question. StrictHostKeyChecking changes these rules as it does for ssh.
  */
 export async function verifyHostKey(
   settings: HostSettings,
@@ -77,7 +77,7 @@ export async function verifyHostKey(
   if (decided !== undefined) return decided;
   if (verdict.value.kind !== 'unknown') return settle(settings, key, verdict.value);
   return whenAlone(async () => {
-    // Somebody may have trusted it while this question waited for another.
+    // Check again, because the user may have trusted the key while this question waited in the queue.
     const now = await judge(settings, key);
     if (!now.ok) return now;
     if (now.value.kind !== 'unknown') return settle(settings, key, now.value);
@@ -132,7 +132,7 @@ async function refuseRevoked(settings: HostSettings, key: Buffer): Promise<Outco
   });
 }
 
-/** What StrictHostKeyChecking decides without a person; undefined: nothing. */
+/** Accepts or refuses a key as StrictHostKeyChecking demands. Returns undefined if that setting does not decide. */
 async function followPolicy(
   settings: HostSettings,
   key: Buffer,
@@ -193,7 +193,7 @@ function settle(
   }
 }
 
-/** Enough to tell two apart, and to find one in what ssh-keygen prints. */
+/** The start of a key's fingerprint. It is long enough to tell two keys apart, and to find the key in the output of ssh-keygen. */
 function shortFingerprint(key: Buffer): string {
   return `${fingerprint(key).slice(0, 'SHA256:'.length + 8)}…`;
 }
@@ -202,7 +202,7 @@ function nameOf(settings: HostSettings): string {
   return knownHostsName(settings.address, settings.port, settings.hostKeyAlias);
 }
 
-/** Somebody who has typed `ssh NAME` has the key under that name, also when the configuration gives the host an address. */
+/** The known_hosts name that `ssh NAME` would use. The key may be stored under that name even if the configuration has an address. */
 function typedNameOf({name, port, hostKeyAlias}: HostSettings): string {
   return knownHostsName(name, port, hostKeyAlias);
 }

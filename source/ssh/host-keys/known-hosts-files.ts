@@ -4,7 +4,7 @@ import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
 import {decodeLeniently} from '../../text/decode-text.ts';
 import {type KnownHostLine, knownHostsLine, parseKnownHosts} from './known-hosts.ts';
 
-/** Reads all files; one that does not exist holds no keys, one that cannot be read refuses every host: it may hold what forbids a key. */
+/** Reads the known_hosts files. A missing file has no keys. An unreadable file makes pgaf refuse every host, because it may revoke a key. */
 export async function readKnownHosts(files: readonly string[]): Promise<Outcome<readonly KnownHostLine[]>> {
   const parts: (readonly KnownHostLine[])[] = [];
   for (const file of files) {
@@ -33,7 +33,7 @@ function joined(files: string, parts: readonly (readonly KnownHostLine[])[]): re
   return lines;
 }
 
-/** The file is read for every connection, because it may have changed; with many hosts it mostly has not. */
+/** The parsed lines of each known_hosts file. Every connection reads the file again, but parses it only if it has changed. */
 const parsed = new Map<string, {text: string; lines: readonly KnownHostLine[]}>();
 
 function linesOf(file: string, text: string): readonly KnownHostLine[] {

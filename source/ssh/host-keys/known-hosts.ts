@@ -7,7 +7,7 @@ export type KnownHostLine = {
   hosts: string;
   keyType: string;
   key: Buffer;
-  /** Where it stands, for a person: file and line number from 1. */
+  /** The file and the line number (from 1) of this entry, for messages. */
   file: string;
   line: number;
 };
@@ -47,7 +47,7 @@ export function judgeHostKey(lines: readonly KnownHostLine[], name: string, key:
   const changed = plain.find(line => line.keyType === type);
   if (changed !== undefined) return {kind: 'changed', known: changed};
   const withoutPort = /^\[(.+)\]:\d+$/.exec(name)?.[1];
-  // As ssh does: a key that is known for the host on its usual port is the host's on another port, too.
+  // As in ssh, a key that is known for the host on port 22 also counts for that host on another port.
   if (withoutPort !== undefined && plain.length === 0) {
     const usual = judgeHostKey(lines, withoutPort, key);
     if (usual.kind === 'known' || usual.kind === 'revoked') return usual;
@@ -65,7 +65,7 @@ export function knownKeyTypes(lines: readonly KnownHostLine[], name: string): st
 
 const foundBefore = new WeakMap<readonly KnownHostLine[], Map<string, readonly KnownHostLine[]>>();
 
-/** Every hashed name is computed for this, and a connection asks several times. */
+/** The lines for one host. The result is cached, because every hashed name costs an HMAC and each connection asks several times. */
 function linesOfHost(lines: readonly KnownHostLine[], name: string): readonly KnownHostLine[] {
   const found = foundBefore.get(lines) ?? new Map<string, readonly KnownHostLine[]>();
   foundBefore.set(lines, found);
@@ -120,7 +120,7 @@ function matchesHost(hosts: string, name: string): boolean {
   return matched;
 }
 
-/** `|1|salt|HMAC-SHA1(salt, name)|`, both in base64. */
+/** Whether a hashed name matches. It has the form `|1|salt|HMAC-SHA1(salt, name)`, with salt and hash in base64. */
 function matchesHash(field: string, name: string): boolean {
   const [, version, salt, hash] = field.split('|');
   if (version !== '1' || salt === undefined || hash === undefined) return false;

@@ -35,7 +35,7 @@ function listed(content: Buffer, key: Buffer): boolean {
     [sha256Fingerprints, hash('sha256')],
   ]);
   const fields = new FieldReader(content, headerBytes);
-  // A reserved field and a comment.
+  // Skip the reserved field and the comment of the header.
   fields.string();
   fields.string();
   while (fields.rest().length > 0) {
@@ -47,7 +47,7 @@ function listed(content: Buffer, key: Buffer): boolean {
   return false;
 }
 
-/** One public key a line. */
+/** Whether a text file with one public key per line lists the key. */
 function inText(content: Buffer, key: Buffer): boolean {
   return decodeLeniently(content)
     .split('\n')

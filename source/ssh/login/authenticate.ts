@@ -26,18 +26,18 @@ const passwordAttempts = 3;
 export class Authentication {
   readonly #settings: HostSettings;
   readonly #questions: SshQuestions;
-  /** Stops the attempt's deadline while a person or an agent thinks. */
+  /** Runs a task with the login's deadline paused, for the time that the user or an ssh agent takes to answer. */
   readonly #patiently: <T>(task: () => Promise<T>) => Promise<T>;
-  /** Ends the attempt: a server that asked a question hangs up when its answers are missing, and that would look like another fault. */
+  /** Ends the login attempt when the user does not answer. Otherwise the server would hang up, which would look like a different fault. */
   readonly #giveUp: () => void;
-  /** No password is asked for, nor sent. */
+  /** If true, pgaf neither asks for a password nor sends one. */
   readonly #keysOnly: boolean;
   readonly #steps: AsyncGenerator<AnyAuthMethod, void>;
   readonly #tried: string[] = [];
   #notes: string[] = [];
   #accepted: readonly string[] = [];
   #keyProblem: Problem | undefined;
-  /** The server wanted one of the keys. */
+  /** The server has accepted one of the keys and asked for a signature. */
   #signed: boolean = false;
   #unanswered: boolean = false;
   #refusedAnswers = false;
@@ -66,12 +66,12 @@ export class Authentication {
     return step.done === true ? undefined : step.value;
   }
 
-  /** The host may be another one: it gets keys, which it cannot use elsewhere, but no password. */
+  /** Marks the host as a possible impostor. pgaf then still offers keys, which an impostor cannot reuse, but sends no password. */
   distrust(why: string): void {
     this.#unsafe = why;
   }
 
-  /** What a person should know of a connection that is up. */
+  /** Warnings for the user about a successful login, such as a changed host key or a key file that others can read. */
   remarks(): string[] {
     return [this.#unsafe, this.#keyWarning].filter(remark => remark !== undefined);
   }
@@ -114,8 +114,8 @@ export class Authentication {
     yield {type: 'none', username};
     if (this.#accepts('publickey')) yield* this.#keys();
     if (this.#keysOnly || this.#unsafe !== undefined) return;
-    // After a key the server's list is not renewed, and a good one may not have been enough: what is accepted next has to be tried. After
-    // keys that were not even to sign it stands, and one try more would be the one at which sshd hangs up.
+    // A key that signed may be only the first factor, and the list of methods is not updated then, so keyboard-interactive has to be tried. If no key
+    // signed, the list is still valid, and one needless attempt could make sshd hang up.
     if (this.#signed || this.#accepts('keyboard-interactive')) yield* this.#interactive();
     if (this.#accepts('password') && !this.#refusedAnswers && !this.#unanswered) yield* this.#passwords();
   }
@@ -250,7 +250,7 @@ export class Authentication {
       whenAlone(async () => {
         const answered = rememberedPassword(this.#account);
         if (answered !== undefined) return answered;
-        // A key that signed was accepted: the password comes on top of it.
+        // A key that signed was accepted, so the password is a second factor and no key was refused.
         const refusedKeys = this.#signed ? [] : this.#tried.filter(what => what.startsWith('key '));
         const answer = await this.#questions.password(
           this.#settings.user,
@@ -258,7 +258,7 @@ export class Authentication {
           again,
           refusedKeys,
         );
-        // At once, and not after the success: when the server hung up in the meantime, the next attempt has it.
+        // Remember the password before it is accepted, so that the next attempt has it if the server has hung up in the meantime.
         if (answer !== undefined) rememberPassword(this.#account, answer);
         return answer;
       }),

@@ -8,18 +8,18 @@ import type {SshQuestions} from './questions.ts';
 
 /** A key that can be offered to a server. Its secret is only touched, and its passphrase only asked for, once the server would accept it. */
 export type Identity = {
-  /** For a person: the file, or the agent and the key's comment. */
+  /** The key's name in messages: its file, or its comment in the agent. */
   label: string;
   /** The file of the private key; undefined: the agent has it. */
   file?: string;
-  /** The public key; asks for a passphrase only where the file does not show it. */
+  /** Returns the public key. It asks for the passphrase only if the public key cannot be read without it. */
   publicKey(): Promise<Outcome<ParsedKey>>;
   sign(data: Buffer, hash: SignatureHash | undefined): Promise<Outcome<Buffer>>;
 };
 
 export type SignatureHash = 'sha1' | 'sha256' | 'sha512';
 
-/** What there is to offer, and what is configured but of no use (for the text of a failure). */
+/** The keys to offer, and notes on configured keys that are unusable. The notes appear in the message of a failed login. */
 type Identities = {offered: Identity[]; notes: string[]};
 
 const agentDeadlineMs = 3000;
@@ -75,7 +75,7 @@ async function agentIdentities(socket: string | undefined, notes: string[]): Pro
           agent.sign(key, data, hash === undefined ? {} : {hash}, (error, signature) =>
             done(error ?? undefined, signature),
           ),
-        // An agent may ask its person first (ssh-add -c).
+        // The deadline is long, because an agent may ask the user to confirm (ssh-add -c).
         120_000,
       );
     return [{key, identity: {label, publicKey: () => Promise.resolve(good(key)), sign}}];

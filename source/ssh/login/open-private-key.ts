@@ -23,7 +23,7 @@ const ciphers: Readonly<Record<string, {name: string; keyBytes: number}>> = {
 export async function openPrivateKey(content: Buffer, passphrase: string): Promise<Outcome<ParsedKey>> {
   const file = readOpenSshKey(content);
   const cipher = ciphers[file?.cipher ?? ''];
-  // Other formats derive their key fast, other ciphers are rare.
+  // Leave the other cases to ssh2: other formats derive their key quickly, and other ciphers are rare.
   if (file === undefined || cipher === undefined || file.derivation !== 'bcrypt' || passphrase === '') {
     return parsed(ssh2.utils.parseKey(content, passphrase));
   }

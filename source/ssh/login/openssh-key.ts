@@ -3,7 +3,7 @@ export type OpenSshKey = {
   cipher: string;
   derivation: string;
   derivationOptions: Buffer;
-  /** In wire form, readable without the passphrase. */
+  /** The public key in wire form, which is readable without the passphrase. */
   publicKey: Buffer;
   secret: Buffer;
   /** What follows the secret: the tag of an authenticating cipher. */

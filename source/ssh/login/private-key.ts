@@ -11,7 +11,7 @@ export type KeyFile =
   | {kind: 'open'; file: string; key: ParsedKey}
   /** Needs its passphrase; `publicKey` is undefined when the file does not show it. */
   | {kind: 'encrypted'; file: string; content: Buffer; publicKey: ParsedKey | undefined}
-  /** The public half only: an agent may hold the other. */
+  /** The file has only the public key. An ssh agent may hold the private key. */
   | {kind: 'public'; file: string; publicKey: ParsedKey}
   | {kind: 'unusable'; file: string; reason: string};
 
@@ -20,7 +20,7 @@ const opened = new Map<string, ParsedKey>();
 
 const attempts = 3;
 
-/** Reads a key file, and where need be the `.pub` beside it. Never asks. */
+/** Reads a key file, and the `.pub` file beside it if necessary. It never asks for a passphrase. */
 export async function readKeyFile(file: string): Promise<KeyFile> {
   const known = opened.get(file);
   if (known !== undefined) return {kind: 'open', file, key: known};
@@ -42,7 +42,7 @@ export async function readKeyFile(file: string): Promise<KeyFile> {
   return {kind: 'encrypted', file, content, publicKey: publicHalf(content) ?? publicKey};
 }
 
-/** Opens an encrypted key by asking for its passphrase, at most three times, once a program for all hosts. */
+/** Decrypts a key by asking for its passphrase, at most three times. The opened key then serves all hosts until pgaf exits. */
 export function unlock(
   encrypted: {file: string; content: Buffer},
   questions: SshQuestions,
@@ -76,7 +76,7 @@ async function readPublicKey(file: string): Promise<ParsedKey | undefined> {
     const key = parse(plainKey(await readFile(file)));
     return key instanceof Error ? undefined : key;
   } catch {
-    // Most keys have no readable .pub beside them, which is fine: it only saves a question.
+    // A missing or unreadable .pub file is fine. It would only have saved asking for the passphrase.
     return undefined;
   }
 }
@@ -94,7 +94,7 @@ function plainKey(content: Buffer): Buffer {
   return decoded.ok ? Buffer.from(decoded.text) : content;
 }
 
-/** What came along when a key was copied from a chat or a web page. */
+/** Describes what has spoiled a key that was copied from a chat or a web page, and how to fix it. */
 function strayText(content: Buffer): string | undefined {
   const text = content.toString();
   if (!/BEGIN [A-Z ]*PRIVATE KEY/.test(text)) return undefined;
@@ -117,14 +117,14 @@ function reasonOf(error: unknown): string {
   return `cannot be read: ${errorText(error)}`;
 }
 
-/** ssh leaves out a private key of its own user that others can read; pgaf uses it. The warning, where that is so. */
+/** A warning if other users can read the user's private key. ssh ignores such a key, but pgaf uses it. */
 export async function keyWarning(file: string): Promise<string | undefined> {
   try {
     const {mode, uid} = await stat(file);
     if (uid !== process.getuid?.() || (mode & 0o077) === 0) return undefined;
     return `other users can read ${file}, so ssh ignores this key: chmod 600 ${file}`;
   } catch {
-    // The key was read a moment ago: a file that has gone since warns of nothing.
+    // The key was read a moment ago. If its file has gone since, there is nothing to warn about.
     return undefined;
   }
 }

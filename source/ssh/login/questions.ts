@@ -14,7 +14,7 @@ export function whenAlone<T>(task: () => Promise<T>): Promise<T> {
   return turn;
 }
 
-/** A failed question is its asker's business; the next one comes all the same. */
+/** The caller that asked a question handles its failure. The queue continues with the next question. */
 function ignoreFailure() {}
 
 /** Passwords that were not refused, by `user@address:port`, so that a second connection and a reconnect do not ask again. In memory only. */
@@ -23,19 +23,19 @@ const passwords = new Map<string, string>();
 const declinedKeyFiles = new Set<string>();
 
 /**
- * One host's way to ask: silent once an attempt has failed, so that an unwatched reconnect never opens a dialog, until a person asks to
- * try again.
+ * Asks the user questions for one host. After a failed login it stops asking until the user retries, so that a reconnect in the background never
+ * opens a dialog.
  */
 export class SshQuestions {
   readonly #ask: Ask;
-  /** Set false after an attempt that a person could not help, true when one wants to try again and after a success. */
+  /** Whether questions are allowed. A lasting login failure turns this off. A retry by the user or a successful login turns it on. */
   mayAsk: boolean = true;
 
   constructor(ask: Ask) {
     this.#ask = ask;
   }
 
-  /** A person wants to be asked again. */
+  /** Allows questions again, including those for declined passphrases, because the user has asked to retry. */
   insist(): void {
     this.mayAsk = true;
     declinedKeyFiles.clear();

@@ -26,7 +26,7 @@ async function inFile(file: string): Promise<string[]> {
     const key = readOpenSshKey(await readFile(file));
     if (key !== undefined && keyTypeOf(key.publicKey).startsWith('sk-')) found.push(`the security key ${file}`);
   } catch {
-    // A key that is not there is passed over by ssh as well.
+    // A missing or unreadable key file is skipped, as ssh does.
   }
   return found;
 }
@@ -35,7 +35,7 @@ const listRequest = Buffer.from([0, 0, 0, 1, 11]);
 const listAnswer = 12;
 const agentDeadlineMs = 1000;
 
-/** The library's own question to the agent leaves out what it does not know. */
+/** Lists the agent's certificates and security keys. It asks the agent directly, because the SSH library drops the key types it does not know. */
 function agentKeys(socketPath: string): Promise<string[]> {
   return new Promise(resolve => {
     const socket = connect(socketPath, () => socket.write(listRequest));

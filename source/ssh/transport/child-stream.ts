@@ -12,7 +12,7 @@ export class ChildStream extends Duplex {
     this.#input = stdin;
     this.#output = stdout;
     this.#end = end;
-    // A process that has ended takes no more input; its end is what is reported.
+    // Ignore errors of the pipes. They occur when the process has ended, and its exit is reported instead.
     stdin.on('error', ignoreLateError);
     stdout.on('error', ignoreLateError);
     stdout.on('data', (chunk: Buffer) => {
@@ -20,7 +20,7 @@ export class ChildStream extends Duplex {
     });
   }
 
-  /** The process has ended: so does the stream, with the reason when there is one. */
+  /** Ends the stream after the process has ended, with an error if one is given. */
   over(error?: Error): void {
     if (error === undefined) this.push(null);
     else this.destroy(error);
@@ -31,7 +31,7 @@ export class ChildStream extends Duplex {
   }
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
-    // Called back with an error as well, which the end of the process explains.
+    // Ignore a write error, because the exit of the process gives the real reason.
     this.#input.write(chunk, () => done());
   }
 

@@ -5,20 +5,20 @@ import {unsupportedKeys} from '../login/unsupported-keys.ts';
 import type {SshConnection} from './connection.ts';
 import {connectBySystem, type OpenWay} from './system-ssh.ts';
 
-/** One host of the way to another. */
+/** One host on the route: a jump host or the destination. */
 type Hop = {
   settings: HostSettings;
   /** Opens a stream to its sshd. */
   open: OpenWay;
   /** The way to the host is a plain TCP connection, which ssh can open itself. */
   isPlain: boolean;
-  /** Speaks SSH over that stream by the library. `keysOnly`: nobody is asked for a password. */
+  /** Runs SSH over that stream with the SSH library. With `keysOnly`, the user is not asked for a password. */
   start(socket: Duplex, keysOnly: boolean): Promise<Outcome<SshConnection>>;
 };
 
-/** Accounts that only the ssh program could log in to, and why. The next connection begins with it. */
+/** The accounts that only the ssh program could log in to, with the reason. The next connection tries the ssh program first. */
 const bySystem = new Map<string, string>();
-/** Accounts that a password has let in after the ssh program had failed. It is not tried there again. */
+/** The accounts that accepted a password after the ssh program had failed. Their unsupported keys no longer make pgaf try the ssh program. */
 const byPassword = new Set<string>();
 
 /** Connects by the SSH library, and by the ssh program of this machine where the library lacks what the host wants. */
@@ -45,7 +45,7 @@ export async function connectByEitherTransport(hop: Hop, signal: AbortSignal): P
     return other;
   }
   if (signal.aborted) return other;
-  // Now a person may be asked for a password.
+  // The ssh program has failed too, so try the library again, and this time allow a password.
   const last = keys.length > 0 ? await connectByLibrary(hop, false) : own;
   if (last.ok) byPassword.add(account);
   return last.ok ? last : {ok: false, problem: withBoth(last.problem, lacks, other.problem, settings)};
@@ -56,7 +56,7 @@ async function connectByLibrary({open, start}: Hop, keysOnly: boolean): Promise<
   return socket.ok ? start(socket.value, keysOnly) : socket;
 }
 
-/** What ssh can do and the library cannot, where that may be why it failed. */
+/** The feature that the ssh program has and the library lacks, if that may be why the library failed. */
 function lackOf({kind, message}: Problem, keys: readonly string[]): string | undefined {
   switch (kind) {
     case 'host-certificate':

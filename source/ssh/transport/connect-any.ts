@@ -7,8 +7,8 @@ export type Lookup = (name: string) => Promise<readonly LookupAddress[]>;
 export const systemLookup: Lookup = shared(name => dns.lookup(name, {all: true, order: 'verbatim'}));
 
 /**
- * Whoever asks for a name that is being looked up gets the same answer. With a name server that is silent, a look-up takes longer than an
- * attempt to connect, and the system works on two of them at a time.
+ * Makes concurrent look-ups of the same name share one request. With a silent name server, a look-up outlasts an attempt to connect, and the system
+ * runs only two look-ups at a time.
  */
 export function shared(lookup: Lookup): Lookup {
   const pending = new Map<string, ReturnType<Lookup>>();
@@ -71,7 +71,7 @@ export async function connectAny(name: string, port: number, signal: AbortSignal
   }
 }
 
-/** IPv6 and IPv4 in turn, so that a family without a way out holds up the other only once. */
+/** Orders addresses with IPv6 and IPv4 alternating, so that a family without a route delays the other one only once. */
 function alternating(found: readonly LookupAddress[]): string[] {
   const first = found.filter(({family}) => family === found[0]?.family);
   const others = found.filter(({family}) => family !== found[0]?.family);

@@ -65,7 +65,7 @@ export function refusalProblem(firstWords: string, settings: HostSettings): Prob
   return undefined;
 }
 
-/** A step did not end within its time. */
+/** The problem for a step of the connection that has timed out. */
 export function timeoutProblem(settings: HostSettings, step: ConnectStep, milliseconds: number): Problem {
   const host = hostLabel(settings);
   const within = `within ${exactDuration(milliseconds / 1000)}`;
@@ -144,7 +144,7 @@ function protocolProblem(text: string, settings: HostSettings, step: ConnectStep
   }).problem;
 }
 
-/** With several addresses of one name, node reports an AggregateError; its first cause is the one to tell. */
+/** Unwraps the AggregateError that Node reports for a name with several addresses, and returns its first error. */
 function innermost(error: unknown): unknown {
   return error instanceof AggregateError && error.errors.length > 0 ? innermost(error.errors[0]) : error;
 }

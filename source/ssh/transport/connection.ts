@@ -6,7 +6,7 @@ import type {HostSettings} from '../host-settings.ts';
 export type SshConnection = {
   client: Channels;
   settings: HostSettings;
-  /** What a person should know of this connection, a sentence each. */
+  /** Notes for the user about this connection, one sentence each. */
   remarks: readonly string[];
   /** Resolves once, with the reason why it is down. Never rejects. */
   closed: Promise<Problem>;

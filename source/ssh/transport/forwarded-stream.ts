@@ -27,7 +27,7 @@ export class ForwardedStream extends Duplex {
       const problem = lost();
       const error = problem === undefined ? undefined : new Error(problem.message);
       this.#settle(error ?? new Error('the other side closed the stream'));
-      // Without an error, what was received is still to be read; the stream is over when that is done.
+      // Without an error, the stream is destroyed only after the received data has been read.
       if (error !== undefined || this.readableEnded) this.destroy(error);
       else this.once('end', () => this.destroy());
     });
@@ -55,7 +55,7 @@ export class ForwardedStream extends Duplex {
     this.#settle(error);
     if (!this.#closed) {
       this.#channel.close();
-      // The channel is only over when all that was sent before its end is read.
+      // Discard the remaining data, because a channel closes only after all its data has been read.
       this.#channel.resume();
     }
     done(error);

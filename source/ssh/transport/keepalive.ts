@@ -2,7 +2,7 @@ import type {Duplex} from 'node:stream';
 import type {Client} from 'ssh2';
 import type {ConnectionTiming} from '../host-settings.ts';
 
-/** What keeps an eye on one connection. */
+/** The keepalive check of one connection. */
 type Life = {
   roundTripMs(): number | undefined;
   onRoundTrip(listener: () => void): void;
@@ -11,7 +11,7 @@ type Life = {
   stop(): void;
 };
 
-/** A part of the interval. */
+/** A keepalive request may be sent early once this fraction of its interval has passed. */
 const nearlyDue = 0.82;
 
 /**
@@ -43,8 +43,8 @@ export function watchLife(
     sentAt = performance.now();
     waiting = true;
     try {
-      // ssh2's own keepalive does not tell when the answer comes. Taking back a forwarding that was never asked for is a global request
-      // that every server answers (with no), and that changes nothing.
+      // ssh2's own keepalive does not report when the answer arrives. Instead, cancel a port forwarding that does not exist: every server answers
+      // that request with a refusal, and it changes nothing.
       client.unforwardIn('127.0.0.1', 0, () => {
         waiting = false;
         roundTripMs = performance.now() - sentAt;

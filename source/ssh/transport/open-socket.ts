@@ -33,7 +33,7 @@ export async function openSocket(
   if (signal.aborted) abort();
   connectAny(settings.address, settings.port, over.signal, noticed).then(
     socket => {
-      // Too late: nobody waits for it.
+      // Close a socket that connects after the attempt was given up.
       if (over.signal.aborted) socket.destroy();
       else resolve(good(socket));
     },
@@ -46,7 +46,7 @@ export async function openSocket(
   return outcome;
 }
 
-/** The system itself says so only after a long time. */
+/** The problem for a name server that does not answer within the deadline. The system would report that only much later. */
 function noNameServer(settings: HostSettings, deadlineMs: number): Problem {
   const error = new Error(`no answer within ${exactDuration(deadlineMs / 1000)}`);
   return connectProblem(Object.assign(error, {code: 'EAI_AGAIN'}), settings, 'connect');

@@ -75,7 +75,7 @@ export async function openProxy(
   return outcome;
 }
 
-/** ssh refuses such names as well: a shell would run a part of them. */
+/** Matches names that are unsafe in a ProxyCommand, because a shell would run a part of them. ssh refuses such names too. */
 const unsafe = /['"`$\\;&<>|(){}\s]|^-/;
 
 function withTokens(template: string, {name, address, port, user}: HostSettings): Outcome<string> {

@@ -11,7 +11,7 @@ import type {SshConnection} from './connection.ts';
 /** A connection that is up, with its sessions. */
 type Up = {connection: SshConnection; sessions: SessionPool};
 
-/** Problems that another attempt does not cure by itself: tried now and then, without a question, so that no server bans us. */
+/** The problems that a retry alone does not fix. pgaf retries them rarely and without questions, so that no server bans this machine. */
 const lasting: readonly ProblemKind[] = [
   'host-key-unknown',
   'host-key-changed',
@@ -23,10 +23,10 @@ const lasting: readonly ProblemKind[] = [
 ];
 const quickBackOff = {firstMs: 500, maxMs: 15_000};
 const slowBackOff = {firstMs: 30_000, maxMs: 300_000};
-/** A connection that lived shorter than this was one more failure: a server that hangs up at once is not to be hammered. */
+/** A connection that lasted less than this counts as a failure, so that pgaf backs off from a server that hangs up at once. */
 const settledMs = 5000;
 
-/** A host that was reached keeps its turn for this long: its handshake is what takes the time of both machines. */
+/** Once a host has accepted the TCP connection, it keeps its slot for this long, because the handshake is the costly part on both machines. */
 const handshakeMs = 4000;
 
 /** Connects to a host, and again whenever the connection is lost, for ever. The SSH library is loaded with the first attempt. */
@@ -41,9 +41,9 @@ export class Reconnecting {
   #up: Up | undefined;
   #sample: Sample<HostLink> | undefined;
   #failures = 0;
-  /** The last attempt has failed, as opposed to: a connection was just lost. */
+  /** True if the last attempt to connect has failed. False if a working connection was just lost. */
   #down: boolean = false;
-  /** Ends the wait before the next attempt; undefined while none is on. */
+  /** Ends the pause before the next attempt. Undefined while there is no pause. */
   #wake: (() => void) | undefined;
 
   constructor(settings: HostSettings, environment: HostEnvironment) {
@@ -69,8 +69,8 @@ export class Reconnecting {
   }
 
   /**
-   * The connection: at once when it is up or the last attempt has failed (with its problem), else when the attempt under way, or about to
-   * begin, has ended. Aborting the signal ends the wait.
+   * Resolves with the connection. It resolves at once if the connection is up, or with the problem if the last attempt has failed. Otherwise it waits
+   * for the current or next attempt to end. Aborting the signal ends the wait.
    */
   connected(signal: AbortSignal): Promise<Outcome<Up>> {
     if (this.#up !== undefined) return Promise.resolve(good(this.#up));
@@ -109,7 +109,7 @@ export class Reconnecting {
       const isLasting = lasting.includes(problem.kind);
       if (isLasting) this.#questions.mayAsk = false;
       this.#publish(failed(this.#sample, problem, this.#environment.now(), this.#source));
-      // Who waits through the first moment after a loss is served by the next attempt.
+      // After a lost connection, callers keep waiting for the next attempt. Only a failed attempt is reported to them.
       if (!attempt.ok) this.#answer(attempt);
       await this.#pause(
         backOffMs(this.#failures + 1, this.#environment.random, isLasting ? slowBackOff : quickBackOff),
@@ -133,7 +133,7 @@ export class Reconnecting {
     }
   }
 
-  /** Serves the connection until it is lost; the reason is its result. */
+  /** Makes the connection available until it is lost, and then returns the reason. */
   async #use(connection: SshConnection): Promise<Problem> {
     const connectedAt = this.#environment.now();
     this.#questions.mayAsk = true;

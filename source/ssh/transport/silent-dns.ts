@@ -1,12 +1,12 @@
 import type {Outcome} from '../../cluster/problem.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 
-/** A name server that answers at all has done so by then. */
+/** How long pgaf waits for ssh to look up a name. A working name server answers sooner. */
 const patienceMs = 2000;
 
 /**
- * Asks ssh for its settings. With CanonicalizeHostname it looks the name up first: it waits long for a name server that is silent, and may fail
- * where the name is not found. It is then asked without the look-up, so that only this host cannot be reached.
+ * Asks ssh for a host's settings. With CanonicalizeHostname, ssh first looks the name up, which can hang on a silent name server or fail. pgaf then
+ * asks again without the look-up, so that the fault affects only this host.
  */
 export async function withoutSilentDns<T>(
   ask: (options: readonly string[]) => Promise<Outcome<T>>,

@@ -1,14 +1,14 @@
 /** How long a step of a connection may take. */
 type StepLimits = {
-  /** Without a sign of life from the other side. */
+  /** The longest time without any data from the server. */
   silenceMs: number;
-  /** In all. */
+  /** The longest time for the whole step. */
   longestMs: number;
 };
 
 /**
- * Ends a step when the other side is silent, or never comes to its end. It stands still while a person is asked: their time is not the
- * server's.
+ * The deadline of one step of a connection. It expires when the server is silent for too long, or the whole step takes too long. It pauses while the
+ * user answers a question.
  */
 export class StepDeadline {
   readonly #limits: StepLimits;
@@ -29,14 +29,14 @@ export class StepDeadline {
     this.#run();
   }
 
-  /** The other side has given a sign of life. */
+  /** Restarts the limit for silence, because the server has sent data. */
   heard(): void {
     this.#hold();
     this.#silenceMs = this.#limits.silenceMs;
     if (this.#pauses === 0) this.#run();
   }
 
-  /** Stands still until the task has ended. */
+  /** Runs a task with the deadline paused. */
   async during<T>(task: () => Promise<T>): Promise<T> {
     if (this.#pauses++ === 0) this.#hold();
     try {

@@ -4,15 +4,15 @@ import type {PseudoTtyOptions} from 'ssh2';
 import type {Channels, ProgramChannel, TunnelChannel} from '../channels/channels.ts';
 import {ChildStream, errorWords} from './child-stream.ts';
 
-/** The master is asked by its socket; a client that does not find it ends instead of connecting by itself. */
+/** The arguments for an ssh client that uses the master's control socket. Without the master, the client fails instead of connecting itself. */
 function clientArguments(socket: string): string[] {
   const options = ['ControlMaster=no', 'ProxyCommand=false', 'BatchMode=yes'].flatMap(option => ['-o', option]);
   return ['-F', 'none', '-S', socket, ...options, '-e', 'none'];
 }
 
 /**
- * Channels of a connection that a master process of the system's ssh keeps: a small ssh client for each. `masterSays` gives the master's last
- * line: why a channel was not opened stands only there.
+ * Opens channels through a master process of the system's ssh, with one small ssh client for each. `masterSays` returns the master's last error line,
+ * which is the only place that says why a channel was refused.
  */
 export function systemChannels(program: string, socket: string, masterSays: () => string): Channels {
   const start = (argv: readonly string[], environment: NodeJS.ProcessEnv = process.env) =>
@@ -78,7 +78,7 @@ class SystemProgram extends ChildStream implements ProgramChannel {
   }
 }
 
-/** A started command prints its mark at once. A client that ends without it may have been refused. */
+/** Reports the channel as open at the first output, because a command prints its mark at once. A client that exits before may have been refused. */
 function whenStarted(
   child: ChildProcessWithoutNullStreams,
   channel: ProgramChannel,
@@ -102,7 +102,7 @@ function whenStarted(
   });
 }
 
-/** Only its messages for debugging tell when the other end has answered. */
+/** Reports a tunnel as open or refused. Only ssh's debug messages show when the other end has answered. */
 function whenForwarded(
   child: ChildProcessWithoutNullStreams,
   channel: TunnelChannel,
@@ -125,15 +125,15 @@ function whenForwarded(
   });
 }
 
-/** As the SSH library reports what the server did not open. */
+/** Builds the error for a refused channel in the form that the SSH library uses. */
 function refused(words: string): Error {
   const reason = /prohibited/.test(words) ? 1 : 2;
   return Object.assign(new Error(`(SSH) Channel open failure: ${words}`), {reason});
 }
 
 /**
- * Without a terminal of its own ssh asks for one without a size and with all modes off. The host sets them, before the mark, and says which
- * device it is.
+ * Shell commands that print the terminal's device and set its size and modes, before the mark. They are needed because an ssh without a local
+ * terminal requests one with no size and all modes off.
  */
 function prepareTerminal({rows = 24, cols = 80}: PseudoTtyOptions): string {
   return `tty; stty sane -echo -icanon -icrnl -ixon -ixoff -iexten min 1 time 0 rows ${rows} cols ${cols}`;

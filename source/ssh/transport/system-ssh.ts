@@ -16,10 +16,10 @@ import type {SshConnection} from './connection.ts';
 import {proxyDeadlineMs} from './proxy-command.ts';
 import {systemChannels} from './system-channels.ts';
 
-/** Opens the way to the server's port: through a jump host, or a ProxyCommand. */
+/** Opens a stream to the server's SSH port, through a jump host or a ProxyCommand. */
 export type OpenWay = () => Promise<Outcome<Duplex>>;
 
-/** Passes bytes between ssh and pgaf, which holds the way. */
+/** A Node script that ssh runs as its ProxyCommand. It relays bytes between ssh and a socket of pgaf, which holds the stream to the server. */
 const bridge = 'const s=require("node:net").connect(process.argv[1]);process.stdin.pipe(s).pipe(process.stdout)';
 
 /** Runs ssh and removes its folder, also when pgaf was killed in the meantime. */
@@ -88,11 +88,11 @@ export async function connectBySystem(
   });
 }
 
-/** A private folder for the sockets; the one of the way is served at once. */
+/** Creates a private folder for the sockets. If `way` is given, it also starts listening on the socket that leads to the server. */
 async function makeSockets(way: OpenWay | undefined): Promise<Outcome<{folder: string; server: Server | undefined}>> {
   let folder: string | undefined;
   try {
-    // Short: a socket's path may have about 100 characters.
+    // Keep the name short, because the path of a socket is limited to about 100 characters.
     folder = await mkdtemp(path.join(tmpdir(), 'pgaf-'));
     return good({folder, server: way === undefined ? undefined : await serveWay(path.join(folder, 'w'), way)});
   } catch (error) {
@@ -103,7 +103,7 @@ async function makeSockets(way: OpenWay | undefined): Promise<Outcome<{folder: s
   }
 }
 
-/** The shell around ssh removes it as well; what both leave behind does no harm. */
+/** Removes the folder with the sockets, ignoring errors. The shell around ssh removes it too, and a leftover folder does no harm. */
 async function removeFolder(folder: string): Promise<void> {
   await rm(folder, {recursive: true, force: true}).catch(() => undefined);
 }
@@ -118,7 +118,7 @@ function endGroup({pid, exitCode, signalCode}: ChildProcessWithoutNullStreams): 
   }
 }
 
-/** What is decided here wins over ssh_config, which ssh reads for all the rest. */
+/** The `-o` options for ssh. They override ssh_config, from which ssh reads all other settings. */
 function options(settings: HostSettings, timing: ConnectionTiming, way: string | undefined): string[] {
   const {address, knownHostsFiles, agentSocket, hostKeyAlias, identitiesOnly, strictHostKeyChecking} = settings;
   const {revokedHostKeysFile: revoked} = settings;
@@ -133,7 +133,7 @@ function options(settings: HostSettings, timing: ConnectionTiming, way: string |
     'PermitLocalCommand=no',
     'RemoteCommand=none',
     'LogLevel=INFO',
-    // For ssh, the exchange of keys is a part of it.
+    // ssh's ConnectTimeout includes the key exchange.
     `ConnectTimeout=${Math.ceil((command === 'none' ? timing.connectMs + timing.handshakeMs : proxyDeadlineMs) / 1000)}`,
     `ServerAliveInterval=${Math.ceil(timing.keepaliveMs / 1000)}`,
     `ServerAliveCountMax=${timing.keepaliveMisses}`,
@@ -150,14 +150,14 @@ function options(settings: HostSettings, timing: ConnectionTiming, way: string |
   ];
 }
 
-/** The allowed types of host keys, each with its certificates, which the library's list is without. New versions of ssh do not know DSA. */
+/** The HostKeyAlgorithms option: the allowed types and their certificates, which the library's list lacks. New ssh versions reject DSA. */
 function hostKeyAlgorithms({hostKeyAlgorithms: allowed}: HostSettings): string[] {
   const names = allowed?.filter(name => name !== 'ssh-dss') ?? [];
   const certificates = names.filter(name => !name.includes('@')).map(name => `${name}-cert-v01@openssh.com`);
   return names.length === 0 ? [] : [`HostKeyAlgorithms=${[...certificates, ...names].join(',')}`];
 }
 
-/** Waits for the mark of the master's own session: then the host has let us in. */
+/** Waits until the master's own session prints the mark, which proves that the login has succeeded. */
 function untilUp(
   master: ChildProcessWithoutNullStreams,
   settings: HostSettings,
@@ -183,7 +183,7 @@ function untilUp(
   master.on('error', error => resolve(bad('unreachable', `the ssh program cannot be run: ${error.message}`)));
   master.on('close', exitCode => {
     const line = safeMessage(words.lastLine());
-    // The shell's own status for a program that is not there.
+    // The shell exits with 127 if it does not find the ssh program.
     if (exitCode === 127) return resolve(bad('unreachable', `the ssh program cannot be run: ${line}`));
     resolve(
       bad(
@@ -202,7 +202,7 @@ function untilUp(
   });
 }
 
-/** Measures how long a line takes there and back. Whether the host still lives is watched by ssh itself. */
+/** Measures the round trip by sending a line through the master's session. ssh itself detects a dead host. */
 function startPulse(master: ChildProcessWithoutNullStreams, {keepaliveMs}: ConnectionTiming) {
   const listeners = new Set<() => void>();
   let roundTripMs: number | undefined;
@@ -228,7 +228,7 @@ function startPulse(master: ChildProcessWithoutNullStreams, {keepaliveMs}: Conne
   };
 }
 
-/** Gives whoever connects to the socket the way to the server. */
+/** Listens on a Unix socket, and connects each client to the server through a stream that `way` opens. */
 async function serveWay(socketPath: string, way: OpenWay): Promise<Server> {
   const server = createServer(socket => {
     socket.on('error', () => socket.destroy());

@@ -23,7 +23,7 @@ export function transportOptions(value: (keyword: string) => string | undefined)
   };
 }
 
-/** What pgaf's own configuration says in place of ssh_config. */
+/** The settings of pgaf's own configuration that override ssh_config. */
 type Given = {
   address?: string | undefined;
   port?: number | undefined;
@@ -42,7 +42,7 @@ export function transportSettings(
 ): Partial<HostSettings> {
   const {pkcs11Provider, proxyCommand, proxyUseFdpass, strictHostKeyChecking, revokedHostKeys} = options;
   const certificate = options.certificateFile === undefined ? undefined : expand(options.certificateFile);
-  // A path that cannot be told is one that cannot be read: then no host is trusted, as for ssh.
+  // If the path cannot be expanded, it is kept as written. The file is then unreadable, so no host is trusted, as with ssh.
   const revoked = revokedHostKeys === undefined ? undefined : expand(revokedHostKeys);
   return {
     sshWords: [...wordsOf(given), name],

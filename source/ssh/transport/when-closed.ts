@@ -6,8 +6,8 @@ type Listener = (problem: Problem) => void;
 const listenersOf = new WeakMap<Promise<Problem>, Set<Listener>>();
 
 /**
- * Calls the listener when the connection is down, unless the function that it returns was called before. A `then` cannot be taken back: the
- * promise would keep every command of the connection, with its output, until the connection ends.
+ * Calls the listener when the connection is down, and returns a function that removes the listener. A plain `then` cannot be removed, so the promise
+ * would keep every command and its output in memory until the connection ends.
  */
 export function whenClosed({closed}: Pick<SshConnection, 'closed'>, listener: Listener): () => void {
   const listeners = listenersOf.get(closed) ?? listenTo(closed);
@@ -19,7 +19,7 @@ function listenTo(closed: Promise<Problem>): Set<Listener> {
   const listeners = new Set<Listener>();
   listenersOf.set(closed, listeners);
   void closed.then(problem => {
-    // A later listener needs a reaction of its own.
+    // Forget the set, so that a listener that is added later gets a new `then` and is still called.
     listenersOf.delete(closed);
     for (const listener of listeners) listener(problem);
   });
