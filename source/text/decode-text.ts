@@ -1,9 +1,9 @@
-/** The text of a file, or the place from which on it is none, and why. */
+/** The text of a file, or the position and the reason at which decoding failed. */
 type Decoded = {ok: true; text: string} | {ok: false; line: number; column: number; cause: string};
 
 /**
- * Decodes the bytes of a text file that a person has saved: UTF-8 with or without a byte-order mark, and UTF-16 with one. Anything else is
- * refused, because a guess would change names without a word.
+ * Decodes a text file that a user has saved: UTF-8 with or without a byte-order mark, or UTF-16 with one. Anything else is refused, because a wrong
+ * guess would silently change names.
  */
 export function decodeText(bytes: Uint8Array): Decoded {
   const encoding = markedEncoding(bytes);
@@ -39,7 +39,7 @@ function markedEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' | 
   return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
-/** Half of the bytes of an ASCII text are zero then. */
+/** Whether bytes look like UTF-16 without a byte-order mark. In UTF-16, half of the bytes of an ASCII text are zero. */
 function isUnmarkedUtf16(bytes: Uint8Array): boolean {
   const begin = bytes.subarray(0, 200);
   return begin.filter(byte => byte === 0).length > begin.length / 4;

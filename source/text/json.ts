@@ -6,7 +6,7 @@ export function parseJsonObject(source: string): JsonObject | undefined {
     const value: unknown = JSON.parse(source);
     return isJsonObject(value) ? value : undefined;
   } catch {
-    // Half an answer, or not ours.
+    // The text is incomplete or is not JSON.
     return undefined;
   }
 }

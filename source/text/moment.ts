@@ -5,11 +5,11 @@ const writtenZone =
   /(?<=\d) ?(?:(?:Z|UTC|GMT)$|(?:UTC|GMT)?(?<!^(?:\d{4}|\d{4}-\d\d|\d\d))([+-])(\d\d?)(?::?(\d\d))?$)/i;
 
 /**
- * The time that a person means, in milliseconds since 1970; undefined: it is none. This is how long ago it was (`90m`, `1h30m`), a time of day
- * (`03:12`), or a date with or without a time (`2026-01-15 03:12`, `01-15 03:12:40`). Without a date or a year, it is the last such moment.
+ * Parses a time that a user has typed into milliseconds since 1970, or returns undefined. It accepts an age (`90m`, `1h30m`), a time of day
+ * (`03:12`), or a date with or without a time (`2026-01-15 03:12`, `01-15 03:12:40`). Without a date or a year, it takes the latest such moment.
  *
- * A zone may follow: `Z`, `UTC`, `+02`. Without one, a screen means the zone in which it shows times. Elsewhere a date is in UTC, as commands print
- * it, and a time of day is by the clock of this machine.
+ * A zone may follow: `Z`, `UTC`, `+02`. Without a zone, a screen uses the zone in which it shows times (`shownIn`). Elsewhere a date is in UTC, as
+ * commands print it, and a time of day is in local time.
  */
 export function momentOf(given: string, now: number, shownIn?: 'utc' | 'local'): number | undefined {
   const text = given.trim();

@@ -2,8 +2,8 @@
 const printableAscii = /^[\x20-\x7e]*$/;
 
 /**
- * A text from outside as one line that is safe to draw, to print and to keep. Control sequences are gone, other control characters show as
- * `·`, and characters that hide or turn text as U+FFFD. Line ends become blanks, tabs blanks up to the next multiple of eight.
+ * Makes untrusted text one line that is safe to draw, print and store. Control sequences are removed, and other control characters become `·`.
+ * Characters that hide text or reverse its direction become U+FFFD. Line ends become spaces, and tabs are expanded to multiples of eight.
  */
 export function safeLine(text: string): string {
   if (printableAscii.test(text)) return text;
@@ -37,11 +37,11 @@ function withoutControls(text: string): string {
 const controlSequences =
   /(?:\x1b[\]PX^_]|[\x90\x98\x9d\x9e\x9f])[^\n\x07\x1b\x9c]*(?:\x07|\x1b\\|\x9c)?|(?:\x1b\[|\x9b)[0-?]*[ -/]*[@-~]?|\x1b[ -/]*[0-~]?/g;
 
-/** C0 without tab, DEL, C1. */
+/** Matches the control characters: the C0 range except tab, DEL, and the C1 range. */
 const control = /[\x00-\x08\x0a-\x1f\x7f-\x9f]/;
 const controls = new RegExp(control, 'g');
 
-/** A mark of the byte order is nothing at the beginning, where programs of Windows write it. */
+/** Replaces invisible and direction-changing characters. A byte-order mark at the start is just removed, as Windows programs write one. */
 function withoutDeceit(text: string): string {
   return text
     .replace(/^\ufeff/, '')
@@ -50,13 +50,13 @@ function withoutDeceit(text: string): string {
 }
 
 /**
- * What has no width or turns the reading direction, and half characters. Joiners and variation selectors stay where scripts and emoji need
- * them: not after Latin letters or blanks, and not in a row.
+ * Matches characters that are invisible or change the reading direction, and lone surrogates. Joiners and variation selectors match only where no
+ * script or emoji needs them: after Latin letters or spaces, or after each other.
  */
 const deceiving =
   /[\p{Default_Ignorable_Code_Point}--\p{Variation_Selector}--[\u200c\u200d]]|[\ufff9-\ufffb\p{Surrogate}]|(?<=^|[\p{ASCII}\p{Script=Latin}\u200c\u200d])[\u200c\u200d]|(?<=^|[\s\p{Script=Latin}\p{Variation_Selector}\u200c\u200d])\p{Variation_Selector}/gv;
 
-/** Every line with something of `deceiving` has one of these, but for half characters. Code units are found in half the time. */
+/** A quick pre-check for `deceiving` that misses only lone surrogates. It matches code units, which takes half the time. */
 const mayDeceive =
   /[\u034f\u180b-\u180f\ufe00-\ufe0f\xad\u061c\u115f\u1160\u17b4\u17b5\u200b-\u200f\u2028-\u202e\u2060-\u206f\u3164\ufeff\uffa0\ufff0-\ufffb\ud82f\ud834\udb40-\udb43]/;
 

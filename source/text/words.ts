@@ -1,4 +1,4 @@
-/** The most names that a sentence lists. Of more, it gives the number. */
+/** The most names that a sentence lists. A longer list is shortened and ends with a count. */
 const mostNames = 8;
 
 /** Names for a sentence, as `vm1, vm2`; of many the first ones and how many more there are. */
