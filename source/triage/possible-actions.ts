@@ -10,10 +10,10 @@ import type {FindingCode} from '../cluster/codes/finding-code.ts';
 
 /** Something that a person on call may be tempted to do, and what the checks of pgaf say about it at this moment. */
 export type PossibleAction = {
-  /** As it is typed after `pgaf`, or after `:` in the console. */
+  /** The command as it is typed after `pgaf`, or after `:` in the console. */
   command: string;
   state: 'safe' | 'warned' | 'refused';
-  /** What is wrong or to be known, in sentences; nothing when it is safe. */
+  /** Why the action is refused or has a warning, in sentences. Empty when it is safe. */
   reasons: readonly string[];
 };
 
@@ -27,7 +27,7 @@ const mostTargets = 8;
 
 /** What may be done now and what may not, by the same checks as those before an action. Changes nothing. */
 export function possibleActions(given: Situation): readonly PossibleAction[] {
-  // A console that may change nothing still says what somebody else may do.
+  // Ignore the read-only mode, so that a read-only console still shows what somebody else could do.
   const cluster = {...given.snapshot.cluster, readOnly: false};
   const situation = {...given, snapshot: {...given.snapshot, cluster}};
   const {all} = targetNames(situation);
@@ -45,7 +45,7 @@ function judged(situation: Situation, kind: ActionKind, node?: string): readonly
   const options = (request.options ?? []).map(option => ` --${option}`).join('');
   const command = `${kind.usage.replace(/ \[.*$/, '').replace(/\b(?:NODE|NAME)\b/, node ?? '')}${options}`;
   const available = action.available(situation);
-  // What cannot be tried with this node at all, such as starting what runs, tells nothing.
+  // Leave out an action that does not apply to this node at all, such as starting a container that runs.
   if (!available.available) return node === undefined ? [{command, state: 'refused', reasons: [available.reason]}] : [];
   const {verdict, findings} = situation.assessment;
   const blocked = findings.find(({code}) => blockedElections.includes(code));

@@ -1,6 +1,6 @@
 import {monitorName} from '../cluster/setup/flaws.ts';
 
-/** What keeps two servers apart, from the network upwards. `server`: PostgreSQL is there, and takes no connections now. */
+/** The layer at which a connection between two servers fails. `server` means that PostgreSQL answers but accepts no connections now. */
 type Layer = 'name' | 'route' | 'port' | 'server' | 'TLS' | 'HBA' | 'password';
 
 /** Whether PostgreSQL of one node, or of the monitor, answers where another one looks for it. */
@@ -9,17 +9,17 @@ export type Reach = {
   to: string;
   address: string;
   state: 'open' | 'refuses' | 'no answer';
-  /** What has to be repaired; null: nothing. */
+  /** The layer at which the connection fails. null if it works. */
   layer: Layer | null;
 };
 
-/** With more nodes nobody is asked: the number of questions grows with the square of them. */
+/** With more nodes than this, pgaf does not test their connections, because the number of tests grows with the square of the nodes. */
 export const mostReached = 5;
 
-/** The messages of psql and of the shell. The first that fits counts: PostgreSQL may have been tried with TLS and without. */
+/** The layer for each error message of psql or the shell. The first match wins, because psql may report two attempts, with and without TLS. */
 const messages: ReadonlyArray<readonly [Layer, RegExp]> = [
   ['name', /could not translate host name|name or service not known|name resolution/i],
-  // Where one of the two tries came as far as the password, a line of pg_hba.conf let it in.
+  // If either attempt got as far as the password, pg_hba.conf has a line for the client. So `password` comes before `HBA`.
   ['password', /password authentication failed|no password supplied|authentication (?:failed|method)|SASL|SCRAM/i],
   ['HBA', /pg_hba\.conf/],
   ['TLS', /\bSSL\b|certificate/i],
@@ -50,7 +50,7 @@ const advice: Readonly<Record<Layer, (to: string, from: string) => string>> = {
   password: () => 'it refuses the password. Look at replication.password and .pgpass',
 };
 
-/** Nobody has tried to reach a node that is down, and nothing is known of it. */
+/** The sentence for when no connection has failed. It claims less if some were not tested, as to a node that is down. */
 function openWords(reach: readonly Reach[]): string {
   const names = [...new Set(reach.flatMap(({from, to}) => [from, to]))];
   const isEachTried = names.every(from =>

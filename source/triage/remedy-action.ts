@@ -5,12 +5,12 @@ import type {Finding} from '../cluster/assessment.ts';
 import type {ActionMove, Move} from '../cluster/remedies/remedy.ts';
 import {commandAction} from './remedy-command.ts';
 
-/** What `!` starts: the action, and the finding that names it. Or why it starts nothing. */
+/** The action that the key `!` starts, with the finding that names it, or the reason why the key starts nothing. */
 export type Offer = {action: Action; finding: Finding} | {action?: never; finding?: never; reason: string};
 
 /**
- * The first action that the findings name and that can be started now, worst finding first: `:container start pg_node2`, or a command for a
- * host. What is right in one case only is not among them: a person has to see first whether it is that case.
+ * Finds the first action or host command in the findings that can be started now, worst finding first, such as `:container start pg_node2`.
+ * Conditional moves are left out, because the user has to check their condition first.
  */
 export function remedyOffer(
   situation: Situation,

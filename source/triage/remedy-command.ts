@@ -44,7 +44,7 @@ export function commandAction({host, line}: CommandMove, remedy: string): Action
   return action;
 }
 
-/** The connection to a machine that is gone stands for some more seconds. */
+/** Whether a host is reachable. The findings count too, because the SSH connection to a machine that is gone looks open for some seconds. */
 function isReached({snapshot, assessment}: Situation, host: string): boolean {
   const node = assessment.nodes.find(each => each.host === host)?.name;
   const isGone = assessment.findings.some(finding => finding.code === 'host-unreachable' && finding.node === node);

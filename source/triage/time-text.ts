@@ -1,6 +1,6 @@
 import {exactDuration} from '../text/duration.ts';
 
-/** `2026-12-20 03:12:47` in UTC. A host's clock may say anything: what is no time is `?`. */
+/** Formats a time as `2026-12-20 03:12:47` in UTC. An invalid time, which a host's clock may report, becomes `?`. */
 export function dayTime(at: number): string {
   return textOf(at).slice(0, 19).replace('T', ' ');
 }

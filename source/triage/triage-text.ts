@@ -18,7 +18,7 @@ export function answerOf({writable, level}: Pick<Verdict, 'writable' | 'level'>)
   return `The application ${writable ? 'can' : 'CANNOT'} write: ${level}`;
 }
 
-/** The answer first, then what happens next without anybody, then what is wrong with what to do. */
+/** The opening lines of a triage: whether the application can write, what happens next automatically, and the findings with their remedies. */
 export function verdictLines({cluster}: Snapshot, {verdict, findings}: Assessment, now: number): readonly string[] {
   const {summary, countdown} = verdict;
   const next =
@@ -63,7 +63,7 @@ export function actionLines(actions: readonly PossibleAction[], typed: 'pgaf ' |
   });
 }
 
-/** What everybody says of each node, and what has happened. The table is a list where the terminal has too few `columns` for it. */
+/** The lines with each source's view of each node, and with the story. The table becomes a list if it does not fit into `columns`. */
 export function pastLines(
   witnesses: readonly Witness[],
   {story: {lines, failovers}, missing, reach}: Pick<Past, 'story' | 'missing' | 'reach'>,

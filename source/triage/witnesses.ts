@@ -5,7 +5,7 @@ import type {HostSnapshot, PostgresReading, Snapshot} from '../cluster/snapshot.
 import type {KeeperState} from '../docker/keeper-state.ts';
 import {duration} from '../text/duration.ts';
 
-/** What everybody says of one node at this moment, in a few words each; `?` is not known. */
+/** What each source reports about one node at this moment, in a few words. `?` means that it is not known. */
 export type Witness = {
   node: string;
   monitor: string;
@@ -13,7 +13,7 @@ export type Witness = {
   postgres: string;
   /** pg_autoctl's own state file. */
   keeper: string;
-  /** Where they contradict each other, a sentence each. */
+  /** The contradictions between the sources, one sentence each. */
   disagreements: readonly string[];
 };
 
@@ -38,7 +38,7 @@ export function witnessesOf(
   });
 }
 
-/** A keeper reports once a second. */
+/** A keeper counts as silent after this many seconds without a report. It normally reports once a second. */
 const silentAfterSeconds = 5;
 
 function monitorWords({reportedState, assignedState, statesCurrent, reportAgeSeconds, health}: NodeAssessment): string {

@@ -2,7 +2,7 @@ import {assess} from '../../cluster/assess.ts';
 import type {Level} from '../../cluster/assessment.ts';
 import {levelOfQuietLine, type Observation, ObservationReader, timeOfLine} from './recording.ts';
 
-/** An observation of which only the line is kept: a day has ten thousands of them. */
+/** An observation that is kept as its unparsed line to save memory, because one day has tens of thousands. */
 type Kept = {
   at: number;
   level: Level;
@@ -11,7 +11,7 @@ type Kept = {
   messages: Observation['snapshot']['monitorMessages'];
 };
 
-/** A console writes more often than this while it is open. Milliseconds. */
+/** If two observations are more than this many milliseconds apart, no console was open between them. */
 const gapMs = 30_000;
 
 /** A time in which the level stayed the same and a console was open. */
@@ -20,7 +20,7 @@ export type Stretch = {from: number; to: number; level: Level};
 /** The whole recording at a glance, and how it is played. */
 export type Timeline = {stretches: readonly Stretch[]; isPaused: boolean; speed: number};
 
-/** A recording that is looked at again: one observation at a time, at the speed at which it happened, or at any moment of it. */
+/** Replays a recording one observation at a time, at an adjustable speed, and can jump to any moment. */
 export class Player {
   #speed = 1;
   #isPaused: boolean;
@@ -40,7 +40,7 @@ export class Player {
     this.#isPaused = false;
   }
 
-  /** undefined: there is nothing in it. */
+  /** Creates a player from the lines of a recording. Returns undefined if they contain no observation. */
   static of(lines: readonly string[], now: number): Player | undefined {
     const reader = new ObservationReader();
     let first: Observation | undefined;
@@ -71,7 +71,7 @@ export class Player {
     return this.#isPaused;
   }
 
-  /** Recorded seconds in a second. */
+  /** The playback speed, in recorded seconds per real second. */
   get speed(): number {
     return this.#speed;
   }
@@ -91,7 +91,7 @@ export class Player {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Stops the time, or lets it run again. */
+  /** Pauses the replay, or resumes it if it is paused. */
   pause(): void {
     this.#isPaused = !this.#isPaused;
     this.#tell();
@@ -101,12 +101,12 @@ export class Player {
     return this.#observation;
   }
 
-  /** When it begins and ends. */
+  /** The times at which the recording begins and ends. */
   get range(): {from: number; to: number} {
     return {from: this.#kept[0]?.at ?? 0, to: this.#kept.at(-1)?.at ?? 0};
   }
 
-  /** Moves on by the time that has passed; true when there is another observation now. */
+  /** Advances the replay by the time that has passed. Returns true if another observation is shown now. */
   tick(now: number): boolean {
     if (this.#isPaused) {
       this.#shownAt = now;
@@ -115,26 +115,26 @@ export class Player {
     const wanted = this.#observation.at + (now - this.#shownAt) * this.speed;
     const next = this.#kept[this.#index + 1];
     if (next === undefined) return false;
-    // Nothing was recorded for a while: nobody waits for that.
+    // Skip a gap in the recording after one second, instead of waiting for its whole length.
     const isGap = next.at - this.#observation.at > gapMs && now - this.#shownAt >= 1000;
     if (next.at > wanted && !isGap) return false;
     this.#show(isGap ? this.#index + 1 : this.#lastUntil(wanted), now);
     return true;
   }
 
-  /** By this many milliseconds, at least to the next observation or the one before. */
+  /** Moves forward or back by this many milliseconds, and by at least one observation. */
   move(milliseconds: number, now: number): void {
     const wanted = this.#lastUntil(this.#observation.at + milliseconds);
     const index = milliseconds > 0 ? Math.max(wanted, this.#index + 1) : Math.min(wanted, this.#index - 1);
     this.#show(Math.min(Math.max(0, index), this.#kept.length - 1), now);
   }
 
-  /** To the last observation until a moment, or the first one of all. */
+  /** Jumps to the last observation at or before a moment, or to the first observation if there is none. */
   go(at: number, now: number): void {
     this.#show(Math.max(0, this.#lastUntil(at)), now);
   }
 
-  /** To the next or the last change of the verdict; false when there is none. */
+  /** Jumps to the next or the previous change of the verdict's level. Returns false if there is none. */
   change(direction: 1 | -1, now: number): boolean {
     for (let index = this.#index + direction; index >= 1 && index < this.#kept.length; index += direction) {
       if (this.#kept[index]?.level === this.#kept[index - 1]?.level) continue;

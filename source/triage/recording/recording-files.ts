@@ -11,11 +11,11 @@ export function recordingFolder(stateFolder: string, cluster: string): string {
 }
 
 const keptMs = 24 * 3_600_000;
-/** Of all recordings of a cluster, compressed. They are read at once, and are forty times as long then. */
+/** The size limit for all compressed recordings of a cluster. They are read into memory at once, and are forty times as large there. */
 const mostBytes = 20 * 1024 * 1024;
 const ending = '.jsonl.gz';
 
-/** Compresses lines as a whole, so that damage to a file costs no more than these. */
+/** Compresses a batch of lines as a gzip member of its own, so that damage in a file loses only that batch. */
 export function packLines(lines: readonly string[]): Buffer {
   return gzipSync(`${lines.join('\n')}\n`);
 }
@@ -32,7 +32,7 @@ export function appendRecording(folder: string, packed: Buffer, now: number, own
   appendFileSync(join(folder, `${hour}-${owner}${ending}`), packed, {mode: 0o600});
 }
 
-/** Deletes what is older than a day, and the oldest of what is too much. */
+/** Deletes the recordings that are older than a day, and the oldest ones beyond the size limit. */
 export function pruneRecordings(folder: string, now: number): void {
   let bytes = 0;
   for (const {path, changedAt, size} of filesIn(folder).toReversed()) {
@@ -41,7 +41,7 @@ export function pruneRecordings(folder: string, now: number): void {
   }
 }
 
-/** Hears of a file of which a part, or all, cannot be read. */
+/** Called for a recording file that is partly or completely unreadable. */
 export type DamageListener = (path: string, problem: Problem) => void;
 
 /** The lines of a file, or of all files in a folder, oldest first: several consoles may have written. Of a damaged file, the rest is read. */
@@ -58,7 +58,7 @@ export function readRecording(place: string, damaged: DamageListener): Outcome<r
 /** The number of newest lines that a story needs. */
 const mostLines = 5000;
 
-/** The lines since a moment; nothing where no console was open. Where they are too many, those in the midst of healthy times are left out first. */
+/** The recorded lines since a moment. If there are too many, the lines in the middle of healthy periods are left out first. */
 export function recordedSince(
   folder: string,
   since: number,
@@ -83,7 +83,7 @@ function inOrder(lines: readonly string[]): readonly string[] {
   return timed.sort((one, other) => one.at - other.at).map(({line}) => line);
 }
 
-/** In an archive of `pgaf report --full` the recording is one of the files, and what is no line of it is passed over. */
+/** Reads the recorded lines of a file, which may be an archive of `pgaf report --full`. Lines that belong to no recording are skipped. */
 function linesOf(path: string, damaged: DamageListener): readonly string[] {
   const tell = (message: string) => damaged(path, bad('configuration', message).problem);
   try {
@@ -100,7 +100,7 @@ function linesOf(path: string, damaged: DamageListener): readonly string[] {
     else if (parts.some(({isWhole}) => !isWhole)) tell('it is damaged: a part of it is missing');
     return lines;
   } catch (error) {
-    // Another console has deleted it.
+    // A missing file is not damage, because another console may just have deleted it.
     if (!isMissing(error)) tell(errorText(error));
     return [];
   }
@@ -110,7 +110,7 @@ function isCompressed([first, second]: Buffer): boolean {
   return first === 0x1f && second === 0x8b;
 }
 
-/** How everything that `packLines` makes begins. */
+/** The first bytes of every gzip member that `packLines` writes. */
 const partMark = Buffer.from('1f8b080000000000', 'hex');
 
 function partsOf(bytes: Buffer): readonly Buffer[] {
@@ -124,7 +124,7 @@ function partsOf(bytes: Buffer): readonly Buffer[] {
   return parts;
 }
 
-/** Of a part that was cut off, the beginning is read. zlib takes zero bytes behind a whole part for its end; a power cut leaves them for lost ones. */
+/** Unpacks as much of a gzip member as possible. It checks the length itself, because zlib ignores the zero bytes that a power cut leaves. */
 function unpack(part: Buffer): {text: string; isWhole: boolean} {
   try {
     const plain = gunzipSync(part, {finishFlush: constants.Z_SYNC_FLUSH});
@@ -134,7 +134,7 @@ function unpack(part: Buffer): {text: string; isWhole: boolean} {
   }
 }
 
-/** Oldest first. */
+/** The recording files in a folder, oldest first. */
 function filesIn(folder: string): readonly {path: string; changedAt: number; size: number}[] {
   return readdirSync(folder)
     .filter(name => name.endsWith(ending))

@@ -14,7 +14,7 @@ const calmMs = 10_000;
 const closeMs = 900;
 const eventfulMs = 300_000;
 
-/** Whether an observation is worth its place: each second after a change of the verdict is, and few of the hours in which it stays as it is. */
+/** Whether to record an observation: always at a change of level, every second in the first minutes of trouble, and otherwise rarely. */
 export function isWorthRecording(before: Recorded | undefined, {at, level}: {at: number; level: Level}): boolean {
   if (before === undefined || before.level !== level) return true;
   const isEventful = level !== 'healthy' && at - before.since < eventfulMs;
@@ -24,7 +24,7 @@ export function isWorthRecording(before: Recorded | undefined, {at, level}: {at:
 /** The number of past events in the first observation of a recording. */
 const mostEvents = 200;
 
-/** One line of a recording, without secrets. Events and messages that the observation before it had are left out. With its level, nobody has to judge it again. */
+/** Encodes an observation as one line without secrets, and without events and messages that were recorded before. `level` saves a new assessment. */
 export function encodeObservation({at, snapshot}: Observation, before: Observation | undefined, level?: Level): string {
   const lastEvent = before?.snapshot.events.at(-1)?.id ?? -1;
   const lastMessage = before?.snapshot.monitorMessages.at(-1)?.at ?? Number.NEGATIVE_INFINITY;
@@ -37,7 +37,7 @@ export function encodeObservation({at, snapshot}: Observation, before: Observati
     snapshot: {...snapshot, events, monitorMessages},
   };
   return JSON.stringify(line, (key, value: unknown) => {
-    // They may be thousands. The catalog reading has the ones that block.
+    // Leave out the session lists, which may have thousands of rows. The catalog reading has the sessions that block others.
     if (key === 'nodeSessions' || key === 'monitorSessions') return undefined;
     if (typeof value === 'string') return maskPasswords(value);
     if (typeof value === 'bigint') return {$lsn: positionText(value)};
@@ -71,7 +71,7 @@ export class ObservationReader {
   #events: readonly ClusterEvent[] = [];
   #messages: readonly MonitorMessage[] = [];
 
-  /** undefined: the line is none of a recording, or was cut off. */
+  /** Parses the next line. Returns undefined if it does not belong to a recording, or was cut off. */
   read(line: string): Observation | undefined {
     const observation = parseObservation(line);
     if (observation === undefined) return undefined;
@@ -106,7 +106,7 @@ function parseObservation(line: string): Observation | undefined {
   }
 }
 
-/** A recording is read by the version that wrote it, or one soon after it: what has this shape was written by pgaf. */
+/** Checks only the outline of an observation. That is enough, because a value with this shape was written by this or a recent version of pgaf. */
 function isObservation(value: unknown): value is Observation {
   if (typeof value !== 'object' || value === null || !('format' in value) || value.format !== 1) return false;
   if (!('at' in value) || !Number.isFinite(value.at) || !('snapshot' in value)) return false;
@@ -117,7 +117,7 @@ function isObservation(value: unknown): value is Observation {
   return lists.every(name => Array.isArray(fields.get(name))) && typeof fields.get('cluster') === 'object';
 }
 
-/** As PostgreSQL writes a position in the WAL. */
+/** Formats an LSN as PostgreSQL writes it. */
 function positionText(value: bigint): string {
   return `${(value >> 32n).toString(16)}/${(value & 0xffffffffn).toString(16)}`;
 }

@@ -25,8 +25,8 @@ export type ReportFacts = {
 };
 
 /**
- * A post-mortem of one incident in Markdown, to be completed by a person: what nobody can read from a cluster is left open. With `secrets`, passwords in the
- * logs are shown, and it says so.
+ * A post-mortem of one incident in Markdown. What pgaf cannot read from a cluster is left open for the user to fill in. With `secrets`, passwords in
+ * the logs are shown, and the report carries a warning.
  */
 export function incidentReport({snapshot, assessment, past, witnesses, at}: ReportFacts, secrets = false): string {
   const {cluster} = snapshot;
@@ -92,7 +92,7 @@ export function incidentReport({snapshot, assessment, past, witnesses, at}: Repo
     .concat('\n');
 }
 
-/** Stands wherever somebody may be about to pass such a report on. */
+/** The warning for a report with secrets. It appears wherever somebody may be about to pass the report on. */
 export const secretsWarning = 'This report has passwords and keys in it. Do not pass it on.';
 
 function otherLine(incident: Incident): string {
@@ -116,7 +116,7 @@ function phaseLines({from, phases}: Failover): readonly string[] {
 const aroundMs = 30_000;
 const mostEntries = 150;
 
-/** Warnings and worse, those around the failovers if there were any. */
+/** The log excerpt of the report: warnings and errors, limited to the time around the failovers if there were any. */
 function excerpt(
   logs: readonly NamedEntry[],
   failovers: readonly Failover[],
@@ -153,7 +153,7 @@ function table(header: readonly string[], rows: readonly (readonly string[])[]):
   return [row(header), `|${'---|'.repeat(header.length)}`, ...rows.map(row)].join('\n');
 }
 
-/** Text from outside is text in Markdown too. */
+/** Escapes untrusted text, so that Markdown shows it literally. */
 function plain(text: string): string {
   return escapeMarkdown(safeLine(text));
 }

@@ -14,16 +14,16 @@ export type Occurrence = {from: number; until: number | null; isPlanned: boolean
   | {kind: 'fault'; line: StoryLine}
 );
 
-/** Occurrences that belong together. The lines of a story from `from` to `until` tell of it, and of the recovery. */
+/** Occurrences that belong together. The story lines between `from` and `until` describe the incident and the recovery. */
 export type Incident = {first: Occurrence; all: readonly Occurrence[]; from: number; until: number};
 
 type IncidentSources = {story: Story; gaps: readonly WriteGap[]; audit: readonly AuditEntry[]; now: number};
 
 /** An interruption that begins this soon after another belongs to the same incident. */
 const soonMs = 120_000;
-/** The sources tell of the same moment this far apart. Milliseconds. */
+/** Different sources may report the same moment up to this many milliseconds apart. */
 const marginMs = 15_000;
-/** A shorter time without writes is no incident. Milliseconds. */
+/** A time without writes that is shorter than this many milliseconds is not an incident. */
 const briefMs = 2000;
 
 /** The incidents of a story, oldest first. Planned work is never a part of a failure. */
@@ -47,10 +47,10 @@ export function incidentsOf(sources: IncidentSources): readonly Incident[] {
   return incidents;
 }
 
-/** The one around a moment, or the next one to it. Without a moment: the newest failure, else the newest planned work. */
+/** Chooses the incident that is nearest to a moment. Without a moment, it chooses the newest failure, or else the newest planned work. */
 export function chooseIncident(incidents: readonly Incident[], at: number | undefined): Incident | undefined {
   if (at === undefined) return incidents.findLast(({first}) => !first.isPlanned) ?? incidents.at(-1);
-  // A person names the second in which it began, which is how a report lists it.
+  // Allow one second before the start, because a report lists the start in whole seconds and the user types that.
   const distance = ({first, until}: Incident) => Math.max(0, first.from - 1000 - at, at - until);
   return incidents.toReversed().toSorted((one, other) => distance(one) - distance(other))[0];
 }
@@ -63,7 +63,7 @@ function continues({first, all, until}: Incident, next: Occurrence): boolean {
   return all.some(each => next.from <= (each.until ?? Number.POSITIVE_INFINITY) + soonMs);
 }
 
-/** When the node that failed was back, or now. */
+/** The time at which the failed node was back, or the current time if it is not back yet. */
 function recoveredAt(occurrence: Occurrence, {story, now}: IncidentSources): number {
   const {kind, from, until} = occurrence;
   const node = kind === 'failover' ? occurrence.failover.from : kind === 'fault' ? occurrence.line.about : null;
@@ -110,7 +110,7 @@ function overlaps(one: Span, other: Span, withinMs: number): boolean {
   return one.from <= end(other) && other.from <= end(one);
 }
 
-/** The application could not write for long before the failover, or after it. */
+/** Whether a time without writes began well before the failover, or ended well after it. */
 function outlasts(gap: Span, failover: Span, now: number): boolean {
   return gap.from < failover.from - marginMs || (gap.until ?? now) > (failover.until ?? now) + marginMs;
 }

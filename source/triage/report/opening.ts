@@ -85,14 +85,14 @@ function lossOf({all, from, until}: Incident, past: Past): string {
   return `${worst.possible ? 'Acknowledged commits may be lost' : 'No acknowledged commit was lost'}: ${worst.because}.`;
 }
 
-/** A restore from another machine is in no audit log here. It creates a new monitor, whose events begin at 1. */
+/** Warns of a possible restore if the monitor's event 1 is in this period. A restore from another machine is not in the local audit log. */
 function recreation({sources}: Past, from: number, until: number): string | undefined {
   const [first] = sources.events;
   if (first?.id !== 1 || first.at < from || first.at > until) return undefined;
   return `The monitor was created at ${dayTime(first.at)}: if the cluster was restored from a backup then, every commit after that backup is lost.`;
 }
 
-/** How many facts stand for the cause. */
+/** The most facts that a report lists as the cause. */
 const mostFacts = 3;
 
 /** The first signs of an incident, and what Docker reported of the failed node, which is often known only later. These are facts, and no diagnosis. */

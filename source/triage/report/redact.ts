@@ -5,7 +5,7 @@ export type TextFile = {path: string; text: string};
 
 type Redacted = {
   files: readonly TextFile[];
-  /** How often each rule has found something. Goes on counting what `clean` finds. */
+  /** How often each rule has found a secret. Later calls of `clean` add to these counts. */
   counts: ReadonlyMap<string, number>;
   /** Takes secrets out of another text: those that the rules find, and those of the files. */
   clean(text: string): string;
@@ -16,8 +16,8 @@ const secretField =
   /(?:password|passwd|passphrase|secret|token|credentials?|cookie|authorization|(?:api|access|private|account)[-_]?key)s?$|^(?:auth|pass|pw|pwd)$/i;
 
 /**
- * Takes the secrets out of files that leave the house. What a rule finds in one file is taken out of all others too, where nothing announces it.
- * In doubt it masks too much. JSON stays JSON.
+ * Masks the secrets in files that will be passed on. A secret that a rule finds in one file is masked in all files, even where no rule would match.
+ * In doubt it masks too much. JSON stays valid.
  */
 export function redact(files: readonly TextFile[]): Redacted {
   const counts = new Map<string, number>();
@@ -58,10 +58,10 @@ export function redact(files: readonly TextFile[]): Redacted {
 
 type Change = (text: string) => string;
 
-/** A text of JSON, after the name of its field if it has one. */
+/** Matches a JSON string, together with the name of its field if it has one. */
 const jsonTexts = /(?:"((?:[^"\\]|\\.)*)"(\s*:\s*))?("(?:[^"\\]|\\.)*")/g;
 
-/** The file with its text changed; of JSON, each text in it by itself. Most of them come again and again. */
+/** Applies a change to the text of a file, or to each string of a JSON file. The results are cached, because most strings repeat. */
 function withTexts({path, text}: TextFile, change: Change, field?: (name: string, text: string) => string): TextFile {
   if (!/\.jsonl?$/.test(path)) return {path, text: change(text)};
   const known = new Map<string, string>();
@@ -77,7 +77,7 @@ function withTexts({path, text}: TextFile, change: Change, field?: (name: string
   return {path, text: changed};
 }
 
-/** What is no JSON, whatever the file is called, is a text all the same. */
+/** Parses a JSON string. If it is not valid JSON, only its quotes are removed, so that it is still checked for secrets. */
 function unquoted(quoted: string): string {
   try {
     return String(JSON.parse(quoted));
@@ -86,14 +86,14 @@ function unquoted(quoted: string): string {
   }
 }
 
-/** The secret without what quotes it, and as other formats write it. */
+/** The forms in which a secret may appear elsewhere: without its quotes, URL-decoded, URL-encoded, and escaped for Markdown. */
 function formsOf(secret: string): readonly string[] {
   const bare = secret
     .replace(/^(?:e|u&)?['"]+|^\$\w*\$/i, '')
     .replace(/['"\\,;]+$|\$\w*\$$/g, '')
     .trim();
   const words = bare.split(/\s+/);
-  // A comment or a header is taken out whole; the secret is one of its words.
+  // A comment or an HTTP header is masked as a whole, and the actual secret is one of its words.
   if (words.length > 1) return words.filter(isLikelySecret);
   return [...new Set([bare, decoded(bare), encodeURIComponent(bare), escapeMarkdown(bare)])];
 }
@@ -106,13 +106,13 @@ function decoded(text: string): string {
   }
 }
 
-/** A word of a sentence that nobody would say: no time, no name such as pg_node1. */
+/** Whether a word looks like a secret: it is long, has letters and digits, and is not a time or a name such as pg_node1. */
 function isLikelySecret(word: string): boolean {
   if (word.length < 8 || !/\d/.test(word) || !/[a-z]/i.test(word)) return false;
   return !/^[("]*scram-sha-256|^[\d.:/TZ+-]+$|^[a-z_]+\d*$/.test(word);
 }
 
-/** A password that is also a word, such as `postgres`, cannot be taken out everywhere. */
+/** Whether a secret is distinctive enough to mask everywhere. A password that is an ordinary word, such as `postgres`, is not. */
 function isTelling(secret: string): boolean {
   return !secret.includes(mask) && (secret.length >= 12 || (secret.length >= 5 && /[^a-z_]/.test(secret)));
 }

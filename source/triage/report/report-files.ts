@@ -13,13 +13,13 @@ type ReportSources = ReportFacts & {
   now: number;
   /** `docker` prefix by host name. */
   docker: ReadonlyMap<string, readonly string[]>;
-  /** Of the hosts. */
+  /** The files that were read from the hosts. */
   files: HostFiles;
   /** Lines that consoles on this machine have recorded. */
   recorded: readonly string[];
 };
 
-/** The post-mortem alone. With `secrets`, nothing is taken out. */
+/** The post-mortem as text, without the archive. With `secrets`, nothing is masked. */
 export function reportText(sources: ReportFacts, secrets: boolean): string {
   const text = incidentReport(sources, secrets);
   return secrets ? text : redact([]).clean(text);

@@ -5,9 +5,9 @@ export const reachMark = 'pgaf_reach';
 export const monitorTarget = 'monitor';
 
 /**
- * Tries all targets at once from inside a container. Its arguments: `login` or `port`, the role, and for each target `HOST PORT` or `monitor`.
- * With `port` it only opens a connection and closes it, of which PostgreSQL writes nothing into its log. With `login` it logs in as the
- * nodes do it; a login that is refused is a line in the log of that server. Passwords go through the environment: arguments can be read by all.
+ * Tests the connections from a container to all targets at once. The arguments are `login` or `port`, the role, and `HOST PORT` or `monitor` for each
+ * target. `port` only opens and closes a connection, which PostgreSQL does not log. `login` logs in as the nodes do, and the server logs a refusal.
+ * Passwords are passed in the environment, because every user can read arguments.
  */
 export const reachScript = `
 mode=$1 role=$2 number=0

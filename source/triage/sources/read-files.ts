@@ -15,19 +15,19 @@ type ReadFilesOptions = {
   /** `docker` prefix by host name. */
   docker: ReadonlyMap<string, readonly string[]>;
   host(name: string): HostConnection | undefined;
-  /** For everything: what has not answered by then is missing. */
+  /** The deadline for all commands. Output that has not arrived by then is listed as missing. */
   deadlineMs: number;
 };
 
 /** The files of the hosts, and what could not be read. */
 export type HostFiles = {files: readonly TextFile[]; missing: readonly Missing[]};
 
-/** A command that only reads. Its output is a file, or with a title a part of one. */
+/** A read-only command whose output becomes a file of the report. With a title, the output becomes one section of that file. */
 type Wanted = {path: string; what: string; argv: readonly string[]; title?: string};
 
 const noAnswerYet: Problem = {kind: 'timeout', message: 'ssh did not answer before the report was written'};
 
-/** What the machine itself says of its health. One that hangs, such as df on a lost network disk, takes nothing from the others. */
+/** Commands that show a machine's health. They run separately, so one that hangs, such as df on a lost network disk, does not block the others. */
 const machineCommands: readonly (readonly string[])[] = [
   ['uname', '-a'],
   ['date', '-u', '+%FT%T.%NZ'],
@@ -116,7 +116,7 @@ function ofContainer(
   ];
 }
 
-/** Prints the files that Docker has noted, or else what looks like one. */
+/** A command that prints the Compose files that Docker has recorded for a container, or else all YAML files in the project's folder. */
 function composeArgv({command, directory}: NonNullable<Container['compose']>): readonly string[] {
   const files = /['"\\]/.test(command) ? [] : [...command.matchAll(/(?<= -f )\S+/g)].map(([file]) => file);
   return files.length > 0 ? ['cat', ...files] : ['sh', '-c', 'tail -n 2000 "$1"/*.y*ml', 'pgaf', directory];

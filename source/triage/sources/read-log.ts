@@ -4,7 +4,7 @@ import type {LogInput, RunningInput} from '../../logs/log-input.ts';
 import {damageText} from '../../logs/sources/container-log.ts';
 import {dayTime} from '../time-text.ts';
 
-/** What was read of a log, oldest first; the problem that kept the rest from being read. */
+/** The entries that were read from a log, oldest first, and the problem that prevented reading the rest. */
 type ReadLog = {entries: readonly LogEntry[]; problem: Problem | undefined};
 
 /** Reads a log to its present end, or as far as it comes within the deadline. Of more than `most` entries the newest are kept. */

@@ -17,7 +17,7 @@ export type Past = ReadSources & {
   story: Story;
   reach: readonly Reach[];
   gaps: readonly WriteGap[];
-  /** The story from a later moment on, in which no line has begun before it. */
+  /** The story from a later moment on, built only from what happened since that moment. */
   storySince(moment: number): Story;
 };
 
@@ -58,7 +58,7 @@ export async function readPast(options: PastOptions): Promise<Past> {
   return {...read, reach, missing, gaps, storySince, story: storySince(read.since)};
 }
 
-/** Without a monitor, its events are as old as the last console that saw them. */
+/** If the snapshot has no events, as when the monitor is down, takes the events from the last recorded observation. */
 function withEvents(snapshot: Snapshot, recorded: readonly Observation[]): Snapshot {
   if (snapshot.events.length > 0) return snapshot;
   return {...snapshot, events: recorded.at(-1)?.snapshot.events ?? []};

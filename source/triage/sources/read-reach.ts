@@ -15,7 +15,7 @@ type ReadReachOptions = {
   docker: ReadonlyMap<string, readonly string[]>;
   host(name: string): HostConnection | undefined;
   deadlineMs: number;
-  /** Logs in as the nodes do, which tells TLS, pg_hba.conf and passwords apart. Whoever is refused leaves a line in the log of that server. */
+  /** Log in as the nodes do, which tells faults of TLS, pg_hba.conf and passwords apart. Each refused login appears in that server's log. */
   login?: boolean;
 };
 
@@ -43,8 +43,8 @@ export function provenReach({
 }
 
 /**
- * Tries from the container of every node, and of the monitor, whether the others answer: an answer for each container. Only what runs is
- * looked for: that others do not answer is known.
+ * Tests from the container of every node and of the monitor whether the other servers answer. Returns one promise for each container. Only running
+ * servers are tested, because the others are known not to answer.
  */
 export function askReach(options: ReadReachOptions): readonly Promise<readonly Reach[]>[] {
   const {snapshot, assessment, docker, host, deadlineMs, login = false} = options;
@@ -86,7 +86,7 @@ export function askReach(options: ReadReachOptions): readonly Promise<readonly R
   });
 }
 
-/** All that is proven, and the answers to all that is asked. */
+/** The connections that the monitor's reading proves, together with the results of all connection tests. */
 export async function readReach(options: ReadReachOptions): Promise<readonly Reach[]> {
   const answers = await Promise.all(askReach(options));
   return [...(options.login === true ? [] : provenReach(options)), ...answers.flat()];

@@ -23,9 +23,9 @@ export type ReadOptions = {
   /** `docker` prefix by host name. */
   docker: ReadonlyMap<string, readonly string[]>;
   audit: readonly AuditEntry[];
-  /** How far back. */
+  /** How many seconds of the past to read. */
   seconds: number;
-  /** For everything: what has not answered by then is missing. */
+  /** The deadline for all sources. A source that has not answered by then is listed as missing. */
   deadlineMs: number;
   clock: AdapterClock;
 };
@@ -35,10 +35,10 @@ export type Missing = {what: string; problem: Problem};
 
 export type ReadSources = {
   sources: Required<Omit<StorySources, 'observations' | 'told' | 'gaps'>>;
-  /** By the names of nodes. */
+  /** The state file of each node's pg_autoctl, by node name. */
   keepers: ReadonlyMap<string, KeeperState>;
   missing: readonly Missing[];
-  /** The time of the story now, and where it begins. */
+  /** The current time and the start of the story, both by the story's clock. */
   now: number;
   since: number;
 };
@@ -46,7 +46,7 @@ export type ReadSources = {
 /** The number of lines that are read of each log. */
 const mostLines = 3000;
 
-/** A part of what is read, which arrives by itself. */
+/** The result of reading one source. Each source delivers its result separately. */
 export type PastPiece = {
   containers?: readonly NamedContainerEvent[];
   logs?: readonly NamedEntry[];
@@ -87,7 +87,7 @@ export function knownSources({snapshot, assessment, clock}: Pick<ReadOptions, 's
   };
 }
 
-/** The audit log has the times of this machine. */
+/** Converts the times of the audit log from the local clock to the story's clock. */
 export function correctedAudit(audit: readonly AuditEntry[], snapshot: Snapshot): readonly AuditEntry[] {
   const {ofThisMachine} = clocksOf(snapshot);
   return audit.map(({line, ended}) => {
@@ -96,7 +96,7 @@ export function correctedAudit(audit: readonly AuditEntry[], snapshot: Snapshot)
   });
 }
 
-/** Docker's events, and what the containers remember besides them, oldest first. */
+/** Merges Docker's events with the last start and exit that `docker inspect` shows for each container, oldest first. */
 export function withRemembered(
   told: readonly NamedContainerEvent[],
   remembered: readonly NamedContainerEvent[],
@@ -105,10 +105,10 @@ export function withRemembered(
   return [...told, ...others].sort((one, other) => one.event.at - other.event.at);
 }
 
-/** What is being read: `the log of pg_node1 on vm1`. */
+/** A source that is being read. `what` names it, such as `the log of pg_node1 on vm1`. */
 type PieceToCome = {what: string; piece: Promise<PastPiece>};
 
-/** Begins to read from every host that can be asked. Each piece comes when it is there, or says what is missing. */
+/** Starts reading the sources of every reachable host. Each promise resolves with its result, or with what is missing. */
 export function readPieces(options: Omit<ReadOptions, 'audit'>): readonly PieceToCome[] {
   const clocks = clocksOf(options.snapshot);
   return options.snapshot.hosts.flatMap(host => {
@@ -194,7 +194,7 @@ function corrected(entry: LogEntry, {name}: HostSnapshot, clocks: Clocks): LogEn
 
 type NameOf = (container: string) => string | undefined;
 
-/** The nodes of a host, and the monitor, by their containers. Other containers are nobody's business. */
+/** Returns a function that names the node or the monitor in a container of this host. It returns undefined for any other container. */
 function namesOn(host: HostSnapshot, {nodes}: Assessment): NameOf {
   return container =>
     nodes.find(node => node.host === host.name && node.container === container)?.name ??

@@ -3,7 +3,7 @@ import {clockOffsets} from '../../cluster/findings/clock-skew.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {compareClocks} from '../../logs/compare-clocks.ts';
 
-/** Turns times of several clocks into those of one, which most hosts agree with. Milliseconds since 1970. */
+/** Converts the times of several clocks to the clock that most hosts agree on. Times are milliseconds since 1970. */
 export type Clocks = {ofHost(host: string, at: number): number; ofThisMachine(at: number): number};
 
 export function clocksOf(snapshot: Snapshot): Clocks {

@@ -10,17 +10,17 @@ const waitedFor = 'commits get through again, after ';
 /** The story leaves out commits that waited for less than this. */
 const briefMs = 2000;
 
-/** When commits waited for a standby, as a console saw it. The monitor and the logs say nothing of it. */
+/** Records when commits waited for a standby, as a console saw it. Neither the monitor nor the logs record that. */
 export class CommitStory {
   #since: number | undefined;
   #told: readonly Told[] = [];
 
-  /** Oldest first. Another list only when there is something new. */
+  /** The story lines, oldest first. The same array is returned until the lines change. */
   get told(): readonly Told[] {
     return this.#told;
   }
 
-  /** `canWrite` is asked for only when there may be something to tell. */
+  /** Takes the current verdict. `canWrite` is called only when a wait may have ended. */
   see(now: () => number, level: Level | undefined, canWrite: () => boolean): void {
     if (level === undefined || (level !== 'blocked' && this.#since === undefined)) return;
     const at = now();
@@ -28,7 +28,7 @@ export class CommitStory {
       this.#since = at;
       this.#tell(at, waiting, 'bad');
     } else if (level !== 'blocked' && at - this.#since < briefMs) {
-      // A standby that only connects again, or the first guess about a primary that hangs.
+      // Drop a brief wait. A standby only reconnected, or the verdict was a first guess about a primary that hangs.
       this.#told = this.#told.slice(0, -1);
       this.#since = undefined;
     } else if (level !== 'blocked' && canWrite()) {
@@ -42,7 +42,7 @@ export class CommitStory {
   }
 }
 
-/** A console may be open for months. */
+/** The most story lines that are kept, because a console may be open for months. */
 const mostTold = 500;
 
 /** When commits waited for a standby, according to a recording. All times are by the clock of the recording machine. */

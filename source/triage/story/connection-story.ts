@@ -3,12 +3,12 @@ import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import type {Observation} from '../recording/recording.ts';
 import type {Told} from './story-line.ts';
 
-/** When a console lost its connection to a host, and had it again. After a power cut nobody else can tell of that host. */
+/** Records when a console lost and regained its connection to a host. After a power cut, no other source has that host's history. */
 export class ConnectionStory {
   #lost = new Set<string>();
   #told: readonly Told[] = [];
 
-  /** Oldest first. Another list only when there is something new. */
+  /** The story lines, oldest first. The same array is returned until the lines change. */
   get told(): readonly Told[] {
     return this.#told;
   }
@@ -27,7 +27,7 @@ export class ConnectionStory {
   }
 }
 
-/** A console may be open for months. */
+/** The most story lines that are kept, because a console may be open for months. */
 const mostTold = 500;
 
 /** When connections to hosts were lost and came back, according to a recording. */

@@ -32,14 +32,14 @@ function wordsOf({action, exitCode}: ContainerEvent, name: string): Pick<Told, '
   }
 }
 
-/** As after `docker stop`. */
+/** Whether a container exited cleanly, as after `docker stop`. */
 function isOrderly(exitCode: number | undefined): boolean {
   return exitCode === undefined || exitCode === 0 || exitCode === 143;
 }
 
 function endWords(exitCode: number | undefined): string {
   if (isOrderly(exitCode)) return 'stops';
-  // Docker notes this when it starts again.
+  // Docker records the status 255 when it starts again and finds that the container has ended.
   if (exitCode === 255) return 'had ended with its machine or with Docker';
   return exitCode === 137 ? 'is killed' : `ends with exit status ${exitCode}`;
 }

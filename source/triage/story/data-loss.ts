@@ -5,7 +5,7 @@ import type {ClusterEvent} from '../../cluster/snapshot.ts';
 /** Whether commits that were acknowledged to the application can be missing on the new primary, and why. null: not decided yet. */
 export type DataLoss = {possible: boolean | null; because: string};
 
-/** Judged by what the monitor knew: `before` are the events until the outage began, `during` those until it ended. In doubt a loss is possible. */
+/** Judges from the monitor's events whether commits may be lost. `before` and `during` refer to the outage. In doubt, a loss is possible. */
 export function dataLossOf(
   {cause, from, to}: EndedOutage | (Outage & {to: null}),
   during: readonly ClusterEvent[],

@@ -1,13 +1,13 @@
 import type {SummedUp} from './failovers.ts';
 import type {StoryLine, StorySource} from './story-line.ts';
 
-/** A change of the primary summed up, with what led to it in the words of the story; null: nobody tells. */
+/** The summary of a change of the primary. `reason` is the story line that explains it, or null if no source does. */
 export type Failover = SummedUp & {reason: string | null};
 
 /** A log message from up to this long before writes ended can explain why they did. */
 const beforeMs = 15_000;
 
-/** Whoever is nearest to the cause comes first: the others only notice that a node is gone. */
+/** The sources in which to look for the reason, the one nearest to the cause first. The later ones only notice that a node is gone. */
 const witnesses: readonly StorySource[] = ['operator', 'docker', 'PostgreSQL', 'pg_autoctl', 'monitor'];
 
 export function reasonOf({cause, from, writesEndedAt, endedAt}: SummedUp, lines: readonly StoryLine[]): string | null {
@@ -16,7 +16,7 @@ export function reasonOf({cause, from, writesEndedAt, endedAt}: SummedUp, lines:
   for (const witness of witnesses) {
     const found = near.find(({source, about, tone, text}) => {
       if (source !== witness) return false;
-      // What a person did is a reason whatever came of it. The sentence that opens the failover says nothing new.
+      // An operator's action is a reason whatever its result. The monitor's line that announces the failover is not a reason.
       if (witness === 'operator') return isAsked || about === from;
       return !isAsked && about === from && tone === 'bad' && !text.startsWith('failover:');
     });

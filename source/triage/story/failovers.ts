@@ -15,11 +15,11 @@ export type SummedUp = {
   to: string | null;
   writesEndedAt: number;
   endedAt: number | null;
-  /** null while it lasts. */
+  /** How long nobody could write. null while the outage lasts. */
   secondsWithoutWrites: number | null;
-  /** Writes may have ended earlier: nobody but the monitor noticed, and that takes it some seconds. */
+  /** The duration is a lower bound: only the monitor noticed the failure, and that takes some seconds. */
   isLeast: boolean;
-  /** Writes may have ended later: this counts from the last commit, and the application may have written nothing for a while. */
+  /** The duration is an upper bound: it counts from the last commit, and the application may have been idle after that. */
   isMost: boolean;
   phases: readonly Phase[];
   dataLoss: DataLoss;
@@ -28,7 +28,7 @@ export type SummedUp = {
 /** A part of the time without writes. */
 type Phase = {name: string; seconds: number};
 
-/** Who knows better than the monitor when writes ended. */
+/** The sources that know more exactly than the monitor when writes ended. */
 type Witnesses = {
   containers: readonly NamedContainerEvent[];
   gaps: readonly WriteGap[];
@@ -75,9 +75,9 @@ function summedUp(
   };
 }
 
-/** A primary that stopped this long before the monitor acted is why it acted. Milliseconds. */
+/** A primary whose container exited at most this many milliseconds before the monitor acted counts as the cause of the failover. */
 const noticedWithinMs = 90_000;
-/** A node that was back for this long had recovered. */
+/** A container that ran again for this many milliseconds before the failover counts as recovered, so its earlier exit is not the cause. */
 const recoveredMs = 10_000;
 
 /** When the container of the old primary ended, if that is why there were no writes. */
@@ -89,10 +89,10 @@ function stoppedAt(node: string, beganAt: number, containers: readonly NamedCont
   return start > end && beganAt - start > recoveredMs ? undefined : end;
 }
 
-/** A container that ends this much later than its writes was hanging before. Milliseconds. */
+/** If a container exited this many milliseconds after writes ended, it was hanging before it exited. */
 const lateMs = 3000;
 
-/** When a console saw writes end. One that had lost sight of the cluster long before knows nothing of this failure. */
+/** When a console saw writes end. A gap that began long before the failover belongs to another failure, and is ignored. */
 function seenAt({beganAt}: Outage, gaps: readonly WriteGap[]): number | undefined {
   const gap = gaps.find(
     ({from, until, sawEnd}) =>
@@ -101,7 +101,7 @@ function seenAt({beganAt}: Outage, gaps: readonly WriteGap[]): number | undefine
   return gap?.sawBegin === true ? gap.from : undefined;
 }
 
-/** The monitor notices a lost primary within this time. After an older commit, the application just wrote nothing. Milliseconds. */
+/** The monitor notices a lost primary within this many milliseconds. An older last commit only means that the application was idle. */
 const unnoticedMs = 45_000;
 
 /** At its promotion, the new primary logs the time of the last commit that it has received. */
@@ -116,7 +116,7 @@ function lastCommitAt({to, beganAt, endedAt, writesEndedAt}: AnyOutage, told: re
 /** The actions that move the primary once, and do nothing else that stops writes. */
 const switchovers = ['switchover', 'promote', 'maintenance-on'];
 
-/** The seconds without writes that the action has shown and recorded. */
+/** The seconds without writes that pgaf measured during its own switchover, from the audit log. */
 function ownFigure({cause, beganAt}: Outage, audit: readonly AuditEntry[]): number | undefined {
   const run = audit.find(({line: {action, outcome, at, durationSeconds}}) => {
     const sinceMs = Date.parse(at) - beganAt;

@@ -5,18 +5,18 @@ import {exactDuration} from '../../text/duration.ts';
 import type {Observation} from '../recording/recording.ts';
 import type {Told} from './story-line.ts';
 
-/** The story leaves out a wait that is shorter. */
+/** The story leaves out lock waits that are shorter than this. */
 const briefSeconds = 10;
-/** A console may be open for months. */
+/** The most story lines that are kept, because a console may be open for months. */
 const mostTold = 500;
 
-/** Which session made others wait for a lock, and for how long, as a console saw it. No log has it. */
+/** Records which session made others wait for a lock, and for how long, as a console saw it. No log has this information. */
 export class LockStory {
-  /** By host. */
+  /** The session that currently blocks others, by host name. */
   readonly #blocking = new Map<string, {culprit: Culprit; since: number}>();
   #told: readonly Told[] = [];
 
-  /** Oldest first. Another list only when there is something new. */
+  /** The story lines, oldest first. The same array is returned until the lines change. */
   get told(): readonly Told[] {
     return this.#told;
   }
@@ -39,7 +39,7 @@ export class LockStory {
     }
     if (culprit === undefined || waits === undefined || waits.longestSeconds < briefSeconds || this.#blocking.has(name))
       return;
-    // It cannot have blocked anybody before its transaction began.
+    // The session cannot have blocked anybody before its transaction began.
     const since = now() - Math.min(waits.longestSeconds, culprit.transactionSeconds + 5) * 1000;
     this.#blocking.set(name, {culprit, since});
     this.#tell({
@@ -55,7 +55,7 @@ export class LockStory {
   }
 }
 
-/** The same according to a recording. All times are by the clock of the recording machine. */
+/** The lock waits in a recording, as story lines. All times are by the clock of the recording machine. */
 export function lockStory(observations: readonly Observation[]): readonly Told[] {
   const story = new LockStory();
   for (const {at, snapshot} of observations) story.see(() => at, snapshot);

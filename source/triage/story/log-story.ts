@@ -6,7 +6,7 @@ import type {Told} from './story-line.ts';
 /** An entry of a log, and the node (or the monitor) whose log it is. */
 export type NamedEntry = {entry: LogEntry; name: string};
 
-/** What a message means. `pattern` matches it from its beginning, as the rest may quote an application; `words` has the node's name and what the pattern captured. */
+/** How to retell a log message. `pattern` is anchored, as the rest may quote an application. `words` gets the node's name and the captures. */
 type Meaning = {
   pattern: RegExp;
   words(name: string, found: readonly (string | undefined)[]): string;
@@ -138,11 +138,11 @@ const ofAutoctl: readonly Meaning[] = [
   ),
 ];
 
-/** What happens at every stop, start and health check, however bad it is called. */
+/** Messages that appear at every stop, start and health check. The story leaves them out even if they are FATAL. */
 const noise =
   /^(?:terminating (?:connection|walreceiver process|background worker)|the database system is|connection to client lost|could not receive data from client|unexpected EOF)/;
 
-/** What the logs tell of an incident: known messages in plain words, and whatever else was fatal as it stands. */
+/** Turns log entries into story lines. Known messages are put into plain words, and other fatal messages are quoted. */
 export function logStory(entries: readonly NamedEntry[]): readonly Told[] {
   return entries.flatMap(({entry, name}): readonly Told[] => {
     const {component, message, order: at, level} = entry;

@@ -29,7 +29,7 @@ function resultOf({outcome, message, durationSeconds, withoutWritesSeconds}: Aud
       return {words: `refused${why}`};
     case 'unknown':
       return {words: `result unknown${took}${why}`, tone: 'bad' as const};
-    // Nobody judges a session.
+    // The audit line of an interactive session has no outcome.
     case null:
       return undefined;
   }

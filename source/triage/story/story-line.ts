@@ -1,11 +1,11 @@
-/** Who reported it. */
+/** The source that has reported a line of the story. */
 export type StorySource = 'monitor' | 'docker' | 'pg_autoctl' | 'PostgreSQL' | 'operator' | 'pgaf';
 
 /** One thing that happened, in a sentence that a person understands at three in the morning. */
 export type StoryLine = {
   /** Milliseconds since 1970. All lines of a story are by the same clock. */
   at: number;
-  /** When it happened last, where the same happened several times; else the same as `at`. */
+  /** The time of the last repetition, if the same thing happened several times. Otherwise it equals `at`. */
   until: number;
   times: number;
   source: StorySource;
@@ -17,7 +17,7 @@ export type StoryLine = {
 
 /** A line before repetitions are folded. */
 export type Told = Omit<StoryLine, 'until' | 'times'> & {
-  /** The role of primary moves here: what repeats before and after it is not the same. */
+  /** The primary changes at this line, so equal lines before and after it are not folded together. */
   isTurn?: true;
   /** This step happens in every election. The story shows it only if it lasts for this many milliseconds. */
   lastsMs?: number;

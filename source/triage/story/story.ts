@@ -12,17 +12,17 @@ import {operatorStory} from './operator-story.ts';
 import type {StoryLine, Told} from './story-line.ts';
 import type {WriteGap} from './write-gaps.ts';
 
-/** What an incident left behind. All times are by the same clock: whoever reads a source corrects them. */
+/** The sources for the story of an incident. The code that reads a source converts its times to one common clock. */
 export type StorySources = {
-  /** Oldest first. */
+  /** The monitor's events, oldest first. */
   events: readonly ClusterEvent[];
   logs?: readonly NamedEntry[];
-  /** Oldest first. */
+  /** Docker's events, oldest first. */
   containers?: readonly NamedContainerEvent[];
   audit?: readonly AuditEntry[];
   /** What a console on this machine saw, oldest first. */
   observations?: readonly Observation[];
-  /** What was told already, of logs that are not kept, and of commits that waited. */
+  /** Story lines that were built earlier, from logs that are not kept and from commits that waited. */
   told?: readonly Told[];
   gaps?: readonly WriteGap[];
 };
@@ -63,7 +63,7 @@ function openedAgain(failover: SummedUp): readonly Told[] {
 /** A message that repeats within this time is folded into one line. */
 const foldedMs = 600_000;
 
-/** What repeats becomes one line, at its first time. A line from before a change of the primary is not continued after it. */
+/** Folds repeated lines into one, at the time of the first. Lines are not folded across a change of the primary. */
 function folded(told: readonly Told[]): readonly StoryLine[] {
   const lines: StoryLine[] = [];
   const brief = new Map<number, number>();

@@ -7,22 +7,22 @@ import type {Observation} from '../recording/recording.ts';
 /** A time in which a console did not see the application able to write. Milliseconds since 1970. */
 export type WriteGap = {
   from: number;
-  /** null: it lasts. */
+  /** When writes worked again. null while the gap lasts. */
   until: number | null;
-  /** False: no console was open at that moment, so the gap may be longer. */
+  /** Whether a console was open at the start and at the end of the gap. If not, the gap may be longer. */
   sawBegin: boolean;
   sawEnd: boolean;
-  /** What the console said when it was first certain that nobody could write; null: it never was. */
+  /** The console's explanation when it first became certain that nobody could write. null if it never became certain. */
   why: string | null;
 };
 
 /** If two observations are further apart than this, no console was open between them. */
 const unwatchedMs = 30_000;
-/** An open console may not have written its newest looks yet. Milliseconds. */
+/** An open console may not yet have saved the observations of the last this many milliseconds. */
 const unwrittenMs = 90_000;
 /** The primary is asked once a second, so on average it failed this long after its last answer. Milliseconds. */
 const afterAnswerMs = 500;
-/** A console may be open for months. */
+/** The most gaps that are kept, because a console may be open for months. */
 const mostGaps = 500;
 
 /** When writes stopped and came back, as a console saw it. The monitor notices a lost machine up to half a minute later. */
@@ -30,12 +30,12 @@ export class WriteGaps {
   #gaps: readonly WriteGap[] = [];
   #seenAt = Number.NEGATIVE_INFINITY;
 
-  /** Oldest first. */
+  /** The times without writes, oldest first. */
   get gaps(): readonly WriteGap[] {
     return this.#gaps;
   }
 
-  /** `at` is by this machine's clock, which `corrected` turns into that of the story. No assessment: all is well. */
+  /** Takes an observation. `corrected` converts the local time `at` to the story's clock. Without an assessment, the cluster is healthy. */
   see(at: number, snapshot: Snapshot, assessment: Assessment | undefined, corrected: (at: number) => number): void {
     const seenAt = this.#seenAt;
     const wasWatched = at - seenAt <= unwatchedMs;
@@ -65,7 +65,7 @@ export class WriteGaps {
   }
 }
 
-/** A verdict waits for some seconds of silence, or of commits that wait. Writes ended when those began. */
+/** When writes really ended: at the primary's last answer, or when commits began to wait. The verdict changes only some seconds later. */
 function lastWriteAt({hosts}: Snapshot, at: number): number {
   const times = hosts.flatMap(({postgres}) => {
     const answer = latest(postgres);
