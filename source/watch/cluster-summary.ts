@@ -14,8 +14,8 @@ export type ClusterSample = {
   /** Why its monitor cannot be asked. */
   problem?: Problem | undefined;
   /**
-   * What the monitor does not know, such as a full disk: found by the last reading of all hosts. `known`: what that reading has found of the monitor's own
-   * findings, whose remedies depend on the hosts.
+   * The findings from the last check of all hosts that the monitor cannot see, such as a full disk. `known` has the findings that the monitor sees
+   * too, with the better remedies from that check.
    */
   hidden?: {findings: readonly Finding[]; known: readonly Finding[]; at: number} | undefined;
 };
@@ -27,9 +27,9 @@ export type ListedCluster = {configuration: ClusterConfiguration; sample: Cluste
 export type ClusterSummary = {
   /** null: no answer yet. */
   level: Level | null;
-  /** false: the hosts are bare. */
+  /** False if the cluster has not been created on its hosts yet. */
   isCreated: boolean;
-  /** How long it has been so; null when not known. */
+  /** How long the cluster has had this level. null if that is not known. */
   sinceSeconds: number | null;
   primary: string | null;
   /** The worst finding, or what is happening; empty where all is well. */
@@ -47,7 +47,7 @@ export function snapshotOfMonitor(
   };
 }
 
-/** A cluster that has changed since this many seconds is still full of findings that go by themselves. */
+/** For this many seconds after a change, a cluster still has findings that disappear without help. */
 const settledSeconds = 30;
 
 /** The findings that only a reading of all hosts brings; undefined while the cluster changes. */
@@ -67,7 +67,7 @@ export function summaryOf(sample: ClusterSample | undefined, now: number): Clust
   const [worst] = troublesOf(sample);
   const isMoving = verdict.level === 'changing' || verdict.level === 'unknown' || verdict.isCreated === false;
   const level = verdict.level === 'healthy' && worst !== undefined ? 'degraded' : verdict.level;
-  // A cluster that is healthy for its monitor has been in trouble for a time that nobody knows.
+  // If only the check of the hosts found the trouble, pgaf does not know when it began.
   const lasted = level === verdict.level ? lastedSeconds(sample.assessment) : null;
   return {
     level,
@@ -86,7 +86,7 @@ export function summaryOf(sample: ClusterSample | undefined, now: number): Clust
 /** A healthy node reports once a second. */
 const silentSeconds = 5;
 
-/** The verdict counts from the last change of a state. That is when a cluster became degraded only if a state shows the trouble. */
+/** How long a cluster has had its level. The verdict counts from the last state change, which fits only trouble that shows in a state. */
 function lastedSeconds({verdict, nodes}: Assessment): number | null {
   const {level, sinceSeconds} = verdict;
   if (level !== 'degraded' || sinceSeconds === null) return sinceSeconds;

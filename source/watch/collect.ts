@@ -22,13 +22,13 @@ import {watchLogin} from './watch-login.ts';
 const maximumEvents = 2000;
 const maximumMessages = 500;
 
-/** What a person has to help with; trying again does not. */
+/** The connection problems that need the user's help. Retrying alone does not fix them. */
 export const needsAnswer: readonly ProblemKind[] = ['authentication', 'key-file', 'host-key-unknown'];
 
 /** Starts all watchers of a cluster. */
 export function collect(cluster: ClusterConfiguration, environment: CollectorEnvironment): Collector {
   const listeners = new Set<(urgent: boolean) => void>();
-  /** Nothing is waited for any more. */
+  /** Resolves when the collector is closed, which ends all waits. */
   const over = Promise.withResolvers<void>();
   let snapshot = firstSnapshot(cluster, environment.readOnly);
   let telling: NodeJS.Immediate | undefined;
@@ -50,7 +50,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   const changeHost = (place: number, more: Partial<HostSnapshot>) => {
     const before = snapshot.hosts[place];
     if (before === undefined) return;
-    // Sessions are read only for somebody who waits for them.
+    // A new list of sessions is urgent, because sessions are read only while the user is waiting for them.
     const urgent =
       'nodeSessions' in more ||
       'monitorSessions' in more ||
@@ -98,7 +98,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
           },
           urgent,
         );
-        // News of the monitor does not wait for the other connections.
+        // Tell the listeners about the monitor's news at once, without waiting for the other connections.
         if (urgent) queueMicrotask(tell);
       },
     );
@@ -108,7 +108,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   }
 
   const {lastBackup} = environment;
-  // Only a backup tells hosts that have lost the cluster from new ones.
+  // Look for a backup early if the hosts are empty. Only a backup distinguishes hosts that have lost the cluster from new hosts.
   const isEmpty = Promise.withResolvers<void>();
   listeners.add(() => {
     if (snapshot.newestBackup === undefined && isNothingCreated(snapshot)) isEmpty.resolve();
@@ -204,7 +204,7 @@ function namesOtherNodes(before: Sample<MonitorReading> | undefined, now: Sample
   return old !== undefined && next !== undefined && old !== next;
 }
 
-/** Whether what could be read cannot be any more, or the other way round. */
+/** Whether a source has changed from working to failing, or from failing to working. */
 function hasTurned(before: Sample<unknown> | undefined, now: Sample<unknown> | undefined): boolean {
   return before !== undefined && now !== undefined && 'error' in before !== 'error' in now;
 }

@@ -22,15 +22,15 @@ export type Collector = {
   settled(deadlineMs: number): Promise<void>;
   /** Resolves when all sources have answered, and each container of a node has said which node it is. Nothing is changed before that. */
   identified(deadlineMs: number): Promise<void>;
-  /** Attempts that wait for their back-off are made now; `asking` includes those that would ask the person again. */
+  /** Retries now the connections that are waiting for their back-off. `asking` includes those that would ask the user again. */
   retryNow(asking: boolean): void;
   /** Reads the monitor and the containers at once. */
   refresh(): void;
-  /** Resolves when the setup of every container has been read again, or could not be. A recording has none. */
+  /** Resolves when the setup of every container has been read again, or has failed. A replayed recording does not have this method. */
   readSetup?(): Promise<unknown>;
-  /** A recording has no sessions. */
+  /** Access to the sessions of the servers. Absent in a replayed recording. */
   sessions?: {
-    /** From now on the snapshot has these sessions. */
+    /** Chooses which sessions the snapshot contains from now on. */
     want(wanted: SessionsWanted): void;
     /** Resolves when the wanted sessions of a host's node, or of all nodes, have been read again. */
     read(host?: string): Promise<unknown>;
@@ -40,11 +40,11 @@ export type Collector = {
   /** Says in the snapshot whether anything may be changed from here. */
   setReadOnly(readOnly: boolean): void;
   /**
-   * Keeps other consoles from acting on this formation, until it is released or this program ends; they read the operator's name. `tell`:
-   * somebody else has it since the monitor was away.
+   * Keeps other consoles from acting on this formation until the lock is released or this program ends. They see the operator's name. `tell` is
+   * called if somebody else has taken the lock while the monitor was away.
    */
   lock(operator: string, tell?: (by: string) => void): Promise<KeptLock>;
-  /** Of a recording: all of it at a glance. */
+  /** Only in a replayed recording: an overview of the whole recording. */
   timeline?(): Timeline;
   close(): Promise<void>;
 };
@@ -56,8 +56,8 @@ export type CollectorEnvironment = AdapterClock & {
   time?: () => ClusterTime | undefined;
   /** The newest backup that this machine has of the cluster. */
   lastBackup?(): Promise<{at: number} | undefined>;
-  /** Shared with other clusters that are connected to at the same time. */
+  /** The slots that limit concurrent SSH handshakes, shared with the other clusters that are being connected. */
   turns?: Slots;
-  /** One answer of every source is wanted, and nothing after it: none is waited for, and as little as possible runs on the hosts. */
+  /** Read every source only once. No source then waits for the monitor, and as little as possible runs on the hosts. */
   once?: boolean;
 };

@@ -29,8 +29,8 @@ export async function executeAction(
 }
 
 /**
- * Runs one step of a plan on its host; both its streams come back line by line, stripped of control sequences. With a proof it runs only where
- * the host finds it to hold.
+ * Runs one step of a plan on its host, and passes on both outputs line by line without control sequences. With a proof, the host first checks the
+ * proof and runs the step only if it holds.
  */
 export async function executeStep(
   host: HostConnection | undefined,
@@ -51,7 +51,7 @@ export async function executeStep(
       collided ||= isDeadlock(line);
       tell(line);
     });
-    // Of a script nobody knows what it has done before.
+    // Retry only a single pg_autoctl or psql command. A script may have changed something before it failed.
     const isOneCommand = step.argv.includes('pg_autoctl') || step.argv.includes('psql');
     if (!isOneCommand || !ended.ok || ended.value.exitCode === 0 || tried === readingTries) return ended;
     if (couldNotReadConfiguration(ended.value.exitCode, first))
@@ -61,7 +61,7 @@ export async function executeStep(
   }
 }
 
-/** PostgreSQL has rolled back what the command asked of the monitor, so nothing was changed. */
+/** Whether a line reports a deadlock. PostgreSQL has then rolled back the command's work on the monitor, so a retry is safe. */
 function isDeadlock(line: string): boolean {
   return /\bERROR: +deadlock detected/.test(line);
 }

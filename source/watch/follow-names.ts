@@ -3,12 +3,12 @@ import type {Container} from '../cluster/snapshot.ts';
 import {presentName} from '../docker/changing-name.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
-/** A container of the configuration; `pattern`: how it is found, where its name changes. */
+/** A configured container. If its name can change, `pattern` is how pgaf finds it. */
 type Place = {container: string; pattern?: string; unclear?: Problem};
 
 /**
- * Swarm and `docker compose up --scale` replace a container by one of another name. When a container whose name changes is gone, or has ended, its
- * host is asked for the present one, which then stands in the configuration: whoever acts on the container next, or opens a shell in it, means that.
+ * Follows containers that Swarm or `docker compose up --scale` replace under another name. When such a container is gone or has exited, pgaf asks its
+ * host for the current name and puts that into the loaded configuration. Later actions and shells then use the new container.
  */
 export function followNames(
   host: HostConnection,

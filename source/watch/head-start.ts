@@ -1,14 +1,14 @@
-/** Time in which the other hosts are left alone, and time in which nothing but the monitor is asked, unless it has answered before. */
+/** The monitor's head start: other hosts are connected after `connectionsMs`, and other commands run after `commandsMs`, unless it answers sooner. */
 const connectionsMs = 250;
 const commandsMs = 500;
 /** How long the other hosts wait for the SSH handshake with the monitor's host. Three handshakes at once take more than twice as long as one. */
 const handshakeMs = 500;
-/** From then on, and again once it is connected, the monitor has this long to answer alone. On a slow machine, other commands would delay its answer further. */
+/** How long other commands wait for the monitor's answer after its host is reached, and again after the login. They would slow the answer down. */
 const answerMs = 1500;
 
 /**
- * The monitor alone can fill the table, and is asked first: three handshakes and a dozen `docker` commands at once take more of this
- * machine and of the hosts than its answer does.
+ * Gives the monitor a head start, because its answer alone can fill the node table. Three SSH handshakes and a dozen `docker` commands at the same
+ * time would cost this machine and the hosts more than that answer does.
  */
 export class HeadStart {
   readonly forConnections: Promise<void>;
@@ -37,7 +37,7 @@ export class HeadStart {
     this.#commandTimer = setTimeout(() => this.monitorSpoke(), answerMs);
   }
 
-  /** The monitor's host is connected to, or its first attempt has failed: then there is nothing to wait for. */
+  /** Call this when the login to the monitor's host has succeeded or failed. After a failure, the head start ends at once. */
   hostAnswered(isConnected: boolean): void {
     if (!isConnected) this.#end(false);
     if (this.#isOver || this.#isConnected) return;

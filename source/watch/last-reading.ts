@@ -7,7 +7,7 @@ import {encodeObservation, ObservationReader} from '../triage/recording/recordin
 
 /** Where the newest reading of the monitor is kept, in the folder with the recordings of the cluster. */
 const fileName = 'last.json';
-/** A console that is killed loses no more. Milliseconds. */
+/** The last reading is saved this often, so a console that is killed loses at most this many milliseconds. */
 const writeMs = 60_000;
 
 /** What the monitor said when a console was last open on this machine, with the time at which it said it. */
@@ -24,7 +24,7 @@ export function readLastReading(folder: string): Sample<MonitorReading> | undefi
 /** Keeps the newest reading for the next start. `see` takes every snapshot, `end` writes the last one. */
 export function keepLastReading(folder: string): {see(snapshot: Snapshot): void; end(): void} {
   let last: Snapshot | undefined;
-  /** The first table is not held up by this. */
+  /** When the next write is due. The first write is delayed too, so that it does not hold up the first node table. */
   let dueAt: number | undefined;
 
   const write = () => {

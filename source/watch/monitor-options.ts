@@ -44,7 +44,7 @@ export function monitorOptions(
   };
 }
 
-/** Several nodes of one machine are hosts of their own here; through another of them there is no other way to the monitor. */
+/** Whether two configured hosts are the same machine. Another host entry of the monitor's machine is not another route to the monitor. */
 function isSameMachine(one: HostSettings, other: HostSettings): boolean {
   return one.address === other.address && one.port === other.port;
 }

@@ -20,13 +20,13 @@ import {answerMs} from './settled.ts';
 export type PollEnvironment = AdapterClock & {
   ask: Ask;
   turns: Slots;
-  /** Runs what asks ssh_config, a few at a time. */
+  /** The slots that limit how many clusters resolve their hosts with ssh_config at once. */
   resolving: Slots;
 };
 
-/** A cluster that is looked at from the side. */
+/** A lightweight watch of a cluster on which no console is open. */
 export type LightLook = {
-  /** A person asks for it now. */
+  /** Retries the connections now, at the user's request. */
   retryNow(): void;
   close(): Promise<void>;
 };
@@ -70,7 +70,7 @@ function failedLook({configuration}: OpenedCluster, problem: Problem, at: number
   return {...seenByMonitor(configuration, {error: problem, at, source: 'configuration'}, at), problem};
 }
 
-/** What the monitor alone says of a cluster. It names every node; that none of them is seen by its host is no trouble here. */
+/** Assesses a cluster from the monitor's reading alone. The snapshot has no hosts, so unread hosts do not count as a problem. */
 function seenByMonitor(cluster: ClusterConfiguration, monitor: Sample<MonitorReading>, at: number): Seen {
   const snapshot = snapshotOfMonitor(cluster, monitor);
   return {snapshot, assessment: assess(snapshot, at), at};
@@ -103,11 +103,11 @@ function lookAtMonitor(
           see(seenByMonitor(configuration, reading, at));
           return;
         }
-        // Among many clusters the host has not had its turn yet.
+        // Do not count a failure before the first attempt to connect. With many clusters, the host may still be waiting for its turn.
         if (connection.link() === undefined) return;
         failures += 1;
         if (hosts !== undefined || (hasAnswered && failures < patience)) return;
-        // What is known until the other hosts have answered.
+        // Show the monitor's problem until the other hosts have answered.
         see({...seenByMonitor(configuration, reading, at), problem: problemOf(reading)});
         hosts = lookAtHosts(cluster, environment, see);
       },
@@ -146,7 +146,7 @@ function lookAtHosts(cluster: OpenedCluster, environment: PollEnvironment, see: 
         return;
       }
       collector = collect(resolved.value, {...environment, readOnly: true});
-      // Before every host has answered or failed, nothing that is missing is news.
+      // Wait until every host has answered or failed, so that an answer that is merely late is not reported as a problem.
       void collector.settled(answerMs).then(() => {
         if (closed) return;
         look.request();
@@ -164,7 +164,7 @@ function lookAtHosts(cluster: OpenedCluster, environment: PollEnvironment, see: 
   };
 }
 
-/** A container that does not run is asked by its files, after everything else. */
+/** How long to wait for the identities of the nodes. A stopped container is identified from its files, after all other readings. */
 const identityMs = 5000;
 
 /** Reads all hosts of a cluster once, as `pgaf status` does. The signal ends it early. */

@@ -2,8 +2,8 @@ import {current, problemOf} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 
 /**
- * How long a command waits for sources that are still at work. Each has a shorter deadline of its own, by which a host that gives no sign of
- * life is named; this is for a machine that is slow or busy, or far away.
+ * How long a command waits for sources that are still being read. Each source has a shorter deadline of its own, which detects a dead host. This
+ * longer one is for a machine that is slow, busy or far away.
  */
 export const answerMs = 15_000;
 
@@ -19,9 +19,9 @@ export function isSettled(snapshot: Snapshot): boolean {
   });
   const monitorHost = snapshot.hosts.find(host => host.monitor !== undefined);
   const monitorAway = monitorHost?.link !== undefined && 'error' in monitorHost.link;
-  // Through another host it may answer all the same.
+  // If the monitor's host is unreachable, the monitor may still answer through the host of a node.
   const isAlone = snapshot.hosts.every(host => current(host.link) === undefined || host.node === undefined);
-  // While its host is being connected to, the monitor has said nothing.
+  // `not-connected` only means that the connection to the monitor's host is not up yet. It is not an answer.
   const hasSpoken = snapshot.monitor !== undefined && problemOf(snapshot.monitor)?.kind !== 'not-connected';
   const hasTried = snapshot.cluster.logsIn !== true || snapshot.login !== undefined;
   return hosts && hasTried && (hasSpoken || (monitorAway && isAlone));
@@ -35,7 +35,7 @@ export function isIdentified({hosts}: Snapshot): boolean {
   );
 }
 
-/** Resolves when it holds after a change, when the deadline is over, or with `over`. */
+/** Resolves when `holds` returns true after a change, when the deadline has passed, or when `over` resolves. */
 export function until(
   holds: () => boolean,
   deadlineMs: number,

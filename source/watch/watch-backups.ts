@@ -1,8 +1,8 @@
-/** A folder is read, so not while the first table is awaited. */
+/** The first search for backups is delayed by this time, so that reading the folder does not hold up the first node table. */
 const firstMs = 5000;
 const everyMs = 60_000;
 
-/** Tells when the newest backup on this machine was taken, in milliseconds since 1970, or null where there is none. It looks sooner when `isNeeded` resolves. Returns what ends that. */
+/** Regularly reports the time of the newest local backup, or null, and at once when `isNeeded` resolves. Returns a function that stops it. */
 export function watchBackups(
   newest: () => Promise<{at: number} | undefined>,
   tell: (at: number | null) => void,
@@ -16,7 +16,7 @@ export function watchBackups(
       const found = await newest();
       if (!isOver) tell(found?.at ?? null);
     } catch {
-      // What cannot be read says nothing of whether there is a backup.
+      // Report nothing after an error, because an unreadable folder does not prove that there is no backup.
     }
     if (!isOver) timer = setTimeout(() => void look(), everyMs).unref();
   };

@@ -21,14 +21,14 @@ import {answerMs, isSettled} from './settled.ts';
 
 /** All clusters of a configuration, each watched lightly while no console is open on it. */
 export type ClusterWatch = {
-  /** The worst first. */
+  /** All clusters, the worst first. */
   clusters(): readonly ListedCluster[];
   /** Called with the name of a cluster when more than ages and countdowns has changed in it. */
   subscribe(listener: (name: string) => void): () => void;
-  /** A console looks at this cluster from now on, and tells what it sees. */
+  /** Stops watching a cluster because a console has opened on it. That console reports what it sees through `tell`. */
   leaveTo(name: string): void;
   tell(name: string, sample: ClusterSample): void;
-  /** The console is closed; this is the last that it saw. */
+  /** Resumes watching a cluster after its console was closed. `snapshot` is the last one that the console saw. */
   takeBack(name: string, snapshot: Snapshot): void;
   retryNow(): void;
   close(): Promise<void>;
@@ -41,14 +41,14 @@ export type HearLook = (look: {snapshot: Snapshot; assessment: Assessment; now: 
 const restMs = 10_000;
 /** How many clusters have their hosts resolved at once. Each host starts an `ssh -G`. */
 const resolvedAtOnce = 8;
-/** The pause after such a check of a cluster. Each check logs in to every host of it. */
+/** The pause before all hosts of the same cluster are checked again. Each check logs in to every host. */
 const peaceMs = 120_000;
 /** The pause after a check of a cluster that has a problem on its hosts. */
 const soonMs = 30_000;
 
 /**
- * `hearing`: who hears of a cluster while no console is open on it. Each time a console was closed it is asked again: what a console sees of the hosts
- * and what the monitor says may differ, and that is no change.
+ * Watches all clusters. `hearing` returns the listener for a cluster while no console is open on it. It is called again after each console, so that a
+ * difference between the console's view and the monitor's view does not look like a change.
  */
 export function watchClusters(
   configured: readonly OpenedCluster[],
@@ -56,7 +56,7 @@ export function watchClusters(
   hearing: (cluster: ClusterConfiguration) => HearLook | undefined = () => undefined,
 ): ClusterWatch {
   const environment = {...adapters, turns: connectionSlots(), resolving: new Slots(resolvedAtOnce)};
-  // Nobody waits for these looks: no host key is shown for them, and no one-time code is asked for.
+  // The checks of all hosts run in the background, so they never ask the user about a host key or for a one-time code.
   const {trustHostKey, keyboardInteractive} = askNobody;
   const askLittle = {...adapters.ask, trustHostKey, keyboardInteractive};
   const sights = new Map<string, ClusterSample>();
@@ -81,16 +81,16 @@ export function watchClusters(
     const look = pollCluster(cluster, environment, ({snapshot, ...seen}) => {
       if (looks.get(name) !== look || over.signal.aborted) return;
       note(name, {...seen, hidden: sights.get(name)?.hidden});
-      // While the monitor does not answer, the hosts are asked before anything is said.
+      // While the monitor does not answer, the listener hears nothing until the hosts have been asked.
       if (seen.problem === undefined) hear?.({snapshot, assessment: seen.assessment, now: seen.at});
     });
     looks.set(name, look);
   }
 
-  /** The one whose hosts were looked at longest ago, if that is long enough. */
+  /** The cluster whose hosts were checked longest ago, if its next check is due. */
   function nextInTurn(): OpenedCluster | undefined {
     const ageOf = ({configuration: {name}}: OpenedCluster) => environment.now() - (lookedAt.get(name) ?? 0);
-    // What only the hosts know is looked at again soon: it may be over.
+    // Check a cluster sooner if its hosts had findings, because only another check can show that they are over.
     const peaceOf = (name: string) => (sights.get(name)?.hidden?.findings.length === 0 ? peaceMs : soonMs);
     const isSeen = (name: string) => looks.has(name) && sights.get(name)?.problem === undefined && sights.has(name);
     return configured
@@ -107,7 +107,7 @@ export function watchClusters(
     if (sample !== undefined) note(name, {...sample, hidden: isShutOut ? undefined : hiddenFindings(snapshot, at)});
   }
 
-  /** One cluster at a time is looked at whole: what its monitor does not know is found here. */
+  /** Checks all hosts of one cluster at a time, to find the problems that its monitor cannot see. */
   async function lookInTurn(): Promise<void> {
     const next = nextInTurn();
     if (next !== undefined) {

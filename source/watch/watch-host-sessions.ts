@@ -14,11 +14,11 @@ export type Servers = {
 
 export type HostSessions = {
   want(wanted: SessionsWanted): void;
-  /** The watchers of the host have started, or started again. */
+  /** Sets the servers whose sessions are read. Call this whenever the watchers of the host start or restart. */
   use(servers: Servers): void;
   /** Resolves when the node's sessions have been read again. */
   read(): Promise<void>;
-  /** The node's psql. */
+  /** Runs statements in the psql that is open in the node. */
   ask: PostgresWatch['ask'];
 };
 

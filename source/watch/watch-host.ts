@@ -26,7 +26,7 @@ type WatchedHost = {
   refresh(): void;
   /** Resolves when the setup of its containers has been read again. */
   readSetup(): Promise<unknown>;
-  /** The monitor has other nodes than before: this host's container may be another one now. */
+  /** Reads the container's identity again. Call this when the monitor's set of nodes has changed, as the container may be another node now. */
   identifyAgain(): void;
   stop(): void;
 };
@@ -135,18 +135,18 @@ export function watchHost(
     const onPostgres = (sample: Sample<PostgresReading>) => {
       change({postgres: sample});
       errors.see(sample);
-      // The container knows whether it was the kernel that has ended PostgreSQL.
+      // When PostgreSQL is back, read the container's memory counters, which show whether the kernel had killed it.
       if (wasDown && current(sample) !== undefined) nodeDisk?.refresh();
       wasDown = problemOf(sample)?.kind === 'postgres-down';
       if (isUp && problemOf(sample)?.kind === 'postgres-down') setup?.seeStop();
       isUp = current(sample) !== undefined;
       const wasSilent = isSilent;
       isSilent = problemOf(sample)?.kind === 'timeout';
-      // psql is reached through Docker, which may be what hangs, and sends no event then.
+      // If psql times out, check Docker too. A hung Docker daemon blocks psql and sends no event.
       if (isSilent && !wasSilent) containers.refresh();
       if (!isFirst || closed) return;
       isFirst = false;
-      // What fills the table comes first.
+      // Read the disk and the setup only after psql's first answer, which the node table needs sooner.
       nodeDisk = onDisk(container, each => change({nodeDisk: each}));
       setup = watchSetup(options, each => change({nodeSetup: each}));
       watches.push(setup);
@@ -164,7 +164,7 @@ export function watchHost(
     watches.push(postgres, errors);
     sessions.use({node: {options, psql: postgres}, monitor: monitorOptions()});
   };
-  // A command has its deadline, and the turn of a host among hundreds may come after it.
+  // Start the watchers only after the first attempt to connect. With hundreds of hosts, their commands could time out before this host's turn.
   void Promise.all([monitorFirst.forCommands, answered.promise]).then(([isOver]) => {
     if (!isOver && !closed) watch();
   });
