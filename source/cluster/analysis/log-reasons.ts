@@ -57,7 +57,7 @@ const logReasons: readonly LogReason[] = [
     pattern: /no pg_hba\.conf entry for .*?host "([^"]*)"(?:, user "([^"]*)")?/,
     title: (name, [address]) => `${name} is refused: pg_hba.conf has no line for ${address ?? 'its address'}`,
     remedy: ({name, row}, primary, [, user]) =>
-      advice`Add a line for this address to pg_hba.conf of ${user === monitorUser ? 'the monitor, then in its container: pg_autoctl reload' : advice`${primary}, then: ${inCase(act('reload', primary))}`}. If it is not ${row?.host ?? `that of ${name}`}, Docker changes addresses: use \`network_mode: host\` for the containers`,
+      advice`Add a line for this address to pg_hba.conf of ${user === monitorUser ? 'the monitor, then in its container: pg_autoctl reload' : advice`${primary}, then: ${inCase(act('reload', primary))}`}. If the refused address is not ${row?.host ?? `that of ${name}`}, Docker changes addresses: use \`network_mode: host\` for the containers`,
   },
   {
     code: 'R25',

@@ -31,7 +31,7 @@ export function crashFindings(served: Served, now: number): readonly Found[] {
           : `the kernel killed a process of ${node.name} for lack of memory ${duration(ago)} ago`,
         evidence: [
           ...evidence,
-          `the kernel has killed ${own.killed} in this container; its limit is ${size(own.limitBytes)} now`,
+          `processes that the kernel has killed in this container: ${own.killed}; its limit is ${size(own.limitBytes)} now`,
         ],
         remedy: isReached ? raise(served, own, memory?.availableBytes ?? 0) : findStatement(node.name),
       },

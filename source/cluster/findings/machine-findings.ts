@@ -71,7 +71,7 @@ function inodeFindings(
         code: 'R32',
         severity: inodes.free < inodes.total * fewFiles.critical ? 'critical' : 'warning',
         node: evidence.nodeOn(host)?.name ?? null,
-        title: `the disk of ${host.name} has room for only ${inodes.free} more files: without one PostgreSQL stops`,
+        title: `the disk of ${host.name} has room for only ${inodes.free} more files: PostgreSQL stops when it cannot create one`,
         evidence: [`${source}: ${inodes.total - inodes.free} of ${inodes.total} inodes are in use on ${mount}`],
         remedy: advice`Find the folder with too many files, ${look(host.name, 'du --inodes -x / | sort -n | tail')}. Do not delete files in PGDATA`,
       },

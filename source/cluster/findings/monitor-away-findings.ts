@@ -133,7 +133,7 @@ function fencingFinding(
         state === 'down'
           ? [startMonitor(reachability), ...standbys.map(node => inCase(bringBack(node)))]
           : standbys.length === 0
-            ? ['a standby, and the way to the monitor']
+            ? ['start a standby, and repair the connection to the monitor']
             : standbys.map(bringBack),
         '; ',
       )}`,

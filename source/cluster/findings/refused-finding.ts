@@ -49,7 +49,7 @@ function remedyFor(
     return `Its machine refuses connections to ${host}:${port}. Check listen_addresses, the port that the container publishes, and the firewall`;
   if (!/timeout|timed out|No route|unreachable|translate host name/i.test(text))
     return 'Correct what this error names. The monitor then connects again automatically';
-  return `Repair the way from the monitor to ${host}:${port}: the network, the firewall, or the port that the container publishes`;
+  return `Repair the connection from the monitor to ${host}:${port}: the network, the firewall, or the port that the container publishes`;
 }
 
 function inMonitor({hosts}: Snapshot, line: string): Remedy {

@@ -108,7 +108,7 @@ function stalledArchive(node: NodeEvidence, {unarchived}: ClientsReading): reado
       node: node.name,
       title: `WAL is not archived on ${node.name}: the oldest file has waited for ${duration(unarchived.oldestSeconds)}`,
       evidence: [
-        `${itself(node)}: ${unarchived.files} in pg_wal/archive_status are ready, and no attempt has failed lately`,
+        `${itself(node)}: ${unarchived.files} files in pg_wal/archive_status are ready, and no attempt has failed lately`,
         'PostgreSQL keeps all WAL until it is archived, so the disk fills',
       ],
       remedy: advice`See whether archive_command hangs, ${look(node.host?.name, `docker top ${containerWord(node)}`)}. If none runs, check that it is set. Do not delete files in pg_wal`,

@@ -108,7 +108,7 @@ function loopbackTrust(evidence: Evidence, servers: readonly Server[]): readonly
           : [`connected that way now: ${fewNames([...new Set(users.map(({user}) => user))])}`]),
       ],
       remedy: open.every(isCreatedByPgaf)
-        ? 'Let the loopback ask for the authentication of the cluster: pgaf bootstrap --rolling'
+        ? 'Make connections from 127.0.0.1 log in as all others do: pgaf bootstrap --rolling'
         : advice`If every program that connects there has a password, ask for it, ${inCase(inFiles(first, ['sed', '-i', ...edits, rule.file]))}. Then: ${reloadOf(evidence, first)}`,
     },
   ];

@@ -98,7 +98,7 @@ function badFile(server: Server, file: BadFile): readonly Flaw[] {
 function fileRemedy(server: Server, {need, path, fault}: BadFile): Remedy {
   const {userId, server: running} = server.setup;
   const mode = need === 'data' || fault === 'unwritable' ? '700' : '600';
-  if (fault === 'open') return advice`Close it, ${inFiles(server, ['chmod', mode, path], 'root')}`;
+  if (fault === 'open') return advice`Restrict its permissions, ${inFiles(server, ['chmod', mode, path], 'root')}`;
   if (['unreadable', 'unwritable', 'foreign'].includes(fault)) {
     const command = inFiles(server, ['sh', '-c', `chown ${userId} "$0" && chmod ${mode} "$0"`, path], 'root');
     return advice`Give it to the user of PostgreSQL, ${inCase(command)}`;
