@@ -31,6 +31,8 @@ const {outputFiles, metafile} = await build({
   // Names stay, because ssh2 knows one of its classes by name.
   minifyWhitespace: true,
   minifySyntax: true,
+  // After a crash, Node prints the whole line that has thrown.
+  lineLimit: 200,
   legalComments: 'none',
   define: {
     'process.env.NODE_ENV': '"production"',

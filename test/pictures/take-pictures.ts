@@ -104,6 +104,6 @@ async function playPowerCut(robot: Robot, take: Take): Promise<void> {
 async function playLock(robot: Robot, take: Take): Promise<void> {
   await robot.waitFor(':terminate pg_node1 4711', 60_000);
   robot.press('a');
-  await robot.waitFor(/▶pg_node1 4711/);
+  await robot.waitFor(/pg_node3 \d+\/100[\s\S]*▶pg_node1 4711/);
   take('sessions', 'Who blocks whom');
 }
