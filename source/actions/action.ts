@@ -3,27 +3,27 @@ import type {Snapshot} from '../cluster/snapshot.ts';
 import type {Proof} from '../docker/proven-command.ts';
 
 /**
- * One kind of action, a record in the registry: keys, footer, help, prompt, palette, command line, completion, audit and the README's
- * table come out of it. `of` makes it concrete.
+ * One kind of action in the registry. Keys, footer, help, prompt, palette, command line, completion, audit log and the README's table are derived
+ * from this record. `of` creates the action for one request.
  */
 export type ActionKind = {
   id: string;
-  /** The key that starts it on the cluster and node screens, never the one that confirms. Kinds that share a key differ in `available`. */
+  /** The key that opens the action on the cluster and node screens, never the key that confirms. Kinds that share a key differ in `available`. */
   key?: string;
   /**
-   * How it is typed, after `pgaf` and after `:` alike. Capitals stand for something: NODE a node, NAME a node or the monitor, N, PID and MINUTES a number;
-   * `on|off` for one of these words; in brackets what may be left out.
+   * The syntax, the same after `pgaf` and after `:`. Capitals are placeholders: NODE for a node, NAME for a node or the monitor, and N, PID and
+   * MINUTES for a number. `on|off` means one of these words. Parts in brackets are optional.
    */
   usage: string;
   title: string;
-  /** One line. */
+  /** The help text, one line long. */
   help: string;
-  /** The tier that it usually has; `Action.tier` is the one that counts. */
+  /** The usual risk tier of this kind. `Action.tier` decides for a concrete action. */
   tier: Tier;
-  /** Its checks and its plan need the sessions of its node, which are not read otherwise. */
+  /** The checks and the plan need the sessions of the target node. pgaf does not read those for other actions. */
   readsSessions?: true;
   of(request: Request): Action;
-  /** What its key requests beyond the selected node; the dialog shows it. */
+  /** Completes the request when the action is started by its key, which gives only the selected node. The dialog shows the result. */
   byKey?(situation: Situation, request: Request): Request;
 };
 
@@ -33,7 +33,7 @@ export type Request = {
   node?: string;
   /** A new setting, as typed. */
   value?: string;
-  /** Of a session that was chosen from a list: when it began. Nobody types it. */
+  /** The start time of a session that was chosen from a list. This field cannot be typed. */
   began?: number;
   /** The number of a group of the formation, as typed. */
   group?: string;
@@ -47,22 +47,22 @@ export type Request = {
 export type Action = {
   kind: ActionKind;
   request: Request;
-  /** With its target: `Maintenance of pg_node2`. */
+  /** The title includes the target: `Maintenance of pg_node2`. */
   title: string;
   tier: Tier;
-  /** Whether it can be tried at all now; the reason when it cannot. */
+  /** Whether the action can be tried now, or the reason why not. */
   available(situation: Situation): Availability;
-  /** Guards, in any order. A failed one refuses the action. */
+  /** The safety checks, in any order. A failed check refuses the action. */
   preflight(situation: Situation): readonly Check[];
   plan(situation: Situation): Plan;
   /**
-   * Judges the outcome by what the cluster shows: `before` is the situation at the moment of the start. Where the cluster shows nothing of
-   * it, by the steps (`byExitStatus`).
+   * Judges the outcome by the state of the cluster. `before` is the situation at the start of the action. An action that leaves no trace in the
+   * cluster is judged by its steps (`byExitStatus`).
    */
   verify(before: Situation, now: Situation, steps: readonly StepResult[]): Progress;
-  /** What proves that the target is still the one that was confirmed; a change refuses the run. */
+  /** A fingerprint of the target. The run is refused if the fingerprint has changed since the confirmation. */
   identity(situation: Situation): string;
-  /** The action that undoes it. */
+  /** The action that undoes this one. */
   undo?(before: Situation): {kind: string; request: Request} | undefined;
 };
 
@@ -70,7 +70,7 @@ type Tier = 'read' | 'reversible' | 'service' | 'destructive';
 
 export type Availability = {available: true} | {available: false; reason: string};
 
-/** What an action's functions see: one snapshot, what it means, and the moment. */
+/** The input of an action's functions: one snapshot, its assessment, and the current time. */
 export type Situation = {
   snapshot: Snapshot;
   assessment: Assessment;
@@ -85,11 +85,11 @@ export type Check = {
   result: 'pass' | 'warn' | 'fail';
   /** The condition that was checked. Programs read it in `--json` and the audit log; people read `checkSentence`. */
   title: string;
-  /** The facts behind it, with their age. */
+  /** The facts that decided the result, with their age. */
   evidence: string;
   /** What is wrong, as a sentence, when the check does not pass. */
   fault?: string;
-  /** What to do about it, or what follows from it. */
+  /** What to do about the fault, or what the fault leads to. */
   remedy?: string;
   /** Not even `--force` overrides this check. */
   absolute?: true;
@@ -103,7 +103,7 @@ export type Plan = {
   confirmation: string;
   /** Old and new value of a setting. */
   change?: {what: string; from: string; to: string};
-  /** Seconds it usually takes, and seconds after which its outcome is called unknown. */
+  /** The usual duration of the action, and the time after which its outcome is reported as unknown. */
   usualSeconds: number;
   budgetSeconds: number;
 };
@@ -112,7 +112,7 @@ export type Plan = {
 export type Step = {
   host: string;
   argv: readonly string[];
-  /** What it is for, where the command does not say. */
+  /** The purpose of the step, if the command does not make it clear. */
   title?: string;
   /** The SQL that the command gives to psql. It runs in the psql that pgaf has open in the node, which needs no free connection. */
   statement?: string;
@@ -122,17 +122,17 @@ export type Step = {
   holds?(situation: Situation): boolean;
   /** The step waits while this is pending, because the steps before it may have started a change. */
   ready?(situation: Situation): Progress;
-  /** Guards at the moment before it runs; a failed one stops the procedure there. */
+  /** Checks that run right before the command. A failed check stops the procedure at this step. */
   preflight?(situation: Situation): readonly Check[];
   /** What has to be seen after the command before the next step begins; `before` is the situation when this step began. */
   until?(before: Situation, now: Situation): Progress;
   /** What the host itself checks right before it runs the command. Nothing overrides it. */
   proof?(now: Situation): Proof;
-  /** Exit statuses besides 0 that are no failure: `pg_autoctl perform` times out while the change continues. */
+  /** Exit statuses besides 0 that count as success. For example, `pg_autoctl perform` times out while the change continues. */
   tolerates?: readonly number[];
 };
 
-/** How a step ended, or that it has not. */
+/** The state of a step, and its exit code once it has ended. */
 export type StepResult = {
   /** `skipped`: its result was there already. `watching`: the command has ended, but its result is not there yet. */
   state: 'waiting' | 'running' | 'watching' | 'succeeded' | 'skipped' | 'failed' | 'unknown';
@@ -144,5 +144,5 @@ export type Progress =
   /** `endsWrites`: the action stops writes on purpose, so it does not wait for them to come back. */
   | {state: 'done'; message: string; endsWrites?: true}
   | {state: 'unchanged'; message: string}
-  /** Nothing will ever show the outcome. */
+  /** pgaf will never learn the outcome. */
   | {state: 'lost'; message: string};

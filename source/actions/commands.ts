@@ -7,8 +7,8 @@ import {isReachable, monitorPlace, nodePlaces, type Place} from './checks/cluste
 import {containerProof} from './checks/container-proof.ts';
 
 /**
- * `docker exec CONTAINER …` on the host of a place, as the owner of PGDATA. `environment` goes in as `-e NAME=VALUE`. In the container of a
- * node it runs only where that is proven to be the node.
+ * A step that runs `docker exec CONTAINER …` as the owner of PGDATA. `environment` is passed as `-e NAME=VALUE`. For a node, the host first checks
+ * that the container still is that node.
  */
 export function inContainer(
   situation: Situation,
@@ -22,12 +22,12 @@ export function inContainer(
   return role === 'monitor' ? step : {...step, proof: now => containerProof(situation, now, place)};
 }
 
-/** As whom psql and pg_autoctl run in the container of a place, also while Docker does not answer. */
+/** The user that runs psql and pg_autoctl in a container. The last known value is used while Docker does not answer. */
 export function ownerIn({host, container}: Place): Container['owner'] {
   return latest(host.containers)?.value.find(each => each.name === container)?.owner;
 }
 
-/** `docker …` on the host of a place. What ends or changes its container runs only where that is proven to be the one that is meant. */
+/** A step that runs `docker …` on the host of a container. Before a command that stops or changes the container, the host checks its identity. */
 export function docker(situation: Situation, place: Place, argv: readonly string[]): Step {
   const step = {host: place.host.name, argv: [...dockerOn(situation, place.host.name), ...argv]};
   const [verb = ''] = argv;
@@ -44,8 +44,8 @@ export function onMonitor(situation: Situation, argv: readonly string[]): Step |
 }
 
 /**
- * An election, started by a function of the monitor. While the monitor's host does not answer pgaf, pg_autoctl asks the monitor over its port, from
- * the container of a node.
+ * A step that starts an election through a function of the monitor. If pgaf cannot reach the monitor's host, the step runs `pg_autoctl perform` in
+ * the container of a node, which connects to the monitor's port.
  */
 export function perform(situation: Situation, call: string, argv: readonly string[]): Step | undefined {
   const monitor = monitorPlace(situation);
@@ -73,7 +73,7 @@ export function monitorFunction(situation: Situation, call: string): Step | unde
   );
 }
 
-/** SQL on the monitor's database, by psql in its container. `more`: further options of psql. */
+/** A step that runs SQL on the monitor's database, with psql in the monitor's container. `more`: further options of psql. */
 export function monitorQuery(situation: Situation, sql: string, more: readonly string[] = []): Step | undefined {
   const place = monitorPlace(situation);
   if (place === undefined) return undefined;

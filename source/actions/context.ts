@@ -1,6 +1,6 @@
 import type {Situation} from './action.ts';
 
-/** What actions see of a cluster. Without `docker` it is enough to say what is possible, not to plan it. */
+/** Builds the input of an action's functions. `docker` is needed to plan an action, but not to tell whether it is available. */
 export function situationOf(
   {snapshot, assessment, now}: Omit<Situation, 'docker'>,
   docker: Situation['docker'] = new Map(),

@@ -10,15 +10,15 @@ import {actionKinds} from './registry.ts';
 import {byExitStatus} from './run/by-exit-status.ts';
 
 /**
- * The kinds of a cluster: pgaf's own and those of its configuration. `taken` are the keys and words that mean something else already; a
- * clash is a mistake of the configuration.
+ * All action kinds of a cluster: the built-in ones and those from its configuration. `taken` lists the keys and words that are already in use. A
+ * clash is a configuration error.
  */
 export function kindsOf(
   own: readonly CustomAction[],
   taken: {keys: readonly string[]; words: readonly string[]},
 ): Outcome<readonly ActionKind[]> {
   const keys = new Set([...taken.keys, ...actionKinds.flatMap(kind => kind.key ?? [])]);
-  // A configured action that has the name of an action on sessions keeps it, and replaces that one.
+  // A configured action replaces the built-in session action of the same name.
   const builtIn = actionKinds.filter(
     kind => kind.readsSessions !== true || own.every(({name}) => !kind.usage.startsWith(`${name} `)),
   );
@@ -98,7 +98,7 @@ function planOf(custom: CustomAction, {node = ''}: Request, situation: Situation
   };
 }
 
-/** Each word stays one word, whatever is filled in. */
+/** Replaces `{host}`, `{container}` and `{node}`. Each argument stays one argument, whatever the value contains. */
 function filledIn(
   argv: readonly string[],
   values: Readonly<Record<'host' | 'container' | 'node', string>>,

@@ -14,8 +14,8 @@ export function targetNames(situation: Situation): {nodes: readonly string[]; al
 }
 
 /**
- * The request with its target by the name that the table uses. The name of a container or a host stands for its node. A word that fits several
- * is refused with the list, except the row that is selected: nobody has typed that.
+ * Replaces the target of a request with the name that the table uses. The name of a container or a host stands for its node. An ambiguous name is
+ * refused with the list of matches. The name of the selected row is always accepted, because nobody has typed it.
  */
 export function withTarget(
   situation: Situation,
@@ -44,10 +44,10 @@ export function withTarget(
 }
 
 type Target = {
-  /** As the table has it. */
+  /** The name that the table shows. */
   name: string;
   what: string;
-  /** What can be typed for it and for nothing else. */
+  /** A name that the user can type and that matches only this target. */
   unique: string;
 };
 

@@ -4,15 +4,15 @@ import {momentOf} from '../text/moment.ts';
 import {quoteWord} from '../text/quoting.ts';
 import type {ActionKind, Request} from './action.ts';
 
-/** What stands for something in a usage. */
+/** A placeholder in the syntax of an action. */
 type Placeholder = 'NODE' | 'NAME' | 'N' | 'PID' | 'MINUTES' | 'TIME';
 
-/** Whether it stands for a node, or a node or the monitor. */
+/** Whether a placeholder takes the name of a node. `NAME` also takes the monitor. */
 export function standsForNode(placeholder: Placeholder | undefined): placeholder is 'NODE' | 'NAME' {
   return placeholder === 'NODE' || placeholder === 'NAME';
 }
 
-/** A part of a usage: a word as it is, one of several words, or what a word stands for. */
+/** A part of an action's syntax: a fixed word, a choice of words, or a placeholder. */
 type UsagePart =
   | {part: 'word'; word: string}
   | {part: 'choice'; words: readonly string[]}
@@ -54,8 +54,8 @@ export function requestWords({usage}: Pick<ActionKind, 'usage'>, request: Reques
 }
 
 /**
- * The kind of action that words mean, and what they ask for. `selected` stands in for a node that was left out. The problem shows the usage,
- * with what a person types `before` it, or the closest word.
+ * Parses typed words into an action kind and a request. `selected` stands in for a node that was left out. On failure, the problem shows the usage,
+ * prefixed with `before`, or suggests the closest word.
  */
 export function readRequest(
   words: readonly string[],
@@ -80,7 +80,7 @@ export function readRequest(
   });
 }
 
-/** The words that can follow these; `names` stand for nodes, `all` for nodes and the monitor. */
+/** The completions after the words in `before`. `names.nodes` completes NODE, and `names.all` completes NAME. */
 export function wordsThatFollow(
   before: readonly string[],
   kinds: readonly ActionKind[],

@@ -7,7 +7,7 @@ export function unavailable(reason: string): Availability {
   return {available: false, reason};
 }
 
-/** The first reason against it, or that there is none. */
+/** The first condition that is unavailable, or `available` if there is none. */
 export function allOf(...conditions: readonly Availability[]): Availability {
   return conditions.find(condition => !condition.available) ?? available;
 }
@@ -27,7 +27,7 @@ export function nodeIsKnown(situation: Situation, name: string | undefined): Ava
   return nodeNamed(situation, name) === undefined ? unavailable(`the monitor has no node ${name}`) : available;
 }
 
-/** A container that may be changed: its host answers now, and it is known which node it is. */
+/** Available if the host of the container is connected, and pgaf knows which node runs in the container. */
 export function containerIsReachable(situation: Situation, name: string | undefined): Availability {
   const reachable = hostIsReachable(situation, name);
   const place = placeOf(situation, name);
@@ -35,7 +35,7 @@ export function containerIsReachable(situation: Situation, name: string | undefi
   return unavailable(`pgaf cannot tell yet to which node ${place?.container} on ${place?.host.name} belongs`);
 }
 
-/** A container whose host answers now. */
+/** Available if the configuration has a container for this name, and its host is connected. */
 export function hostIsReachable(situation: Situation, name: string | undefined): Availability {
   const place = placeOf(situation, name);
   if (place === undefined) return unavailable(`the configuration has no container of ${name ?? 'this node'}`);

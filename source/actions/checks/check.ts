@@ -3,17 +3,17 @@ import type {Check} from '../action.ts';
 /** What a person reads when a check does not pass: what is wrong, and what to do about it. */
 type Wrong = Pick<Check, 'fault' | 'remedy'>;
 
-/** Makes a check that passes or fails. */
+/** Creates a check that passes or fails. */
 export function check(id: string, passes: boolean, title: string, evidence: string, wrong: Wrong = {}): Check {
   return {id, result: passes ? 'pass' : 'fail', title, evidence, ...(passes ? {} : wrong)};
 }
 
-/** Makes a check that passes or warns. */
+/** Creates a check that passes or warns. */
 export function warning(id: string, passes: boolean, title: string, evidence: string, wrong: Wrong = {}): Check {
   return {id, result: passes ? 'pass' : 'warn', title, evidence, ...(passes ? {} : wrong)};
 }
 
-/** Failed ones first, then those that warn. */
+/** Sorts checks: failures first, then warnings. */
 export function worstFirst(checks: readonly Check[]): readonly Check[] {
   const order = {fail: 0, warn: 1, pass: 2};
   return checks.toSorted((a, b) => order[a.result] - order[b.result]);

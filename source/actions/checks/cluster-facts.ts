@@ -5,7 +5,7 @@ import type {Container, HostSnapshot, MonitorNode, MonitorReading, PostgresReadi
 import {portInside} from '../../docker/published-ports.ts';
 import type {Situation} from '../action.ts';
 
-/** A report older than this says that the node's keeper is not there (a healthy one reports once a second). */
+/** A node's keeper counts as absent when its last report is older than this. A healthy keeper reports once a second. */
 export const freshReportSeconds = 5;
 
 /** What the monitor says now; undefined when it does not answer. */
@@ -27,7 +27,7 @@ export function nodeNamed(situation: Situation, name: string | undefined): Monit
   return monitorOf(situation)?.nodes.find(node => node.name === name);
 }
 
-/** The node of a group that the monitor counts on for writes; of the first group when none is given. */
+/** The node that the monitor has assigned to accept the writes of a group. Without `group`, all groups are searched. */
 export function primaryOf(reading: MonitorReading, group?: number): MonitorNode | undefined {
   const nodes = reading.nodes.filter(node => group === undefined || node.group === group);
   return (
@@ -84,16 +84,16 @@ export type Place = {
   role: 'node' | 'monitor';
   host: HostSnapshot;
   container: string;
-  /** Of its PostgreSQL, in the container. */
+  /** The port of PostgreSQL inside the container. */
   port: number;
   inspected: Container | undefined;
-  /** The container has said itself which node it is. */
+  /** pgaf has read from the container itself which node runs in it. */
   identified: boolean;
 };
 
 /**
- * The container behind a name: of a node as the table calls it, or of the monitor. `CONTAINER@HOST` names one whatever the monitor has
- * registered in the meantime.
+ * Finds the container for the name of a node, as the table shows it, or of the monitor. `CONTAINER@HOST` finds a container regardless of what the
+ * monitor has registered.
  */
 export function placeOf(situation: Situation, name: string | undefined): Place | undefined {
   if (name === undefined) return undefined;
@@ -108,7 +108,7 @@ export function placeOf(situation: Situation, name: string | undefined): Place |
   return findContainerAt(name, nodePlaces(situation), ({host, container}) => ({container, host: host.name}));
 }
 
-/** What stands for a container once the monitor has no row for it any more. */
+/** The name for a container whose node is no longer registered: `CONTAINER`, or `CONTAINER@HOST` if that alone is ambiguous. */
 export function nameWithoutRow(situation: Situation, place: Place): string {
   const called = [...nodePlaces(situation), ...[monitorPlace(situation) ?? []].flat()].filter(
     each => each.container === place.container || nodeIn(situation, each)?.name === place.container,
@@ -166,13 +166,13 @@ export function reportsNow(situation: Situation, node: MonitorNode): boolean {
   return node.reportAgeSeconds + monitorAge(situation) <= freshReportSeconds;
 }
 
-/** The keeper has reported since a moment. The monitor still calls a primary healthy that was stopped a second ago (R57). */
+/** Whether the keeper has reported since `before`. The monitor still calls a primary healthy that was stopped a second ago (R57). */
 export function hasReportedSince(before: Situation, now: Situation, node: MonitorNode): boolean {
   const reportedAt = clusterClock(now.snapshot, now.now) - (node.reportAgeSeconds + monitorAge(now)) * 1000;
   return reportedAt > clusterClock(before.snapshot, before.now) && reportsNow(now, node);
 }
 
-/** A standby that acknowledges commits as far as anyone can tell: reported, reached and streaming. */
+/** Whether a standby can acknowledge commits: it reports, passes the monitor's health check, and is not known to have stopped streaming. */
 export function isHealthyStandby(situation: Situation, primary: MonitorNode | undefined, node: MonitorNode): boolean {
   return (
     isSecondary(node) &&

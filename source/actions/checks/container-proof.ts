@@ -45,7 +45,7 @@ export function confirmedProof(confirmed: Situation, place: Place): (now: Situat
   return now => containerProof(confirmed, now, place, role);
 }
 
-/** What its PostgreSQL does: by its own report, else by the monitor's where that is clear. */
+/** The role of the PostgreSQL in a container, as psql reports it. Without psql, the monitor's states decide if they are unambiguous. */
 function roleOf(situation: Situation, place: Place): Role {
   const host = situation.snapshot.hosts.find(each => each.name === place.host.name);
   const postgres = host?.postgres !== undefined && 'value' in host.postgres ? host.postgres.value : undefined;
@@ -59,7 +59,7 @@ function isClearlyStandby(row: MonitorNode): boolean {
   return isSecondary(row) || (row.reportedState === row.assignedState && !isPrimaryLike(row));
 }
 
-/** `pg_node1, the primary`. */
+/** Describes a node and its role: `pg_node1, the primary`. */
 function words(situation: Situation, id: number | undefined, role: Role): string {
   const name =
     id === undefined

@@ -3,14 +3,14 @@ import {duration} from '../../text/duration.ts';
 import type {Check, Situation} from '../action.ts';
 import {monitorAge, postgresOf} from './cluster-facts.ts';
 
-/** A keeper reports once a second. One that is silent for longer may be that of a lost primary. */
+/** A keeper reports once a second. A primary whose keeper is silent for longer than this may be lost. */
 const silentSeconds = 3;
-/** A standby that only reconnects acknowledges again within this time: three reads, which may add up to a little less than 3 s. */
+/** A standby that merely reconnects acknowledges commits again within this time. Three polls may add up to a little less than 3 s. */
 const stalledSeconds = 2.9;
 
 /**
- * A silent primary is replaced within a minute, and the monitor needs its standbys for that: each one that is taken away now, by
- * maintenance or by a stop, may prevent the failover (R30).
+ * The monitor replaces a silent primary within a minute, and needs the standbys for that. Stopping a standby or putting it into maintenance during
+ * that time may prevent the failover (R30).
  */
 export function standbyIsNotNeeded(
   situation: Situation,

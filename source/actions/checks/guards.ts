@@ -22,7 +22,7 @@ import {nodeFault, tooLongAgo} from './node-fault.ts';
 import {isAlone, isGivenUp, statesOf} from './node-states.ts';
 import {slotsLeftBehind} from './slots-left-behind.ts';
 
-/** The only check while the monitor does not answer: there is nothing to check by. */
+/** The only check while the monitor does not answer, because all other checks need its data. */
 const monitorSilent: Check = {
   id: 'monitor',
   result: 'fail',
@@ -43,7 +43,7 @@ export function monitorIsFresh(situation: Situation): Check {
   );
 }
 
-/** R13: while the primary is in any other state a change is under way, or must not begin. */
+/** R13: the primary has to be healthy and in the state `primary`. In any other state, a change is under way or must not begin. */
 export function primaryIsStable(situation: Situation, primary: MonitorNode | undefined): Check {
   const age = monitorAge(situation);
   if (primary === undefined) {
@@ -107,7 +107,7 @@ function quorumNode(node: MonitorNode, age: number, container: Container | undef
       );
 }
 
-/** R06: a node in maintenance is not counted, and an election may not find enough others. */
+/** R06: an election does not count a node in maintenance, and may not find enough other nodes. */
 export function nobodyInMaintenance(reading: MonitorReading, except?: MonitorNode): Check {
   const absent = reading.nodes.filter(node => node !== except && isInMaintenance(node)).map(node => node.name);
   const names = absent.join(' and ');
@@ -117,7 +117,7 @@ export function nobodyInMaintenance(reading: MonitorReading, except?: MonitorNod
   });
 }
 
-/** A standby that will follow or be promoted: on the primary's timeline, and close behind it. */
+/** Checks that a standby can follow or be promoted: it is on the primary's timeline, and its lag is small. */
 function standbyIsClose(
   situation: Situation,
   reading: MonitorReading,
@@ -182,7 +182,7 @@ export function choiceIsCertain(reading: MonitorReading, primary: MonitorNode | 
   ];
 }
 
-/** R13: nodes on their way to another state; a second operator's change looks like this too. */
+/** R13: fails while a node is changing its state. That also detects a change that another operator has started. */
 export function nothingUnderWay(reading: MonitorReading, except?: MonitorNode): Check {
   const moving = reading.nodes.filter(
     node =>
@@ -201,7 +201,7 @@ export function nothingUnderWay(reading: MonitorReading, except?: MonitorNode): 
   );
 }
 
-/** The monitor's group of guards for everything that ends in an election (R05 to R08, R13). */
+/** The checks for every action that causes an election (R05 to R08, R13). */
 export function electionGuards(
   situation: Situation,
   reading: MonitorReading,
@@ -276,7 +276,7 @@ export function describe(node: MonitorNode, age: number): string {
   return `${statesOf(node)}, health ${node.health}${postgres}, reported ${duration(node.reportAgeSeconds + age)} ago`;
 }
 
-/** The checks of a reading, or the one that says that there is none. */
+/** Runs `checks` on the monitor's reading. Returns one failed check if the monitor does not answer. */
 export function withMonitor(
   situation: Situation,
   checks: (reading: MonitorReading) => readonly Check[],

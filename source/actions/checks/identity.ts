@@ -2,7 +2,7 @@ import {current, latest} from '../../cluster/sample.ts';
 import type {Situation} from '../action.ts';
 import {monitorOf, monitorPlace, nodeNamed, placeOf, primaryOf} from './cluster-facts.ts';
 
-/** Proves which formation is meant: its primary (id, name, system identifier) and the monitor's container. */
+/** A fingerprint of the formation: its primary (id, name, system identifier) and the monitor's container. */
 export function formationIdentity(situation: Situation): string {
   const reading = monitorOf(situation);
   const primary = reading === undefined ? undefined : primaryOf(reading);
@@ -15,8 +15,8 @@ export function formationIdentity(situation: Situation): string {
 }
 
 /**
- * Proves which node is meant: its id, system identifier, host and container, and what the container says it is. Not its role, which a failover
- * may change in the meantime.
+ * A fingerprint of a node: its id, system identifier, host and container, and the node id that the container reports. The role is left out, because a
+ * failover may change it at any time.
  */
 export function nodeIdentity(situation: Situation, name: string | undefined): string {
   const node = nodeNamed(situation, name);
@@ -32,7 +32,7 @@ export function nodeIdentity(situation: Situation, name: string | undefined): st
   ]);
 }
 
-/** Proves which cluster is meant when nobody may answer for it: by its containers. */
+/** A fingerprint of the cluster by its containers. It also works while the monitor and all nodes are down. */
 export function containersIdentity({snapshot}: Situation): string {
   return JSON.stringify(
     snapshot.hosts.map(host => [

@@ -8,14 +8,14 @@ export function lastReport({name, reportAgeSeconds}: MonitorNode, age: number, l
   return `${name} last reported ${tooLongAgo(reportAgeSeconds + age, limit)}`;
 }
 
-/** An age over its limit. Rounded it can be the limit itself, which would read as if nothing were wrong. */
+/** Formats an age that exceeds its limit. Says "more than" if the rounded age equals the limit, which would look as if nothing were wrong. */
 export function tooLongAgo(seconds: number, limit: number): string {
   const age = duration(seconds);
   const most = duration(limit);
   return `${age === most ? `more than ${most}` : age} ago (limit ${most})`;
 }
 
-/** What is wrong with a node that should be a healthy primary or secondary: the first reason that counts. */
+/** The most important reason why a node is not a healthy primary or secondary. */
 export function nodeFault(node: MonitorNode, age: number, wanted: 'primary' | 'secondary'): string {
   const {name, reportedState, assignedState, health, postgresRunning} = node;
   if (node.reportAgeSeconds + age > freshReportSeconds) return lastReport(node, age);

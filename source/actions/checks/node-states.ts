@@ -18,15 +18,15 @@ export function isAlone(node: MonitorNode): boolean {
   return acceptsWrites(node) && node.reportedState !== 'primary';
 }
 
-/** `node_considered_unhealthy_timeout`, unless it was changed. */
+/** The default of the monitor's `node_considered_unhealthy_timeout`. */
 const givenUpSeconds = 20;
 
-/** The monitor has given up a silent node: its row keeps the last reported state until the node is back. */
+/** Whether the monitor has stopped waiting for a silent node. The node's row keeps the last reported state until the node is back. */
 export function isGivenUp(node: MonitorNode): boolean {
   return ['catchingup', 'demoted', 'dropped'].includes(node.assignedState) && node.reportAgeSeconds > givenUpSeconds;
 }
 
-/** A primary that is still `wait_primary` although a standby follows it: the monitor makes it `primary` when it reports next, or has told it to. */
+/** Finds a `wait_primary` that has a standby again. The monitor has assigned it `primary`, or will at its next report. */
 export function aboutToBePrimary(reading: MonitorReading): MonitorNode | undefined {
   return reading.nodes.find(
     node =>
@@ -35,7 +35,7 @@ export function aboutToBePrimary(reading: MonitorReading): MonitorNode | undefin
   );
 }
 
-/** What is waited for while that takes a moment. */
+/** The "waiting for" text while a node changes from `wait_primary` to `primary`. */
 export function becomesPrimary({name}: MonitorNode): string {
   return `${name} to change from wait_primary to primary`;
 }

@@ -4,7 +4,7 @@ import type {Action, Availability, Check, Request, Situation} from '../action.ts
 import {available, unavailable} from './availability.ts';
 import {monitorOf, nodeNamed} from './cluster-facts.ts';
 
-/** The situation as if one group were alone in its formation. An election concerns nobody else: not a primary, not a maintenance, not a lag. */
+/** Reduces the situation to the nodes of one group. Primaries, maintenance and lag in other groups do not affect an election. */
 function inGroup(situation: Situation, group: number | undefined): Situation {
   const {monitor} = situation.snapshot;
   const reading = current(monitor);
@@ -19,7 +19,7 @@ export function groupsIn(reading: MonitorReading): readonly number[] {
   return [...new Set(reading.nodes.map(node => node.group))];
 }
 
-/** What has to hold in every group, each seen alone. What holds for all of them is said once. */
+/** Runs the checks for each group separately. A check with the same result in several groups is returned once. */
 export function checksOfGroups(
   situation: Situation,
   reading: MonitorReading,
@@ -46,7 +46,7 @@ export function withinGroup(action: Action, groupOf: (situation: Situation) => n
   };
 }
 
-/** An action on a node: only its group counts. */
+/** Restricts an action on a node to the group of that node. */
 export function withinGroupOfNode(action: Action): Action {
   return withinGroup(action, situation => nodeNamed(situation, action.request.node)?.group);
 }
@@ -56,7 +56,7 @@ export function groupOf({group}: Request): number | undefined {
   return group === undefined ? undefined : Number(group);
 }
 
-/** Of several groups one has to be named. */
+/** If the formation has several groups, the request has to name one of them. */
 export function groupIsClear(situation: Situation, request: Request): Availability {
   const groups = [...new Set(monitorOf(situation)?.nodes.map(node => node.group))].sort((one, other) => one - other);
   const group = groupOf(request);

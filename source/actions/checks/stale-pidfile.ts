@@ -3,7 +3,7 @@ import {stalePidfileRemedy} from '../../cluster/remedies/stale-pidfile.ts';
 import type {Check} from '../action.ts';
 import type {Place} from './cluster-facts.ts';
 
-/** R36: the pidfile is in the container itself, so neither a restart nor new data helps, also not with `--force`. */
+/** R36: a stale pidfile is in the container's own file system, so neither a restart nor new data helps. `--force` does not override this. */
 export function noStalePidfile(place: Place | undefined): readonly Check[] {
   const container = place?.inspected;
   if (place === undefined || container?.stalePidfile === undefined) return [];

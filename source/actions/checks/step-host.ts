@@ -3,7 +3,7 @@ import {current, problemOf} from '../../cluster/sample.ts';
 import type {Check, Request, Situation, Step} from '../action.ts';
 import {placeOf} from './cluster-facts.ts';
 
-/** Nothing is done to a node while the configuration fits several containers for it: one may be of another cluster. */
+/** Refuses an action on a node while the configuration matches several containers for it, because one may belong to another cluster. */
 export function clearContainers(situation: Situation, {node}: Request, steps: readonly Step[]): readonly Check[] {
   const meant = placeOf(situation, node);
   return situation.snapshot.hosts.flatMap((host): readonly Check[] => {
@@ -27,7 +27,7 @@ export function clearContainers(situation: Situation, {node}: Request, steps: re
   });
 }
 
-/** The monitor may be read through another host while its own, where its commands run, does not answer. Empty: the first step can run. */
+/** Fails if the host of the first step is not connected. pgaf may still be reading the monitor through another host at that time. */
 export function firstHostAnswers(situation: Situation, steps: readonly Step[]): readonly Check[] {
   const first = steps.find(step => step.holds?.(situation) !== true);
   const host = situation.snapshot.hosts.find(({name}) => name === first?.host);

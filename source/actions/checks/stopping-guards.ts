@@ -11,7 +11,7 @@ import {whyAlone} from './missing-standby.ts';
 import {isAlone} from './node-states.ts';
 import {groupsIn} from './one-group.ts';
 
-/** How a node is stopped, and what that means where it is the primary. */
+/** How a node is stopped, and how long writes stop if the node is the primary. */
 type Stopping = {
   what: string;
   outage: string;
@@ -62,7 +62,7 @@ export function stoppingGuards(
       ];
 }
 
-/** A stop can wait until a standby is back, where there is one. */
+/** Stopping the only writable node is refused if a standby is registered that could come back first. Otherwise it only warns. */
 function nobodyElseWrites(
   situation: Situation,
   reading: MonitorReading,
@@ -93,7 +93,7 @@ function writesGoOn(
   const left = standbysOf(reading, primary).filter(
     each => each !== node && each.replicationQuorum && isHealthyStandby(situation, primary, each),
   );
-  // The monitor's value is that of group 0 only.
+  // The monitor's synchronous_standby_names covers only group 0.
   const asynchronous = node.group === 0 && reading.synchronousStandbyNames === '';
   const needed = asynchronous ? 0 : Math.max(1, reading.formation.numberSyncStandbys);
   const counts = node.replicationQuorum && streams(situation, primary, node) !== false;
@@ -204,7 +204,7 @@ export function monitorStoppingGuards(situation: Situation, forHowLong: string):
   ];
 }
 
-/** Of several groups, each primary needs a standby of its own. */
+/** Checks that a standby streams from the primary. With several groups, each primary needs its own standby. */
 function standbyStreams(
   situation: Situation,
   reading: MonitorReading | undefined,

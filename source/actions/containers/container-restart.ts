@@ -5,7 +5,7 @@ import {noStalePidfile} from '../checks/stale-pidfile.ts';
 import {isRegistered, monitorIsThere, monitorStoppingGuards, stoppingGuards} from '../checks/stopping-guards.ts';
 import {containerAction, containerStep, placeWords, servesAgain} from './container-target.ts';
 
-/** `docker restart` of a node's or the monitor's container. Of a primary it is a failover, however quick it is (R56). */
+/** `docker restart` of a node's or the monitor's container. Restarting the primary causes a failover, however quick the restart is (R56). */
 export const containerRestart: ActionKind = {
   id: 'container-restart',
   usage: 'container restart NAME',

@@ -48,7 +48,7 @@ function guards(situation: Situation, {node: name}: Request): readonly Check[] {
   ];
 }
 
-/** R57: nodes that loop until the monitor is there start together when it is. */
+/** R57: nodes that keep restarting while the monitor is down all start at the same moment when the monitor is back. */
 function nodesComeUpInOrder({snapshot}: Situation): Check {
   const down = snapshot.hosts.filter(host => host.node !== undefined && current(host.postgres) === undefined);
   const waiting = down.filter(host => {

@@ -15,7 +15,7 @@ import {monitorStoppingGuards, stoppingGuards} from '../checks/stopping-guards.t
 import {anotherPrimary} from '../primary/new-primary.ts';
 import {containerAction, containerStep, placeWords} from './container-target.ts';
 
-/** `docker stop` of a node's or the monitor's container, with time for a clean shutdown. The monitor takes that of a primary for a failure (R02). */
+/** `docker stop` of a node's or the monitor's container, with time for a clean shutdown. The monitor treats a stopped primary as failed (R02). */
 export const containerStop: ActionKind = {
   id: 'container-stop',
   usage: 'container stop NAME',
@@ -53,7 +53,7 @@ function guards(situation: Situation, {node: name}: Request): readonly Check[] {
   ];
 }
 
-/** What can fail over while the node is stopped. */
+/** Warns if no failover can complete while the node is stopped. */
 function failoverWithout(reading: MonitorReading, node: MonitorNode): Check {
   const [other, ...more] = standbysOf(reading, node);
   if (other !== undefined && more.length === 0) {

@@ -13,16 +13,16 @@ import {nodeSettled} from '../maintenance/node-settled.ts';
 /** pg_autoctl and PostgreSQL get this long for a clean shutdown before they are killed (docker's own 10 s can be too short). */
 const graceSeconds = 60;
 
-/** What differs between the commands of docker on a container. */
+/** The parts in which the start, stop and restart of a container differ. */
 type ContainerCommand = {
-  /** `Restart`: what it is called together with its target. */
+  /** The first word of the action's title, such as `Restart`. */
   noun: string;
   /** The states of a container in which the command works. */
   from: readonly Container['state'][];
   guards(situation: Situation, request: Request): readonly Check[];
   plan(situation: Situation, request: Request): Plan;
   verify(before: Situation, now: Situation, request: Request): Progress;
-  /** The kind that takes it back. */
+  /** The id of the action kind that undoes this command. */
   undo?: string;
 };
 
@@ -72,7 +72,7 @@ export function containerStep(
   return [command === 'start' ? step : {...step, proof: confirmedProof(situation, place)}];
 }
 
-/** Docker still has the container that was looked at. */
+/** Checks that Docker still lists the container. */
 function containerExists(situation: Situation, name: string | undefined): Check {
   const place = placeOf(situation, name);
   const fault = `docker on ${place?.host.name ?? 'its host'} has no container ${place?.container ?? name}`;
@@ -85,7 +85,7 @@ function stateOf(inspected: Container | undefined): string {
   return inspected === undefined ? 'it does not' : `${inspected.state}, ${inspected.id.slice(0, 12)}`;
 }
 
-/** Done when the same container has another start behind it, and runs. */
+/** Done when the container has the same id as before, has a new start time, and runs. */
 function containerStarted(before: Situation, now: Situation, name: string | undefined): Progress {
   const was = placeOf(before, name)?.inspected;
   const is = placeOf(now, name)?.inspected;
@@ -101,8 +101,8 @@ function containerStarted(before: Situation, now: Situation, name: string | unde
 }
 
 /**
- * Done when the restarted monitor answers, and the nodes that run have reported to it since: before that it starts no failover, and it still has
- * their reports of before.
+ * Done when the restarted monitor answers, and every running node has reported to it since the restart. Until then the monitor starts no failover,
+ * and still shows the reports from before the restart.
  */
 export function monitorIsBack(before: Situation, now: Situation): Progress {
   const reading = monitorOf(now);
@@ -110,7 +110,7 @@ export function monitorIsBack(before: Situation, now: Situation): Progress {
   const old = monitorOf(before);
   const startOf = ({serverTime, uptimeSeconds}: {serverTime: number; uptimeSeconds: number}) =>
     serverTime - uptimeSeconds * 1000;
-  // The two numbers are rounded each by itself.
+  // The server time and the uptime are rounded separately, so the computed start time varies a little.
   const restarted = old === undefined || startOf(reading) - startOf(old) > 500;
   if (!restarted) return {state: 'pending', waitingFor: 'the monitor to restart'};
   const unheard = reading.nodes.filter(
@@ -123,12 +123,12 @@ export function monitorIsBack(before: Situation, now: Situation): Progress {
     : {state: 'pending', waitingFor: `${unheard.map(node => node.name).join(', ')} to report to the monitor`};
 }
 
-/** What it is about, for a sentence. */
+/** Names a container in a message: `CONTAINER on HOST`. */
 export function placeWords(place: Place | undefined, name: string | undefined): string {
   return place === undefined ? (name ?? 'it') : `${place.container} on ${place.host.name}`;
 }
 
-/** Done when the container has started again, and its node or monitor serves. */
+/** Done when the container has started again, and the node or monitor in it works again. */
 export function servesAgain(before: Situation, now: Situation, {node: name}: Request): Progress {
   const started = containerStarted(before, now, name);
   if (started.state !== 'done') return started;

@@ -64,7 +64,7 @@ function guardsOfStandby(
   return [
     monitorIsFresh(situation),
     ...standbyIsNotNeeded(situation, primary, node),
-    // R48: the monitor refuses with any other primary, a wait_primary too.
+    // R48: the monitor refuses maintenance unless the primary is in the state `primary`. `wait_primary` is not enough.
     check(
       'primary',
       primary !== undefined && isStablePrimary(primary),
@@ -91,7 +91,7 @@ function guardsOfStandby(
           'writes',
           !node.replicationQuorum || absent || left.length >= Math.max(needed, 1) || needed === 0,
           `enough synchronous standbys are left for writes`,
-          // R30: one that is cut off acknowledges nothing; in maintenance it is not counted any more, and sync-standbys 0 frees the writes.
+          // R30: a cut-off standby acknowledges no commits. In maintenance the monitor stops counting it, and sync-standbys 0 unblocks writes.
           absent
             ? `${node.name} does not stream: no commit waits for it`
             : `${left.length} left, number-sync-standbys is ${needed}`,

@@ -32,7 +32,7 @@ export const maintenanceOn: ActionKind = {
   title: 'Maintenance',
   help: 'take a node out of service for a while',
   tier: 'reversible',
-  // The dialog says that it is a failover, and asks as for one.
+  // On the primary, the key implies --allow-failover. The dialog announces the failover, and asks for the same confirmation as a failover.
   byKey(situation, request) {
     const reading = monitorOf(situation);
     const node = nodeNamed(situation, request.node);
@@ -60,7 +60,7 @@ export const maintenanceOn: ActionKind = {
     }),
 };
 
-/** Lets a node come back: `pg_autoctl disable maintenance` in its container, or by the monitor's function where the VM cannot be reached. */
+/** Ends maintenance: `pg_autoctl disable maintenance` in the node's container, or the monitor's function if the node's host is unreachable. */
 export const maintenanceOff: ActionKind = {
   id: 'maintenance-off',
   key: 'M',
@@ -99,7 +99,7 @@ export const maintenanceOff: ActionKind = {
   }),
 };
 
-/** With two data nodes, commits wait for no standby during maintenance. From its end on they do, and a loss costs some time without writes. */
+/** With two data nodes, commits wait for no standby during maintenance. Afterwards they wait again, so losing the standby blocks writes briefly. */
 function commitsWaitAgain(situation: Situation, name: string | undefined): readonly string[] {
   const reading = monitorOf(situation);
   const node = nodeNamed(situation, name);
@@ -147,8 +147,8 @@ function planOn(situation: Situation, request: Request): Plan {
 }
 
 /**
- * In the node's container; through the monitor's database where its VM cannot be reached, and for the primary: its maintenance begins with an election,
- * which no report may interrupt.
+ * Runs pg_autoctl in the node's container. Calls the monitor's function instead if that container is not available, or if the node is the primary:
+ * maintenance of the primary begins with an election, which no node's report may interrupt.
  */
 function steps(
   situation: Situation,
@@ -199,10 +199,10 @@ function verifyOff(now: Situation, name: string | undefined): Progress {
   if (node === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
   const reading = monitorOf(now);
   const alone = reading === undefined ? undefined : aboutToBePrimary(reading);
-  // Until then nothing else can be done: the monitor refuses a failover, and another maintenance.
+  // Wait until the primary has left `wait_primary`: until then the monitor refuses a failover and another maintenance.
   if (isSecondary(node) && alone !== undefined) return {state: 'pending', waitingFor: becomesPrimary(alone)};
   if (isSecondary(node)) return {state: 'done', message: `${name} is secondary again`};
-  // Without another primary, the monitor promotes it.
+  // The monitor promotes the node if there is no other primary.
   if (acceptsWrites(node)) return {state: 'done', message: `${name} is the primary now`};
   if (node.reportedState === 'maintenance' && node.assignedState === 'maintenance')
     return {state: 'unchanged', message: `${name} is still in maintenance`};

@@ -7,8 +7,8 @@ import {isSince23} from './service-command.ts';
 const settledSeconds = 3;
 
 /**
- * Done when a node whose PostgreSQL or container was started serves again: another PostgreSQL than before runs for a while, its keeper reports,
- * and the monitor has it where it wants it.
+ * Done when a node works again after its PostgreSQL or container was started: a new PostgreSQL process has run for a few seconds, the keeper reports,
+ * and the node is in its assigned state.
  */
 export function nodeSettled(before: Situation, now: Situation, name: string | undefined): Progress {
   const reading = monitorOf(now);
@@ -17,7 +17,7 @@ export function nodeSettled(before: Situation, now: Situation, name: string | un
   if (node === undefined) return {state: 'pending', waitingFor: `${name} to register`};
   if (!reportsNow(now, node)) return {state: 'pending', waitingFor: `pg_autoctl of ${name} to report`};
   if (node.reportedState !== node.assignedState) return {state: 'pending', waitingFor: `${name}: ${statesOf(node)}`};
-  // R47: in maintenance its keeper leaves PostgreSQL alone, also stopped.
+  // R47: during maintenance the keeper does not manage PostgreSQL, so PostgreSQL may stay stopped.
   if (isInMaintenance(node)) {
     const was = nodeNamed(before, name);
     // From 2.3 on, `docker stop` puts a node into maintenance until its next start.

@@ -49,7 +49,7 @@ export const outageBegin: ActionKind = {
   }),
 };
 
-/** Takes the node back: started, secondary, in the quorum, and number-sync-standbys as it was before. */
+/** Ends a planned outage: starts the node, waits until it is secondary, puts it back into the quorum, and raises number-sync-standbys to 1. */
 export const outageEnd: ActionKind = {
   id: 'outage-end',
   usage: 'outage end NODE',
@@ -242,7 +242,7 @@ function leaveMaintenance(situation: Situation, name: string): readonly Step[] {
   });
 }
 
-/** Secondary, or in maintenance with a keeper that reports: it can take the remaining steps. */
+/** Whether the node is ready for the remaining steps: its keeper reports, and it is a healthy secondary or in maintenance. */
 function serves(situation: Situation, name: string): boolean {
   const node = nodeNamed(situation, name);
   const reading = monitorOf(situation);

@@ -20,8 +20,8 @@ import {nodeSettled} from './node-settled.ts';
 import {serviceCommand} from './service-command.ts';
 
 /**
- * Restarts PostgreSQL of a node where its supervisor knows of it: `pg_autoctl do service restart postgres` in the container (a bare pg_ctl
- * would race with it). On a primary this often causes an election, when its keeper reports in between.
+ * Restarts PostgreSQL of a node through pg_autoctl: `pg_autoctl do service restart postgres` in the container. A bare pg_ctl would race with
+ * pg_autoctl. On a primary this often causes an election, if the keeper reports while PostgreSQL is down.
  */
 export const restart: ActionKind = {
   id: 'restart',

@@ -30,8 +30,8 @@ import {
 } from './leaving.ts';
 
 /**
- * Takes a node out of the cluster, as `pg_autoctl drop node` does, and its container stays down (R15). The data stays where it
- * is. While its keeper is silent the row stays too, marked as dropped; `--lost` deletes it (R38).
+ * Removes a node from the cluster, as `pg_autoctl drop node` does, and keeps its container stopped (R15). The data is kept. While the node's keeper
+ * is silent, the monitor keeps its row, marked as dropped. `--lost` deletes that row (R38).
  */
 export const drop: ActionKind = {
   id: 'drop',
@@ -67,7 +67,7 @@ function isLost({options = []}: Request): boolean {
 
 function guards(situation: Situation, reading: MonitorReading, node: MonitorNode, lost: boolean): readonly Check[] {
   const place = placeOf(situation, node.name);
-  // R20: the row of a dropped node may go only when nobody needs it for an election.
+  // R20: the row of a dropped node may be deleted only when no election needs it.
   const leaves =
     node.assignedState === 'dropped'
       ? [{...groupHasPrimary(situation, node), absolute: true as const}]
@@ -82,13 +82,13 @@ function guards(situation: Situation, reading: MonitorReading, node: MonitorNode
   ];
 }
 
-/** R06: with one node fewer, a node in maintenance is missing sooner. */
+/** R06: warns about other nodes in maintenance, because an election runs short of nodes sooner after a drop. */
 function nobodyElseInMaintenance(reading: MonitorReading, node: MonitorNode): Check {
   const passes = nobodyInMaintenance(reading, node);
   return passes.result === 'fail' ? {...passes, result: 'warn'} : passes;
 }
 
-/** R38: forgetting a node that is only away would let it come back as a stranger. */
+/** R38: checks that the node is really lost. A node that is only away would come back and be unknown to the monitor. */
 function lostForGood(situation: Situation, node: MonitorNode, place: Place | undefined): readonly Check[] {
   const away = place === undefined || !isReachable(place) || isStopped(situation, place) || hasNoContainer(place);
   const age = monitorAge(situation);
@@ -118,7 +118,7 @@ function lostForGood(situation: Situation, node: MonitorNode, place: Place | und
   ];
 }
 
-/** Docker was asked, and has none: its disk was wiped, or another machine took the place of its own. */
+/** Docker answers, but has no such container: the disk was wiped, or the machine was replaced. */
 function hasNoContainer({host, inspected}: Place): boolean {
   return inspected === undefined && current(host.containers) !== undefined;
 }
@@ -207,7 +207,7 @@ function isApplying(node: MonitorNode): boolean {
   return node.assignedState === 'apply_settings';
 }
 
-/** R49: pg_auto_failover raises it again only when two standbys are there. */
+/** R49: reports that the drop has lowered number-sync-standbys. pg_auto_failover raises it again only when there are two standbys. */
 function loweredStandbys(before: Situation, now: Situation): string {
   const was = monitorOf(before)?.formation.numberSyncStandbys;
   const is = monitorOf(now)?.formation.numberSyncStandbys;

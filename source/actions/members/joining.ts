@@ -24,9 +24,9 @@ import {containerOfPlace, isSilent, isStopped, silentSeconds} from './leaving.ts
 const stuckSeconds = 30;
 
 /**
- * The commands after which the node of a container that the monitor does not know is a standby again. A container whose command is
- * `pg_autoctl create postgres … --run` registers when it starts. One with `pg_autoctl run` refuses to (R15): before it starts, `create` is
- * run on its files, with what the node's own configuration file says.
+ * The steps that make an unregistered node a standby again. A container whose command is `pg_autoctl create postgres … --run` registers when it
+ * starts. A container with `pg_autoctl run` refuses to register (R15). For that kind, `pg_autoctl create` first runs on its files, with the settings
+ * from the node's own configuration file.
  */
 export function joiningSteps(situation: Situation, place: Place): readonly Step[] {
   const start: Step = {
@@ -86,7 +86,7 @@ export function hasPrimaryToFollow(situation: Situation, group?: number): Check 
   });
 }
 
-/** After a drop the primary applies its new settings, which takes a moment. One that is silent is not waited for. */
+/** After a drop, waits until the primary has applied its new settings. Does not wait for a silent primary. */
 export function primarySettles(situation: Situation, group: number | undefined): Progress {
   const moving = monitorOf(situation)?.nodes.find(
     node =>
@@ -100,7 +100,7 @@ export function primarySettles(situation: Situation, group: number | undefined):
     : {state: 'pending', waitingFor: `${moving.name}: ${statesOf(moving)}`};
 }
 
-/** Registered and a secondary on the primary's timeline; or what it does on the way; or that it will never be. */
+/** Done when the node is registered and is a secondary on the primary's timeline. Otherwise says what it is doing, or why it cannot join. */
 export function joined(now: Situation, place: Place): Progress {
   const reading = monitorOf(now);
   if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
@@ -119,7 +119,7 @@ export function joined(now: Situation, place: Place): Progress {
   return {state: 'pending', waitingFor: `${node.name}: ${node.reportedState} -> ${node.assignedState}`};
 }
 
-/** Until the monitor lets a node catch up, it has no data that could have diverged. */
+/** Explains why a node does not follow the primary. In `init` and `wait_standby` it has no data yet that could have diverged. */
 function whyNotFollowing({assessment}: Situation, {name, reportedState}: MonitorNode, primary: string): string {
   const finding = assessment.findings.find(({node, severity}) => node === name && severity !== 'info');
   const again = `To copy the data again: :reclone ${name}`;
@@ -140,7 +140,7 @@ function doesNotFollow(situation: Situation, node: MonitorNode): boolean {
   return postgresOf(situation, node.name)?.receiverStatus !== 'streaming';
 }
 
-/** The policy of the cluster's other containers: that of a dropped node is `no`. */
+/** The restart policy of the cluster's other containers. The container's own policy is of no use, because a drop sets it to `no`. */
 function usualRestartPolicy(situation: Situation, place: Place): string {
   const monitor = monitorPlace(situation);
   const policies = [...nodePlaces(situation), ...(monitor === undefined ? [] : [monitor])]
@@ -169,7 +169,7 @@ export function onFilesOf(situation: Situation, place: Place, network: 'host' | 
   const {making, image = ''} = place.inspected ?? {};
   const environment = making?.dataDirectory === undefined ? [] : ['-e', `PGDATA=${making.dataDirectory}`];
   const where = network === 'host' ? (making?.network ?? 'host') : 'none';
-  // What uses the network runs pg_autoctl, which refuses to run as root. Files may belong to another user than that of the image.
+  // Steps with network run pg_autoctl, which refuses root. The others run as root, because the files may not belong to the image's user.
   const as = network === 'host' ? ownerIn(place)?.user : '0';
   const user = as === undefined ? [] : ['-u', as];
   const container = [
@@ -187,9 +187,8 @@ export function onFilesOf(situation: Situation, place: Place, network: 'host' | 
 }
 
 /**
- * One line, as it is shown, so that it can be pasted. pg_autoctl wants the ways of authentication and encryption said again
- * (cli_create_node.c), though they stand in its configuration file. The monitor's URI, which may have a password, goes through the
- * environment of this shell only.
+ * The script is one line, so that the user can paste it as shown. pg_autoctl requires the authentication and SSL options again (cli_create_node.c),
+ * although they are in its configuration file. The monitor's URI may contain a password, so it is passed only through the environment of this shell.
  */
 const createScript = [
   'set -eu; get() { pg_autoctl config get "$1" 2>/dev/null || true; };',

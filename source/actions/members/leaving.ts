@@ -29,16 +29,16 @@ import {movingNodes} from '../primary/new-primary.ts';
 export const silentSeconds = 10;
 
 /**
- * The commands that take a node out of the cluster and keep it out. Docker must not start its container again: one whose command is
- * `pg_autoctl create postgres … --run` registers within a second under its old number, one with `run` ends for ever with status 12
- * (R15). So the restart policy comes first, and a keeper that is alive takes note of the drop before it is stopped.
+ * The steps that remove a node from the cluster and keep it out. Docker must not restart its container: with `pg_autoctl create postgres … --run` the
+ * node registers within a second under its old id, and with `pg_autoctl run` it keeps exiting with status 12 (R15). So the restart policy is changed
+ * first, and a running keeper gets to see the drop before it is stopped.
  */
 export function leavingSteps(situation: Situation, node: MonitorNode, place: Place | undefined): readonly Step[] {
   const drop = dropStep(situation, node);
   if (place === undefined || !canBeStopped(place)) return drop === undefined ? [] : [drop];
   const [before, after] = [keepDown(situation, place), stopContainer(situation, place)];
   if (drop === undefined) return [before, after];
-  // A silent node may be on a machine that is gone, and nobody knows that yet: it must not hold up the drop.
+  // Drop a silent node first: its machine may be down without pgaf knowing yet, and Docker commands there must not hold up the drop.
   return isSilent(situation, node) ? [drop, before, after] : [before, drop, after];
 }
 
@@ -47,7 +47,7 @@ export function canBeStopped(place: Place): boolean {
   return isReachable(place) && place.inspected !== undefined && place.identified;
 }
 
-/** Deletes the row of a node that will not report that it was dropped, and nothing else: the plain drop before has done the rest (R38, R49). */
+/** Deletes the monitor's row of a dropped node that will never report again. The preceding plain drop has done everything else (R38, R49). */
 export function forgetSteps(situation: Situation, node: MonitorNode): readonly Step[] {
   const {formation} = situation.snapshot.cluster;
   const argv = ['drop', 'node', '--formation', formation, '--name', node.name, '--force', '--wait', '0'];
@@ -97,7 +97,7 @@ export function isUnregistered(situation: Situation, name: string): boolean {
   return monitorOf(situation) !== undefined && nodeNamed(situation, name) === undefined;
 }
 
-/** What speaks against taking a node out: it is the primary, or the last standby that could help it. */
+/** The checks before a node leaves the cluster: it must be neither the primary nor the last healthy standby. */
 export function leavingGuards(situation: Situation, reading: MonitorReading, node: MonitorNode): readonly Check[] {
   const primary = primaryOf(reading, node.group);
   return [
@@ -106,7 +106,7 @@ export function leavingGuards(situation: Situation, reading: MonitorReading, nod
   ];
 }
 
-/** R20: without its primary a group elects nobody. One that a failover replaced is reported as primary until it comes back. */
+/** R20: a group elects nobody once its primary is dropped. A primary that a failover replaced keeps its reported state until it is back. */
 function isNotThePrimary(situation: Situation, node: MonitorNode): Check {
   const title = `${node.name} is not the primary`;
   const words = describe(node, monitorAge(situation));
@@ -183,7 +183,7 @@ function standbyIsLeft(
   });
 }
 
-/** The other node of the group that is the primary and has nothing under way. */
+/** The stable primary of the node's group, unless that is the node itself. */
 function primaryWithout(situation: Situation, node: MonitorNode): MonitorNode | undefined {
   return monitorOf(situation)?.nodes.find(
     each =>
@@ -194,7 +194,7 @@ function primaryWithout(situation: Situation, node: MonitorNode): MonitorNode | 
   );
 }
 
-/** Docker does not start it again by itself, not even after a reboot. */
+/** A step that keeps Docker from restarting the container, even after a reboot. */
 function keepDown(situation: Situation, place: Place): Step {
   return {
     ...docker(situation, place, ['update', '--restart=no', place.container]),
@@ -229,8 +229,8 @@ export function containerOfPlace({snapshot}: Situation, {host, container}: Place
 }
 
 /**
- * By the monitor's function, under its lock: `pg_autoctl drop node` lets a report of the node come in between. Of two nodes, the dropped standby is then
- * promoted beside the primary (ProceedGroupState in group_state_machine.c).
+ * Drops the node with the monitor's function, under a table lock. `pg_autoctl drop node` lets a report of the node come in between. With two nodes,
+ * the dropped standby is then promoted beside the primary (ProceedGroupState in group_state_machine.c).
  */
 function dropStep(situation: Situation, node: MonitorNode): Step | undefined {
   const step = monitorFunction(situation, `remove_node(${node.id})`);
@@ -244,7 +244,7 @@ function dropStep(situation: Situation, node: MonitorNode): Step | undefined {
   };
 }
 
-/** Out of the cluster: without a row, or with the row of a silent keeper; and the primary has applied the change. */
+/** Done when the primary has applied the drop, and the node's row is gone. The row of a silent node may stay, marked as dropped. */
 function dropped(now: Situation, node: MonitorNode): Progress {
   const row = nodeNamed(now, node.name);
   const reading = monitorOf(now);
@@ -264,7 +264,7 @@ export function isSilent(situation: Situation, node: MonitorNode): boolean {
   return node.reportAgeSeconds + monitorAge(situation) > silentSeconds;
 }
 
-/** For the evidence of checks. */
+/** Says when a node last reported, for the evidence of checks. */
 export function silence(situation: Situation, node: MonitorNode): string {
   return `${node.name} last reported ${duration(node.reportAgeSeconds + monitorAge(situation))} ago`;
 }

@@ -12,7 +12,7 @@ export function memberPlaces(situation: Situation): readonly Place[] {
   return nodePlaces(situation).filter(({host}) => !strangers.includes(host.name));
 }
 
-/** The others: the configuration names them, and nothing of this cluster may be done to them. */
+/** The configured containers that belong to another cluster or formation. Actions on this cluster must not touch them. */
 export function strangerPlaces(situation: Situation): readonly Place[] {
   const evidence = gatherEvidence(situation.snapshot, situation.now);
   return nodePlaces(situation).filter(({host}) => {
@@ -27,7 +27,7 @@ export function allMembers(situation: Situation): readonly Place[] {
   return [...(monitor === undefined ? [] : [monitor]), ...memberPlaces(situation)];
 }
 
-/** What else depends on the monitor: a stop of it concerns them too. */
+/** Checks that the monitor serves only this formation, because stopping it also affects every other formation. */
 export function monitorServesOnlyThis(situation: Situation): readonly Check[] {
   const reading = latest(situation.snapshot.monitor)?.value;
   const monitor = monitorPlace(situation);
@@ -60,7 +60,7 @@ export function otherFormations({elsewhere = []}: MonitorReading): readonly stri
   return [...new Set(elsewhere.map(({formation}) => `formation ${formation}`))];
 }
 
-/** Only the monitor knows which data belong to the cluster. If it was never read, all nodes have to have the same. */
+/** Only the monitor knows which nodes belong to the cluster. If it was never read, all nodes must have the same system identifier. */
 export function membersAreKnown(situation: Situation): readonly Check[] {
   if (latest(situation.snapshot.monitor) !== undefined) return [];
   const places = nodePlaces(situation);

@@ -7,7 +7,7 @@ import {inContainer} from '../commands.ts';
 import {tablespacesFor} from '../setup/copy-guards.ts';
 import {onFilesOf} from './joining.ts';
 
-/** Where the data of a node waits until its new copy streams. */
+/** The folder that keeps the old data of a node until the new copy streams. */
 function asideOf(place: Place): string {
   return `${dataOf(place)}.replaced`;
 }
@@ -28,7 +28,7 @@ function withFolders(situation: Situation, place: Place, script: string, deleteF
   ];
 }
 
-/** Comes before the first change. */
+/** A step that checks that the folders can take the new copy. It runs before anything is changed. */
 export function checkFolders(situation: Situation, place: Place, deleteFirst: boolean): Step {
   return {
     ...onFilesOf(situation, place, 'none', withFolders(situation, place, canCopyScript, deleteFirst)),
@@ -52,12 +52,12 @@ export function clearData(
   };
 }
 
-/** Deletes the old data, once the node streams again. By then it has another number at the monitor. */
+/** Deletes the old data once the node streams again. By then the monitor has given the node a new id. */
 export function deleteAside(situation: Situation, place: Place): Step {
   return {
     ...inContainer(situation, place, ['rm', '-rf', '--', asideOf(place)]),
     title: 'delete the old data: the new copy streams',
-    // What the container has said of itself during the copy lacks the system identifier. psql asks it again when it connects.
+    // The identity that pgaf read from the container during the copy lacks the system identifier. pgaf reads it again once psql connects.
     ready: now =>
       current(now.snapshot.hosts.find(({name}) => name === place.host.name)?.postgres) === undefined
         ? {state: 'pending', waitingFor: `PostgreSQL of ${place.container} to answer`}

@@ -15,9 +15,9 @@ import {forgetSteps, isStopped, isUnregistered, leavingGuards, leavingSteps, sto
 import {checkFolders, clearData, deleteAside} from './old-data.ts';
 
 /**
- * Replaces the data of a standby that can no longer follow by a new copy of the primary's (R25, R28): out of the cluster, PGDATA moved aside,
- * in again. The old data is deleted once the new copy streams. The node's configuration file stays, as it may hold what no command line does:
- * the replication password, changed timeouts.
+ * Replaces the data of a standby that can no longer follow with a new copy from the primary (R25, R28). The node is dropped, PGDATA is moved aside,
+ * and the node joins again. The old data is deleted once the new copy streams. The node's configuration file is kept, because it may hold settings
+ * that no command line has: the replication password, changed timeouts.
  */
 export const reclone: ActionKind = {
   id: 'reclone',
@@ -90,7 +90,7 @@ function guards(situation: Situation, reading: MonitorReading, place: Place, del
   ];
 }
 
-/** Without a primary to copy from, or a way to join again, the data would be lost for nothing. */
+/** Keeps `--force` from overriding a check. Without a primary to copy from, or a way to join again, the data would be lost for nothing. */
 function absolute(of: Check): Check {
   return {...of, absolute: true};
 }

@@ -7,11 +7,11 @@ import {acceptsWrites, isAlone, statesOf} from '../checks/node-states.ts';
 /** `pg_autoctl perform …` gives up after 60 s while the election continues (R14): the monitor shows the result. */
 export const performTimesOut: readonly number[] = [6, 12];
 
-/** Before the confirmation: pg_auto_failover cannot take back a change of the primary that has begun, nor choose again. */
+/** A warning shown before the confirmation. Once a change of the primary has begun, pg_auto_failover can neither undo it nor choose again. */
 export const lossOnTheWay =
   'if a machine fails in these seconds, even that of a standby or the monitor, writes may stop until it is back';
 
-/** How long a new primary may wait for a standby that still reports. One that needs a base backup takes longer: no action waits for that. */
+/** How long an action waits for a reporting standby to follow the new primary. No action waits for a standby that needs a base backup. */
 const followSeconds = 20;
 
 /**

@@ -24,8 +24,8 @@ import {containerOfPlace, isStopped, stopContainer} from '../members/leaving.ts'
 import {memberPlaces} from '../members/member-places.ts';
 
 /**
- * Starts a cluster that is down, without a failover: the monitor, then the node that was last the primary, and when that is the primary
- * again the others (R57). Started all together a standby may be promoted without an election. Who was the primary the monitor knows.
+ * Starts a stopped cluster without a failover: first the monitor, then the last primary, and the standbys once that node is primary again (R57). If
+ * all start together, a standby may be promoted without an election. The monitor knows which node was the last primary.
  */
 export const coldStart: ActionKind = {
   id: 'cold-start',
@@ -128,7 +128,7 @@ function plan(situation: Situation): Plan {
   };
 }
 
-/** R59: without a monitor they exit, and docker starts them all at the same moment when it is back. */
+/** R59: stops a node that keeps exiting for lack of a monitor. Otherwise Docker starts all such nodes at once when the monitor is back. */
 function stopWaiting(situation: Situation, place: Place): Step {
   return {
     ...stopContainer(situation, place),
@@ -181,7 +181,7 @@ function startStandby(situation: Situation, place: Place): Step {
   };
 }
 
-/** When there was no primary, an election was under way: it continues when all nodes are up. */
+/** Checks that the last primary is up. If there was no primary, an election was under way, and it continues when all nodes are up. */
 function primaryIsUp(now: Situation, place: Place): Check {
   const reading = monitorOf(now);
   const primary = reading === undefined ? undefined : primaryOf(reading, nodeIn(now, place)?.group);
@@ -240,7 +240,7 @@ function verify(now: Situation): Progress {
   const places = nodePlaces(now).filter(place => isReachable(place) && !isNoMember(now, place));
   const behind = places.find(place => {
     const node = nodeIn(now, place);
-    // R47: in maintenance its keeper leaves PostgreSQL alone, also stopped.
+    // R47: during maintenance the keeper does not manage PostgreSQL, so PostgreSQL may stay stopped.
     const rests = node !== undefined && (isSecondary(node) || isInMaintenance(node));
     return !(isPrimaryAgain(now, place) || (rests && reportsNow(now, node)));
   });

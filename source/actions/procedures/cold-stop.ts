@@ -41,8 +41,8 @@ import {monitorWouldStart, wouldStart} from '../setup/setup-guards.ts';
 import {canReachAll, writesByItself} from './procedure.ts';
 
 /**
- * Stops the whole cluster so that it comes up again without a failover: the monitor first, so that it starts no failover; then the
- * primary, whose last WAL still reaches the standbys; then these (R57).
+ * Stops the whole cluster so that it can start again without a failover (R57). The monitor stops first, so that it starts no failover. The primary
+ * stops next, so that its last WAL still reaches the standbys. The standbys stop last.
  */
 export const coldStop: ActionKind = {
   id: 'cold-stop',
@@ -130,7 +130,7 @@ function staysInMaintenance(reading: MonitorReading): readonly Check[] {
   );
 }
 
-/** An interrupted stop is resumed. A monitor that is silent for another reason may know a newer primary. */
+/** Passes if the monitor's container is stopped, so that a cold stop can resume. A monitor that is merely silent may know a newer primary. */
 function monitorWasStopped(situation: Situation): Check {
   const place = monitorPlace(situation);
   const stopped = place !== undefined && isStopped(situation, place);
@@ -145,7 +145,7 @@ function monitorWasStopped(situation: Situation): Check {
   );
 }
 
-/** R57: `unless-stopped` stays stopped; `always` starts them all at once when their machines boot. */
+/** R57: with the restart policy `always`, Docker starts all containers at once when the machines boot. `unless-stopped` keeps them stopped. */
 function comesBackByItself(places: readonly Place[]): readonly Check[] {
   const starting = places.filter(({inspected}) => restartsAlways(inspected));
   const always = starting.map(({container}) => container);

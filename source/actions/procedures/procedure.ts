@@ -5,8 +5,8 @@ import {isReachable, monitorOf, type Place} from '../checks/cluster-facts.ts';
 import {aboutToBePrimary, becomesPrimary, isGivenUp, statesOf} from '../checks/node-states.ts';
 
 /**
- * An action as a part of a procedure, with its own guards and its own end. It is left out where its result is there already, so that an
- * interrupted procedure can be started again.
+ * Turns an action into steps of a procedure, with the action's own checks and end condition. The steps are skipped if their result is already there,
+ * so that an interrupted procedure can be started again.
  */
 export function stepsOf(
   situation: Situation,
@@ -24,12 +24,12 @@ export function stepsOf(
   }));
 }
 
-/** Done when both are, with the words of the second. */
+/** Done when both `first` and `second` are done, with the message of `second`. */
 export function both(first: Progress, second: () => Progress): Progress {
   return first.state === 'done' ? second() : first;
 }
 
-/** Docker answers on every host, and has the container there. */
+/** Checks that Docker answers on every host and lists the expected container. */
 export function canReachAll(places: readonly Place[]): Check {
   const away = places.filter(place => !isReachable(place) || place.inspected === undefined);
   const missing = away.map(place =>
@@ -46,7 +46,7 @@ export function canReachAll(places: readonly Place[]): Check {
   );
 }
 
-/** Whether every node is where the monitor wants it; what is waited for otherwise. */
+/** Done when every node is in its assigned state. Otherwise names the node that is still changing. */
 export function nothingMoves(situation: Situation): Progress {
   const reading = monitorOf(situation);
   if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};

@@ -41,7 +41,7 @@ function guards(situation: Situation, reading: MonitorReading, request: Request)
   return [...rollingGuards(situation, reading), ...recentlyStarted(situation, request)];
 }
 
-/** What an interrupted run has done already need not be done again. */
+/** Suggests `--since` if some containers were started recently, so that an interrupted run does not restart them again. */
 function recentlyStarted(situation: Situation, {since}: Request): readonly Check[] {
   if (since !== undefined) return [];
   const recent = nodePlaces(situation).filter(

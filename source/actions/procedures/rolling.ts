@@ -70,7 +70,7 @@ function restingIn(reading: MonitorReading): readonly MonitorNode[] {
   return reading.nodes.filter(node => isInMaintenance(node) && node.assignedState !== 'dropped');
 }
 
-/** Each standby is away for a while; commits must not wait for it. */
+/** Checks that commits do not wait while one standby at a time is restarted. */
 function eachCanRest(reading: MonitorReading, primary: MonitorNode | undefined): Check {
   const {numberSyncStandbys} = reading.formation;
   const quorum = standbysOf(reading, primary).filter(node => node.replicationQuorum).length;
@@ -88,7 +88,7 @@ function eachCanRest(reading: MonitorReading, primary: MonitorNode | undefined):
   );
 }
 
-/** The standbys in maintenance, then a switchover, then the old primary (R55, R56): there is always a node that can take over. */
+/** Restarts each standby in maintenance, switches over, then restarts the old primary (R55, R56). So a node can always take over. */
 export function rollingSteps(
   situation: Situation,
   reading: MonitorReading,
@@ -167,7 +167,7 @@ function restartSteps(situation: Situation, restart: Restart): readonly Step[] {
   ];
 }
 
-/** Required by the next step: the monitor calls a node secondary before it is seen to stream. */
+/** Waits until every quorum standby streams, which the next step requires. The monitor calls a node secondary before pgaf sees it stream. */
 function standbysServe(now: Situation): Progress {
   const reading = monitorOf(now);
   if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
@@ -198,7 +198,7 @@ function switchAway(situation: Situation, {name, isRestarted}: Restart, successo
   );
 }
 
-/** In maintenance its keeper leaves PostgreSQL alone, also stopped (R47): that it reports is all there is to see. */
+/** Done when the restarted node reports. pgaf cannot expect more, because the keeper does not start PostgreSQL during maintenance (R47). */
 function isBack(now: Situation, {name, isRestarted}: Restart): Progress {
   const node = nodeNamed(now, name);
   if (!isRestarted(now)) return {state: 'pending', waitingFor: `the container of ${name} to start`};

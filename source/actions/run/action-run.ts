@@ -5,7 +5,7 @@ import type {Action, Check, Plan, Request, Situation, Step, StepResult} from '..
 import {checkWithRemedy} from '../checks/check.ts';
 import {clearContainers, firstHostAnswers} from '../checks/step-host.ts';
 
-/** One action from the key to its outcome; immutable, replaced at every change. Times are in ms; `startedAt`, `endedAt` and transitions use the cluster's clock. */
+/** The immutable state of one action, from dialog to outcome. Times are ms; `startedAt`, `endedAt` and transitions use the cluster's clock. */
 export type ActionRun = {
   action: Action;
   phase: 'confirm' | 'running' | 'ended';
@@ -13,11 +13,11 @@ export type ActionRun = {
   /** The person asked to override failed checks; recorded in the audit log. */
   forced: boolean;
   plan: Plan;
-  /** What takes it back once it is done. Decided before it begins, because the old value is known only then. */
+  /** The action that undoes this run. It is determined before the start, because the old value is known only then. */
   undo: {kind: string; request: Request} | undefined;
   /** What the person has typed so far into the confirmation. */
   typed: string;
-  /** By this machine's clock, like the times of keys. */
+  /** When the dialog was opened, by this machine's clock, like the times of key presses. */
   openedAt: number;
   /** True once the dialog has been visible long enough to read. Keys are ignored before that. */
   armed: boolean;
@@ -25,7 +25,7 @@ export type ActionRun = {
   endedAt: number | undefined;
   /** The steps, each with its output so far and how it ended. */
   steps: readonly StepRun[];
-  /** Asked to end before its next step. */
+  /** The user has asked the run to stop before its next step. */
   stopping: boolean;
   /** How each node's states moved since the start, oldest first. */
   transitions: readonly Transition[];
@@ -85,7 +85,7 @@ export function openAction(action: Action, situation: Situation, forced = false)
   };
 }
 
-/** What has to hold now for a plan to begin. */
+/** All checks that must pass before a plan starts. */
 export function checksOf(action: Action, plan: Plan, situation: Situation): readonly Check[] {
   const typable = typableNames(situation.assessment.nodes, situation.snapshot.hosts);
   const checks = [
@@ -96,7 +96,7 @@ export function checksOf(action: Action, plan: Plan, situation: Situation): read
   return checks.map(check => (check.remedy === undefined ? check : {...check, remedy: typable(check.remedy)}));
 }
 
-/** A run that never begins. */
+/** Ends a run as refused before it has started. */
 export function refusedRun(run: ActionRun, message: string): ActionRun {
   return {...run, phase: 'ended', outcome: {kind: 'refused', message}, endedAt: run.openedAt};
 }
@@ -117,12 +117,12 @@ export function refusalReason({
   return plan.steps.length === 0 ? 'there is nothing that pgaf could run for this' : undefined;
 }
 
-/** The first failed check that counts: with `forced`, only an absolute one. */
+/** The first failed check that refuses the run. With `forced`, only an `absolute` check does. */
 export function forbidding(checks: readonly Check[], forced: boolean): Check | undefined {
   return checks.find(check => check.result === 'fail' && (!forced || check.absolute === true));
 }
 
-/** What has to be typed before it runs. To override a failed check it is always the name. */
+/** The text that the user must type to confirm. Overriding a failed check always takes the target's name, not just `y`. */
 export function confirmationOf(
   {action, plan, checks}: Pick<ActionRun, 'action' | 'plan' | 'checks'>,
   cluster: {name: string; environment: string | undefined},

@@ -5,7 +5,7 @@ import type {Situation} from '../action.ts';
 import {monitorHost, monitorOf, placeOf} from '../checks/cluster-facts.ts';
 import type {ActionRun} from './action-run.ts';
 
-/** A machine that boots again is back by then. A run that allows hours does not keep its lock for longer because of a machine that is not. */
+/** A machine that reboots is back within this time. After that a run gives up on the machine and releases its lock, even if its budget is hours. */
 const patienceMs = 120_000;
 
 /** Watches the machines that a run needs. The function returns those that have stopped answering, once nobody should wait for them any more. */
@@ -36,7 +36,7 @@ function awayHosts({action, steps}: ActionRun, before: Situation, now: Situation
     .filter(name => problemOf(now.snapshot.hosts.find(host => host.name === name)?.link) !== undefined);
 }
 
-/** What is not known when a run ends because nobody answers there any more, and where to look. */
+/** The message for a run that ends because a host has stopped answering: what is unknown, and where to look. */
 export function lostMessage({action, steps}: ActionRun, hosts: readonly string[], now: Situation): string {
   const monitor = monitorHost(now)?.name;
   if (monitor !== undefined && hosts.includes(monitor) && now.assessment.verdict.writable !== true)

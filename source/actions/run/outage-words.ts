@@ -5,12 +5,12 @@ import type {Situation} from '../action.ts';
 /** Findings of a change that cannot complete without help. Until it completes, nobody can write. */
 const deadlocks: readonly FindingCode[] = ['R04', 'R05', 'R06', 'R07', 'R08', 'R09', 'R10'];
 
-/** A node that has only restarted reports again by then. Milliseconds. */
+/** A node that has merely restarted reports again within this time. */
 const patienceMs = 20_000;
 
 /**
- * Watches whether a change has got stuck on its way, as after the loss of a machine. The function returns what the cluster is in then, and what to
- * type.
+ * Watches whether a change is stuck, for example after the loss of a machine. The returned function then describes the state of the cluster, and says
+ * what to type.
  */
 export function watchDeadlock(before: Situation): (now: Situation) => string | undefined {
   let since: number | undefined;
@@ -27,7 +27,7 @@ export function watchDeadlock(before: Situation): (now: Situation) => string | u
 /** Findings that say that a machine is away, or what another node does. They do not explain why nobody can write. */
 const besides: readonly FindingCode[] = ['host-unreachable', 'monitor-unseen', 'not-fenced'];
 
-/** Where nobody can write any more: why, and what to do about it. undefined: that is not so, as far as is known, or the reason is not known. */
+/** Says why writes have become impossible, and what to do. Returns undefined if no such outage is known, or its reason is unknown. */
 export function outageWords(before: Situation, {assessment: {verdict, findings}}: Situation): string | undefined {
   const isOut = verdict.level === 'down' || verdict.level === 'blocked';
   if (!isOut || before.assessment.verdict.writable !== true) return undefined;

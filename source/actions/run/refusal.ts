@@ -1,6 +1,6 @@
 import {notRun} from '../../docker/proven-command.ts';
 
-/** The words with which the monitor or pg_autoctl refused, without the decoration of a log line, and what they mean for the operator. */
+/** An error message of the monitor or pg_autoctl, without the prefix of the log line, and its meaning for the operator. */
 type Refusal = {
   words: string;
   meaning: string | undefined;

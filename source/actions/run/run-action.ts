@@ -25,7 +25,7 @@ import {
 
 /** What an action needs from the outside while it runs. */
 export type ActionAdapters = {
-  /** Runs one step to its end, only where its host finds the proof to hold; calls `onLine` with each line of its output. */
+  /** Runs one step to its end, but only if `proof` holds on the step's host. Calls `onLine` with each line of output. */
   execute(
     step: Step,
     onLine: (line: string) => void,
@@ -37,7 +37,7 @@ export type ActionAdapters = {
   record(run: ActionRun): Outcome<void>;
   /** The newest situation. */
   situation(): Situation;
-  /** Resolves when the situation has what the files of the servers say now. */
+  /** Reads the configuration files of the servers again. Resolves when the situation contains them. */
   readSetup?(): Promise<unknown>;
   /** Calls the listener at every new snapshot; returns the unsubscriber. */
   subscribe(listener: () => void): () => void;
@@ -54,19 +54,18 @@ export type RunSignals = {
   stop?: AbortSignal;
 };
 
-/** How long the monitor may take to react after the command has ended, and command and writes may take after it shows the end state. */
+/** How long the monitor may take to react to a command. Also how long the command may take to end, and writes to return, after the end state. */
 const settleMs = 3000;
-/** A monitor that is read no more says nothing after this either. */
+/** If no new reading of the monitor arrives within this time after a command, the run stops waiting for one. */
 const silenceMs = 30_000;
-/** The monitor checks the health of a node three times in this. */
+/** The monitor checks the health of a node three times within this time. */
 const recoveryMs = 15_000;
 const maximumOutputLines = 500;
 
 /**
- * Runs a confirmed action and follows it on the monitor until its end state; resolves with the ended run. Before the first step the
- * preflight is made again and the target's identity compared with what was confirmed. A run whose budget is over, or whose connection
- * was lost, becomes `unknown` and keeps watching: it still ends as done when the monitor shows it. One that needs a machine that is gone
- * ends as `unknown`.
+ * Runs a confirmed action, follows it on the monitor until its end state, and resolves with the ended run. Before the first step, the checks run
+ * again and the target's identity is compared with the confirmed one. A run that exceeds its time budget or loses its connection becomes `unknown`
+ * and keeps watching: it still ends as done if the monitor shows the end state. A run that needs a lost machine ends as `unknown`.
  */
 export async function runAction(
   opened: ActionRun,
@@ -91,7 +90,7 @@ export async function runAction(
 
   const refuse = (reason: string) => {
     end({kind: 'refused', message: `${reason}; nothing was changed`});
-    // If this cannot be recorded it does not matter, because nothing was changed.
+    // A failure to write the audit log is ignored here, because nothing was changed.
     adapters.record(run);
     return run;
   };
@@ -145,7 +144,7 @@ export async function runAction(
       : {state: 'pending', waitingFor: waitingStep(run)};
     change({
       transitions: [...run.transitions, ...moves(run.transitions, situation)],
-      // A signal to a session stops no writes. An outage that it ends is not its doing.
+      // Signalling a session never blocks writes. An outage that the signal ends must not be attributed to this action.
       withoutWritesSeconds: run.action.kind.readsSessions === true ? null : writes(situation),
       lacksWrites: situation.assessment.verdict.writable !== true,
       waitingFor: progress.state === 'pending' ? progress.waitingFor : undefined,
@@ -155,7 +154,7 @@ export async function runAction(
       stepsEndedAt !== undefined &&
       (adapters.now() - stepsEndedAt >= settleMs || (progress.state !== 'done' && isRefused(run)));
     if (progress.state === 'done') doneAt ??= situation.now;
-    // Before it is called done, give the command a moment to end and writes a moment to come back.
+    // Before the run counts as done, give the command a moment to end and writes a moment to come back.
     const waited = doneAt !== undefined && situation.now - doneAt >= settleMs;
     const over = (each: Progress & {state: 'done'}) =>
       stepsEndedAt !== undefined && (each.endsWrites === true || writesAreBack(before, situation));
@@ -216,7 +215,7 @@ function refusedAtStart(run: ActionRun, sameTarget: boolean): string | undefined
   return sameTarget ? refusalReason(run) : 'the target has changed since it was confirmed';
 }
 
-/** Runs the steps in their order, each until what has to follow it is seen; stops at the first that does not succeed. */
+/** Runs the steps in order, and waits after each one for its `until` condition. Stops at the first step that does not succeed. */
 async function runSteps(
   current: () => ActionRun,
   update: (index: number, more: Partial<StepRun>) => void,
@@ -252,7 +251,7 @@ async function runSteps(
     } else {
       const {exitCode} = outcome.value;
       const tolerated = exitCode !== null && step.tolerates?.includes(exitCode) === true;
-      // pg_autoctl ends alike when it has waited for long enough and when the monitor has refused it.
+      // pg_autoctl exits with the same status when it times out and when the monitor refuses the command.
       const refusal = refusalIn(current().steps[index]?.output ?? []);
       const refused = refusal?.meaning !== undefined && refusal.mayGoOn !== true;
       const succeeded = exitCode === 0 || (tolerated && !refused);
@@ -269,7 +268,7 @@ async function runSteps(
   }
 }
 
-/** The steps before have restarted servers, so their files are read again. A late health check may come during that, and is given time to pass. */
+/** Reads the servers' files again, because earlier steps have restarted servers. If a late health check fails a check by then, waits for recovery. */
 async function readSetupFor({preflight}: Step, adapters: ActionAdapters, lookers: Set<() => void>): Promise<void> {
   if (preflight === undefined || adapters.readSetup === undefined) return;
   const passes = (situation: Situation) => forbidding(withoutSetup(preflight(situation)), false) === undefined;
@@ -282,7 +281,7 @@ async function readSetupFor({preflight}: Step, adapters: ActionAdapters, lookers
   await untilSettled(again, adapters.situation(), adapters, lookers);
 }
 
-/** Waits until what has to follow a step is seen, or until the monitor was read again and nothing has moved for a while. */
+/** Waits until a step's condition is no longer pending. "Unchanged" counts only once the monitor was read again some seconds later. */
 function untilSettled(
   until: NonNullable<Step['until']>,
   before: Situation,
@@ -303,7 +302,7 @@ function untilSettled(
   return promise;
 }
 
-/** Whether a reading of the monitor began late enough after a command to show what followed from it, or none may come any more. */
+/** Whether a reading of the monitor began late enough after a command to show its effect. Also true once no reading is expected any more. */
 function isHeard(since: number, {snapshot: {monitor}, now}: Situation): boolean {
   if (now - since >= silenceMs) return true;
   if (monitor === undefined) return false;
@@ -311,7 +310,7 @@ function isHeard(since: number, {snapshot: {monitor}, now}: Situation): boolean 
   return monitor.at - tookMs - since >= settleMs;
 }
 
-/** `outage`: nobody can write any more. Whoever reads the last message has to know that, whatever the command has printed. */
+/** The outcome of a run. `outage` says that nobody can write any more; the last message must say so, whatever the command has printed. */
 function endOf(run: ActionRun, progress: Progress, outage: string | undefined): ActionOutcome {
   const also = outage === undefined ? '' : `. ${sentence(outage)}`;
   switch (progress.state) {

@@ -4,7 +4,7 @@ import type {Situation} from '../action.ts';
 import {monitorOf} from '../checks/cluster-facts.ts';
 import type {Transition} from './action-run.ts';
 
-/** Collects the changes of states from here on: from the monitor's events, which miss none, and from its rows. */
+/** Collects the state changes of the nodes from now on. The sources are the monitor's events, which miss no change, and its node table. */
 export function followStates(
   before: Situation,
 ): (known: readonly Transition[], situation: Situation) => readonly Transition[] {
@@ -35,8 +35,8 @@ export function writesAreBack(before: Situation, situation: Situation): boolean 
 const lookingErrorMs = 3000;
 
 /**
- * Adds up the time between two snapshots whenever writes were not proven possible at the later one. Where the monitor's events explain all of it, their
- * times count: they are more exact, and every other console and report has the same.
+ * Measures the time without writes: adds up each interval that ends in a snapshot where writes were not proven possible. If the monitor's events
+ * explain the whole outage, their times are used instead: they are more exact, and the same in every console and report.
  */
 export function measureWrites(before: Situation): (situation: Situation) => number | null {
   let total = 0;
@@ -55,7 +55,7 @@ export function measureWrites(before: Situation): (situation: Situation) => numb
   };
 }
 
-/** How long the switchovers since then took, by the monitor's events. */
+/** How long writes were impossible during the switchovers since `before`, according to the monitor's events. */
 function switchedMs(before: Situation, {snapshot: {events}}: Situation): number {
   const since = before.snapshot.events.at(-1)?.at ?? Number.POSITIVE_INFINITY;
   const groups = new Set(events.filter(({at}) => at > since).map(({group}) => group));

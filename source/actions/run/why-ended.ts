@@ -31,7 +31,7 @@ function endedBy(run: ActionRun): string | undefined {
     return left === 0 ? undefined : `stopped before its last ${left === 1 ? 'step' : `${left} steps`}; ${resumes}`;
   }
   const refusal = refusalIn(failed.output);
-  // The command itself ended well where what had to follow did not come.
+  // Exit status 0 means that the command succeeded, but its expected result did not appear. The last line of output says why.
   if (refusal === undefined)
     return failed.exitCode === null || failed.exitCode === 0 ? failed.output.at(-1) : undefined;
   return refusal.meaning === undefined ? refusal.words : `${refusal.words}: ${refusal.meaning}`;
@@ -50,7 +50,7 @@ export function endMessage(run: ActionRun, progress: Progress): string {
     : `the command on ${failed.host} ended with status ${failed.exitCode}${words === undefined ? '' : `: ${words}`}`;
 }
 
-/** What a run waits for before its end can show. */
+/** The "waiting for" text of a run whose last step has not begun yet. */
 export function waitingStep(run: ActionRun): string {
   const step = run.steps.find(each => each.state === 'running' || each.state === 'watching');
   if (step === undefined) return 'its next step';

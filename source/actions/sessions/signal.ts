@@ -31,7 +31,7 @@ type Choice = {
   /** The session that the request names. A group of idle sessions has none. */
   named?(reading: SessionsReading): ServerSession | undefined;
   fits(session: ServerSession, named: ServerSession | undefined): boolean;
-  /** The same in SQL. */
+  /** The condition of `fits`, in SQL. */
   condition(reading: SessionsReading, first: ServerSession): string;
 };
 
@@ -128,7 +128,7 @@ function signalKind(
 
 /** The list of sessions is read every two seconds. */
 const currentMs = 10_000;
-/** A session that is still there after so long has not taken the signal. */
+/** A session that still exists after this time has not reacted to the signal. */
 const patienceMs = 8000;
 
 function readingOf(situation: Situation, node: string | undefined): SessionsReading | undefined {
@@ -136,7 +136,7 @@ function readingOf(situation: Situation, node: string | undefined): SessionsRead
   return sample !== undefined && situation.now - sample.at < currentMs ? current(sample) : undefined;
 }
 
-/** A group leaves out the sessions that may get no signal. For a single one the checks say why. */
+/** The sessions to signal. A group leaves out protected sessions. A single session is always returned, so that the checks can explain a refusal. */
 function targetsOf(choice: Choice, reading: SessionsReading): readonly ServerSession[] {
   const named = choice.named?.(reading);
   if (!choice.isGroup) return named === undefined ? [] : [named];
@@ -169,7 +169,7 @@ function signalAction(kind: ActionKind, request: Request, choice: Choice): Actio
         message: choice.signal === 'cancel' ? `the statement of session ${request.value} has ended` : gone,
       };
     },
-    // A group is proven by its statement alone: its members come and go.
+    // A group of sessions has no fingerprint, because its members come and go. The signalling statement itself selects the right ones.
     identity(situation) {
       const reading = readingOf(situation, node);
       const named = choice.isGroup || reading === undefined ? undefined : choice.named?.(reading);
@@ -226,7 +226,7 @@ function stepOf(
   return inContainer(situation, place, ['sh', '-c', terminateScript, 'sh', pids, client, first.query, String(newest)]);
 }
 
-/** Done when a list that was read after the signal has none of the targets as they were. */
+/** Done when a session list that was read after the signal contains none of the targets in their old state. */
 function progressOf(
   choice: Choice,
   {reading, targets}: {reading: SessionsReading; targets: readonly ServerSession[]},
@@ -238,7 +238,7 @@ function progressOf(
   const readAt = placeOf(situation, node)?.host.nodeSessions?.at ?? 0;
   if (now === undefined || readAt < before.now) return {state: 'pending', waitingFor: 'the next list of sessions'};
   const named = choice.named?.(reading);
-  // The process list gave way to PostgreSQL's own, which counts the start in another unit.
+  // If the source has changed between the process list and pg_stat_activity, compare only pids: the two count start times in different units.
   const stays = (session: ServerSession) =>
     now.source === reading.source
       ? targets.some(target => isSame(session, target)) && choice.fits(session, named)

@@ -29,8 +29,8 @@ import {
 } from './settings.ts';
 
 /**
- * Sets a node's candidate priority by the monitor's function. It is also the way out of two wedges: an election without a candidate (R08)
- * and a primary that cannot finish applying a setting (R04), where even the present value helps.
+ * Sets a node's candidate priority with the monitor's function. This also resolves two deadlocks: an election without a candidate (R08), and a
+ * primary that cannot finish applying a setting (R04). For R04, even setting the present value helps.
  */
 export const setPriority: ActionKind = {
   id: 'set-priority',
@@ -53,7 +53,7 @@ export const setPriority: ActionKind = {
         `${nodeIdentity(situation, request.node)} ${nodeNamed(situation, request.node)?.candidatePriority}`,
       undo(before) {
         const node = nodeNamed(before, request.node);
-        // A value that an election has left cannot be set (R50).
+        // An election can leave a priority outside of 0 to 100, which cannot be set again (R50).
         if (node === undefined || !isPriority(node.candidatePriority)) return undefined;
         if (node.candidatePriority === wantedOf(request)) return undefined;
         return {kind: setPriority.id, request: {node: node.name, value: String(node.candidatePriority)}};
@@ -127,8 +127,8 @@ function freesPrimary(situation: Situation, reading: MonitorReading, primary: Mo
 }
 
 /**
- * R27: a lost primary stays the primary while every standby has priority 0. The monitor replaces it as soon as one of them may be promoted, although it
- * has to apply the new setting (IsInPrimaryState, node_metadata.c). One whose PostgreSQL the monitor still reaches is not replaced.
+ * R27: a lost primary stays the primary while every standby has priority 0. The monitor replaces it once a standby may be promoted, even with the new
+ * setting not applied (IsInPrimaryState, node_metadata.c). A primary whose PostgreSQL the monitor still reaches is not replaced.
  */
 function isReplacedBy(
   situation: Situation,
@@ -154,7 +154,7 @@ function isReplacedBy(
 function electionNeedsIt(situation: Situation, reading: MonitorReading, node: MonitorNode, wanted: number): Check {
   const group = reading.nodes.filter(each => each.group === node.group);
   const candidates = group.filter(each => each.candidatePriority > 0);
-  // The only node of its group waits for it also when it was the primary, and cannot reach that state.
+  // The only node of a group also waits for a priority if it was the primary. Such a node is assigned `report_lsn`, but never reaches it.
   const waiting = node.assignedState === 'report_lsn' && (node.reportedState === 'report_lsn' || group.length === 1);
   const helps = candidates.length === 0 && wanted > 0 && waiting && reportsNow(situation, node);
   return helps

@@ -11,7 +11,7 @@ import {withinGroupOfNode} from '../checks/one-group.ts';
 import {monitorFunction} from '../commands.ts';
 import {appliesWithoutWaiting, byFunction, primaryTakesSettings, settingApplied} from './settings.ts';
 
-/** Takes a node into the replication quorum, or out of it, through the monitor's database: whether commits wait for it and elections need it. */
+/** Adds a node to the replication quorum or removes it, through the monitor's database. Commits and elections wait for quorum nodes. */
 export const setQuorum: ActionKind = {
   id: 'set-quorum',
   usage: 'set NODE quorum on|off',

@@ -39,7 +39,7 @@ export const setSyncStandbys: ActionKind = {
     kind: setSyncStandbys,
     request,
     title: setSyncStandbys.title,
-    // Commits may be lost in a failover from then on.
+    // With number-sync-standbys 0, a failover may lose commits.
     tier: request.value === '0' ? 'service' : 'reversible',
     available: situation => availability(situation, request),
     preflight: situation => withMonitor(situation, reading => guards(situation, reading, wantedOf(request))),
@@ -65,7 +65,7 @@ function availability(situation: Situation, request: Request): Availability {
   return presentOf(situation) === wanted ? unavailable(`it is already ${wanted}`) : available;
 }
 
-/** The value is that of the whole formation. The monitor makes only the primary of group 0 apply it at once. */
+/** number-sync-standbys applies to the whole formation, but the monitor makes only the primary of group 0 apply it at once. */
 function guards(situation: Situation, reading: MonitorReading, wanted: number): readonly Check[] {
   const primary = primaryOf(reading, 0);
   const standbys = standbysOf(reading, primary);
@@ -81,7 +81,7 @@ function guards(situation: Situation, reading: MonitorReading, wanted: number): 
   ];
 }
 
-/** R03: 0 frees the writes when both standbys are lost, but only after the monitor has given them up. */
+/** R03: number-sync-standbys 0 unblocks writes when both standbys are lost, but only after the monitor has stopped counting them. */
 function nobodyIsTakenForAlive(situation: Situation, reading: MonitorReading): readonly Check[] {
   const primary = primaryOf(reading, 0);
   const away = countedButAway(situation, primary, standbysOf(reading, primary));
@@ -118,7 +118,7 @@ function asynchronous(): Check {
   );
 }
 
-/** A further group of one node has no standby that its commits could wait for. Of group 0 the monitor demands standbys. */
+/** A group with one node has no standby that commits could wait for. Group 0 is the exception: there the monitor demands standbys. */
 function waitsForNobody({nodes}: MonitorReading): boolean {
   return nodes.filter(node => node.assignedState !== 'dropped').length === 1 && nodes[0]?.group !== 0;
 }

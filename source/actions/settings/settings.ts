@@ -20,10 +20,10 @@ export function byFunction(step: Step | undefined): readonly Step[] {
   return step === undefined ? [] : [{...step, title: "use the monitor's database: pg_autoctl may refuse valid values"}];
 }
 
-/** A setting goes through apply_settings in a moment; this long in it, nothing there acknowledges (R04). */
+/** A primary normally passes through apply_settings in a moment. If it stays this long, no standby acknowledges its commits (R04). */
 const stuckSeconds = 10;
 
-/** R04: the primary should have applied a setting, or have taken in a standby, and be primary, but does not get there. */
+/** R04: whether the primary is stuck on its way back to the state `primary`, after a new setting or after a standby has joined. */
 export function isStuckApplying(primary: MonitorNode | undefined): boolean {
   if (primary === undefined || primary.stateAgeSeconds < stuckSeconds) return false;
   const {reportedState, assignedState} = primary;
@@ -57,8 +57,8 @@ export function primaryTakesSettings(situation: Situation, primary: MonitorNode 
 }
 
 /**
- * R04: while it applies a setting the primary waits for a synchronous standby, forever if none streams that the monitor counts.
- * `standbys` and `numberSyncStandbys` as they will be.
+ * R04: while the primary applies a setting, it waits for a synchronous standby. It waits forever if no standby that the monitor counts is streaming.
+ * `standbys` and `numberSyncStandbys` are the values after the change.
  */
 export function appliesWithoutWaiting(
   situation: Situation,
@@ -118,7 +118,7 @@ export function settingApplied(
   if (primary === undefined || primary.reportedState !== primary.assignedState)
     return {state: 'pending', waitingFor: movingNodes(reading)};
   const names = postgresOf(now, primary.name)?.synchronousStandbyNames;
-  // The monitor's value is that of group 0 only.
+  // The monitor's synchronous_standby_names covers only group 0.
   if (primary.group === 0 && names !== undefined && names !== reading.synchronousStandbyNames)
     return {state: 'pending', waitingFor: `${primary.name} to set synchronous_standby_names`};
   return {state: 'done', message: `${message}, and ${primary.name} is ${primary.reportedState} with it`};

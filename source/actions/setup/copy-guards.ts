@@ -11,7 +11,7 @@ export function tablespacesFor(situation: Situation, place: Place): readonly str
   return (setups.get(primary) ?? setups.get(own))?.tablespaces ?? [];
 }
 
-/** A copy needs the login for replication, and brings the files of the primary along. */
+/** Checks that a new copy of the primary would work: the node needs the replication login, and gets the primary's configuration files. */
 export function copyGuards(situation: Situation, place: Place): readonly Check[] {
   const [own, primary] = namesFor(situation, place);
   const flaws = setupsIn(situation).flaws.filter(

@@ -3,7 +3,7 @@ import type {Check, Progress, Situation} from '../action.ts';
 import {check, warning} from '../checks/check.ts';
 import {flawChecks, setupsIn} from './setup-guards.ts';
 
-/** A reload with wrong lines does no harm, because PostgreSQL keeps what it has. One with correct lines can lock everybody out. */
+/** Reloading invalid lines does no harm, because PostgreSQL keeps its old settings. Reloading valid lines can lock everybody out. */
 export function reloadGuards(situation: Situation, name: string): readonly Check[] {
   const {flaws, setups} = setupsIn(situation);
   const parameters = setups.get(name)?.server?.parameters;
@@ -29,7 +29,7 @@ export function reloadGuards(situation: Situation, name: string): readonly Check
   ];
 }
 
-/** What the signal has brought about. The files were read right before it. */
+/** The outcome of a reload, judged by the configuration files as pgaf read them right before the reload. */
 export function reloadResult(situation: Situation, name: string): Progress {
   const refused = refusedBy(situation, name);
   if (refused.length > 0) return {state: 'unchanged', message: `PostgreSQL of ${name} refused ${refused.join('; ')}`};
@@ -39,7 +39,7 @@ export function reloadResult(situation: Situation, name: string): Progress {
   return {state: 'done', message: `${name} has reloaded its files${rest}`};
 }
 
-/** With file and line, and with what stays in effect. */
+/** What PostgreSQL refuses in a node's configuration files, with file and line. At most five entries. */
 function refusedBy(situation: Situation, name: string): readonly string[] {
   const {flaws, setups} = setupsIn(situation);
   const {server, refusal = []} = setups.get(name) ?? {};

@@ -14,7 +14,7 @@ import type {Check, Situation} from '../action.ts';
 import {check, warning} from '../checks/check.ts';
 import {monitorHost, placeOf, standbysOf} from '../checks/cluster-facts.ts';
 
-/** Whether some of these checks rest on the files of a server, which are then read again right before the change. */
+/** Whether any of these checks depends on a server's configuration files. Those files are then read again right before the change. */
 export function restsOnSetup(checks: readonly Check[]): boolean {
   return withoutSetup(checks).length < checks.length;
 }
@@ -33,7 +33,7 @@ export const setupsIn = memoize(({snapshot, now}: Situation) => {
   };
 });
 
-/** The servers come back from a restart, and keep their own clients. `warn`: the action itself does not start them. */
+/** Checks that the servers would come back from a restart and still admit their clients. Pass `warn` if the action does not start them. */
 export function wouldStart(
   situation: Situation,
   names: readonly string[],
@@ -104,7 +104,7 @@ export function standbysTakeOver(situation: Situation, names: readonly string[])
   return [...wouldStart(situation, names), ...flawChecks(situation, 'setup-clients', title, differences, 'warn')];
 }
 
-/** Nobody can tell what a change does to clients that are not connected now. A reload shows that, and can be taken back at once. */
+/** Fails if changed access rules or client settings are not loaded yet. A reload shows their effect on clients, and can be undone at once. */
 export function isLoaded(situation: Situation, name: string): readonly Check[] {
   const {isAccessUnloaded = false, parameters = {}} = setupsIn(situation).setups.get(name)?.server ?? {};
   const changed = [
@@ -141,7 +141,7 @@ export function flawChecks(
     }));
 }
 
-/** A warning only: a restart is also the repair for a server that does not answer. */
+/** Warns that a server's files could not be checked. This must not fail, because a restart is also the repair for a silent server. */
 function notRead(situation: Situation, name: string): readonly Check[] {
   const host = name === monitorName ? monitorHost(situation) : placeOf(situation, name)?.host;
   const sample = name === monitorName ? host?.monitorSetup : host?.nodeSetup;
