@@ -1,6 +1,6 @@
 import {applicationPassword, type DatabaseAddress} from '../bootstrap/files/application.ts';
 
-/** What `application.env` on a host says. Holds a password: stays in memory, never in a log or a message. */
+/** The content of `application.env` on a host. It includes a password, so it must never appear in a log or a message. */
 export type ApplicationSettings = {
   nodes: DatabaseAddress['nodes'];
   database: string;
@@ -9,7 +9,7 @@ export type ApplicationSettings = {
   password: string | undefined;
 };
 
-/** undefined: the text is not such a file. */
+/** Parses `application.env`. Returns undefined if a required variable is missing. */
 export function parseApplicationFile(text: string): ApplicationSettings | undefined {
   const values = new Map(
     text.split('\n').flatMap((line): [string, string][] => {

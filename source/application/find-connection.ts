@@ -22,16 +22,16 @@ export type ConnectionFacts = {
 
 export type HostFacts = {
   host: string;
-  /** Why nothing else is known of it. */
+  /** Why the host could not be asked. */
   unreachable: Problem | undefined;
   application: ApplicationSettings | undefined;
-  /** The file that has these settings, or would have them. */
+  /** The path of the application's settings file, or the path that it would have. */
   path?: string;
   /** The databases of the other applications that have a file there. */
   others?: readonly string[];
   /** The file is there, and the SSH user may not read it. */
   hidden: HiddenFile | undefined;
-  /** Of the configured node; undefined: Docker does not say. */
+  /** Where the host's node keeps its data; undefined if Docker did not report it. */
   storage: NodeStorage | undefined;
   /** The port of the host that leads to that node, where Docker publishes one. */
   published?: number;
@@ -39,7 +39,7 @@ export type HostFacts = {
 
 const deadlineMs = 8000;
 
-/** Asks all hosts at the same time. Nothing there is changed. `database`: of which application; without it, of the first. */
+/** Asks all hosts in parallel how to connect, and changes nothing. `database` selects the application; the default is the first one. */
 export async function findConnection(
   configuration: ClusterConfiguration,
   {hosts, monitor}: Pick<Snapshot, 'hosts' | 'monitor'>,

@@ -4,7 +4,7 @@ import {type Handover, urlsOf} from './handover.ts';
 import {tryCommand} from './handover-text.ts';
 import type {KnownBackup} from './last-backup.ts';
 
-/** `pgaf connect --json`; its field names are a promise. */
+/** The output of `pgaf connect --json`. Programs rely on these field names, so they must not change. */
 export function handoverDocument(
   configuration: ClusterConfiguration,
   handover: Handover,

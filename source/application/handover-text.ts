@@ -6,7 +6,7 @@ import {type Handover, urlsOf} from './handover.ts';
 import {type KnownBackup, lastBackupText} from './last-backup.ts';
 import type {NodeStorage} from './node-storage.ts';
 
-/** A line or more for each thing that an application, or its developer, needs. The password is in them only with `showPassword`. */
+/** The connection details as text for an application's developer. The password appears only with `showPassword`. */
 export function handoverLines(
   configuration: ClusterConfiguration,
   handover: Handover,
@@ -43,7 +43,7 @@ export function handoverLines(
   return notes.length === 0 ? lines : [...lines, '', ...notes];
 }
 
-/** psql with the file of a host, in the container of its node; without such a file, psql with the connection string. */
+/** A command to try the connection: psql in a node's container with the host's settings file, or else psql with the connection string. */
 export function tryCommand({hosts}: ClusterConfiguration, handover: Handover): string {
   const {file} = handover;
   const host = hosts.find(({name, node}) => node !== undefined && file?.hosts.includes(name));
@@ -54,7 +54,7 @@ export function tryCommand({hosts}: ClusterConfiguration, handover: Handover): s
   ]);
 }
 
-/** The words that lead ssh to a host. Only a simulated host has none of its own: no ssh_config names it. */
+/** The ssh arguments that reach a host. They are built here only for a simulated host, which has no entry in ssh_config. */
 function wayTo({sshWords, address, port, user, identitiesOnly, identityFiles}: HostSettings): readonly string[] {
   if (sshWords !== undefined) return sshWords;
   const key = identitiesOnly ? identityFiles.slice(0, 1).flatMap(each => ['-i', each]) : [];

@@ -11,7 +11,7 @@ import type {ApplicationSettings} from './application-settings.ts';
 import type {ConnectionFacts} from './find-connection.ts';
 import type {NodeStorage} from './node-storage.ts';
 
-/** What the people who write an application get of a cluster. */
+/** The connection details of a cluster for the developers of an application. */
 export type Handover = {
   nodes: DatabaseAddress['nodes'];
   database: string;
@@ -23,7 +23,7 @@ export type Handover = {
   /** The application's password. It is shown only on request. */
   password: string | undefined;
   data: readonly {host: string; container: string; storage: NodeStorage | undefined}[];
-  /** What is not known, or has to be known; a sentence each. */
+  /** Notes for the reader about missing or important facts, one sentence each. */
   notes: readonly string[];
 };
 
@@ -114,7 +114,7 @@ function registeredNodes(
   return [nodes, uri?.nodes].find(each => each !== undefined && each.length > 0);
 }
 
-/** Whether the file is of this formation: another one of the same hosts has other ports. */
+/** Whether a settings file belongs to this formation. Another formation on the same hosts has other ports. */
 function fits({nodes}: ApplicationSettings, registered: readonly Place[] | undefined): boolean {
   const places = nodes.map(placeOf);
   return registered?.some(node => places.includes(placeOf(node))) ?? true;

@@ -1,6 +1,6 @@
 import {madeOfLabel} from '../bootstrap/files/compose-project.ts';
 
-/** Prints the PGDATA of a container, a line if a bootstrap created it, and one for each of its folders that is kept on the host. */
+/** A `docker inspect` format that prints a container's PGDATA, the word `bootstrap` if pgaf created it, and one line for each mount. */
 export const storageFormat = [
   '{{range .Config.Env}}{{if eq (index (split . "=") 0) "PGDATA"}}{{println .}}{{end}}{{end}}',
   `{{if index .Config.Labels "${madeOfLabel}"}}{{println "bootstrap"}}{{end}}`,
@@ -9,9 +9,9 @@ export const storageFormat = [
 
 /** Where the data of a node is. */
 export type NodeStorage = {
-  /** The folder in the container; undefined: its environment does not say. */
+  /** PGDATA inside the container; undefined if the container's environment does not set it. */
   pgdata: string | undefined;
-  /** What of the host holds it; undefined: the container itself, so that the data is deleted with it. */
+  /** The volume or host folder that holds PGDATA; undefined if there is none, so that the data is deleted with the container. */
   place: {volume: string} | {folder: string} | undefined;
   /** `pgaf bootstrap` created the container. */
   isOwn: boolean;
@@ -25,7 +25,7 @@ export function parseStorage(output: string): NodeStorage {
     if (inside === undefined || name === undefined || !isBelow(inside, pgdata)) return [];
     return [{inside, place: kind === 'volume' ? {volume: name} : {folder: name}}];
   });
-  // Of several the deepest holds it.
+  // If several mounts contain PGDATA, the deepest one holds the data.
   return {
     pgdata,
     place: mounts.toSorted((a, b) => b.inside.length - a.inside.length)[0]?.place,
