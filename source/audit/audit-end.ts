@@ -3,7 +3,7 @@ import {bad, errorText, good, isMissing, type Outcome} from '../cluster/problem.
 import {type AuditEntry, auditEntries, parseAuditLine} from './audit-entries.ts';
 import type {AuditLine} from './audit-line.ts';
 
-/** The last lines of an audit log, oldest first. `broken` counts those that cannot be read, and `end` is the place behind the last whole one. */
+/** The last lines of an audit log, oldest first. `broken` counts unreadable lines. `end` is the byte offset after the last complete line. */
 type AuditEnd = {lines: readonly AuditLine[]; broken: number; end: number};
 
 const blockBytes = 256 * 1024;
@@ -33,10 +33,10 @@ export async function readAuditEnd(file: string, isWanted: (line: AuditLine) => 
   return good({lines: lines.reverse(), broken, end});
 }
 
-/** The last line first, which may lack its end. */
+/** Yields the lines of a file from the last to the first. The last line may lack its newline. */
 async function* linesBackwards(handle: FileHandle): AsyncGenerator<{text: string; behind: number; hasEnd: boolean}> {
   let {size: from} = await handle.stat();
-  /** The parts of the line that began before `from`, and the place behind its end. */
+  /** The pieces read so far of the line that begins before `from`. `behind` is the byte offset after that line. */
   let parts: Buffer[] = [];
   let behind = from;
   let hasEnd = false;
@@ -56,7 +56,7 @@ async function* linesBackwards(handle: FileHandle): AsyncGenerator<{text: string
   yield {text: Buffer.concat(parts).toString(), behind, hasEnd};
 }
 
-/** What was done to a cluster since a moment of this machine's clock, from its audit log; nothing where there is no log yet. */
+/** The audit entries since a time on this machine's clock. Empty if there is no log yet. */
 export async function readAuditLog(file: string, since: number): Promise<Outcome<readonly AuditEntry[]>> {
   const read = await readAuditEnd(file, ({at}) => !(Date.parse(at) < since));
   return read.ok ? good(auditEntries(read.value.lines)) : read;

@@ -47,8 +47,8 @@ const lineSchema: z.ZodType<AuditLine> = z.object({
 });
 
 /**
- * A line of the log, without the passwords that older versions wrote; undefined for one that was cut off when a disk was full. An editor may
- * put a byte order mark before it, and a power cut zero bytes.
+ * Parses a line of the audit log, and masks passwords that older versions wrote. Returns undefined for a line that a full disk has cut off. Skips a
+ * leading byte order mark (from an editor) and leading zero bytes (from a power cut).
  */
 export function parseAuditLine(text: string): AuditLine | undefined {
   try {

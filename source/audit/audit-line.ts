@@ -37,7 +37,7 @@ export function checkRecord({id, result, title, evidence, fault}: Check): CheckR
   return {id, result, title, evidence, ...(fault === undefined ? {} : {fault})};
 }
 
-/** Where a run happens: the same in every line. */
+/** The operator, cluster and formation, which are the same in every audit line of one process. */
 export type AuditPlace = {
   operator: Operator;
   cluster: string;
@@ -55,7 +55,7 @@ export function whoAndWhere(
   return {at: new Date(now).toISOString(), who: {user, sudoUser, machine, sshConnection}, cluster, formation};
 }
 
-/** The line of a run as it is at this moment. */
+/** The audit line for the present state of a run. */
 export function auditLine(run: ActionRun, id: string, place: AuditPlace, now: number): AuditLine {
   const {action, outcome, startedAt, endedAt} = run;
   return {

@@ -1,22 +1,22 @@
 import os from 'node:os';
 
-/** Who acts from here: for the audit log, and for others who find the formation taken. */
+/** The person who runs pgaf. Recorded in the audit log, and shown to other operators who find the formation locked. */
 export type Operator = {
   user: string;
-  /** Who became that user by sudo. */
+  /** SUDO_USER: the user who ran sudo to become `user`. */
   sudoUser: string | undefined;
   machine: string;
   /** SSH_CONNECTION: from where this session came, `address port address port`. */
   sshConnection: string | undefined;
 };
 
-/** The one who runs this process. */
+/** The operator of this process. */
 export function thisOperator(environment: Readonly<Record<string, string | undefined>>): Operator {
   const {SUDO_USER: sudoUser, SSH_CONNECTION: sshConnection} = environment;
   return {user: userName(), sudoUser, machine: os.hostname(), sshConnection};
 }
 
-/** `ann@bastion`, or `ann (root)@bastion` for who became root. */
+/** `ann@bastion`, or `ann (root)@bastion` if ann became root with sudo. */
 export function operatorName({user, sudoUser, machine}: Operator): string {
   return `${sudoUser === undefined || sudoUser === user ? user : `${sudoUser} (${user})`}@${machine}`;
 }
@@ -25,7 +25,7 @@ function userName(): string {
   try {
     return os.userInfo().username;
   } catch {
-    // In a container the number may have no name.
+    // In a container, the uid may have no user name.
     return `uid ${process.getuid?.() ?? '?'}`;
   }
 }
