@@ -3,12 +3,12 @@ import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import type {HeldWal} from './held-wal.ts';
 import {segmentCount} from './wal-range.ts';
 
-/** How large a backup becomes, while it is being taken. */
+/** Estimates the final size of a backup while the backup runs. */
 export type BackupTotal = {
   /** Takes the standard error of `pg_basebackup --progress --verbose`. */
   hear(chunk: Buffer): void;
   bytes(): number;
-  /** Resolves when the connection is free for other questions. */
+  /** Resolves when the estimate has no query running, so that the connection is free for other queries. */
   settled(): Promise<void>;
 };
 
@@ -16,8 +16,8 @@ const positionStatement =
   'select case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_insert_lsn() end';
 
 /**
- * PGDATA as pg_basebackup has measured it, and the WAL since the start of the backup, which grows while applications write. The last WAL file is
- * stored a second time, with the newest commits.
+ * The estimate is the size of PGDATA as pg_basebackup reports it, plus the WAL since the start of the backup, which grows while applications write.
+ * One more WAL file is added, because the last one is stored a second time with the newest commits.
  */
 export function backupTotal({facts, ask}: HeldWal): BackupTotal {
   let dataBytes = facts.bytes;

@@ -14,10 +14,10 @@ export function backupName(at: Date): string {
   return at.toISOString().replace(/\.\d+/, '').replaceAll(':', '');
 }
 
-/** What a backup that is being taken is called; its name without this is given to it at the end. */
+/** The suffix of a backup's folder while the backup runs. It is removed when the backup is complete. */
 export const partialSuffix = '.partial';
 
-/** The file in such a folder that says who is writing it. */
+/** The file in an unfinished backup that names the machine and process that write it. */
 export const writerFile = 'writer.json';
 
 export type Writer = {machine: string; process: number};

@@ -12,12 +12,12 @@ export type BackupNode = {
   role: 'standby' | 'primary';
 };
 
-/** The node that a backup is read from, the primary, which knows how far the commits are, and the other healthy standbys. */
+/** `from`: the node that a backup is read from. `primary`: knows the position of the newest commit. `others`: the other healthy standbys. */
 export type BackupSource = {from: BackupNode; primary: BackupNode | undefined; others: readonly BackupNode[]};
 
 /**
- * The healthy standby that lags least; of equals the one that is least likely to be promoted in the meantime. The primary only where there is no healthy
- * standby.
+ * Chooses the healthy standby with the least lag. A tie goes to the standby that is least likely to be promoted during the backup. The primary is
+ * chosen only if there is no healthy standby.
  */
 export function chooseSource(snapshot: Snapshot, {nodes}: Assessment): Outcome<BackupSource> {
   const groups = new Set(nodes.flatMap(({group}) => group ?? []));

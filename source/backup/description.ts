@@ -1,7 +1,7 @@
 import {z} from 'zod';
 import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
 
-/** The number of the layout of a backup's folder. A pgaf that does not know it leaves the backup alone. */
+/** The version of the layout of a backup's folder. pgaf does not touch a backup with a version that it does not know. */
 export const backupFormat = 1;
 
 /** The file of a backup's folder that describes it. */
@@ -18,7 +18,7 @@ const schema = z.object({
   cluster: z.string(),
   formation: z.string(),
   systemIdentifier: z.string(),
-  /** Of PostgreSQL: `15.18`. */
+  /** The version of PostgreSQL: `15.18`. */
   version: z.string(),
   takenFrom: z.object({node: z.string(), host: z.string(), role: z.enum(['standby', 'primary'])}),
   startedAt: z.iso.datetime(),
@@ -27,7 +27,7 @@ const schema = z.object({
   completeUntil: z.iso.datetime().nullable(),
   wal: z.object({timeline: z.number(), start: z.string(), end: z.string()}),
   files: z.array(storedFile).length(2),
-  /** When pg_verifybackup found no fault in it; null: it was not run. */
+  /** When pg_verifybackup confirmed the backup; null if it was not run. */
   verifiedAt: z.iso.datetime().nullable(),
 });
 

@@ -2,7 +2,7 @@ import {bad, type Problem} from '../cluster/problem.ts';
 import type {DiskReading} from '../cluster/snapshot.ts';
 import {size} from '../text/size.ts';
 
-/** Looks at the disk of a node each time that it is called: why a backup has to end, also when there is room again afterwards. */
+/** Returns a function that checks a node's disk. Once it has found a reason to abort the backup, it keeps returning that reason. */
 export function watchFilling(node: string, read: () => DiskReading | undefined): () => Problem | undefined {
   let before = read();
   let reason: Problem | undefined;
@@ -14,12 +14,12 @@ export function watchFilling(node: string, read: () => DiskReading | undefined):
   };
 }
 
-/** Of the whole disk. */
+/** A backup is aborted when less than this fraction of the node's disk is free. */
 const leastFreePart = 0.1;
 
 /**
- * Why a backup has to end: a node keeps its WAL until then, and its disk is filling up. `before`: the disk when the backup was begun. One that was nearly
- * full then is only a reason when half of the rest is gone.
+ * Returns a problem if the node's disk is filling up, because the node keeps its WAL until the backup ends. `before` is the disk at the start of the
+ * backup. A disk that was already nearly full counts only when half of its free space is gone.
  */
 export function fillingDisk(
   node: string,

@@ -3,7 +3,7 @@ import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {listBackups} from './list-backups.ts';
 import {readBackup, type StoredBackup} from './stored-backup.ts';
 
-/** The backup that a word means: its folder, the name of one in the default folder, or `latest`. */
+/** Finds the backup that the user has named: by its folder, by its name in the default folder, or as `latest`. */
 export async function findBackup(word: string, defaultFolder: string): Promise<Outcome<StoredBackup>> {
   const [latest] = word === 'latest' ? (await listBackups(defaultFolder)).backups : [];
   if (latest !== undefined) return good(latest);

@@ -4,14 +4,14 @@ import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import {postgresProblem} from '../postgres/postgres-problem.ts';
 import {lastWords, type NodePlace, openConnected} from './node-session.ts';
 
-/** The size of very many databases takes a while, and so does a standby that is behind. */
+/** The timeout of a query. Adding up the sizes of very many databases takes a while, and so does waiting for a lagging standby. */
 const answerMinutes = 5;
 
 /** A connection to a server that keeps its WAL for as long as it is open. */
 export type HeldWal = {
   /** What the server said when the connection was opened. */
   facts: ServerFacts;
-  /** The one line that a statement prints. */
+  /** Runs a statement, and resolves with the one line that it prints. */
   ask(statement: string): Promise<Outcome<string>>;
   release(): void;
 };
@@ -19,7 +19,7 @@ export type HeldWal = {
 const factsSchema = z.object({
   systemIdentifier: z.string(),
   version: z.string(),
-  /** Of all databases. */
+  /** The total size of all databases. */
   bytes: z.number(),
   tablespaces: z.number(),
   segmentBytes: z.number(),
@@ -28,8 +28,8 @@ const factsSchema = z.object({
 export type ServerFacts = z.infer<typeof factsSchema>;
 
 /**
- * A temporary replication slot: PostgreSQL drops it when the connection ends, however that happens. pg_auto_failover maintains only slots with its own
- * names; it has the beginning of those that pg_basebackup makes, which nobody misses after a failover.
+ * Creates a temporary replication slot, which PostgreSQL drops when the connection ends in any way. pg_auto_failover manages only slots with its own
+ * names. This slot is named like those of pg_basebackup, which nobody misses after a failover.
  */
 function holdStatement(slot: string): string {
   return `select json_build_object(

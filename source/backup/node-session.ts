@@ -7,7 +7,7 @@ import {endRemains, markVariable} from '../session/end-remains.ts';
 import type {HostConnection, Session} from '../ssh/host-connection.ts';
 import type {BackupNode} from './choose-source.ts';
 
-/** The container of a node, reached by its host. */
+/** The container of a node, and the connection to its host. */
 export type NodePlace = {
   node: BackupNode;
   host: HostConnection;
@@ -18,7 +18,7 @@ export type NodePlace = {
 
 const startDeadlineMs = 30_000;
 
-/** Runs its arguments where PostgreSQL takes connections. */
+/** Runs its arguments as a command, with the environment pointing to the PostgreSQL server that accepts connections. */
 export const connectScript = `
 ${dataScript}
 ${findServingServer}
@@ -42,7 +42,7 @@ export function connectedArgv({node, docker, owner}: NodePlace, argv: readonly s
   });
 }
 
-/** Starts such a program. Nothing of it stays in the container when the connection is lost or this program ends. */
+/** Starts a PostgreSQL client in a node's container. No process stays behind there if the connection is lost or pgaf ends. */
 export function openConnected(
   place: NodePlace,
   argv: readonly string[],
@@ -57,7 +57,7 @@ export function openConnected(
   });
 }
 
-/** The last words of a stream, which is read all the time. */
+/** Keeps reading a stream. The returned function gives its last 4000 characters. */
 export function lastWords(stream: Session['stderr']): () => string {
   let text = '';
   stream.on('data', chunk => {

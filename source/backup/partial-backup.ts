@@ -6,15 +6,15 @@ import {size} from '../text/size.ts';
 import {partialSuffix, type Writer, writerFile} from './backups-folder.ts';
 import {type BackupDescription, descriptionFile, descriptionText} from './description.ts';
 
-/** A backup that is being taken: a folder that gets its name when all is in it. */
+/** A backup in progress. Its folder gets the final name when the backup is complete. */
 export type PartialBackup = {
   folder: string;
-  /** Describes it and gives it its name; resolves with its folder. */
+  /** Writes `backup.json`, and renames the folder to its final name. Resolves with that folder. */
   finish(description: BackupDescription): Promise<Outcome<string>>;
   discard(): Promise<void>;
 };
 
-/** Makes the folder for a new backup, below one that is created where it is missing. Nobody but the owner may look into either. */
+/** Creates the folder for a new backup, and its parent if that is missing. Only the owner may read the new folders. */
 export async function beginPartial(parent: string, name: string, writer: Writer): Promise<Outcome<PartialBackup>> {
   const folder = join(parent, name + partialSuffix);
   try {
@@ -56,8 +56,8 @@ async function syncFolder(folder: string): Promise<void> {
 const writerSchema = z.object({machine: z.string(), process: z.number().int().positive()});
 
 /**
- * Removes what interrupted backups have left in a folder. One that another machine writes, or a process that still runs, stays; so does a folder
- * that does not say who wrote it. Resolves with a line about each.
+ * Removes the folders that interrupted backups have left. Keeps a folder that another machine or a running process writes, or that does not name its
+ * writer. Resolves with one message for each folder.
  */
 export async function removeLeftovers(
   parent: string,
@@ -88,7 +88,7 @@ async function writerOf(folder: string): Promise<Writer | undefined> {
   }
 }
 
-/** Whether a process of this machine runs; one of another user does so as well. */
+/** Whether a process runs on this machine. A process of another user counts too. */
 export function processRuns(id: number): boolean {
   try {
     process.kill(id, 0);

@@ -11,13 +11,13 @@ import {lastWords} from './node-session.ts';
 type SendOptions = {
   progress(bytes: number, totalBytes: number): void;
   signal: AbortSignal;
-  /** Undefined: as fast as it goes. */
+  /** The rate limit; undefined for no limit. */
   bytesPerSecond?: number | undefined;
-  /** Sent before the files. */
+  /** Text that is sent before the files. */
   before?: string;
 };
 
-/** Where a backup is unpacked: a command that reads what is sent, and what ends it when the connection is lost. */
+/** The command that receives a backup, its host, and the command that cleans up if the connection is lost. */
 type Receiver = {host: HostConnection; argv: readonly string[]; afterLoss: readonly string[]};
 
 type Received = {exitCode: number | null; stderr: string};
@@ -25,8 +25,8 @@ type Received = {exitCode: number | null; stderr: string};
 const startDeadlineMs = 30_000;
 
 /**
- * A shell function, `unpack FOLDER BYTES`: takes both files of a backup from standard input. tar reads in blocks and would take the beginning of the
- * second file, so it gets only the bytes of the first.
+ * A shell function, `unpack FOLDER BYTES`, that unpacks both files of a backup from standard input. The first tar gets exactly BYTES bytes, because
+ * tar reads in blocks and would swallow the beginning of the second file.
  */
 export const unpackFunction =
   'unpack() { mkdir -p "$1" && chmod 700 "$1" && head -c "$2" | { tar -xf - -C "$1" && cat >/dev/null; } && ' +
@@ -59,7 +59,7 @@ export async function sendBackup(
       for await (const chunk of createReadStream(join(folder, file.name), {highWaterMark: 256 * 1024})) {
         if (signal.aborted || end?.problem !== undefined) return;
         hash.update(chunk);
-        // The command has given up, perhaps because this file is damaged: the rest of it is only compared.
+        // The command has exited, perhaps because this file is damaged. The rest of the file is only read for its checksum.
         if (end !== undefined) continue;
         sent += chunk.length;
         progress(sent, totalBytes);

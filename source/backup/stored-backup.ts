@@ -5,7 +5,7 @@ import {type BackupDescription, descriptionFile, parseDescription} from './descr
 
 export type StoredBackup = {name: string; folder: string; description: BackupDescription};
 
-/** The backup in a folder; undefined where the folder is none of a backup, or is not there. */
+/** Reads the backup in a folder. Returns undefined if the folder does not exist or has no `backup.json`. */
 export async function readBackup(folder: string): Promise<Outcome<StoredBackup> | undefined> {
   const file = join(folder, descriptionFile);
   let text: string;

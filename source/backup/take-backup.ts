@@ -16,7 +16,7 @@ type BackupAdapters = {
   docker(host: string): readonly string[];
   /** This machine's clock. */
   now(): Date;
-  /** Letters and digits that no other backup has. */
+  /** A unique id of this backup, of letters and digits. */
   mark: string;
   signal: AbortSignal;
 };
@@ -29,13 +29,13 @@ export type BackupOrder = {
   folder: string;
   /** As `pg_basebackup --max-rate` takes it. */
   rate: string | undefined;
-  /** What is known of the server, before anything is copied: a problem ends it. */
+  /** Checks the facts about the server before anything is copied. A problem aborts the backup. */
   check(facts: ServerFacts): Promise<Outcome<void>>;
   progress(bytes: number, totalBytes: number): void;
 };
 
 const shortDeadlineMs = 10_000;
-/** Of a standby, to receive what the primary has written. */
+/** How long to wait for a standby to receive the WAL that the primary has written. */
 const receiveSeconds = 30;
 
 /**
@@ -109,7 +109,7 @@ async function copyBase(
   total: BackupTotal,
   {mark, signal}: BackupAdapters,
 ): Promise<Outcome<WrittenFile>> {
-  // A checkpoint at once costs a standby some writes; a primary is given the time that its own checkpoints take.
+  // An immediate checkpoint costs a standby only some writes. On a primary the checkpoint is spread out like its regular ones.
   const checkpoint = place.node.role === 'standby' ? 'fast' : 'spread';
   const argv = [
     ...['pg_basebackup', '--pgdata=-', '--format=tar', '--wal-method=fetch', `--checkpoint=${checkpoint}`],
@@ -127,14 +127,14 @@ async function copyBase(
   );
 }
 
-/** tar says with 1 that a file has changed in the meantime, as the newest WAL file does. */
+/** Exit status 1 of tar is accepted: it means that a file changed while it was read, as the newest WAL file does. */
 const walScript =
   'cd "$PGDATA/pg_wal" && set -- $(ls | awk -v from="$1" -v to="$2" \'/\\.history$/ || ' +
   '(length($0) == 24 && substr($0, 9) >= from && substr($0, 9) <= to)\') && { tar -cf - "$@" || [ $? = 1 ]; }';
 
 /**
- * The WAL from the end of the base backup to the last commit. The base backup has the files before that. It may end where a file does, and the next
- * one may not be there yet.
+ * Copies the WAL from the end of the base backup to the last commit. The base backup contains the earlier files. It may end exactly at the end of a
+ * WAL file, and the next file may not exist yet.
  */
 function copyWal(
   place: NodePlace,
@@ -180,7 +180,7 @@ async function copy(
 
 type EndOfCommits = {lsn: Lsn; askedAt: Date | undefined};
 
-/** How far the primary has written, once the standby has it too. Without the primary: what the standby has. */
+/** Waits until the source node has the primary's current WAL position, and returns the position that the node has reached. */
 async function endOfCommits(
   held: HeldWal,
   place: NodePlace,

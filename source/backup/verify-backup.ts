@@ -24,15 +24,15 @@ const freePart = 0.1;
 /** The exit status of the script when pg_verifybackup has found a fault. */
 const faultStatus = 10;
 
-/** pg_verifybackup ends with 1 for a fault. Any other status says that it was not there, or was killed. */
+/** pg_verifybackup exits with 1 for a damaged backup. Any other failure means that the program is missing or was killed. */
 export const verifyScript = `${unpackFunction}; unpack /tmp/backup "$1" || exit 1
 nice pg_verifybackup --quiet /tmp/backup && exit 0
 test $? = 1 && exit ${faultStatus}
 exit 1`;
 
 /**
- * Checks the stored files with pg_verifybackup. Up to PostgreSQL 17 it needs them unpacked, so a container of the nodes' image gets them on the first of
- * the hosts that has room, and is removed afterwards.
+ * Checks a stored backup with pg_verifybackup, which up to PostgreSQL 17 needs the files unpacked. They are unpacked in a temporary container of the
+ * nodes' image, on the first host that has room.
  */
 export async function verifyBackup(
   folder: string,

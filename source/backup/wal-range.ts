@@ -4,7 +4,7 @@ import {parseLsn} from '../cluster/lsn.ts';
 /** What has to be replayed for a base backup to be consistent, as its manifest says. */
 export type WalRange = {timeline: number; start: Lsn; end: Lsn};
 
-/** The range in the last bytes of a base backup; undefined: there is none, or the primary changed during the backup, which gives several. */
+/** Finds the WAL range in the last bytes of a base backup. Undefined if there is none, or if a change of the primary has produced several. */
 export function walRangeIn(tail: string): WalRange | undefined {
   const list = /"WAL-Ranges": \[([^\]]*)\]/.exec(tail)?.[1] ?? '';
   const ranges = [...list.matchAll(/"Timeline": (\d+), "Start-LSN": "([^"]+)", "End-LSN": "([^"]+)"/g)];
@@ -14,7 +14,7 @@ export function walRangeIn(tail: string): WalRange | undefined {
   return {timeline: Number(only[1]), start, end};
 }
 
-/** The part of a WAL file's name that follows the timeline, for the segment with a position. */
+/** The name of the WAL file that contains an LSN, without the leading timeline. */
 export function segmentName(lsn: bigint, segmentBytes: number): string {
   const number = lsn / BigInt(segmentBytes);
   const inOneFile = 0x1_0000_0000n / BigInt(segmentBytes);
@@ -22,7 +22,7 @@ export function segmentName(lsn: bigint, segmentBytes: number): string {
   return `${hex(number / inOneFile)}${hex(number % inOneFile)}`;
 }
 
-/** The number of WAL files from the one with a position to the one with a later position. */
+/** The number of WAL files from the one that contains `from` to the one that contains `to`, both included. */
 export function segmentCount(from: bigint, to: bigint, segmentBytes: number): number {
   return Number(to / BigInt(segmentBytes) - from / BigInt(segmentBytes)) + 1;
 }

@@ -8,7 +8,7 @@ export type WrittenFile = {bytes: number; sha256: string; tail: string};
 
 const tailBytes = 8192;
 
-/** Writes a stream to a new file, which only its owner may read, and onto the disk. `progress` hears how much has come. */
+/** Writes a stream to a new file that only its owner may read, and flushes it to disk. `progress` is called with the bytes so far. */
 export async function writeStream(
   source: Readable,
   path: string,
