@@ -29,7 +29,7 @@ export function bootstrapSettings({
   };
 }
 
-/** `samenet` of pg_hba.conf is the network of the VMs, where containers have none of their own. */
+/** The default is `samenet`, which in pg_hba.conf means the network of the VMs if the containers use host networking. */
 function applicationDatabase({name, user, from}: NonNullable<BootstrapEntry['database']>): ApplicationDatabase {
   return {name, user, from: from ?? ['samenet']};
 }

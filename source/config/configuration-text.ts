@@ -1,11 +1,11 @@
 import {stringify} from 'yaml';
 import {type BootstrapSettings, type Certificates, defaultBootstrap} from './configuration.ts';
 
-/** A cluster as `config init` has learnt it: what goes into the file, and nothing that ssh_config says anyway. */
+/** A cluster as `config init` has discovered it. It holds what goes into the file, and nothing that ssh_config already says. */
 type ClusterDraft = {
   name: string;
   environment: string;
-  /** undefined: no container has said which. */
+  /** Undefined if no container revealed the image. */
   image: string | undefined;
   formation?: string | undefined;
   hosts: readonly HostDraft[];
@@ -20,7 +20,7 @@ export type BootstrapDraft = Pick<BootstrapSettings, 'authentication' | 'ssl' | 
     database?: {name: string; user: string; from?: readonly string[] | undefined} | undefined;
   };
 
-/** A container, with what a bootstrap has given it beside the defaults. */
+/** A container, with those of its bootstrap settings that differ from the defaults. */
 type ContainerDraft = {
   container: string;
   port: number;
@@ -116,7 +116,7 @@ function hostLines(host: HostDraft, first: boolean): string[] {
   ];
 }
 
-/** A value with all that is in it, on one line. */
+/** Formats a value in YAML's flow style, on one line. */
 function flow(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(flow).join(', ')}]`;
   if (typeof value !== 'object' || value === null) return scalar(value);

@@ -9,20 +9,20 @@ export type Configuration = {
   console: ConsoleSettings;
 };
 
-/** What a person chooses for the console, whatever the cluster is. */
+/** The user's preferences for the console. They apply to all clusters. */
 export type ConsoleSettings = {
   theme: 'auto' | 'dark' | 'light' | 'mono';
   mouse: boolean;
-  /** Other keys, by the names of the commands. */
+  /** Custom key bindings, by command name. */
   keys: Readonly<Record<string, readonly string[]>>;
-  /** The teams' own actions in all clusters of the file, by name: a key may be for one that only some clusters have. */
+  /** The names of the custom actions of all clusters in the file. A key may be bound to an action that only some clusters have. */
   actions?: readonly string[];
 };
 
-/** What holds where there is no configuration. */
+/** The console's settings when there is no configuration file. */
 export const defaultConsole: ConsoleSettings = {theme: 'auto', mouse: true, keys: {}};
 
-/** One cluster and one formation of it: what a console looks at. */
+/** One cluster and one of its formations. A console shows one of these. */
 export type ClusterConfiguration = {
   name: string;
   /** `production` puts PROD into the header and asks for typed confirmations. */
@@ -42,9 +42,9 @@ export type ClusterConfiguration = {
   hosts: readonly HostConfiguration[];
   /** The team's own actions. */
   actions: readonly CustomAction[];
-  /** What `pgaf bootstrap` makes of it. */
+  /** How `pgaf bootstrap` creates the cluster. */
   bootstrap: BootstrapSettings;
-  /** The keys that the file does not have. A cluster that exists keeps what it has in their place. */
+  /** The keys that the file leaves out. For these, an existing cluster keeps its present values. */
   omits?: readonly ('image' | 'bootstrap')[];
 };
 
@@ -54,7 +54,7 @@ export const defaultImage = 'citusdata/pg_auto_failover:15';
 /** Where every change of the verdict is reported: a command of this machine, an address, or the variable that holds the address. */
 export type ChangeReceiver = readonly string[] | string | {environment: string};
 
-/** How a cluster is made, beside where its containers are. */
+/** The settings with which a bootstrap creates a cluster, apart from the placement of its containers. */
 export type BootstrapSettings = {
   /** The folder on each host that holds the Compose file and what belongs to it; absolute. Absent: each host has its default. */
   folder?: string;
@@ -65,7 +65,7 @@ export type BootstrapSettings = {
   certificates?: Certificates;
   /** bridge: ports are published, and pg_hba.conf gets what that needs. */
   network: 'host' | 'bridge';
-  /** Of PostgreSQL on the data nodes, beside those of pg_auto_failover. */
+  /** PostgreSQL parameters for the data nodes, in addition to those that pg_auto_failover sets. */
   parameters: Readonly<Record<string, string>>;
   /** Lines for pg_hba.conf of the data nodes. */
   hba: readonly string[];
@@ -76,9 +76,9 @@ export type BootstrapSettings = {
   locale?: string;
   /** Folders of the hosts that the data nodes see at the same path; absolute. */
   mounts?: readonly string[];
-  /** As Docker takes it: `2g`. */
+  /** The memory limit of each container, in Docker's notation: `2g`. */
   memory?: string;
-  /** The size of /dev/shm, written in the same way. */
+  /** The size of /dev/shm, in Docker's notation: `512m`. */
   shmSize?: string;
   /** How long a container waits for the monitor, and for the primary, before it starts anyway. */
   patienceSeconds: number;
@@ -86,7 +86,7 @@ export type BootstrapSettings = {
 
 /** Where certificates are on a host; absolute. */
 export type Certificates = {
-  /** Of the authority that all of them were signed by. */
+  /** The certificate of the authority that signed all other certificates. */
   authority: string;
   certificate: string;
   key: string;
@@ -96,14 +96,14 @@ export type Certificates = {
 export type ApplicationDatabase = {
   name: string;
   user: string;
-  /** Where it connects from, as pg_hba.conf says it. */
+  /** The addresses from which the application connects, in the notation of pg_hba.conf. */
   from: readonly string[];
 };
 
 /** Where the data of a container is: in a Docker volume, or in a folder of the host. */
 export type Storage = {volume: string} | {path: string};
 
-/** What the file says where it says nothing. */
+/** The defaults for keys that the `bootstrap` section leaves out. */
 export const defaultBootstrap: BootstrapSettings = {
   numberSyncStandbys: 1,
   authentication: 'scram-sha-256',
@@ -121,7 +121,7 @@ export type CustomAction = {
   key?: string;
   help: string;
   tier: 'read' | 'reversible' | 'service' | 'destructive';
-  /** Run on the node's host; {host}, {container} and {node} in its words stand for where that is. */
+  /** The command, which runs on the node's host. pgaf fills in {host}, {container} and {node}. */
   argv: readonly string[];
 };
 
@@ -131,11 +131,11 @@ export type HostConfiguration = {
   ssh: HostSettings;
   /** The argv that stands for `docker`: `['docker']`, `['sudo', '-n', 'docker']`, `['podman']`. */
   docker: string[];
-  /** Where the other VMs reach it, if that is not where ssh does. */
+  /** The address at which the other VMs reach this host, if it differs from the SSH address. */
   clusterAddress?: string;
   node?: NodeConfiguration;
   monitor?: MonitorConfiguration;
-  /** Where they are elsewhere on this host, for the bootstrap. */
+  /** The paths of the certificates on this host, if they differ from `bootstrap.certificates`. */
   certificates?: Partial<Certificates>;
 };
 
@@ -143,12 +143,12 @@ export type HostConfiguration = {
 export type NodeConfiguration = {
   /** The present name of the container. */
   container: string;
-  /** How it is found, where its name changes. */
+  /** The name pattern or label that finds the container, if its name changes. */
   pattern?: string;
-  /** The pattern fits containers of several projects: nobody knows which one it is, and nothing is run in any. */
+  /** Set if the pattern matches containers of several projects. pgaf then runs nothing in any of them. */
   unclear?: Problem;
   port: number;
-  /** PGDATA in the container, where pgaf does not find it. */
+  /** PGDATA inside the container, for cases in which pgaf cannot find it. */
   pgdata?: string;
   /** For the bootstrap; 50 and true when not given. */
   candidatePriority?: number;
@@ -160,10 +160,10 @@ export type NodeConfiguration = {
 export type MonitorConfiguration = {
   /** The present name of the container. */
   container: string;
-  /** How it is found, where its name changes. */
+  /** The name pattern or label that finds the container, if its name changes. */
   pattern?: string;
   port: number;
-  /** PGDATA in the container, where pgaf does not find it. */
+  /** PGDATA inside the container, for cases in which pgaf cannot find it. */
   pgdata?: string;
   user?: string;
   database: string;

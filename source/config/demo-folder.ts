@@ -18,11 +18,11 @@ export type KeyFolder = {
   /** The private key of the user. */
   key: string;
   knownHosts: string;
-  /** Removes the folder with all that is in it. The end of the process does it as well, also by a signal. */
+  /** Deletes the folder. That also happens when the process exits or is ended by a signal. */
   forget(): void;
 };
 
-/** Writes them. `userKey` is in OpenSSH's format, a host key a line of its .pub file. Throws in words when there is no place for them. */
+/** Writes the key and known_hosts files. `userKey` is in OpenSSH's format, `hostKey` a line of a .pub file. Throws a readable error. */
 export function writeKeys(
   userKey: string,
   hosts: readonly {address: string; port: number; hostKey: string}[],
@@ -31,7 +31,7 @@ export function writeKeys(
   const remove = () => rmSync(folder, {recursive: true, force: true});
   const onSignal = (name: NodeJS.Signals) => {
     forget();
-    // Nobody else ends the process: the signal does, as it would have without this.
+    // If no other handler is left, send the signal again, so that it ends the process as it would without this handler.
     if (process.listenerCount(name) === 0) process.kill(process.pid, name);
   };
   const forget = () => {
@@ -67,12 +67,12 @@ export function clearAbandonedKeys(): void {
   }
 }
 
-/** Whether a folder of this name, wherever it is, is one of these. */
+/** Whether a folder name is that of a key folder from `writeKeys`. */
 export function isKeyFolder(name: string): boolean {
   return name.startsWith(prefix) && /^[A-Za-z0-9]{6}$/.test(name.slice(prefix.length));
 }
 
-/** Whether the embedded cluster of such a folder has ended: the folder is gone, or its process was killed. */
+/** Whether the embedded cluster that owns a key folder has ended: the folder is gone, or its process was killed. */
 export function hasEnded(folder: string): boolean {
   return !existsSync(folder) || isAbandoned(folder);
 }
@@ -93,7 +93,7 @@ function withoutPlace(error: unknown): Error {
   return new Error(text, {cause: error});
 }
 
-/** A process by what makes its number unique: a temporary folder may be shared by containers, and by machines. */
+/** Identifies this process by host name, pid namespace and pid, because containers and machines may share a temporary folder. */
 function owner(): string {
   return `${hostname()} ${processNamespace()} ${process.pid}\n`;
 }
@@ -102,7 +102,7 @@ function processNamespace(): string {
   try {
     return readlinkSync('/proc/self/ns/pid');
   } catch {
-    // Only Linux has more than one.
+    // Only Linux has pid namespaces.
     return 'pid:[]';
   }
 }
@@ -111,7 +111,7 @@ function namesIn(folder: string): readonly string[] {
   try {
     return readdirSync(folder);
   } catch {
-    // What cannot be read cannot be written either: that is said when the keys are.
+    // An unreadable folder cannot be written either. `writeKeys` reports that.
     return [];
   }
 }

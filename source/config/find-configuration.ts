@@ -26,7 +26,7 @@ export async function findConfiguration(places: ConfigurationPlaces): Promise<Ou
   });
 }
 
-/** Whether there is none. One that cannot be read is there all the same. */
+/** Whether no configuration file exists. An unreadable file counts as existing. */
 export async function lacksConfiguration(places: ConfigurationPlaces): Promise<boolean> {
   const found = await firstPresent(candidatesOf(places));
   return found.ok && found.value === undefined;

@@ -25,7 +25,7 @@ export async function readTextFile(file: string, shown: string): Promise<Outcome
   }
 }
 
-/** A pipe or a device does not say how much it has. One byte more than the limit shows that it has too much. */
+/** Reads up to one byte more than the limit, to detect too much input. A pipe or a device does not report its size. */
 async function readStart(file: string): Promise<Buffer> {
   const chunks: Buffer[] = [];
   for await (const chunk of createReadStream(file, {end: mostBytes})) chunks.push(chunk);

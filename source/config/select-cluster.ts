@@ -8,7 +8,7 @@ export type Selection = {cluster?: string | undefined; formation?: string | unde
 /** A cluster of the file, whether its hosts are resolved or not. */
 type Named = Pick<ClusterConfiguration, 'name' | 'formation' | 'readOnly'>;
 
-/** The cluster that is meant: the only one, or the one named. --formation replaces its formation, --read-only can only add to it. */
+/** Selects the named cluster, or the only one. --formation replaces its formation. --read-only can make it read-only, but never writable. */
 export function selectCluster<Cluster extends Named>(
   configuration: {file: string; clusters: readonly Cluster[]},
   selection: Selection,
@@ -36,7 +36,7 @@ export function selectCluster<Cluster extends Named>(
   return good(withSelection(chosen, selection));
 }
 
-/** The cluster with what the command line says beside its name. */
+/** Applies --formation and --read-only to a cluster. */
 export function withSelection<Cluster extends Named>(cluster: Cluster, {formation, readOnly}: Selection): Cluster {
   return {...cluster, formation: formation ?? cluster.formation, readOnly: cluster.readOnly || readOnly === true};
 }

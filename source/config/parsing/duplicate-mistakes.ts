@@ -1,6 +1,6 @@
 import type {ConfigurationFile} from '../schema/configuration-schema.ts';
 
-/** Something said twice: where the second one stands, and its sentence, which needs the line of the first one. */
+/** A duplicate in the file: the path of the second occurrence, and a function for its message, which names the line of the first. */
 type DuplicateMistake = {path: PropertyKey[]; sentence(lineOf: (path: PropertyKey[]) => number): string};
 
 /** What a schema cannot see: names used twice, a second monitor. */

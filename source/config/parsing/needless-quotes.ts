@@ -1,9 +1,6 @@
 import type {z} from 'zod';
 
-/**
- * The value with numbers and yes or no where the schema expects them and the file has them as text: `port: "5432"`, `readOnly: yes`. What
- * else is wrong stays as it is.
- */
+/** Converts text to a number or a boolean where the schema expects one: `port: "5432"`, `readOnly: yes`. Other mistakes are left as they are. */
 export function withoutNeedlessQuotes(value: unknown, issues: readonly z.core.$ZodIssue[]): unknown {
   return issues.reduce((changed, issue) => {
     if (issue.code !== 'invalid_type') return changed;
@@ -21,7 +18,7 @@ function meant(found: unknown, expected: string): unknown {
   return /^(false|no|off)$/i.test(text) ? false : found;
 }
 
-/** A copy in which what stands at the path is another value. */
+/** A copy of `value` with `change` applied to the part at `path`. */
 function changedAt(value: unknown, path: readonly PropertyKey[], change: (found: unknown) => unknown): unknown {
   const [key, ...rest] = path;
   if (key === undefined) return change(value);

@@ -54,7 +54,7 @@ export function parseConfiguration(text: string, file: string): Outcome<ParsedCo
   return good({content: parsed.data, position});
 }
 
-/** undefined: there are more mistakes than the schema's library can count. */
+/** Validates against the schema. Returns undefined if there are so many mistakes that zod throws a RangeError. */
 function checked(value: unknown) {
   try {
     return configurationSchema.safeParse(value, {jitless: true});
@@ -64,7 +64,7 @@ function checked(value: unknown) {
   }
 }
 
-/** Where a value (or, with `key`, that key of it) stands; for what is not there, its nearest container. */
+/** The offset of the value at `path`, or of its key `key`. For a missing value, the offset of its nearest parent. */
 function offsetOf(root: ParsedNode | null, path: readonly PropertyKey[], key?: string): number {
   let node: unknown = root;
   let offset = offsetOfNode(root) ?? 0;
@@ -72,7 +72,7 @@ function offsetOf(root: ParsedNode | null, path: readonly PropertyKey[], key?: s
     if (isMap(node)) {
       const pair = node.items.find(item => isKey(item.key, part));
       if (pair === undefined) return offset;
-      // A scalar is shown at itself, a mapping or list at its key: that is the line a person looks for.
+      // Point at a scalar itself, but at the key of a mapping or list, because a person looks for that line.
       offset = (isScalar(pair.value) ? offsetOfNode(pair.value) : undefined) ?? offsetOfNode(pair.key) ?? offset;
       node = pair.value;
     } else if (isCollection(node)) {

@@ -3,7 +3,7 @@ import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {byPosition, type Mistake, mistakeLine, mostMistakes} from './mistake.ts';
 import {codeFence, pastedInValues, pastedNear} from './pasted-characters.ts';
 
-/** A text that is valid YAML and means what it looks like: its value, and where its nodes stand. */
+/** A valid YAML text without misleading characters: its value, and the positions of its nodes. */
 type ParsedYaml = {
   value: unknown;
   document: Document.Parsed<ParsedNode>;
@@ -11,7 +11,7 @@ type ParsedYaml = {
   at(offset: number): {line: number; column: number};
 };
 
-/** What to do about mistakes, and about a file without content. */
+/** The remedies to show for a mistake and for an empty file. */
 type YamlRemedies = {mistake: string; empty: string};
 
 /** Reads YAML that a person has written. Every mistake is reported with its line. */
@@ -24,7 +24,7 @@ export function parseYaml(text: string, file: string, {mistake: remedy, empty}: 
   };
   const fence = codeFence(text);
   if (fence !== undefined) return invalid(file, [{...at(fence.offset), sentence: fence.sentence}], remedy);
-  // After a word that fits nowhere, the parser complains about every word that follows.
+  // After one unexpected token, the parser complains about every token that follows.
   const lost = document.errors.findIndex(({code}) => code === 'UNEXPECTED_TOKEN');
   const mistakes = document.errors
     .slice(0, lost === -1 ? undefined : lost + 1)
@@ -48,7 +48,7 @@ export function parseYaml(text: string, file: string, {mistake: remedy, empty}: 
   try {
     return good({value: document.toJS(), document, at});
   } catch {
-    // Where aliases multiply without bound.
+    // `toJS` throws if aliases expand without bound.
     const sentence = 'not valid YAML: its aliases (`*name`) refer to too much or to nothing';
     return invalid(file, [{line: 1, column: 1, sentence}], remedy);
   }
@@ -69,7 +69,7 @@ const sameKeyTwice = 'the same key is there twice; delete one';
 const wrongPlace =
   'this line does not fit the ones around it; check its indentation, and quote values that contain `: `';
 
-/** The library's own words are for people who write parsers. Quotes from the file are left out: it could be a secret. */
+/** Rewords an error of the YAML library, whose messages are meant for parser authors. Never quotes the file, which could hold a secret. */
 function yamlSentence(code: string, message: string): string {
   switch (code) {
     case 'TAB_AS_INDENT':
@@ -90,8 +90,8 @@ function yamlSentence(code: string, message: string): string {
 }
 
 /**
- * Where a key stands that its mapping already has. The YAML library would compare each key with all others, which takes minutes in a file
- * that is large by mistake.
+ * The offsets of duplicate keys. The YAML library's own check compares each key with all others, which takes minutes in a file that is large by
+ * mistake.
  */
 function repeatedKeys(document: Document): number[] {
   const offsets: number[] = [];

@@ -1,6 +1,6 @@
 import {type Document, visit} from 'yaml';
 
-/** Something that came along when text was copied from a web page, a chat or a word processor: where, and what it is. */
+/** A stray character from text that was copied from a web page, a chat or a word processor: its offset and a message about it. */
 type PastedCharacter = {offset: number; sentence: string};
 
 type Kind = {pattern: RegExp; sentence: string};
@@ -15,7 +15,7 @@ const invisible: Kind = {
   sentence: 'an invisible character; delete it',
 };
 
-/** Looked for where the text is not valid YAML, so that each of them may be the reason. */
+/** The characters to look for in a line that is not valid YAML. Any of them may be the cause. */
 const inBrokenLine: readonly Kind[] = [
   {pattern: new RegExp(space, 'u'), sentence: noSpace},
   {pattern: new RegExp(quote, 'u'), sentence: noQuote},
@@ -23,7 +23,7 @@ const inBrokenLine: readonly Kind[] = [
   invisible,
 ];
 
-/** In valid YAML only where they change its meaning: a name may have a no-break space or a quote inside of it. */
+/** In valid YAML these characters are reported only where they change the meaning. A name may contain a no-break space or a quote. */
 const inValue: readonly Kind[] = [
   {pattern: new RegExp(`^${space}|${space}$|(?<=[:,-])${space}|${space}(?=#)`, 'u'), sentence: noSpace},
   {pattern: new RegExp(`^${quote}(?=[^]*${quote}$)`, 'u'), sentence: noQuote},
@@ -40,8 +40,8 @@ export function codeFence(text: string): PastedCharacter | undefined {
 }
 
 /**
- * The last strange character before an offset at which the text stopped to be YAML: in its line, or in the one before, because a key
- * without its colon is noticed at the next one.
+ * Finds a stray character near a YAML error. Searches the line of the error and the line before, because the parser notices a key without its colon
+ * only at the next key.
  */
 export function pastedNear(text: string, offset: number): PastedCharacter | undefined {
   const newline = text.indexOf('\n', offset);

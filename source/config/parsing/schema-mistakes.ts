@@ -49,7 +49,7 @@ function sentenceFor(issue: Issue, found: unknown): {key?: string; sentence: str
     const place = parent.length === 0 ? 'the file' : placeName(parent);
     return {sentence: `${place} has no \`${String(issue.path.at(-1))}\`; expected ${expectation(issue)}`};
   }
-  // What is wrong is then in the keys of a mapping, not that it is one.
+  // A custom issue on a mapping concerns its keys, so do not say "is a mapping".
   if (issue.code === 'custom' && typeof found === 'object') return {sentence: `${name}: ${issue.message}`};
   return {sentence: `${name} is ${shownValue(found)}; ${remark(issue, found)}`};
 }
@@ -71,7 +71,7 @@ function remark(issue: Issue, found: unknown): string {
   }
   if (issue.code === 'invalid_type' && typeof found === 'string' && /^\d+$/.test(found))
     return 'expected a number: leave the quotes out';
-  // A sentence of the schema's own stands as it is.
+  // A message that the schema defines itself is shown unchanged.
   if (issue.code === 'custom' || issue.message.startsWith('expected ')) return issue.message;
   return `expected ${expectation(issue)}`;
 }

@@ -141,7 +141,7 @@ function database() {
   });
 }
 
-/** Whether a database and a user may have this name: one that needs no quotes, and is nobody else's. */
+/** Whether a name is allowed for a database or a user: it needs no quotes, and is not reserved. */
 export function isPlainName(name: string): boolean {
   const taken = ['postgres', 'template0', 'template1', 'replication', 'all', 'docker', 'pg_auto_failover'];
   return /^[a-z_][a-z0-9_]{0,62}$/.test(name) && !/^(pg_|pgautofailover|autoctl)/.test(name) && !taken.includes(name);

@@ -13,8 +13,8 @@ export const containerNamePattern = /^[A-Za-z0-9][A-Za-z0-9_.-]*$/;
 const containerPattern = /^([A-Za-z0-9*][A-Za-z0-9_.*-]*|[A-Za-z0-9][A-Za-z0-9_./-]*=[A-Za-z0-9_./:-]+)$/;
 
 /**
- * The configuration file as a person writes it: the one description that validation, the JSON Schema for editors and `pgaf config schema`
- * come out of. Unknown keys are mistakes.
+ * The schema of the configuration file. Validation, the JSON Schema for editors and `pgaf config schema` are all derived from it. Unknown keys are
+ * errors.
  */
 export const configurationSchema = z
   .strictObject({

@@ -15,7 +15,7 @@ function key() {
     .transform(name => shortNames[name] ?? name);
 }
 
-/** What a person chooses for the console, whatever the cluster is. */
+/** The schema of the user's preferences for the console. They apply to all clusters. */
 export function consoleSchema() {
   return {
     theme: z

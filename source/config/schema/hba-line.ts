@@ -14,8 +14,8 @@ const methods = [
 ];
 
 /**
- * Whether a text is one line that pg_hba.conf takes, as far as can be told without PostgreSQL. Not `local`: pg_autoctl and pgaf reach each
- * server that way.
+ * Whether a text is one valid line of pg_hba.conf, as far as pgaf can tell without PostgreSQL. `local` lines are refused, because pg_autoctl and pgaf
+ * depend on local connections to each server.
  */
 export function isHbaLine(text: string): boolean {
   if (/[^\t\x20-\x7e]/.test(text) || text.includes('#')) return false;

@@ -1,5 +1,5 @@
 /**
- * What pg_auto_failover writes itself, or relies on: replication, its port, its certificates, and where the files are (primary_standby.c;
+ * The parameters that pg_auto_failover sets itself or relies on: replication, port, certificates and file locations (primary_standby.c,
  * fsm_transition.c).
  */
 const itsOwn = [

@@ -16,16 +16,16 @@ export type GivenHost = GivenOptions & {
   jump?: readonly string[] | undefined;
 };
 
-/** What resolving needs of the machine it runs on. */
+/** The facts about this machine that are needed to resolve a host. */
 export type ResolutionContext = {
   readOptions: SshOptionsReader;
   /** The hosts of the same cluster: a jump host of that name is reached as the configuration says. */
   givenOf?: ((name: string) => GivenHost | undefined) | undefined;
   /** Relative paths of pgaf's configuration start here. */
   directory: string;
-  /** What HOME says: `~` in pgaf's configuration. */
+  /** The value of HOME, which replaces `~` in pgaf's configuration. */
   homeDirectory: string;
-  /** The home of the account: what ssh, which ignores HOME, takes for `~`. */
+  /** The home directory of the user's account. ssh ignores HOME, and uses this for `~`. */
   accountHome: string;
   localUser: string;
   environment: Readonly<Record<string, string | undefined>>;
@@ -116,7 +116,7 @@ async function resolveChain(
   return good(chain);
 }
 
-/** What a person types to do the same: in any folder, and with ssh, which does not know the hosts of pgaf's configuration. */
+/** The host's options for an ssh command that a person can paste: key paths are absolute, and pgaf's own jump hosts become addresses. */
 function typedBy(
   given: GivenHost,
   identityFiles: readonly string[],
@@ -193,7 +193,7 @@ function agentSocketOf(
   return good(socket === '' ? undefined : socket);
 }
 
-/** ssh's list reduced to what can be verified; certificates and security keys are left out silently, as long as something remains. */
+/** The configured host key algorithms that pgaf can verify. Certificates and security keys are dropped silently, unless nothing else remains. */
 function hostKeyAlgorithmsOf({hostKeyAlgorithms}: SshOptions): string[] | undefined {
   const supported = hostKeyAlgorithms?.filter(algorithm => supportedHostKeyAlgorithms.includes(algorithm));
   // Where none remains, the ssh program is left to verify the host.

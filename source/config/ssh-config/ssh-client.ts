@@ -37,7 +37,7 @@ function ask(
   argv.push('--', destination);
   const deadlineMs = client.deadlineMs ?? 5000;
   const {promise, resolve} = Promise.withResolvers<Outcome<string>>();
-  // A process group of its own, without the terminal: a `Match exec` can ask nobody, and is ended together with ssh.
+  // ssh runs in its own process group without a terminal, so a `Match exec` command cannot prompt, and is killed together with ssh.
   const child = spawn(client.command ?? 'ssh', argv, {stdio: ['ignore', 'pipe', 'pipe'], detached: true});
   const [output, words] = [collect(child.stdout), collect(child.stderr)];
   const deadline = setTimeout(() => {
@@ -61,7 +61,7 @@ function collect(stream: Readable): () => string {
   return () => chunks.join('');
 }
 
-/** What stands in the complaints of ssh, which shows bytes that are not ASCII as numbers, and what it comes from. */
+/** Fragments of ssh's error messages, each with its cause and remedy. ssh prints non-ASCII bytes as octal numbers. */
 const strangeWords = [
   ['```', 'that line marks a code block in a chat or on a web page: delete it at both ends of the text'],
   ['~~~', 'that line marks a code block in a chat or on a web page: delete it at both ends of the text'],
@@ -97,7 +97,7 @@ function readLines(text: string): Lines {
 
 function optionsOf(lines: Lines, unconfigured: Lines): SshOptions {
   const first = (keyword: string) => lines.get(keyword)?.[0];
-  /** ssh prints its defaults like anything else: what it prints without any configuration was not configured. */
+  /** `ssh -G` also prints defaults. A value counts as configured only if it differs from the output without any configuration. */
   const configured = (keyword: string) => {
     const values = lines.get(keyword);
     return values?.join('\n') === unconfigured.get(keyword)?.join('\n') ? undefined : values;
@@ -118,7 +118,7 @@ function optionsOf(lines: Lines, unconfigured: Lines): SshOptions {
   };
 }
 
-/** ssh prints several paths on one line without quotes; a space inside of a path is told from a separator by what begins after it. */
+/** Splits a line of unquoted paths from `ssh -G`. A space separates two paths only if `/`, `~`, `%` or `$` follows it. */
 function separatePaths(text: string): string[] {
   const paths = text.split(/ (?=[/~%$])/).filter(path => path !== '');
   return paths.length === 1 && !/^[/~%$]/.test(text) ? text.split(' ') : paths;

@@ -21,7 +21,7 @@ export type SshOptions = {
   way: WayOptions;
 };
 
-/** What is already decided when ssh_config is asked; as options of ssh's command line do, it wins and takes part in `Match`. */
+/** Values that are fixed before ssh_config is read. Like options on ssh's command line, they override ssh_config and take part in `Match`. */
 export type GivenOptions = {address?: string | undefined; port?: number | undefined; user?: string | undefined};
 
 /** Asks ssh_config about an alias, a DNS name or an address. */
@@ -37,5 +37,5 @@ export const defaultHostKeyAlgorithms: readonly string[] = [
   'rsa-sha2-256',
 ];
 
-/** All that can be verified: the defaults, and the two old ones that ssh_config may ask for. */
+/** All host key algorithms that pgaf can verify: the defaults, and two old ones that ssh_config may ask for. */
 export const supportedHostKeyAlgorithms: readonly string[] = [...defaultHostKeyAlgorithms, 'ssh-rsa', 'ssh-dss'];
