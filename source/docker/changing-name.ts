@@ -12,9 +12,9 @@ export function isChanging(container: string): boolean {
 }
 
 /**
- * The present name of such a container. Swarm keeps those that it has replaced, so the newest one that runs counts, or else the newest one
- * (`docker ps` begins with it). When some of those that fit belong to another Compose project or Swarm service, the problem is one of the
- * configuration: the newest may be of another cluster.
+ * Finds the present name of a container from a name pattern or a label. Swarm keeps replaced containers, so the newest running match wins, or else
+ * the newest match (`docker ps` lists it first). Matches from several Compose projects or Swarm services are a configuration error, because the
+ * newest may belong to another cluster.
  */
 export async function presentName(
   host: HostConnection,

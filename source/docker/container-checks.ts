@@ -3,8 +3,8 @@ import type {ContainerChecks, ContainerMemory, MachineMemory} from '../cluster/r
 import {stateLines} from './node-identity.ts';
 
 /**
- * Prints facts about a container whose PGDATA is `data`: the memory of its machine and its own limit (cgroup 2 or 1), where pg_autoctl keeps its state and its pidfile, and the
- * certificate of PostgreSQL. Each line begins with its own report. It only reads, and starts no program of PostgreSQL or pg_auto_failover.
+ * Prints facts about a container whose PGDATA is `data`: the machine's memory, the container's limit (cgroup 2 or 1), where pg_autoctl keeps its
+ * state and pidfile, and PostgreSQL's certificate. The script only reads, and starts no program of PostgreSQL or pg_auto_failover.
  */
 export const checksScript = `
 sed -n -e 's/^MemTotal: */memory /p' -e 's/^MemAvailable: */available /p' /proc/meminfo
@@ -36,7 +36,7 @@ export function parseChecks(output: string): ContainerChecks {
     ...(memory === undefined ? {} : {memory}),
     ...(containerMemory === undefined ? {} : {containerMemory}),
     ...(certificate === undefined ? {} : {certificate}),
-    // The root of a container is its own, and goes with it. Everything else is mounted there.
+    // A file on the container's root file system is deleted with the container. Every other file system is a mount.
     ...(state === undefined ? {} : {keepsState: !/ \/$/.test(state)}),
     ...(pidfile === undefined ? {} : {keepsPidfile: !/^tmpfs /.test(pidfile)}),
   };
@@ -77,7 +77,7 @@ const killsMark = 'pgaf_killed';
 /** Prints how many processes of this container the kernel has killed for lack of memory. It starts no program, so it can run every few seconds. */
 export const killsLine = `for file in memory.events memory/memory.oom_control; do while read -r name count; do test "$name" = oom_kill && echo "${killsMark} $count"; done <"/sys/fs/cgroup/$file"; done 2>/dev/null; :`;
 
-/** The number in that line; undefined: it is another line. */
+/** Parses the output of `killsLine`; undefined for any other line. */
 export function parseKills(line: string): number | undefined {
   return line.startsWith(`${killsMark} `) ? Number(line.slice(killsMark.length)) : undefined;
 }

@@ -12,8 +12,8 @@ import {dockerProblem} from './docker-problem.ts';
 import {hasMoved, type Space} from './free-space.ts';
 
 /**
- * Needs no PostgreSQL: on a full disk none runs. A copy that pg_basebackup left beside PGDATA has a PG_VERSION as PGDATA has. It only reads.
- * The last sed collects the lines, which would otherwise travel in a packet each.
+ * Reads the disk usage without PostgreSQL, which does not run on a full disk. A copy that pg_basebackup left beside PGDATA is recognized by its
+ * PG_VERSION. The script only reads. The last sed buffers the lines, which would otherwise be sent in one packet each.
  */
 export const diskScript = `
 ${dataScript}
@@ -31,19 +31,19 @@ true`;
 const calmMs = 30_000;
 /** The time until the next reading while the disk fills, and after the first failed reading. */
 const soonMs = 10_000;
-/** A disk that hangs keeps the processes of each reading in the container: further readings come ever later. */
+/** The longest pause between failed readings. The pause grows, because on a hanging disk each reading leaves processes in the container. */
 const hangingMs = 300_000;
 const deadlineMs = 8000;
 
-/** A reading of the disk below a container's PGDATA, again and again. */
+/** Periodic readings of the disk that holds a container's PGDATA. */
 export type DiskWatch = {
   close(): void;
   refresh(): void;
-  /** psql has said how much room there is: looks at once if that has changed much. */
+  /** Takes the free space that the psql session has reported, and reads the disk at once if that has changed much. */
   see(space: Space): void;
 };
 
-/** Looks at the disk below a container's PGDATA at once and every 30 s, more often while it is low or fills. One reading of a time. */
+/** Reads the disk of a container's PGDATA at once, then every 30 s, and more often while it is low or filling. Readings never overlap. */
 export function watchDisk(
   {
     host,
@@ -55,7 +55,7 @@ export function watchDisk(
     host: HostConnection;
     docker: readonly string[];
     container: string;
-    /** As the configuration has it. */
+    /** PGDATA from the configuration. */
     pgdata?: string | undefined;
     clock: AdapterClock;
   },
@@ -124,7 +124,7 @@ export async function readDisk(
   return {ok: false, problem: diskProblem({exitCode, stderr, host: host.name, docker, container}, printed)};
 }
 
-/** Why it is not known how full a disk is. `printed`: what the script said, if it ran. */
+/** The problem for a failed disk reading. `printed` is the output of the script, if the script ran. */
 export function diskProblem(end: Parameters<typeof dockerProblem>[0], printed: readonly string[] | undefined): Problem {
   if (printed === undefined) return dockerProblem(end);
   return bad('command-failed', `df in ${end.container} on ${end.host} did not report how full its disk is`, {
@@ -167,7 +167,7 @@ function inodesOf(line: string): Filesystem['inodes'] {
   return total === undefined || total === '0' ? undefined : {total: Number(total), free: Number(free)};
 }
 
-/** From a line of `du -sk`. */
+/** The size of a folder, from the output of `du -sk`. */
 function folderBytes(lines: readonly string[], folder: string): number | undefined {
   const line = lines.find(each => /^\d+\t/.test(each) && each.endsWith(`/${folder}/`));
   return line === undefined ? undefined : Number.parseInt(line, 10) * 1024;

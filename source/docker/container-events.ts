@@ -10,7 +10,7 @@ export type ContainerEvent = {
   /** Docker's word for it: `start`, `die`, `oom`, `pause`, ... */
   action: string;
   exitCode?: number;
-  /** Of `kill`: the number of the signal. */
+  /** The number of the signal, for a `kill` event. */
   signal?: string;
 };
 
@@ -54,7 +54,7 @@ function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null ? Object.fromEntries(Object.entries(value)) : {};
 }
 
-/** What a container itself tells of its past, where Docker has forgotten the events: its last start and its last end. */
+/** The last start and the last exit of a container, from `docker inspect`. Used when Docker has forgotten the events. */
 export function lastEventsOf(container: Container): readonly ContainerEvent[] {
   const {name, startedAt, finishedAt, exitCode, state} = container;
   const end = finishedAt === undefined ? [] : [{at: finishedAt, container: name, action: 'die'}];

@@ -2,12 +2,12 @@ import type {Container} from '../cluster/snapshot.ts';
 import {shownCommand} from '../ssh/quote.ts';
 import {isJsonObject, number, text} from '../text/json.ts';
 
-/** What Compose notes of a container: its version, its project, the folder and the files of that, and the service. */
+/** The labels that Compose puts on a container: version of Compose, project, the project's folder and files, and service. */
 const composeLabels = ['version', 'project', 'project.working_dir', 'project.config_files', 'service'].map(
   name => `com.docker.compose.${name}`,
 );
 
-/** Prints one container a line with the fields that parseInspection reads; of its environment, which may hold secrets, PGDATA only. */
+/** A `docker inspect` format: one line per container, for `parseInspection`. The environment may hold secrets, so only PGDATA is printed. */
 export const inspectionFormat = [
   '{"Id":{{json .ID}},"Name":{{json .Name}},"RestartCount":{{json .RestartCount}},"Path":{{json .Path}},"Args":{{json .Args}},',
   '"HostConfig":{"RestartPolicy":{"Name":{{json .HostConfig.RestartPolicy.Name}}},"NetworkMode":{{json .HostConfig.NetworkMode}},',
@@ -66,7 +66,7 @@ function parseMounts({Mounts: mounts}: Record<string, unknown>): Pick<Container,
   return Array.isArray(mounts) ? {mounts: mounts.flatMap(mount => text(record(mount).Destination) ?? [])} : {};
 }
 
-/** Docker knows the port of the host that it has chosen itself only while the container runs. */
+/** A host port that Docker has chosen itself is known only while the container runs. */
 function parsePorts({NetworkSettings: network, HostConfig: host}: Record<string, unknown>): Pick<Container, 'ports'> {
   const wanted = Object.entries(record(record(host).PortBindings));
   const present = Object.entries(record(record(network).Ports));
@@ -79,7 +79,7 @@ function parsePorts({NetworkSettings: network, HostConfig: host}: Record<string,
   return distinct.size === 0 ? {} : {ports: [...distinct.values()]};
 }
 
-/** Without the name of the project, Compose may take another one, with new and empty volumes. */
+/** The Compose command for a container. It names the project, because Compose might otherwise choose another one, with new, empty volumes. */
 function parseCompose(labels: Record<string, unknown>): Pick<Container, 'compose'> {
   const [version, project, directory, files, service] = composeLabels.map(label => text(labels[label]));
   if (project === undefined || directory === undefined || files === undefined || service === undefined) return {};
@@ -122,10 +122,10 @@ function dataDirectoryIn(words: readonly string[]): string | undefined {
   return /\s(?:--pgdata[=\s]|-D)\s*["']?(\/[^\s"';]*)/.exec(options)?.[1];
 }
 
-/** The script that containers of a bootstrap start with; it registers a node that the monitor does not know, as `create` does. */
+/** The start script of containers that a bootstrap created. Like `pg_autoctl create`, it registers a node that the monitor does not know. */
 export const gatePath = '/pgaf/gate.sh';
 
-/** Only what it does is kept of a command: the monitor's URI in it may have a password. */
+/** Classifies a container's command. The command itself is not kept, because the monitor's URI in it may contain a password. */
 function commandOf(words: readonly string[]): 'create' | 'run' | 'other' {
   if (words[1] === gatePath) return 'create';
   const [, first, second, ...options] = wordsOfAutoctl(words);
@@ -142,8 +142,8 @@ function wordsOfAutoctl(words: readonly string[]): readonly string[] {
 }
 
 /**
- * The command line of pg_autoctl where it ends a line for a shell: `mkdir -p /data && PGDATA=/data pg_autoctl run`. None where it is in the line more
- * than once: what it does first can change the rest.
+ * Extracts the pg_autoctl command at the end of a shell line: `mkdir -p /data && PGDATA=/data pg_autoctl run`. Returns nothing if the line calls
+ * pg_autoctl more than once, because the first call can change what the later ones do.
  */
 function lastInLine(line: string): readonly string[] {
   const [, , inner] = /\s-\w*c\s+(['"])(.*)\1\s*$/s.exec(line) ?? [];
@@ -196,7 +196,7 @@ function parseJson(source: string): unknown {
   try {
     return JSON.parse(source);
   } catch {
-    // A warning of the command among its output lines: not a container.
+    // The line is a warning of the docker command, not a container.
     return undefined;
   }
 }

@@ -4,18 +4,18 @@ import {dataScript} from './data-directory.ts';
 import {dockerExec} from './docker.ts';
 import {dockerProblem} from './docker-problem.ts';
 
-/** As whom pg_autoctl and psql are to run in a container. `user` is undefined when it is the container's own user anyway. */
+/** The user that should run pg_autoctl and psql in a container. `user` is undefined if that is the container's default user. */
 export type ContainerOwner = {
   user: string | undefined;
   pgdata: string | undefined;
-  /** Of its PostgreSQL in the container, while that runs. Another one may lead there from outside. */
+  /** The port of PostgreSQL inside the container, while PostgreSQL runs. The published port may differ. */
   port?: number;
 };
 
 /**
- * PGDATA's owner is the one who runs PostgreSQL; root may not. A container whose process runs as root (`user: "0:0"` in a Compose file, or an
- * image that starts pg_autoctl with `su` or gosu) has it elsewhere than in the container's own user. Prints: uid of this process, uid of the
- * owner, PGDATA; then the port that PostgreSQL has written into its pid file (line 4).
+ * Finds the owner of PGDATA, who is the user that runs PostgreSQL. That user differs from the container's user if the container starts as root
+ * (`user: "0:0"` in a Compose file, or an image that uses `su` or gosu). Prints the uid of this process, the uid of the owner and PGDATA, then the
+ * port from line 4 of PostgreSQL's pid file.
  */
 export const ownerScript = `
 ${dataScript}

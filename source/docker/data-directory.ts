@@ -1,6 +1,6 @@
 /**
- * Sets `data` to PGDATA in a container. The environment has it, unless pg_autoctl got it on its command line or from the profile of its user
- * (`su - postgres`): then the running pg_autoctl says it, or the folder where it keeps its configuration.
+ * Sets `data` to PGDATA in a container. The environment has PGDATA, unless pg_autoctl got it from its command line or its user's profile (`su -
+ * postgres`). Then the script takes it from the running pg_autoctl, or from the path of pg_autoctl's configuration folder.
  */
 export const dataScript = `
 data=\${PGDATA:-}
@@ -21,8 +21,8 @@ done
 data=\${data:-/var/lib/postgres/pgaf}`.trim();
 
 /**
- * Sets `address` and `port` to where the PostgreSQL server of a container listens, as it has written them into its pid file itself (lines 4 and
- * 6). Outside the container another port may lead there. Without such a file the port is $1.
+ * Sets `address` and `port` to where a container's PostgreSQL listens, according to lines 4 and 6 of its pid file. The published port may differ.
+ * Without a pid file, the port is $1.
  */
 export const serverPlaceScript = `
 ${dataScript}

@@ -1,6 +1,6 @@
 import type {Problem} from '../cluster/problem.ts';
 
-/** What a failed docker (or podman) command line says, where it ran and on what. */
+/** The result of a failed docker (or podman) command, with its host and container. */
 type DockerFailure = {
   exitCode: number | null;
   stderr: string;
@@ -9,7 +9,7 @@ type DockerFailure = {
   container?: string;
 };
 
-/** Turns a failed docker command into the person's words: not installed, no permission, daemon down, container missing or stopped. */
+/** Turns a failed docker command into a readable problem: not installed, no permission, daemon down, container missing or stopped. */
 export function dockerProblem(failure: DockerFailure): Problem {
   const {exitCode, stderr, host} = failure;
   const name = failure.docker.join(' ');

@@ -33,7 +33,7 @@ export function dockerExec(
   ];
 }
 
-/** Docker keeps the first of these keys back until the next one comes: its own are ctrl-p and ctrl-q, which every shell needs. Nobody types this. */
+/** A detach sequence that nobody types. Docker holds back its first key, and the default (ctrl-p, ctrl-q) has keys that shells need. */
 const detachKeys = 'ctrl-@,ctrl-^,ctrl-@,ctrl-^,ctrl-@,ctrl-^,ctrl-@';
 
 /** A command line has room for 128 kB, and an id takes 65 bytes. */
@@ -66,7 +66,7 @@ async function inspectContainers(
 ): Promise<Outcome<Container[]>> {
   const inspect = (format: readonly string[]) => runDocker(host, docker, ['inspect', ...format, ...ids], options);
   let inspection = await inspect(['--format', inspectionFormat]);
-  // An old podman names a field otherwise; the plain output has everything.
+  // An old podman has another name for one field of the format. The output without a format has everything.
   if (inspection.ok && /can't evaluate field|template/i.test(inspection.value.stderr)) inspection = await inspect([]);
   if (!inspection.ok) return inspection;
   const {exitCode, stderr, stdout} = inspection.value;
@@ -115,9 +115,9 @@ const burstMs = 150;
 const settleMs = 1000;
 
 /**
- * Watches a host's containers: reads the list at once, at every event of `docker events` (coalesced), when the connection comes back,
- * and every 30 s. One read at a time; failures are samples, retried with back-off. `owners` adds as whom programs run in them. `once`: the first
- * list is all that is wanted, and no events are listened to.
+ * Watches a host's containers: reads the list at once, after each burst of `docker events`, when the connection comes back, and every 30 s. Reads
+ * never overlap. Failures are reported as samples, and retried with back-off. `owners` adds the user that runs programs in each container. With
+ * `once`, only the first list is needed, so `docker events` is not started.
  */
 export function watchContainers(
   host: HostConnection,
@@ -173,7 +173,7 @@ export function watchContainers(
       settledAfterMs: 5000,
       started: process => {
         process.stdout.on('data', () => readWithin(burstMs));
-        // What happened between the last read and this stream's start was not announced.
+        // Read again, because events between the last read and the start of this stream were missed.
         readWithin(settleMs);
       },
       ended: () => undefined,
@@ -190,7 +190,7 @@ export function watchContainers(
     if (now !== undefined) {
       void read();
     } else if (lost !== undefined) {
-      // The next read would say so too, after its deadline.
+      // Report the lost connection now. The next read would report it only after its deadline.
       sample = failed(sample, lost, clock.now(), source);
       listener(sample);
     }
@@ -223,7 +223,7 @@ async function runDocker(
     ...(options.signal === undefined ? {} : {signal: options.signal}),
   });
   if (outcome.ok || outcome.problem.kind !== 'timeout') return outcome;
-  // The daemon is silent, unless the whole host is: a connection is given up only after some time.
+  // Blame the Docker daemon only if the host still answers. A dead SSH connection is noticed only after some time.
   const hostAnswers = current(host.link()) !== undefined && (await host.run(['true'], {deadlineMs: 2000})).ok;
   return hostAnswers ? {ok: false, problem: dockerSilent(host.name, docker)} : outcome;
 }

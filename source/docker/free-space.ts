@@ -26,12 +26,12 @@ export function parseSpace(line: string): Space | undefined {
   };
 }
 
-/** A part of the disk, 0 to 1: a smaller change waits for the next reading. */
+/** The disk is read again at once when its free space changes by more than this fraction of its size. */
 const noteworthyPart = 0.02;
 
 /** Whether a disk is much fuller or much emptier than at the last reading of it. */
 export function hasMoved({filesystems}: DiskReading, space: Space): boolean {
-  // WAL without a disk of its own is on that of the data.
+  // WAL without its own disk is on the data disk.
   const seen = filesystems.find(({holds}) => holds === space.holds) ?? filesystems[0];
   return seen !== undefined && Math.abs(freePart(seen) - freePart(space)) > noteworthyPart;
 }

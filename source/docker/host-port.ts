@@ -1,6 +1,6 @@
 import type {HostConnection} from '../ssh/host-connection.ts';
 
-/** Which port of its host leads to a container. `none`: no port does, and what listens there is something else. */
+/** The host port that is published for a container. `none`: no port is published, so whatever listens on that port is something else. */
 export type HostPort = number | 'none';
 
 const format = [
@@ -12,8 +12,8 @@ const format = [
 const deadlineMs = 8000;
 
 /**
- * Asks Docker which port of the host leads to the server of a container, for the port that the configuration has: the one on the host, or the one
- * inside. undefined: Docker does not say.
+ * Asks Docker which host port leads to the server in a container. `port` comes from the configuration, and may be the host port or the port inside
+ * the container. Returns undefined if Docker cannot tell.
  */
 export async function askHostPort(
   host: HostConnection,
@@ -30,7 +30,7 @@ export function hostPort(inspected: string, port: number): HostPort | undefined 
   const [network = '', ...parts] = inspected.trim().split('|');
   const [wanted, present, networks] = parts.map(parseObject);
   if (wanted === undefined || present === undefined || networks === undefined) return undefined;
-  // The ports are those of the host, of another container, or of a service of Swarm.
+  // The container uses the ports of the host, of another container, or of a Swarm service.
   if (/^(host$|container:|ns:)/.test(network) || 'ingress' in networks) return undefined;
   const bindings = [...Object.entries(present), ...Object.entries(wanted)].flatMap(([name, outside]) =>
     portsOf(outside).map(each => ({inside: Number.parseInt(name, 10), outside: each})),

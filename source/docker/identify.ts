@@ -18,7 +18,7 @@ export function identityInside(docker: readonly string[], container: string, own
   return dockerExec(docker, container, ['sh', '-c', identityScript], asOwner(owner));
 }
 
-/** The one for a container that nothing can be run in. `dataDirectory` is its PGDATA, as far as docker tells. */
+/** The command that reads which node a container is without running anything in it. `dataDirectory` is its PGDATA, if Docker knows it. */
 export function identityOutside(docker: readonly string[], container: string, dataDirectory = usualDataDirectory) {
   return ['sh', '-c', outsideIdentityScript, 'pgaf', container, dataDirectory, ...docker];
 }
@@ -26,12 +26,12 @@ export function identityOutside(docker: readonly string[], container: string, da
 /** Where the published image has PGDATA. */
 const usualDataDirectory = '/var/lib/postgres/pgaf';
 const deadlineMs = 8000;
-/** A node that has just registered writes its new number within a moment. */
+/** The delays between retries. A node that has just registered writes its new id within a moment. */
 const againMs = [1000, 3000, 10_000];
 
 /**
- * Asks a container which node it is where the watcher of its PostgreSQL has not: when it does not run, and when the monitor has other nodes than
- * before. Starts nothing and changes nothing.
+ * Finds out which node a container is in the cases that the PostgreSQL watcher does not cover: the container does not run, or the monitor's list of
+ * nodes has changed. Starts nothing and changes nothing.
  */
 export function identify(
   {host, docker, container}: IdentifiedContainer,
@@ -40,7 +40,7 @@ export function identify(
 ): {see(containers: readonly Container[]): void; heard(): void; again(): void; close(): void} {
   const abort = new AbortController();
   let seen: Container | undefined;
-  /** The container that the newest identity is of. */
+  /** The id of the container that was last identified. */
   let identified: string | undefined;
   let asking = false;
   let timer: NodeJS.Timeout | undefined;
@@ -84,7 +84,7 @@ export function identify(
   };
 }
 
-/** Runs one of the two commands above. */
+/** Runs the command from `identityInside` or `identityOutside`, and parses its output. */
 export async function askIdentity(
   host: HostConnection,
   container: string,

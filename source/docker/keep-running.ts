@@ -26,7 +26,7 @@ type KeepRunningOptions = {
   maxBackOffMs?: number;
   /** A process that lived shorter than this counts as one more failure in a row. */
   settledAfterMs: number;
-  /** Every start. The standard output must be read from here on; nothing comes after `ended`. */
+  /** Called at every start. The callback must read the standard output. No output arrives after `ended`. */
   started: (process: RemoteProcess) => void;
   ended: (end: LastExit) => void;
   /** Reads the standard error instead of keeping its tail. */
@@ -92,7 +92,7 @@ export function keepRunning(options: KeepRunningOptions): KeptProcess {
     for (const side of [process.stdout, process.stderr]) side.on('error', ignoreStreamError);
     options.started(process);
     const end = await process.ended;
-    // What a lost connection still had on its way would be taken for the beginning of what the next one says.
+    // Discard late output of a lost connection. It would be mistaken for the beginning of the next process's output.
     for (const side of [process.stdout, process.stderr]) side.removeAllListeners('data').resume();
     process = undefined;
     return {exitCode: end.exitCode, problem: end.problem, stderr: tail, livedMs: clock.now() - startedAt};

@@ -5,7 +5,7 @@ import type {HostConnection} from '../ssh/host-connection.ts';
 import {asOwner} from './container-owner.ts';
 import {dockerExec} from './docker.ts';
 
-/** What pg_autoctl of a node has in its state file: its own view, also when the monitor is gone. */
+/** The states in the state file of a node's pg_autoctl. They are the node's own view, and can be read without the monitor. */
 export type KeeperState = {currentRole: ReplicationState; assignedRole: ReplicationState};
 
 /** `show state --local` would delete a file that pg_autoctl needs; this only reads. */
@@ -26,7 +26,7 @@ export async function readKeeperState(
   return bad('command-failed', `pg_autoctl in ${name} on ${host.name} does not show its state file`, {detail});
 }
 
-/** Undefined: the text is no state file. */
+/** Returns undefined if the text is not a state file. */
 function parseKeeperState(text: string): KeeperState | undefined {
   const [, current] = /"current_role"\s*:\s*"(\w+)"/.exec(text) ?? [];
   const [, assigned] = /"assigned_role"\s*:\s*"(\w+)"/.exec(text) ?? [];

@@ -5,7 +5,7 @@ const withArguments = 'data=$1 aside=$2; shift 2;';
 
 const deleteAll = 'for folder do rm -rf -- "$folder"/PG_* || exit; done; exec find "$data" -mindepth 1 -delete;';
 
-/** Fails where the copy would: pg_basebackup needs empty folders, and room. With '' as the place, the old data is not kept. Changes nothing. */
+/** Fails if pg_basebackup would fail for lack of room or empty folders. With '' as `aside`, the old data is not kept. Changes nothing. */
 export const canCopyScript = [
   withArguments,
   'for folder do other=$(ls -A "$folder" 2>/dev/null | grep -v ^PG_ | head -n 1); if [ -n "$other" ]; then',
@@ -19,8 +19,8 @@ export const canCopyScript = [
 export const deleteDataScript = `${withArguments} ${deleteAll}`;
 
 /**
- * Moves PGDATA aside, with its tablespaces in it, and leaves empty folders. Where an earlier run has left data there, the better copy is kept:
- * pg_autoctl copies a primary into a folder of its own and renames that when it is whole, so a PGDATA with a PG_VERSION is whole and newer.
+ * Moves PGDATA and its tablespaces aside, and leaves empty folders. If an earlier run has left data aside, the better copy is kept. A PGDATA with a
+ * PG_VERSION is complete and newer, because pg_autoctl copies into a temporary folder and renames that when done.
  */
 export const moveAsideScript = [
   withArguments,

@@ -13,10 +13,10 @@ for base in "\${XDG_DATA_HOME:-}" "\${HOME:-}/.local/share" "$home/.local/share"
 done`.trim();
 
 /**
- * Prints which node this container is, whose PGDATA is `data`, from files alone: no program of pg_auto_failover runs, as many of them change
- * its files. The keeper's state (KeeperStateData in pg_autoctl's state.h, whose fields never move) has the system identifier at byte 16 and the
- * node's number at byte 24. PostgreSQL's control file has the system identifier at byte 0 and what the server does at byte 16 (DBState in
- * pg_control.h). A killed server leaves its pid file, and another process may get its number.
+ * Prints which node runs in this container, whose PGDATA is `data`. The script only reads files, because many pg_autoctl commands change them. The
+ * keeper's state (KeeperStateData in pg_autoctl's state.h, whose fields never move) has the system identifier at byte 16 and the node id at byte 24.
+ * PostgreSQL's control file has the system identifier at byte 0 and the server's state at byte 16 (DBState in pg_control.h). The process name is
+ * checked, because a killed server leaves its pid file, and another process may get that pid.
  */
 export const identityLines = `
 number() { set -- $(od -An -v -t "$2" -j "$3" -N "$4" "$1" 2>/dev/null); echo "\${1:-}"; }

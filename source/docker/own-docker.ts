@@ -2,11 +2,11 @@ import {execFile, spawn} from 'node:child_process';
 import type {Problem} from '../cluster/problem.ts';
 import type {ProcessEnd, Session} from '../ssh/host-connection.ts';
 
-/** The Docker of the machine that pgaf runs on, as far as there is one. */
+/** The Docker of the machine that pgaf runs on. It may not be installed. */
 export type OwnDocker = {
-  /** The architecture that an image is made for, in Docker's words; undefined: it has none, or there is no Docker. */
+  /** The architecture of a local image, as Docker names it. Undefined if the image or Docker is missing. */
   architectureOf(image: string): Promise<string | undefined>;
-  /** `docker save`. Both outputs have to be read; it ends when the signal comes. */
+  /** Runs `docker save`. The caller must read stdout and stderr. `signal` kills the process. */
   save(image: string, signal: AbortSignal): ImageOutput;
 };
 

@@ -7,7 +7,7 @@ import {identityMark, parseIdentity} from './node-identity.ts';
 export type Proof = {
   /** Commands that print which node it is, as `identityScript` does; the next one is tried where one fails. */
   identify: readonly (readonly string[])[];
-  /** Words of that line that have to be there, and words that must not. */
+  /** The words that the printed identity line must contain, and the words that it must not contain. */
   required: readonly string[];
   forbidden: readonly string[];
   /** Why the command was not run. */
@@ -20,8 +20,8 @@ export const refusedMark = 'pgaf_refused';
 export const refusedStatus = 97;
 
 /**
- * Runs the command from the fourth argument on where the proof holds: $1 required words, $2 forbidden ones, $3 the shell command that prints
- * the identity. It runs on the host itself, so that only a moment passes between the look and the command.
+ * Runs the command in the arguments from $4 on, but only if the proof holds. $1: required words. $2: forbidden words. $3: the shell command that
+ * prints the identity. The script runs on the host itself, so that only a moment passes between the check and the command.
  */
 export const provenScript = `
 required=$1 forbidden=$2 identify=$3; shift 3
@@ -32,7 +32,7 @@ for fact in $required; do case $facts in *" $fact "*) ;; *) refuse ;; esac; done
 for fact in $forbidden; do case $facts in *" $fact "*) refuse ;; esac; done
 exec "$@"`.trim();
 
-/** The command, run only where the proof holds. */
+/** Wraps a command so that it runs only if the proof holds. */
 export function provenCommand(argv: readonly string[], proof: Proof): Outcome<string[]> {
   const lines: string[] = [];
   for (const each of proof.identify) {
@@ -44,7 +44,7 @@ export function provenCommand(argv: readonly string[], proof: Proof): Outcome<st
   return good(['sh', '-c', provenScript, 'pgaf', required, forbidden, lines.join(' || '), ...argv]);
 }
 
-/** How the output of a command begins that was not run because its proof did not hold. */
+/** The prefix of the message for a command that was not run because its proof failed. */
 export const notRun = 'refused: ';
 
 /** The message for an output line which says that the proof failed and the command did not run; undefined for any other line. */

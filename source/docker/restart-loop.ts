@@ -1,9 +1,9 @@
 import type {Container} from '../cluster/snapshot.ts';
 
-/** A program that ran for this long did not give up at its start. */
+/** A container that has run for this long has started successfully. */
 const settledMs = 30_000;
 
-/** Whether Docker starts this container again and again. Between two ends it is `running` for a moment, and lets nothing in. */
+/** Whether Docker keeps restarting a container. Between two exits the container is `running` for a moment, but commands in it fail. */
 export function isInLoop({state, restarts, startedAt}: Container, now: number): boolean {
   if (state === 'restarting') return true;
   return state === 'running' && restarts > 0 && startedAt !== undefined && Math.abs(now - startedAt) < settledMs;

@@ -11,12 +11,12 @@ const deadlineMs = 3000;
 /** pg_autoctl tries five times before it ends, and names the reason each time. */
 const lines = '100';
 
-/** Adds to containers that pg_autoctl has given up, again and again or for good, what their log gives as the reason. It remembers what it has read. */
+/** Adds the reason from the log to each container whose pg_autoctl has failed or keeps failing. Caches what it has read. */
 type ReasonSearch = (containers: readonly Container[], signal: AbortSignal) => Promise<readonly Container[]>;
 
 type Reason = {
   at: number;
-  /** Nothing is added to the log of a container that stays down. */
+  /** When the container exited. Its log need not be read again while this time stays the same. */
   finishedAt: number | undefined;
   stalePidfile: string | undefined;
   lastWords: readonly string[];
@@ -65,7 +65,7 @@ export function searchReasons(
 
 function isGivenUp(container: Container, now: number): boolean {
   const {making, state, exitCode = 0} = container;
-  // From 125 on it is Docker, the shell or a signal that has ended it.
+  // An exit status of 125 or more comes from Docker, the shell or a signal, not from pg_autoctl.
   const hasFailed = state === 'exited' && exitCode > 0 && exitCode < 125;
   return (
     (hasFailed || isInLoop(container, now)) &&
@@ -74,7 +74,7 @@ function isGivenUp(container: Container, now: number): boolean {
   );
 }
 
-/** The file that pg_autoctl names (supervisor.c), or where it is when it names none (cli_create_node.c). */
+/** The stale pidfile that pg_autoctl's log names (supervisor.c), or the default path if the message names none (cli_create_node.c). */
 export function pidfileIn(log: string, dataDirectory = '/var/lib/postgres/pgaf'): string | undefined {
   const match = /pg_autoctl is already running with pid \d+(?:, as seen in pidfile "([^"\s]+)")?/i.exec(log);
   return match === null ? undefined : (match[1] ?? `/tmp/pg_autoctl${dataDirectory}/pg_autoctl.pid`);

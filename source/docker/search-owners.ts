@@ -5,14 +5,14 @@ import {type ContainerOwner, containerOwner} from './container-owner.ts';
 /** A container of the configuration, and its PGDATA where the configuration has it. */
 type OwnContainer = {container: string; pgdata?: string};
 
-/** Adds to containers as whom psql and pg_autoctl run in them, and where PGDATA is. It remembers what it has found. */
+/** Adds PGDATA to each configured container, and the user that should run psql and pg_autoctl in it. Caches what it has found. */
 type OwnerSearch = (containers: readonly Container[]) => Promise<readonly Container[]>;
 
 const deadlineMs = 3000;
 
 /**
- * Docker tells most of it. A container of the cluster is asked once where Docker does not: when it has started as root, as PostgreSQL never
- * runs as root; when a script starts pg_autoctl, as another user perhaps; and when neither its environment nor its command has PGDATA.
+ * `docker inspect` usually gives the user and PGDATA. A container is asked once itself in three cases: it starts as root, which PostgreSQL never runs
+ * as; a script starts pg_autoctl, perhaps as another user; or neither its environment nor its command has PGDATA.
  */
 export function searchOwners(
   host: HostConnection,

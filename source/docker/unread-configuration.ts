@@ -1,4 +1,4 @@
-/** How often in all a command is tried that found no configuration; each `docker exec` takes longer than the writing of one. */
+/** The number of attempts for a command that found pg_autoctl's configuration empty. Each `docker exec` outlasts a rewrite of that file. */
 export const readingTries = 4;
 
 /**
