@@ -6,8 +6,8 @@ import type {ClusterEntry, ConfigurationFile, HostEntry} from '../config/schema/
 import type {HostConnection} from '../ssh/host-connection.ts';
 
 /**
- * The configuration of these clusters for another machine. What ssh_config says of a host is written out. Key files, jump hosts, `onChange` and
- * commands for passwords belong to this machine, and stay here.
+ * The configuration of these clusters for use on another machine. Address, port and user from ssh_config are written into it. Key files, jump hosts,
+ * `onChange` and password commands are left out, because they work only on this machine.
  */
 export function portableConfiguration(content: ConfigurationFile, clusters: readonly ClusterConfiguration[]): string {
   const portable = content.clusters.flatMap(({onChange: _, ...entry}): readonly ClusterEntry[] => {
@@ -26,7 +26,7 @@ function portableHost(
   const ssh = hosts.find(({name}) => name === host.name)?.ssh;
   return {
     ...host,
-    // Beside a public address or a tunnel, sshd has its usual port.
+    // The configured SSH port belongs to a public address or a tunnel. At `clusterAddress`, sshd is assumed to have its usual port.
     ...(host.clusterAddress === undefined
       ? {address: ssh?.address, port: ssh?.port}
       : {address: host.clusterAddress, port: undefined}),

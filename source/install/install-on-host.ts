@@ -4,22 +4,22 @@ import {pipeline} from 'node:stream/promises';
 import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
-/** What a host says of itself before anything is copied. */
+/** Facts about a host that are read before anything is copied. */
 export type InstallTarget = {
-  /** As `uname` has them: Linux, x86_64. */
+  /** As `uname -s` and `uname -m` print them: Linux, x86_64. */
   system: string;
   machine: string;
-  /** Where pgaf belongs there: /usr/local for root, else ~/.local. */
+  /** The installation prefix: /usr/local for root, otherwise ~/.local. */
   prefix: string;
-  /** In that folder, in kibibytes. */
+  /** The free space under `prefix`, in kibibytes. */
   freeKilobytes: number;
   /** The name and the version of what `install-on` has installed there before. */
   installed: {name: string; version: string} | undefined;
-  /** A file in the place of the command that `install-on` has not made. */
+  /** The path of an existing `bin/pgaf` that `install-on` did not create. */
   foreignCommand: string | undefined;
 };
 
-/** How the command is found there afterwards. */
+/** The installed version and command, and which `pgaf` the PATH of the host finds. */
 type Installed = {version: string; command: string; inPath: boolean; otherInPath: string | undefined};
 
 const deadlineMs = 60_000;
@@ -28,7 +28,7 @@ const unpackDeadlineMs = 5 * 60_000;
 /** An archive has 50 MB: a copy that takes longer has stopped. */
 const copyDeadlineMs = 30 * 60_000;
 
-/** Looks at a host; changes nothing. */
+/** Reads what an installation has to know about a host. Changes nothing. */
 export async function surveyForInstallation(
   host: HostConnection,
   signal: AbortSignal,
@@ -45,8 +45,8 @@ export async function surveyForInstallation(
 }
 
 /**
- * Copies an archive to a host, checks it there by size, checksum and a first start, and only then lets the command lead to it. What was
- * installed before serves until then, and stays for those who still run it. `copied` hears how many bytes have been sent.
+ * Copies an archive to a host, and checks it there by size, checksum and a test start. Only then does the `pgaf` command switch to it. The previous
+ * version works until then, and is kept while a process runs it. `copied` is called with the number of bytes sent.
  */
 export async function installArchive(
   host: HostConnection,
@@ -68,7 +68,7 @@ export async function installArchive(
   return good({version, command, inPath: isIt, otherInPath: isIt || inPath === '' ? undefined : inPath});
 }
 
-/** The name under which an archive is kept on a host: the same content, the same name. */
+/** The name of an archive on a host. It is derived from the checksum, so the same content gets the same name. */
 export function archiveName(archive: Buffer): string {
   return checksum(archive).slice(0, 16);
 }
@@ -121,7 +121,7 @@ async function shell(
   words: readonly string[],
   options: {deadlineMs: number; signal: AbortSignal},
 ): Promise<Outcome<string>> {
-  // Over standard input: not every login shell takes a word of several lines.
+  // The script goes through standard input, because not every login shell accepts an argument of several lines.
   const answer = await host.run(['sh', '-s', '--', ...words], {...options, stdin: script});
   if (!answer.ok) return answer;
   const {exitCode, stdout, stderr} = answer.value;
@@ -136,7 +136,7 @@ function failed(host: HostConnection, complaint: string): Outcome<never> {
   });
 }
 
-/** A line for each field of InstallTarget; an empty one where there is nothing. */
+/** Prints one line for each field of InstallTarget, and an empty line for a missing value. */
 const surveyScript = `
 uname -s
 uname -m
@@ -156,8 +156,8 @@ if [ "$link" != ../lib/pgaf/current/pgaf ] && { [ -e "$prefix/bin/pgaf" ] || [ -
 `;
 
 /**
- * Words: prefix, name, bytes, checksum. Prints the version, and what \`pgaf\` starts in a session as this one. The folder of a version is made
- * under another name first, and \`current\` is changed in one step, so that the command always leads to a whole program.
+ * Arguments: prefix, name, bytes, checksum. Prints the version, and the `pgaf` that this session's PATH finds. The archive is unpacked under a
+ * temporary name, and the link `current` is switched atomically, so that the command always starts a complete program.
  */
 const installScript = `
 set -e

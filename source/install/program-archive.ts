@@ -4,16 +4,16 @@ import {promisify} from 'node:util';
 import {gzip} from 'node:zlib';
 import {type TarFile, tar} from './tar.ts';
 
-/** What an archive is made of: the folder of pgaf's package with a built program in it, and a Node for the other machine. */
+/** The contents of an archive: pgaf's package folder with the built program, and a Node.js binary for the other machine. */
 type ProgramParts = {
   packageFolder: string;
-  /** The program itself, and the text of its licence. */
+  /** The path of the Node.js binary, and the text of its licence. */
   node: {program: string; licence: string};
-  /** The folder that unpacking makes. */
+  /** The name of the archive's top folder. */
   name: string;
 };
 
-/** Starts the program with the Node beside it, also through a link: a machine with nothing but a shell can run it. */
+/** Starts pgaf with the bundled Node.js, also when called through a symbolic link. The machine needs nothing but a shell. */
 const launcher = `#!/bin/sh
 # Starts pgaf with the Node in this folder.
 self=$0
@@ -26,7 +26,7 @@ folder=\${self%/*}
 exec "$folder/node/bin/node" "$folder/dist/cli.js" "$@"
 `;
 
-/** A .tar.gz that runs on any Linux with glibc of Node's kind of processor. */
+/** Builds a .tar.gz that runs on any Linux with glibc and the processor architecture of the bundled Node.js. */
 export async function programArchive({packageFolder, node, name}: ProgramParts): Promise<Buffer> {
   const files: TarFile[] = [
     {path: 'pgaf', isProgram: true, content: Buffer.from(launcher)},
@@ -39,7 +39,7 @@ export async function programArchive({packageFolder, node, name}: ProgramParts):
   return promisify(gzip)(tar(inFolder));
 }
 
-/** What the npm package has as well; sorted, so that the same program gives the same archive. */
+/** The same files as in the npm package. They are sorted, so that the same program gives the same archive. */
 async function packageFiles(folder: string): Promise<readonly string[]> {
   const found = ['package.json', 'README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'SECURITY.md', 'LICENSE'];
   for (const part of ['config', 'dist', 'docs']) {

@@ -1,6 +1,6 @@
-/** One file of an archive. Folders are made by whoever unpacks it. */
+/** One file of an archive. The archive has no entries for folders: tar creates them when it unpacks. */
 export type TarFile = {
-  /** Inside of the archive; at most 100 bytes, with its folders at most 255. */
+  /** The path inside the archive. The file name may have 100 bytes, and the whole path 255. */
   path: string;
   isProgram: boolean;
   content: Buffer;
@@ -28,7 +28,7 @@ function header(path: string, isProgram: boolean, size: number): Buffer {
   block.write(octal(0, 7), 116);
   block.write(octal(size, 11), 124);
   block.write(octal(0, 11), 136);
-  // The sum is made with spaces in its own place.
+  // The checksum is computed while its own field is filled with spaces.
   block.write(' '.repeat(8), 148);
   block.write('0', 156);
   block.write('ustar\u000000', 257, 'latin1');
