@@ -28,7 +28,7 @@ import {interrupted, lostHost, until} from './until.ts';
 const fileDeadlineMs = 30_000;
 const startDeadlineMs = 300_000;
 const monitorDeadlineMs = 120_000;
-/** Of a first node: there may be data to recover. */
+/** How long to wait for a node to come up. A first node may have data to recover. */
 const nodeDeadlineMs = 3_600_000;
 /** The deadline for the nodes to settle. It counts from the last progress, because a base backup can take any time. */
 const settleDeadlineMs = 300_000;
@@ -60,7 +60,7 @@ export async function applyPlan(
   }
 }
 
-/** The cause of a failed step: a host that cannot be reached, or what the container has logged in which its command should have run. */
+/** Adds the cause to the problem of a failed step: an unreachable host, or the log of the container in which the command should have run. */
 async function causeOf(
   problem: Problem,
   step: BootstrapStep,
@@ -127,7 +127,7 @@ async function applyStep(
   return until(cluster, {what: 'the monitor answers', deadlineMs: monitorDeadlineMs, missing}, adapters);
 }
 
-/** Behind a bridge the monitor may not be allowed to check a node's health yet: then it is enough that the node is registered. */
+/** Waits for a node. With bridge networking the monitor may not be allowed to check the node's health yet, so registration is enough. */
 function untilNode(
   cluster: DesiredCluster,
   container: string,
@@ -174,7 +174,7 @@ function takeOwnImage(
   return handImageOn(way, sayImage(image, adapters), adapters.signal);
 }
 
-/** Says how much of an image has come. */
+/** Returns a callback that prints the progress of an image transfer. */
 function sayImage(what: string, adapters: ApplyAdapters): (bytes: number, totalBytes?: number) => void {
   const began = adapters.now();
   return (bytes, totalBytes) => {
@@ -184,7 +184,7 @@ function sayImage(what: string, adapters: ApplyAdapters): (bytes: number, totalB
   };
 }
 
-/** Whole or not at all: written beside it, then renamed. */
+/** Writes a file on a host atomically: first under a temporary name, then renamed. */
 async function writeFile(
   host: HostConnection,
   path: string,

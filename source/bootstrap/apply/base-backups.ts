@@ -1,7 +1,7 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {size} from '../../text/size.ts';
 
-/** How far something is that takes long: bytes that went, of how many, and how many a second lately. */
+/** The progress of a long transfer: bytes done, bytes in total, and the recent rate. */
 export type TransferProgress = {
   what: string;
   bytes: number;
@@ -18,7 +18,7 @@ export type TransferProgress = {
 export const baseBackupQuery =
   "select application_name, backup_streamed, coalesce(backup_total::text, ''), phase from pg_stat_progress_basebackup join pg_stat_activity using (pid)";
 
-/** The base backups that the query found; `before` are those of the last reading, which was this many seconds ago. A standby goes by its node's name. */
+/** Parses the output of `baseBackupQuery`, and names each standby by its node. `before` is the last reading, `secondsSince` its age. */
 export function parseBaseBackups(
   output: string,
   reading: MonitorReading | undefined,

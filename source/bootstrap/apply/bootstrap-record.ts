@@ -3,13 +3,13 @@ import {good, type Outcome} from '../../cluster/problem.ts';
 import type {BootstrapStep} from '../plan/step.ts';
 import {titleOf} from '../plan/step.ts';
 
-/** A bootstrap that is made, was made or was refused, as it is recorded. Times are in ms. */
+/** The audit record of a bootstrap that is running, has ended or was refused. Times are in ms. */
 export type BootstrapRecord = {
-  /** What it was told beyond the configuration, as it is typed: `rebuild-monitor`. */
+  /** The command-line options that were given, without dashes: `rebuild-monitor`. */
   options: readonly string[];
   /** The bootstrap continues even if the audit log cannot be written, or another console holds the lock. */
   forced: boolean;
-  /** Of the hosts, and of the actions that were asked for with it. */
+  /** The checks of the hosts, and of the actions that the options requested. */
   checks: readonly (Check & {host?: string})[];
   steps: readonly {step: BootstrapStep; state: StepResult['state']}[];
   startedAt: number;
@@ -17,8 +17,8 @@ export type BootstrapRecord = {
 };
 
 /**
- * Follows a bootstrap from before its first step to its end, and writes it down at both; without a step there is nothing to write. One that is
- * refused is recorded once, whatever it would have made.
+ * Records a bootstrap in the audit log before its first step and at its end. A bootstrap without steps is not recorded. A refused bootstrap is
+ * recorded once, with or without steps.
  */
 export function recordSteps(
   {steps, ...what}: Pick<BootstrapRecord, 'options' | 'forced' | 'checks'> & {steps: readonly BootstrapStep[]},
@@ -26,7 +26,7 @@ export function recordSteps(
   now: () => number,
 ): {
   begin(): Outcome<void>;
-  /** How far a step is: one of the plan, or one that could only be seen later. */
+  /** Records the state of a step. The step may be one that was planned only after the start. */
   note(step: BootstrapStep, state: StepResult['state']): void;
   end(outcome: Outcome<void>): Outcome<void>;
   refuse(reason: string): Outcome<void>;

@@ -10,7 +10,7 @@ const startDeadlineMs = 30_000;
 const silenceDeadlineMs = 600_000;
 const sayEveryMs = 3000;
 
-/** `docker build` on a host. Every few seconds it says the newest line of the output. */
+/** Runs `docker build` on a host, and prints the newest line of its output every few seconds. */
 export async function buildImage(
   {argv, input, image}: BootstrapStep & {kind: 'build'},
   host: HostConnection,
@@ -57,7 +57,7 @@ export async function buildImage(
   });
 }
 
-/** Docker ends with the command that failed. apt's first complaint says why. */
+/** Picks the line that explains a failed build. Docker's last line only names the failed command, so apt's first complaint is preferred. */
 export function buildFault(lines: readonly string[]): string {
   const line =
     lines.find(each => /^(E|W): |no space left/i.test(each)) ??

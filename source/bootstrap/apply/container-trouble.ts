@@ -12,7 +12,7 @@ const restartsOfLoop = 3;
 const ofSupervisor =
   /^(pg_autoctl service |Something went wrong in sub-process|Unknown subprocess|Failed to start pg_autoctl)/;
 
-/** Gives a function that asks Docker about a container, and compares that with its first answer. */
+/** Returns a function that asks Docker why a container does not come up. Restarts are counted from the first call. */
 export function containerTroubles(
   adapters: Pick<ApplyAdapters, 'host' | 'docker'>,
 ): (container: DesiredContainer) => Promise<Trouble | undefined> {
@@ -32,7 +32,7 @@ export function containerTroubles(
     );
     const [count, status, startedAt] = facts?.trim().split(' ') ?? [];
     if (startedAt === undefined) return undefined;
-    // Right after a restart the log has nothing new, and the lives before say why they ended.
+    // Read the log from the first start that was seen. Right after a restart, only the earlier runs say why they ended.
     const {restarts, since} = first.get(container) ?? {restarts: Number(count), since: startedAt};
     first.set(container, {restarts, since});
     const log = (await docker('logs', '--tail', '300', '--since', since)) ?? '';
@@ -49,7 +49,7 @@ export function containerTroubles(
   };
 }
 
-/** Why pg_autoctl has given up, or why the start script cannot reach the monitor. Its first FATAL is the cause, and the later ones follow from it. */
+/** The log line that says why pg_autoctl exited, or why the start script cannot reach the monitor. Only the first FATAL is the cause. */
 export function complaintIn(log: string): string | undefined {
   const all = (pattern: RegExp) => [...log.matchAll(pattern)].flatMap(([, text]) => text ?? []);
   const logged = (level: string) =>
@@ -64,7 +64,7 @@ export function complaintIn(log: string): string | undefined {
   return line === undefined ? undefined : maskPasswords(line).trim();
 }
 
-/** The start script has lost its patience with a monitor that answers pgaf. */
+/** Whether the container's start script has timed out waiting for the monitor, although the monitor answers pgaf. */
 function isShutOut(log: string): boolean {
   return / gate: the monitor: not there after/.test(log) && !/ gate: the monitor: there/.test(log);
 }

@@ -3,14 +3,14 @@ import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {ApplyAdapters} from './adapters.ts';
 import {baseBackupQuery, copiedFrom, parseBaseBackups, progressWords, type TransferProgress} from './base-backups.ts';
 
-/** Calls the listener whenever a copy got further, or waits for what it begins with; returns the unsubscriber. */
+/** `subscribe` calls the listener whenever a base backup progresses or waits for its checkpoint, and returns a function that unsubscribes. */
 export type Copies = {subscribe(listener: () => void): () => void; stop(): void};
 
 const lookEveryMs = 1000;
 const sayEveryMs = 5000;
 const deadlineMs = 5000;
 
-/** Says how far the standbys are that are being copied, as the primary tells it, until it is stopped. */
+/** Prints the progress of the standbys' base backups, as the primary reports it, until `stop` is called. */
 export function followCopies(cluster: DesiredCluster, adapters: ApplyAdapters): Copies {
   const listeners = new Set<() => void>();
   const ending = new AbortController();

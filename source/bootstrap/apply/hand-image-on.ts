@@ -5,7 +5,7 @@ import type {ImageOutput} from '../../docker/own-docker.ts';
 import type {HostConnection, Session} from '../../ssh/host-connection.ts';
 import {resumes} from './adapters.ts';
 
-/** Who has an image, and the host that shall have it. */
+/** The source of an image, and the host that should get it. */
 type ImageWay = {
   from: {name: string; save(image: string, signal: AbortSignal): Promise<Outcome<ImageOutput>>};
   to: {host: HostConnection; docker: readonly string[]};
@@ -13,11 +13,11 @@ type ImageWay = {
 };
 
 const startDeadlineMs = 30_000;
-/** An image is half a gigabyte: whatever takes longer stands still. */
+/** An image has about 500 MB. A transfer that takes longer than this is stuck. */
 const wholeDeadlineMs = 30 * 60_000;
 const sayEveryBytes = 64 * 1024 * 1024;
 
-/** A host that has images. */
+/** A host as the source of an image. */
 export function imageOn(host: HostConnection, docker: readonly string[]): ImageWay['from'] {
   return {
     name: host.name,
@@ -27,8 +27,8 @@ export function imageOn(host: HostConnection, docker: readonly string[]): ImageW
 }
 
 /**
- * `docker save` where the image is, `docker load` where it shall be, through this machine; `say` hears of this many bytes. An image that is not complete is
- * not loaded: Docker takes it whole or not at all.
+ * Pipes `docker save` at the source through this machine into `docker load` at the target. `say` is called with the bytes so far. Docker loads an
+ * image completely or not at all.
  */
 export async function handImageOn(
   {from, to, image}: ImageWay,

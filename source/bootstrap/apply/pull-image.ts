@@ -11,8 +11,8 @@ const silenceDeadlineMs = 300_000;
 const sayEveryMs = 5000;
 
 /**
- * `docker pull` on a host, on a terminal of its own: only there does Docker tell how far it is. `say` hears of it every few seconds. It ends with
- * the connection, or when the signal comes; Docker keeps nothing of an image that is not complete.
+ * Runs `docker pull` on a host in a terminal, because Docker prints its progress only there. `say` gets the progress every few seconds. The pull ends
+ * when the connection is lost or `signal` aborts. Docker keeps nothing of an incomplete image.
  */
 export async function pullImage(
   host: HostConnection,

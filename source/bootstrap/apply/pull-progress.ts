@@ -2,12 +2,12 @@ import {safeLine} from '../../text/safe-line.ts';
 
 type Layer = {bytes: number; totalBytes: number; waits: boolean};
 
-/** Follows what `docker pull` writes to a terminal, whatever pieces that comes in. */
+/** Parses what `docker pull` writes to a terminal. The text may arrive in pieces of any size. */
 export function followPull(): {
   hear(text: string): void;
-  /** In bytes that have come; of how many is not known before every layer has begun. */
+  /** The bytes downloaded so far. The total is unknown until every layer has begun. */
   progress(): {bytes: number; totalBytes?: number};
-  /** The last line that is about no layer: when it fails, why. */
+  /** The last line that is not about a layer. After a failure, that line gives the reason. */
   lastWords(): string;
 } {
   const layers = new Map<string, Layer>();
@@ -41,14 +41,14 @@ export function followPull(): {
 function layerAfter(before: Layer, status: string): Layer {
   const [, came = '', whole = ''] = /^Downloading\b.*?([\d.]+[kMGT]?B)\/([\d.]+[kMGT]?B)/.exec(status) ?? [];
   if (came !== '') return {bytes: bytesOf(came), totalBytes: bytesOf(whole), waits: false};
-  // What was so small that it was never seen to come counts nothing.
+  // A layer that was too small to show any download progress counts as 0 bytes.
   const isThere = /^(Verifying Checksum|Download complete|Extracting|Pull complete|Already exists)/.test(status);
   return isThere ? {...before, bytes: before.totalBytes, waits: false} : before;
 }
 
 const units = ['B', 'kB', 'MB', 'GB', 'TB'];
 
-/** Docker counts in thousands. */
+/** Parses a size such as `12.5MB`. Docker's units are powers of 1000. */
 function bytesOf(text: string): number {
   const [, number = '', unit = ''] = /^([\d.]+)(\w+)$/.exec(text) ?? [];
   return Number(number) * 1000 ** units.indexOf(unit);

@@ -13,7 +13,7 @@ import {progressWords} from './base-backups.ts';
 const deadlineMs = 60_000;
 const sayEveryMs = 5000;
 
-/** The backup that the data of the first node was made of; undefined: there is none, or no data. */
+/** The id of the backup from which the first node was restored. Undefined if the node has no data, or was not restored. */
 export async function readRestoredFrom(
   {nodes, image}: DesiredCluster,
   host: (name: string) => HostConnection | undefined,
@@ -33,7 +33,7 @@ export async function readRestoredFrom(
   return answer.ok && answer.value.exitCode === 0 ? answer.value.stdout.trim() : undefined;
 }
 
-/** Sends a backup to the host of the first node, where PGDATA is made of it. */
+/** Sends a backup to the host of the first node, and creates PGDATA from it there. */
 export async function restoreBackup(
   {container, backup, docker, argv, applications}: BootstrapStep & {kind: 'restore'},
   host: HostConnection,
@@ -43,7 +43,7 @@ export async function restoreBackup(
     .map(({user, password}) => applicationPasswordStatement(user, scramVerifier(password, random(16))))
     .join('');
   const remove = [...docker, 'rm', '--force', restoringContainer(container)];
-  // An interrupted one may still be there.
+  // The container of an interrupted restore may still exist.
   await host.run(remove, {deadlineMs});
   const words = [...argv, String(Buffer.byteLength(statements)), String(firstFileBytes(backup))];
   const startedAt = now();

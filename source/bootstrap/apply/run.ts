@@ -24,7 +24,7 @@ export type BootstrapWork = {
   configuration: ClusterConfiguration;
   /** Passwords for a cluster that has none yet, or that gets new ones. */
   fresh: FreshSecrets;
-  /** The options that count for every look at the hosts, also after the first plan. */
+  /** The options that apply to every survey of the hosts, also to those after the first plan. */
   choices: Pick<BootstrapChoices, 'changeAddresses' | 'rolling' | 'removeAccess'> & {isPullRefused?: boolean};
   adapters: WorkAdapters;
 };
@@ -36,7 +36,7 @@ export type WorkAdapters = Pick<ApplyAdapters, 'host' | 'subscribe' | 'random'> 
   lastBackup?(): Promise<{at: number; place: string} | undefined>;
   /** Milliseconds since 1970. */
   now(): number;
-  /** Milliseconds, of a clock that nobody sets. */
+  /** A monotonic clock, in milliseconds. */
   elapsed(): number;
   /** Writes to the audit log. */
   record(record: BootstrapRecord): Outcome<void>;
@@ -48,9 +48,9 @@ export type Inspection = Look & {surveys: readonly HostSurvey[]};
 export type Following = Pick<ApplyAdapters, 'say' | 'signal'> & {
   /** A step has begun, or ended. */
   note?: ApplyAdapters['note'];
-  /** Whether the person agrees to changes that could only be seen later. */
+  /** Asks the user to confirm further changes that could only be planned once the nodes were running. */
   agrees(rest: BootstrapPlan): Promise<boolean>;
-  /** Something is wrong that does not stop the bootstrap. */
+  /** Reports a problem that does not stop the bootstrap. */
   warn(text: string): void;
 };
 
@@ -119,7 +119,7 @@ export async function carryOut(
     return {kind: 'done', left: {...outcome.value, notes: plan.notes ?? []}};
   }
   const failure: End = {kind: 'failed', problem: outcome.problem};
-  // The plan has said so: it was not certain that the image can be pulled. Nothing else has been changed yet.
+  // If the pull has failed, fall back to pgaf's own image, as the checks have announced. Nothing else has been changed yet.
   if (
     !isPullRefused ||
     following.signal.aborted ||

@@ -10,22 +10,22 @@ import type {Copies} from './follow-copies.ts';
 
 /** A host that has been gone for this long will not come back soon. */
 const unreachableDeadlineMs = 60_000;
-/** A server that starts logs errors for some seconds, which mean nothing. */
+/** The pause between two reads of a container's log. A starting server logs harmless errors for some seconds. */
 const askEveryMs = 15_000;
 
 /** Something that a bootstrap waits for. */
 type Wait = {
   what: string;
   deadlineMs: number;
-  /** The containers that are not there yet; none: the wait is over. */
+  /** The containers that are not ready yet. The wait ends when this list is empty. */
   missing(reading: MonitorReading | undefined): readonly DesiredContainer[];
-  /** The deadline starts again when one of these makes progress. */
+  /** The deadline starts again whenever a base backup makes progress. */
   copies?: Copies;
 };
 
 /**
- * Waits, and prints what is missing whenever that changes, with what its log complains of. A host that cannot be reached for a minute ends the
- * wait, and so does a container that will not come up.
+ * Waits for containers. Whenever the state changes, prints which are missing and the errors in their logs. Fails if a host is unreachable for a
+ * minute, or if a container will not come up.
  */
 export function until(
   cluster: DesiredCluster,

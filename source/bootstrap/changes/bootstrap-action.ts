@@ -1,6 +1,6 @@
 import type {Action, ActionKind} from '../../actions/action.ts';
 
-/** An action that is no word of the registry: what it does comes out of the configuration and of what the hosts have, and not of a request. */
+/** Builds an action that is not in the registry. Its steps follow from the configuration and the state of the hosts, not from a request. */
 export function bootstrapAction(
   what: Omit<ActionKind, 'of'>,
   parts: Omit<Action, 'kind' | 'request' | 'title' | 'tier'>,

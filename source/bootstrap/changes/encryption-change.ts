@@ -23,9 +23,9 @@ export function leftToEncrypt(cluster: DesiredCluster, surveys: readonly HostSur
 }
 
 /**
- * Turns encryption on, or makes it stronger, without downtime. First every server offers it, which takes a reload; clients connect as before,
- * also after a failover in between. Then every node connects only with it, and last no server accepts connections without it. pg_auto_failover
- * restarts PostgreSQL of the standbys for that, one after the other, but not that of the primary.
+ * Turns TLS on, or makes it stricter, without downtime. First every server offers TLS, which takes a reload; clients connect as before, even after a
+ * failover. Then every node connects only with TLS, for which pg_auto_failover restarts PostgreSQL on each standby in turn, but not on the primary.
+ * Last, every server refuses connections without TLS.
  */
 export function encryptionChange(cluster: DesiredCluster, surveys: readonly HostSurvey[]): Action {
   return keeperChange(
@@ -106,7 +106,7 @@ function stepsOf(
         `${node.container} connects only with sslmode=${sslMode(ssl)}`,
         ...[demandScript, String(node.port), sslMode(ssl), ...sslOptions({ssl}).split(' ')],
       ),
-      // At the moment before: it may have been its neighbour's turn.
+      // Check right before each step, because the previous step may have just restarted another standby.
       preflight: (now: Situation) => quorumOf(now),
       until: (before: Situation, now: Situation) =>
         both(allReported(before, now), () => both(serves(now, node), () => nothingMoves(now))),
@@ -148,7 +148,7 @@ function replicationTo({settings}: DesiredCluster, {address, port}: DesiredConta
   return `host=${address} port=${port} user=pgautofailover_replicator replication=true ${ssl}`;
 }
 
-// Each is one line as it is shown, so that it can be pasted.
+// Each script below is one line, so that the user can paste it as shown.
 const ask = 'ask() { psql -XAtq -p "$port" -d template1 -c "$1" 2>/dev/null; };';
 const waiting = (query: string, problem: string) => [
   `left=60; until [ "$(ask "${query}")" = t ]; do`,

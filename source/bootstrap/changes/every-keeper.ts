@@ -25,7 +25,7 @@ import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {bootstrapAction} from './bootstrap-action.ts';
 
-/** A change of every keeper without downtime; `done` is its message at the end. `resumes`: an interrupted one continues. */
+/** Builds an action that changes pg_autoctl on every node without downtime. `done` gives the last message. `resumes`: it was interrupted. */
 export function keeperChange(
   what: Omit<ActionKind, 'of'>,
   cluster: DesiredCluster,
@@ -50,8 +50,8 @@ export function keeperChange(
 }
 
 /**
- * What has to hold before a change of every keeper. While one is interrupted, keepers may be unable to report until it is resumed, so their silence
- * does not forbid that.
+ * The checks before a change of every keeper. When an interrupted change is resumed, silent keepers are accepted, because they may be unable to
+ * report until the change is complete.
  */
 function keeperGuards(situation: Situation, cluster: DesiredCluster, resumes = false): readonly Check[] {
   return withMonitor(situation, reading => {
@@ -72,7 +72,7 @@ function keeperGuards(situation: Situation, cluster: DesiredCluster, resumes = f
   });
 }
 
-/** In a container that is down nothing can be changed. */
+/** Checks that every container runs, because nothing can be changed in a stopped one. */
 function allRun(places: readonly Place[]): Check {
   const down = places.filter(({inspected}) => inspected !== undefined && inspected.state !== 'running');
   const states = down.map(place => `${place.container} is ${place.inspected?.state}`).join(', ');
@@ -107,7 +107,7 @@ function everyKeeper(situation: Situation, cluster: DesiredCluster, reading: Mon
   );
 }
 
-/** Every keeper has spoken to the monitor after that moment, on the monitor's own clock. */
+/** Done when every keeper has reported to the monitor since `before`, by the monitor's own clock. */
 export function allReported(before: Situation, now: Situation): Progress {
   const start = monitorOf(before)?.serverTime;
   const reading = monitorOf(now);

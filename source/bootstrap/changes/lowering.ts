@@ -11,8 +11,8 @@ import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {allReported, atRest, keeperChange} from './every-keeper.ts';
 
 /**
- * Lowers parameters on the primary first where a standby must not have less than its primary (such as max_connections). PostgreSQL of the primary is
- * restarted, and no standby may be promoted during that: the old primary could not follow a node with higher values.
+ * Lowers parameters such as max_connections on the primary first, because a standby must not have lower values than its primary. PostgreSQL on the
+ * primary is restarted. No standby may be promoted during that, because the old primary could not follow a node with higher values.
  */
 export function lowering(cluster: DesiredCluster, surveys: readonly HostSurvey[]): Action {
   const action = keeperChange(
@@ -89,7 +89,7 @@ function runs(now: Situation, {container}: DesiredNode): Progress {
     : {state: 'pending', waitingFor: `pg_autoctl in ${container} to report that PostgreSQL runs`};
 }
 
-/** A standby reads the new values from the WAL, and does not start with lower ones before that. The arguments: the port, and the number of standbys. */
+/** A standby starts with lower values only after it has replayed them from the WAL. This waits for that. Arguments: port, number of standbys. */
 const replayedScript = [
   'set -e; ask() { psql -XAtq -p "$port" -d postgres -c "$1"; }; port=$1;',
   'lsn=$(ask "select pg_current_wal_lsn()"); left=60;',

@@ -26,9 +26,9 @@ export function isFinishing(surveys: readonly HostSurvey[]): boolean {
 }
 
 /**
- * Changes the passwords of the monitor and of replication without a restart: open connections stay, and new ones read ~/.pgpass. The hosts keep the
- * new passwords before they are used. A role has one password at a time, so keepers cannot ask the monitor until they get the new one, right after
- * the role. These few seconds cause no failover, as the monitor still reaches their PostgreSQL (R11).
+ * Changes the passwords of the monitor and of replication without a restart: open connections stay, and new ones read ~/.pgpass. The new passwords
+ * are stored on the hosts before they are used. A role has only one password, so the keepers cannot reach the monitor for a few seconds, until they
+ * get the new one. That causes no failover, because the monitor still reaches their PostgreSQL (R11).
  */
 export function rotation(
   cluster: DesiredCluster,
@@ -102,7 +102,7 @@ function stepsOf(
       .map(host => writeSecrets(cluster, host, {...old, next}, 'keep the new passwords beside those in use')),
     role(cluster.monitor, 'pg_auto_failover', 'autoctl_node', monitorPassword),
     role(primary, 'postgres', 'pgautofailover_replicator', replicationPassword),
-    // The monitor's is for those who connect to it from outside. Keepers are waited for when all have them: until then each is silent.
+    // The monitor's ~/.pgpass serves clients from outside. A keeper is silent until it has the new passwords, so only the last step waits.
     ...[cluster.monitor, ...registered].map((each, index) => ({
       ...inContainer(each, passwordFileCommand(next)),
       input: passwordFile(next),
@@ -148,7 +148,7 @@ function newPasswords(
   return keptDatabases(cluster, surveys).length > 0 ? {...fresh, applicationPassword} : fresh;
 }
 
-/** The password of an application is changed only where the hosts keep it, and not somebody else. */
+/** The databases whose password is stored on the hosts. A password that somebody else manages is not changed. */
 function keptDatabases(cluster: DesiredCluster, surveys: readonly HostSurvey[]): readonly ApplicationDatabase[] {
   return databasesOf(cluster.settings).filter(database => keptPassword(cluster, database, surveys) !== undefined);
 }

@@ -10,7 +10,7 @@ export function hasNoData(surveys: readonly HostSurvey[]): boolean {
   return hasNoContainers(surveys) && surveys.every(({volumes}) => [...volumes.values()].every(({hasData}) => !hasData));
 }
 
-/** Somebody whose VMs have lost their data wants the backup, not an empty cluster of the same name. */
+/** Warns that a backup exists. Somebody whose VMs have lost their data wants that backup, not an empty cluster of the same name. */
 export function backupCheck(
   {name, monitor}: DesiredCluster,
   {at, place}: {at: number; place: string},

@@ -60,7 +60,7 @@ function existing(
   return passed(host, container, title, `${found.state}, ${found.image}${image}`);
 }
 
-/** Lines of pg_hba.conf that are not certain to be pgaf's are never replaced. */
+/** Fails if pgaf's markers in pg_hba.conf are damaged, because pgaf replaces only lines that are certainly its own. */
 function marksCheck({host, servers}: HostSurvey, {container}: DesiredContainer): readonly HostCheck[] {
   const mistake = markMistake(servers.get(container)?.hba ?? '');
   if (mistake === undefined) return [];
@@ -139,7 +139,7 @@ function storageChecks(
   return [dataCheck(host, name, title, volume.systemIdentifier, ownData(cluster, surveys, container, monitor))];
 }
 
-/** Whose data a node may have: that of the cluster which the monitor knows, otherwise that of the first node. */
+/** The system identifiers that a node's data may have: those that the monitor knows, otherwise that of the first node. */
 function ownData(
   {nodes}: DesiredCluster,
   surveys: readonly HostSurvey[],
@@ -155,7 +155,7 @@ function ownData(
   return new Set([survey.volumes.get(first.container)?.systemIdentifier ?? []].flat());
 }
 
-/** A node joins with data of the cluster. Other data is left alone. */
+/** Checks that existing data in a node's volume belongs to this cluster. pgaf never touches data of another cluster. */
 function dataCheck(
   host: string,
   container: string,

@@ -10,8 +10,8 @@ const leastFreeBytes = 2 * gibibyte;
 const keptWalBytes = 9 * gibibyte;
 
 /**
- * Whether a host has room for what the cluster's databases take: a new node for a copy, and any node for one more beside it, since a re-clone
- * writes the new copy before it removes the old one (pg_basebackup into the backup directory).
+ * Whether a host has room for the cluster's databases. A new node needs room for one copy. Every node should have room for one more, because a
+ * re-clone writes the new copy before it removes the old one (pg_basebackup into the backup directory).
  */
 export function diskCheck(
   {nodes, settings}: DesiredCluster,

@@ -62,7 +62,7 @@ function openLines(surveys: readonly HostSurvey[], there: readonly DesiredContai
   return warned(passes.host, passes.id, passes.title, evidence, '`pgaf bootstrap --ssl` makes it refuse them');
 }
 
-/** As far as its Compose file says. */
+/** Whether the Compose file on a host has other SSL options than the configuration. */
 function wasMadeOtherwise(cluster: DesiredCluster, {host, files}: HostSurvey): boolean {
   const before = files.get('docker-compose.yml');
   const options = (file: string) => [...new Set(file.match(/^ +PGAF_SSL: .*$/gm)?.map(line => line.trim()))].join();

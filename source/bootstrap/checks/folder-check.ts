@@ -2,7 +2,7 @@ import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {failed, type HostCheck, passed, warned} from './host-check.ts';
 
-/** What is not there, or cannot be read by root, when Docker starts the containers after a reboot. */
+/** File systems that may be missing, or unreadable for root, when Docker starts the containers after a reboot. */
 const comesLate = /^(nfs|cifs|smb|ecryptfs|tmpfs|fuse$)/;
 
 /** Whether the files of the cluster can be written on a host, and are there after a reboot. `writes`: the plan writes one. */
@@ -32,8 +32,8 @@ export function folderCheck({host, folder}: HostSurvey, writes: boolean): HostCh
 }
 
 /**
- * Docker as a snap has a root file system of its own, with the homes in it. Another folder either cannot be mounted, or is created in memory and is
- * gone after a reboot.
+ * Docker from a snap has its own root file system, which includes the home folders. Any other folder either cannot be mounted, or is created in
+ * memory and lost at the next reboot.
  */
 export function snapChecks(
   {monitor, nodes, settings, certificates}: DesiredCluster,

@@ -1,6 +1,6 @@
 import type {Check} from '../../actions/action.ts';
 
-/** A check of one host: a cell of the matrix. The title says what has to hold, and is its row. */
+/** One cell in the table of checks and hosts. The title states the condition, and labels the row. */
 export type HostCheck = Check & {host: string};
 
 export function passed(host: string, id: string, title: string, evidence: string): HostCheck {

@@ -6,9 +6,9 @@ type ImageSource =
   | {kind: 'there'}
   /** The host pulls the image. `unclear` says why that may fail. */
   | {kind: 'registry'; unclear: string | undefined}
-  /** Another host has it, or has pulled it by then. */
+  /** Another host has the image, or will have pulled or built it by then. */
   | {kind: 'host'; from: HostSurvey}
-  /** The machine that pgaf runs on has it. */
+  /** The machine that pgaf runs on has the image. */
   | {kind: 'here'; architecture: string}
   /** The host builds pgaf's own image. */
   | {kind: 'build'; own: OwnImage}

@@ -4,7 +4,7 @@ import type {HostSurvey} from '../survey/host/facts.ts';
 import {lostNodes, nodeOf} from '../survey/membership.ts';
 import {failed, type HostCheck, passed} from './host-check.ts';
 
-/** A lost node is forgotten only when it is named, and only a lost one is: a bootstrap never touches data (`--replace`). */
+/** A node that has lost its data is unregistered only with `--replace`. That option refuses a node that still has a container or data. */
 export function lostNodeChecks(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],

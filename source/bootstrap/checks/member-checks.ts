@@ -4,8 +4,8 @@ import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {failed, type HostCheck} from './host-check.ts';
 
 /**
- * Refuses to work in a container of another cluster. Its name alone proves nothing: a node of this cluster may be registered under the same one,
- * and be somewhere else.
+ * Refuses to work in a container of another cluster. The container's name proves nothing, because a node of this cluster may be registered under the
+ * same name and run somewhere else.
  */
 export function memberChecks(
   {nodes}: DesiredCluster,

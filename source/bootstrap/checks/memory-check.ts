@@ -9,8 +9,8 @@ const gibibyte = 1024 ** 3;
 const leastBeside = 256 * mebibyte;
 
 /**
- * Whether the servers of a host fit into its memory. pg_autoctl gives each a quarter of the host's memory as shared_buffers (pgtuning.c),
- * the monitor as well, and does not look at the container's limit. Those that are made already are not refused any more.
+ * Whether the servers of a host fit into its memory. pg_autoctl gives each server, also the monitor, a quarter of the host's memory as shared_buffers
+ * (pgtuning.c), and ignores the container's limit. If a container exists already, the check only warns.
  */
 export function memoryCheck(
   {settings, monitor}: DesiredCluster,
@@ -30,7 +30,7 @@ export function memoryCheck(
     const remedy = 'lower bootstrap.parameters.shared_buffers, move a server to another host, or add memory';
     return refuse(host, 'memory', title, text, remedy);
   }
-  // A monitor has little in its buffers, whatever is set.
+  // The monitor is left out, because it uses little of its shared_buffers, whatever their size.
   const tight = needed.find(
     ({each, buffers}) => !isMonitor(each) && limit !== undefined && buffers + leastBeside > limit,
   );
@@ -49,7 +49,7 @@ export function memoryCheck(
     : passed(host, 'memory', title, text);
 }
 
-/** As pgtuning.c does it. */
+/** The shared_buffers that pg_autoctl chooses for this much memory (pgtuning.c). */
 function tuned(memory: number): number {
   if (memory <= 64 * gibibyte) return memory / 4;
   return (memory <= 256 * gibibyte ? 16 : 32) * gibibyte;

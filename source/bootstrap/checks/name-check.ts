@@ -3,7 +3,7 @@ import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {failed, type HostCheck, passed} from './host-check.ts';
 
-/** Whether Compose accepts the name of the cluster. One that exists under a changed name keeps it. */
+/** Whether Compose accepts the name of the cluster. An existing cluster passes even if Compose has changed its name. */
 export function nameCheck(cluster: DesiredCluster, surveys: readonly HostSurvey[]): readonly HostCheck[] {
   const {name, monitor} = cluster;
   const accepted = projectName(name);

@@ -6,8 +6,8 @@ import {failed, type HostCheck, passed, warned} from './host-check.ts';
 const title = 'the VMs find each other by their addresses';
 
 /**
- * Whether a host finds the others by their addresses and is seen by them under its own: pg_hba.conf lets nodes in by address, or by a name that
- * has to lead back to itself (PostgreSQL docs, 21.1).
+ * Whether a host resolves the addresses of the other hosts, and reaches them from its own address. pg_hba.conf admits nodes by address, or by a name
+ * whose reverse lookup returns that name (PostgreSQL docs, 21.1).
  */
 export function peersCheck(
   cluster: DesiredCluster,
@@ -58,8 +58,8 @@ export function peersCheck(
 }
 
 /**
- * Whether the address of a host is on one of its own interfaces, as pg_autoctl asks when it creates a server. It is not where the name of a VM
- * leads to 127.0.1.1 there, or where a cloud translates a public address.
+ * Whether the address of a host is on one of its own interfaces, which pg_autoctl requires when it creates a server. The check fails if a VM resolves
+ * its own name to 127.0.1.1, or if a cloud translates a public address.
  */
 export function ownAddressChecks(
   address: string,
@@ -91,7 +91,7 @@ export function ownAddressChecks(
   ];
 }
 
-/** What the others take a host's address for. */
+/** The IP addresses to which the other hosts resolve this host's address. */
 function seenAs(address: string | undefined, host: string, surveys: readonly HostSurvey[]): ReadonlySet<string> {
   const views = surveys.filter(each => each.host !== host).flatMap(({peers}) => peers);
   return new Set(views.filter(view => view.address === address).flatMap(({resolved}) => resolved));

@@ -105,7 +105,7 @@ function dockerChecks(
   ];
 }
 
-/** Docker's own packages have it as docker-compose-plugin everywhere. */
+/** How to install Compose on a host. In Docker's own repositories the package is always called docker-compose-plugin. */
 function composeAdvice({folder}: HostSurvey): string {
   const own = {ubuntu: 'docker-compose-v2', debian: 'docker-compose'}[folder?.distribution ?? ''];
   return own === undefined
@@ -137,7 +137,7 @@ function certificateChecks({certificates, settings}: DesiredCluster, survey: Hos
   if (wanted === undefined) return [];
   const title = `the certificates fit ssl: ${settings.ssl}`;
   const found = survey.certificates;
-  // A container of the image reads them.
+  // The certificates are checked in a container of the image, so they are unknown until the host has the image.
   if (found === undefined)
     return [
       warned(
@@ -237,7 +237,7 @@ function ownFiles(cluster: DesiredCluster, {host, files}: HostSurvey): HostCheck
       );
 }
 
-/** Containers of the other cluster start with the files in its folder: they are neither written again nor deleted with this one. */
+/** Fails if the folder has the files of another cluster. Its containers need them to start, so they must not be overwritten or deleted. */
 function filesOfAnother(cluster: DesiredCluster, {host, files}: HostSurvey): readonly HostCheck[] {
   const file = files.get('docker-compose.yml');
   const other = file === undefined ? undefined : clusterOfFile(file);
@@ -254,7 +254,7 @@ function filesOfAnother(cluster: DesiredCluster, {host, files}: HostSurvey): rea
   ];
 }
 
-/** Files that another SSH user keeps there. They are not missing, and have to stay with their owner. */
+/** Fails if the cluster's files belong to another SSH user. They must not be treated as missing, and must keep their owner. */
 function hiddenFiles({host, hidden}: HostSurvey): readonly HostCheck[] {
   const [first] = hidden;
   if (first === undefined) return [];

@@ -4,8 +4,8 @@ import type {HostSurvey} from '../survey/host/facts.ts';
 import {failed, type HostCheck} from './host-check.ts';
 
 /**
- * Whether the passwords can be changed now, and whether anything else can while a change was interrupted. A lost monitor has to be replaced first: a
- * change cannot be resumed without one that knows the nodes.
+ * Checks that the passwords can be changed now, and refuses other changes while a password change is unfinished. A lost monitor has to be rebuilt
+ * first, because a password change needs a monitor that knows the nodes.
  */
 export function rotationChecks(
   {settings, monitor}: DesiredCluster,

@@ -42,7 +42,7 @@ export function expectedVersions({image}: DesiredCluster, surveys: readonly Host
   return found ?? ownImageNamed(image);
 }
 
-/** Whether the image on a host can run the cluster. One that is still to be pulled is checked after that. */
+/** Whether the image on a host can run the cluster. An image that has yet to be pulled is checked after the pull. */
 export function softwareChecks(
   cluster: DesiredCluster,
   survey: HostSurvey,
@@ -65,7 +65,7 @@ export function softwareChecks(
   const versions = software?.value ?? (image === undefined ? expectedVersions(cluster, all) : undefined);
   if (versions === undefined) return [];
   const mistake = software === undefined ? versionMistake(versions, needs) : imageMistake(software.value, needs);
-  // What runs with this very image already is not made worse by it.
+  // If all containers already run this very image, a fault in it is only a warning.
   const isInUse =
     survey.containers.size > 0 &&
     [...survey.containers.values()].every(({imageId, state}) => imageId === image?.id && state === 'running');

@@ -9,7 +9,7 @@ import type {FreshSecrets} from './secrets.ts';
 /** The file on each host with the connection settings of the application, its password included; only its owner may read it. */
 export const applicationFileName = 'application.env';
 
-/** The name of that file for a database: each of `databases` has its own. */
+/** The name of the connection settings file of a database. Each entry of `databases` has its own file. */
 export function applicationFileOf({database}: BootstrapSettings, {name}: ApplicationDatabase): string {
   return name === database?.name ? applicationFileName : `application-${name}.env`;
 }
@@ -19,8 +19,8 @@ export function isApplicationFile(name: string): boolean {
 }
 
 /**
- * The new password of an application's user. Those of further users follow from the secrets, so that an interrupted change resumes with the same
- * ones. No application knows the password of replication, so none can work out that of another.
+ * The new password of an application's user. The passwords of further users are derived from the secrets, so that an interrupted change resumes with
+ * the same ones. The derivation includes the replication password, so no application can compute the password of another.
  */
 export function newPasswordOf({database}: BootstrapSettings, user: string, secrets: FreshSecrets): string {
   if (user === database?.user) return secrets.applicationPassword;
@@ -28,17 +28,17 @@ export function newPasswordOf({database}: BootstrapSettings, user: string, secre
   return createHmac('sha256', key).update(user).digest('hex').slice(0, 32);
 }
 
-/** Seconds for each address: without a limit, a VM without power costs an application two minutes. */
+/** The connect timeout for each address, in seconds. Without it, a VM without power delays an application for two minutes. */
 export const connectTimeout = 3;
 
-/** Names in that file: a libpq connection string for the node that accepts writes, and one for standbys. */
+/** The variables in application.env that hold libpq connection strings: one for the writable node, one for standbys. */
 export const urlVariables = {writes: 'DATABASE_URL', reads: 'DATABASE_READ_URL'} as const;
 
 export const sessions = {writes: 'read-write', reads: 'prefer-standby'} as const;
 
 /**
- * The environment that libpq, and what is built on it, connects by. The URLs have no `&`, which would end the line in a shell that sources the file:
- * libpq takes what they leave out from the other variables.
+ * The text of application.env: the environment variables for libpq and the drivers built on it. The URLs contain no `&`, which would end the line in
+ * a shell that sources the file. libpq takes the missing parameters from the other variables.
  */
 export function applicationFile(cluster: DesiredCluster, {name, user}: ApplicationDatabase, password: string): string {
   const {nodes, settings} = cluster;
@@ -59,12 +59,12 @@ export function applicationFile(cluster: DesiredCluster, {name, user}: Applicati
   ].join('\n');
 }
 
-/** The password in such a file. */
+/** The password in the text of an application.env. */
 export function applicationPassword(text: string): string | undefined {
   return /^PGPASSWORD=([A-Za-z0-9]{16,})$/m.exec(text)?.[1];
 }
 
-/** The value of a variable in such a file. */
+/** The value of a variable in the text of an application.env. */
 export function applicationValue(text: string, name: 'PGUSER' | 'PGDATABASE'): string | undefined {
   return new RegExp(`^${name}=(.+)$`, 'm').exec(text)?.[1];
 }
@@ -102,7 +102,7 @@ export function databaseScript({name, user}: ApplicationDatabase, verifier: stri
     `select ${literal(`create role "${user}" login password ${literal(verifier)}`)} where not exists (select from pg_roles where rolname = ${role}) \\gexec`,
     `select ${literal(create)} where not exists (select from pg_database where datname = ${database}) \\gexec`,
     `select ${literal(`alter database "${name}" owner to "${user}"`)} from pg_database where datname = ${database} and ${isSuperusers} \\gexec`,
-    // A base backup begins with a checkpoint that takes its time, 0.1 s for each page that is not written yet: a new database is a thousand.
+    // A base backup starts with a spread checkpoint, which takes 0.1 s per dirty page. A new database has a thousand, so write them now.
     'checkpoint;',
     '',
   ].join('\n');

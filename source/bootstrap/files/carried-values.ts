@@ -4,8 +4,8 @@ type Place = {host: string; address: string};
 type Carried = {formation: string; monitor: Place; nodes: readonly Place[]};
 
 /**
- * Refuses what would arrive changed at its end of Compose, the shell, pg_autoctl and libpq. pg_autoctl keeps a formation in 64 bytes, in a file that
- * drops blanks at both ends of a value.
+ * Refuses values that would not pass unchanged through Compose, the shell, pg_autoctl and libpq. pg_autoctl stores a formation's name in 64 bytes, in
+ * a file that drops blanks at both ends of a value.
  */
 export function carriedValues<Cluster extends Carried>(cluster: Cluster): Outcome<Cluster> {
   const {formation, monitor, nodes} = cluster;

@@ -1,7 +1,7 @@
 import type {BootstrapSettings, Certificates} from '../../config/configuration.ts';
 
 const folder = '/pgaf/certificates';
-/** Where containers have them. */
+/** The paths of the certificates inside a container. */
 const inside = {authority: `${folder}/authority.crt`, certificate: `${folder}/server.crt`, key: `${folder}/server.key`};
 
 /** The certificates that are mounted into the containers of a host, read-only. */
@@ -19,8 +19,8 @@ export function certificatesIn(mounts: readonly string[]): Certificates | undefi
 }
 
 /**
- * The options of `pg_autoctl create` and `enable ssl` that say how connections are encrypted; `mode`: the sslmode of those that it makes, where
- * that should be less than what its server has.
+ * The SSL options of `pg_autoctl create` and `pg_autoctl enable ssl`. `mode` is the sslmode of the node's outgoing connections, if that should be
+ * weaker than what its own server offers.
  */
 export function sslOptions({ssl}: Pick<BootstrapSettings, 'ssl'>, mode?: string): string {
   if (ssl === 'none') return '--no-ssl';
@@ -35,13 +35,13 @@ export function sslParameters({ssl}: Pick<BootstrapSettings, 'ssl'>): string {
   return isVerified(ssl) ? `${mode}&sslrootcert=${inside.authority}` : mode;
 }
 
-/** libpq's sslmode of who connects. */
+/** The libpq sslmode that clients use with this `ssl` setting. */
 export function sslMode(ssl: BootstrapSettings['ssl']): 'prefer' | 'require' | 'verify-ca' | 'verify-full' {
   if (ssl === 'none') return 'prefer';
   return ssl === 'self-signed' ? 'require' : ssl;
 }
 
-/** The file that a server has its certificate in; undefined: wherever pg_autoctl makes one. */
+/** The path of a server's certificate inside its container. Undefined unless the user supplies the certificates. */
 export function certificateInside(ssl: BootstrapSettings['ssl']): string | undefined {
   return isVerified(ssl) ? inside.certificate : undefined;
 }
@@ -51,8 +51,8 @@ function isVerified(ssl: BootstrapSettings['ssl']): boolean {
 }
 
 /**
- * Looks at certificates as the user of the image: run in a container of it with the same mounts, it prints a line a mistake, `ends DATE`, and `seen` at its end.
- * Its argument is the address that the certificate has to name; empty: it need not name one.
+ * Checks the certificates as the image's user, in a container with the same mounts. Prints one line for each mistake, `ends DATE`, and finally
+ * `seen`. The argument is the address that the certificate must name, or empty if it need not name one.
  */
 export const certificateFactsScript = [
   'command -v openssl >/dev/null || exit 0',
@@ -60,7 +60,7 @@ export const certificateFactsScript = [
   'for file in authority.crt server.crt server.key; do [ -r "$file" ] || echo "unreadable $file"; done',
   // PostgreSQL reads PEM only, which an editor may have saved as UTF-16.
   `for file in authority.crt server.crt server.key; do [ ! -r "$file" ] || grep -q "^-----BEGIN " "$file" || echo "not-pem $file"; done`,
-  // As PostgreSQL asks of it (be-secure-common.c): nobody else may read a key of one's own, nor the world one of root.
+  // PostgreSQL's rule (be-secure-common.c): a key of the server's user must be private, and a key of root may be readable by its group.
   'case "$(stat -Lc "%u %a" server.key)" in "$(id -u) "?00 | "0 "?[04]0) ;; *) echo open ;; esac',
   'openssl x509 -in server.crt -noout -enddate | sed -n "s/^notAfter=/ends /p"',
   'openssl x509 -in server.crt -noout -checkend 0 >/dev/null || echo expired',
@@ -94,7 +94,7 @@ type CertificateMistake =
 
 const notPem = 'save it as text in UTF-8 without a mark; its first line begins with -----BEGIN';
 
-/** What such a mistake means, and how to fix it. */
+/** The message and the remedy for each mistake in the certificates. */
 export const certificateMistakes: Readonly<Record<CertificateMistake, readonly [evidence: string, remedy: string]>> = {
   missing: [
     'a certificate file is missing',
@@ -133,7 +133,7 @@ export function parseCertificateFacts(output: string): CertificateSurvey {
   if (!lines.includes('seen')) return {mistakes: ['not-seen'], ends};
   const found = lines.filter(isMistake);
   const unreadable = found.filter(mistake => /^(unreadable|not-pem) /.test(mistake));
-  // What follows from a file that cannot be read says nothing more.
+  // An unreadable file also causes other mistakes, which are left out.
   return {mistakes: unreadable.length > 0 ? unreadable : found, ends};
 }
 

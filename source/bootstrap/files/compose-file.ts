@@ -9,13 +9,13 @@ import {type DesiredCluster, type DesiredContainer, type DesiredNode, folderOn} 
 import {passwordMount} from './password-file.ts';
 import {secretsFileName} from './secrets.ts';
 
-/** The words by which a later bootstrap knows that it may write a file again. */
+/** The text that marks a file as written by pgaf. A later bootstrap overwrites only files that contain it. */
 export const signature = 'written by `pgaf bootstrap`';
 
-/** A monitor that lets nodes in is complete, and no later start may take it for half made: see `made_here` of the gate. */
+/** Removes the marker of an unfinished monitor once the monitor admits nodes. Otherwise gate.sh would delete its data (`made_here`). */
 const monitorIsComplete = 'if grep -q autoctl_node "$PGDATA/pg_hba.conf"; then rm -f "$HOME/pgdata-is-being-made"; fi';
 
-/** The key of a Compose file that names the image of the configuration, where the containers run pgaf's own in its place. */
+/** The key in a Compose file that records the configured image when the containers run pgaf's own image instead. */
 export const inPlaceOfKey = 'x-pgaf-image-in-place-of';
 
 /** Without a locale, initdb chooses SQL_ASCII. This one sorts by code point, and every image has it. */
@@ -25,8 +25,8 @@ export const usualLocale = 'C.UTF-8';
 export const home = '/var/lib/postgres';
 
 /**
- * The Compose file of one host, as a person would write it. What keeps it alive: real addresses, the whole home in the volume (R16), a tmpfs
- * on /tmp (R36), time to stop, and the gate, which starts things in their order by itself (R57, R59).
+ * The Compose file of one host, as a person would write it. The cluster depends on: real addresses, the whole home folder in the volume (R16), a
+ * tmpfs on /tmp (R36), enough time to stop, and gate.sh, which starts the containers in the right order (R57, R59).
  */
 export function composeFile(cluster: DesiredCluster, host: string): string {
   const nodes = cluster.nodes.filter(node => node.host === host);
@@ -48,7 +48,7 @@ export function composeFile(cluster: DesiredCluster, host: string): string {
   return head + stringify(scalars(content), {lineWidth: 0});
 }
 
-/** Compose of either version reads every value as it is written: v1 takes `on` for true, and `1_000` for a number. */
+/** Quotes strings so that both versions of Compose read them as written. Compose v1 takes `on` for true, and `1_000` for a number. */
 function scalars(value: unknown): unknown {
   if (typeof value === 'string') {
     const scalar = new Scalar(value);
@@ -60,18 +60,18 @@ function scalars(value: unknown): unknown {
   return new Map(Object.entries(value).map(([key, each]) => [scalars(key), scalars(each)]));
 }
 
-/** False: YAML 1.1 reads something else than 1.2. `=` and `<<` have a meaning there, at which Compose v1 gives up. */
+/** False if a value needs quotes because YAML 1.1 reads it differently from YAML 1.2. Compose v1 also fails on a bare `=` or `<<`. */
 function isText(value: string): boolean {
   if (value === '=' || value === '<<') return false;
   return !/^[\w.:+-]+$/.test(value) || parse(value, {version: '1.1'}) === value || parse(value) !== value;
 }
 
-/** Compose puts variables in the place of `$NAME`, and a dollar in the place of two. */
+/** Doubles every `$`, because Compose would replace `$NAME` with a variable. */
 function withoutVariables<T>(value: T): T {
   return JSON.parse(JSON.stringify(value).replaceAll('$', '$$$$'));
 }
 
-/** The first line of the file: whose it is, and that it was written here. */
+/** The first line of a Compose file. It names the host and the cluster, and says that pgaf wrote the file. */
 function fileHead({name}: DesiredCluster, host: string): string {
   return `# ${host} of the cluster ${name}: ${signature} from its configuration. A change made here is shown by \`pgaf bootstrap --plan\`.`;
 }
@@ -81,14 +81,14 @@ export function withoutHostName(text: string): string {
   return text.replace(/^# \S+ (?=of the cluster )/, '# ');
 }
 
-/** Whether a Compose file was written here for this cluster; its hosts may have had other names then, and Compose does not tell `Orders` from `orders`. */
+/** Whether pgaf wrote a Compose file for this cluster. Host names are ignored. `Orders` and `orders` count as one name, as they do in Compose. */
 export function isFileOf({name}: Pick<DesiredCluster, 'name'>, text: string): boolean {
   const written = clusterOfFile(text);
   const project = projectName(name);
   return written !== undefined && (written === name || (project !== '' && projectName(written) === project));
 }
 
-/** The name of the cluster for which a Compose file was written here. Somebody may have put a comment above the line that has it. */
+/** The name of the cluster for which pgaf wrote a Compose file. Somebody may have put a comment above the line that names it. */
 export function clusterOfFile(text: string): string | undefined {
   return new RegExp(`^# .* of the cluster (.*): ${signature} `, 'm').exec(text)?.[1];
 }
@@ -99,7 +99,7 @@ export function labelsOf(cluster: DesiredCluster, container: string): Labels {
   return (node === undefined ? monitorService(cluster) : nodeService(cluster, node)).labels;
 }
 
-/** Compose on the file of a host, as every call of it begins. */
+/** The beginning of every Compose command on a host: program, project, folder and file. */
 export function composeCommand(cluster: DesiredCluster, host: string, compose: readonly string[]): readonly string[] {
   const folder = folderOn(cluster, host);
   return [
@@ -114,8 +114,8 @@ export function composeCommand(cluster: DesiredCluster, host: string, compose: r
 }
 
 /**
- * Without these a keeper waits for hours, as TCP does, for the answer of a monitor whose machine lost power. Until then it reports nothing, even when
- * the monitor is back.
+ * TCP timeouts for connections to the monitor. Without them a keeper waits for hours for a monitor whose machine lost power, and reports nothing
+ * during that time, even when the monitor is back.
  */
 const untilTheMonitorIsDead = 'keepalives_idle=5&keepalives_interval=5&keepalives_count=2&tcp_user_timeout=15000';
 
@@ -175,7 +175,7 @@ function service(
   role: Readonly<Record<string, string>>,
 ): Service {
   const contentBy = (way: PasswordsBy) => withoutVariables(contentOf(cluster, container, role, way));
-  // Compose's own hash would not do: it also changes with what counts only at registration, and with the way of the passwords.
+  // Compose's own hash is not usable: it also changes with variables that matter only at registration, and with how passwords are passed.
   const madeOf = hashOf(JSON.stringify(contentBy('environment'), lasting));
   return {...contentBy('file'), labels: {'gate.sh': gateMark, [madeOfLabel]: madeOf}};
 }
@@ -186,7 +186,7 @@ function service(
  */
 type PasswordsBy = 'file' | 'environment';
 
-/** To be changed when containers have to be recreated for another gate. They read the present one at each start. */
+/** Change this value when a new gate.sh requires recreating the containers. Containers read the present gate.sh at each start anyway. */
 const gateMark = '8bf3c7c40e2a';
 
 function contentOf(

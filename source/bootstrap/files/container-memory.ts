@@ -8,13 +8,13 @@ const gibibyte = 1024 ** 3;
  * Docker's 64 MB are too little for a parallel VACUUM or join.
  */
 export function shmSizeOn({settings, places}: Pick<DesiredCluster, 'settings' | 'places'>, host: string): string {
-  // A kernel reports a little less than the VM has, and another kernel a little more: that must not change the file.
+  // Round to a power of two: each kernel reports a slightly different size for the same VM, and that must not change the Compose file.
   const ofHost = 2 ** Math.ceil(Math.log2(places?.get(host)?.memoryBytes ?? gibibyte) - 0.1);
   const half = (sizeOf(settings.memory) ?? ofHost) / 2;
   return settings.shmSize ?? `${Math.max(512, Math.round(half / mebibyte))}m`;
 }
 
-/** Bytes of a size as Docker or PostgreSQL writes it; a plain number of shared_buffers is one of pages. */
+/** Parses a size in Docker's or PostgreSQL's notation into bytes. A number without a unit counts 8 kB pages, as in shared_buffers. */
 export function sizeOf(text: string | undefined): number | undefined {
   const [, number, unit = ''] = /^'?(\d+)\s*([a-zA-Z]*)'?$/.exec(text?.trim() ?? '') ?? [];
   const factor = {

@@ -17,13 +17,13 @@ export type DesiredCluster = {
   settings: BootstrapSettings;
   monitor: DesiredContainer;
   nodes: readonly DesiredNode[];
-  /** By host; empty where TLS needs none. */
+  /** The certificates of each host. Empty unless `ssl` is verify-ca or verify-full. */
   certificates: ReadonlyMap<string, Certificates>;
-  /** Why pgaf creates no cluster like this one. Somebody else may have done so. */
+  /** Why pgaf would not create a cluster with this layout. Somebody else may have created one anyway. */
   misfit?: Problem;
   /** The image of the configuration, where no host could get it and pgaf's own is used in its place. */
   inPlaceOf?: string;
-  /** By host, what its files depend on. Absent until the hosts were asked. */
+  /** The folder and the memory of each host, on which its files depend. Absent until the hosts were surveyed. */
   places?: ReadonlyMap<string, {folder: string; memoryBytes: number | undefined}>;
   /** Absent until the servers were asked. */
   access?: FoundAccess;
@@ -41,7 +41,7 @@ export type FoundAccess = {
   keepsLoopback: boolean;
 };
 
-/** The folder of a cluster's files where the SSH user may write there. */
+/** The default folder for a cluster's files, if the SSH user may write there. */
 export const systemFolder = '/opt/pgaf';
 
 /** The folder with the files of the cluster on a host. */
@@ -56,7 +56,7 @@ export function databasesOf({database, databases = []}: BootstrapSettings): read
 
 export type DesiredContainer = {
   host: string;
-  /** What the other VMs reach it by. */
+  /** The address at which the other VMs reach the container. */
   address: string;
   container: string;
   port: number;
@@ -152,7 +152,7 @@ function misfitOf(
   };
 }
 
-/** The containers of two data nodes that one sshd leads to: their files would be in the same folder. */
+/** Names two data nodes that are reached through the same sshd, if there are any. Their files would share one folder. */
 function sameMachine({hosts}: ClusterConfiguration): string | undefined {
   const places = hosts.flatMap(({ssh, node}) =>
     node === undefined ? [] : [{at: `${ssh.address} ${ssh.port} ${ssh.jump.length}`, container: node.container}],

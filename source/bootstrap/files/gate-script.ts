@@ -1,13 +1,12 @@
 import {mountedPasswordFile} from './password-file.ts';
 
 /**
- * The script that every container starts with: it waits for its turn and then becomes pg_autoctl, which so gets the signals. When all VMs
- * come back at once after a power cut, it is what keeps a standby from being promoted before the last primary is there (R57). pg_autoctl gives up
- * without a monitor (R59): while that stays away, Postgres runs without it where this is safe. POSIX sh; psql, postgres and pg_autoctl are the image's.
- *
- * Safe means that nothing is ever acknowledged by one node alone. Without the monitor the last primary runs only with its synchronous standbys
- * named, so that a commit waits for one that follows it, and only when it sees a standby. With the monitor but without the primary, a standby
- * runs only when it sees another one. Two of three nodes are needed on either side of a broken network, so that two sides never both continue.
+ * The start script of every container. It waits for the container's turn, then execs pg_autoctl, so that pg_autoctl gets the signals. When all VMs
+ * boot at once after a power cut, the script keeps a standby from being promoted before the last primary is up (R57). pg_autoctl exits without a
+ * monitor (R59), so PostgreSQL then runs without pg_autoctl if that is safe. POSIX sh; psql, postgres and pg_autoctl come from the image. Safe means
+ * that one node alone never acknowledges a commit. Without the monitor, the last primary runs only if it names synchronous standbys, so that commits
+ * wait for one, and only if it sees a standby. With the monitor but without the primary, a standby runs only if it sees another standby. In a split
+ * network, a side therefore needs two of the three nodes, so at most one side continues.
  */
 export const gateScript = `#!/bin/sh
 # The gate of a container of pg_auto_failover, written by \`pgaf bootstrap\`: waits for its turn, then becomes pg_autoctl.

@@ -4,14 +4,14 @@ export const ownImages: readonly OwnImage[] = [
   {name: 'pgaf-postgres:17', postgres: 17, debian: 13, extension: '2.2'},
 ];
 
-/** No registry is ever asked for its name: whatever one has under it is somebody else's. */
+/** An image that pgaf builds itself. It is never pulled, because an image of that name in a registry would be somebody else's. */
 export type OwnImage = {name: string; postgres: number; debian: number; extension: string};
 
 export function ownImageNamed(image: string): OwnImage | undefined {
   return ownImages.find(({name}) => name === image);
 }
 
-/** pgaf's image in place of one that cannot be had; undefined: the name asks for a version of PostgreSQL that pgaf does not build. */
+/** pgaf's own image as a substitute for an unavailable one. Undefined if the tag asks for a PostgreSQL version that pgaf does not build. */
 export function ownImageFor(image: string): OwnImage | undefined {
   const [, tag = ''] = /:([\w.-]+)$/.exec(image) ?? [];
   const [, version] = /(?:^|pg|postgres)(1\d)(?!\d)/.exec(tag) ?? [];
@@ -21,7 +21,7 @@ export function ownImageFor(image: string): OwnImage | undefined {
 /** What to write in the configuration for an image that works. */
 export const ownImageAdvice = `write ${ownImages.map(({name}) => `\`image: ${name}\``).join(' or ')} in the configuration, which pgaf builds itself`;
 
-/** The words after `docker` that build it from the Dockerfile on standard input. With the host's network, because its names and proxy work there. */
+/** The docker arguments that build the image from a Dockerfile on standard input. The build uses the host's network, for its DNS and proxy. */
 export function buildWords({name, postgres, debian}: OwnImage, locale?: string): readonly string[] {
   const values = [`DEBIAN=${debian}`, `POSTGRES=${postgres}`];
   if (locale !== undefined && !locale.startsWith('C.')) values.push(`LOCALE=${locale}`);

@@ -5,7 +5,7 @@ import {receiveFunction} from './write-file.ts';
 /** The file of a host that its containers read their passwords from; nobody but the user of the image may read it. */
 export const passwordFileName = 'pgpass';
 
-/** Where containers have it. */
+/** The path of the password file inside a container. */
 export const mountedPasswordFile = '/pgaf/pgpass';
 
 /** The mount of the password file, as Compose writes it. */
@@ -29,8 +29,8 @@ export function passwordFileCommand(passwords: Passwords): readonly string[] {
 }
 
 /**
- * Writes the file of a host from its standard input. Only a container can give it to the user of the image, so it is written by one, into a folder
- * where nobody else can replace it, and then moved to its place.
+ * Writes a host's password file from standard input. Only a container can give the file to the image's user. So a container writes it into a folder
+ * where nobody else can replace it, and the host then moves it into place.
  */
 export function mountedPasswordsCommand(
   cluster: Pick<DesiredCluster, 'settings' | 'image' | 'places'>,
@@ -62,6 +62,6 @@ const writeOnHost = [
   'set -e; mkdir -p "$1"; new=$(mktemp -d "$1/.pgpass.XXXXXX"); trap \'rm -rf "$new"\' EXIT; chmod 1733 "$new"',
   'file=$2 image=$3 home=$4 bytes=$5; shift 5',
   `"$@" run --rm -i --network none --user 0 --volume "$new:/new" --entrypoint sh "$image" -c '${writeInside}' write "$home" "$bytes"`,
-  // A folder is what Docker makes of a file that it is to mount and that is missing.
+  // Docker creates a folder in place of a missing file that it should mount. Remove that folder first.
   'rmdir "$file" 2>/dev/null || :; mv -f "$new/pgpass" "$file"',
 ].join('\n');

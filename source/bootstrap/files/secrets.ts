@@ -3,7 +3,7 @@ import {createHash, createHmac, pbkdf2Sync} from 'node:crypto';
 /** The passwords of a cluster that asks for them: of autoctl_node on the monitor, and of the nodes' replication role. */
 export type Passwords = {monitorPassword: string; replicationPassword: string};
 
-/** `next`: those that a rotation is changing to. They are recorded before the first is used, so that it can be gone on with. */
+/** `next`: the new passwords during a rotation. They are stored before their first use, so that an interrupted rotation can resume. */
 export type Secrets = Passwords & {next?: NextPasswords};
 
 /** The new passwords during a rotation. Outside a rotation, the application's password is only in the application's own file. */
@@ -12,10 +12,10 @@ export type NextPasswords = Passwords & {applicationPassword?: string};
 /** The passwords for a new cluster and its application. */
 export type FreshSecrets = Passwords & {applicationPassword: string};
 
-/** The file on each host that holds them, beside the Compose file; nobody but its owner may read it. */
+/** The file beside the Compose file on each host that holds the cluster's passwords. Only its owner may read it. */
 export const secretsFileName = 'secrets.env';
 
-/** Made of random bytes; `random` gives this many of them. Letters and digits only: they go through files, URIs and environments unquoted. */
+/** Generates passwords from random bytes. They have only letters and digits, because they pass unquoted through files, URIs and environments. */
 export function makeSecrets(random: (bytes: number) => Buffer): FreshSecrets {
   const password = () => random(24).toString('base64url').replaceAll(/[-_]/g, '0');
   return {monitorPassword: password(), replicationPassword: password(), applicationPassword: password()};
@@ -33,7 +33,7 @@ function linesOf({monitorPassword, replicationPassword}: Passwords, prefix: stri
   return `${prefix}_MONITOR_PASSWORD=${monitorPassword}\n${prefix}_REPLICATION_PASSWORD=${replicationPassword}\n`;
 }
 
-/** undefined: it is not such a file. */
+/** Parses secrets.env. Returns undefined if a password is missing. */
 export function parseSecrets(text: string): Secrets | undefined {
   const secrets = passwordsIn(text, 'PGAF');
   const next = passwordsIn(text, 'PGAF_NEXT');
@@ -55,8 +55,8 @@ function valueIn(text: string, name: string): string | undefined {
 }
 
 /**
- * The passwords that the hosts of a cluster keep between them; undefined: none does. A rotation takes `next` away as the last thing, host by
- * host: where one host has done so, all may.
+ * The cluster's passwords, from the secrets.env of all hosts; undefined if no host has them. The last step of a rotation removes `next`, host by
+ * host. Once one host has done that, the new passwords count for all.
  */
 export function keptSecrets(kept: readonly (Secrets | undefined)[]): Secrets | undefined {
   const all = kept.filter(each => each !== undefined);

@@ -24,14 +24,14 @@ export function databaseSteps(
   const exists: string[] = [];
   const steps: BootstrapStep[] = [];
   const server = serverOf(found, primary);
-  // Of data that is there already only its server can tell whether it has the user: that is looked at once it runs.
+  // Only a running server can tell whether existing data has the user, so that is planned once the server runs.
   const hasData = found.surveys.find(({host}) => host === primary.host)?.volumes.get(primary.container)?.hasData;
   if (server === undefined && (hasData === true || !isToCome(cluster, primary, found))) return {exists, steps};
   for (const database of databasesOf(cluster.settings)) {
     const hasUser = server?.roles.includes(database.user) === true;
     const kept = keptPassword(cluster, database, found.surveys);
     const password = kept ?? newPasswordOf(cluster.settings, database.user, fresh);
-    // Somebody else gave that user its password: it stays.
+    // Somebody else set this user's password, so the bootstrap does not change it.
     if (hasUser && kept === undefined) exists.push(`user ${database.user}, whose password is kept elsewhere`);
     else {
       const files = applicationFiles(cluster, database, found.surveys, password);
@@ -91,8 +91,8 @@ export function applicationFiles(
 }
 
 /**
- * The password that the hosts keep for the user of a database: in its own file, unless that is now another application's, or in another file of the
- * same user.
+ * The stored password of a database's user. It comes from the database's own file, unless that file now belongs to another application, or from
+ * another file with the same user.
  */
 export function keptPassword(
   {settings}: DesiredCluster,

@@ -8,7 +8,7 @@ import {nodeOf} from '../survey/membership.ts';
 import type {BootstrapStep} from './step.ts';
 import {standbyProof} from './step-proof.ts';
 
-/** What is changed without recreating a container. */
+/** The inputs for planning changes that need no new container. */
 type InPlace = {
   cluster: DesiredCluster;
   surveys: readonly HostSurvey[];
@@ -16,7 +16,7 @@ type InPlace = {
   docker: (host: string) => readonly string[];
 };
 
-/** The monitor of a node is the same at another address: its keeper and its pg_hba.conf follow (R46). */
+/** The steps for a node whose monitor has a new address: its keeper and its pg_hba.conf get that address (R46). */
 export function reachMonitorSteps({cluster, surveys, monitor, docker}: InPlace, node: DesiredNode): BootstrapStep[] {
   const place = registrationOf(cluster, surveys, node)?.place;
   const wanted = monitorPlace(cluster);
@@ -30,12 +30,12 @@ export function reachMonitorSteps({cluster, surveys, monitor, docker}: InPlace, 
         ...[...docker(node.host), 'exec', node.container, 'sh', '-c', reachMonitorScript, 'follow'],
         ...[wanted, withMask(cluster.monitor.address)],
       ],
-      // Whether it serves shows when its own address is right too.
+      // Do not wait for the node here: it can be healthy only once its own address is right too.
     },
   ];
 }
 
-/** A node is where the configuration says: the monitor is told, and the others let it in by themselves (R46). */
+/** Registers a node's new address with the monitor. The other nodes then update their pg_hba.conf automatically (R46). */
 export function moveNodeSteps(
   {cluster, surveys, monitor, docker}: InPlace,
   node: DesiredNode,
@@ -71,22 +71,22 @@ export function followPrimarySteps(
 ): BootstrapStep[] {
   const follows = surveys.find(({host}) => host === node.host)?.servers.get(node.container)?.follows;
   if (follows === undefined || primary === undefined || primary === node) return [];
-  // Another node of these: that is a matter of who is the primary, which the monitor sees to.
+  // If the standby follows another configured node, only the primary's role has changed, and the monitor handles that.
   if (cluster.nodes.some(({address}) => address === follows)) return [];
   if (registrationOf(cluster, surveys, node) === undefined) return [];
   const row = nodeOf(monitor, node.container);
-  // Who has moved is restarted for that.
+  // A node whose own address has changed is already restarted by `moveNodeSteps`.
   if (row?.host !== node.address) return [];
   const why = `so that it follows ${primary.container} at ${primary.address}, no longer at ${follows}`;
   return restartSteps(docker(node.host), node, row, primary, why);
 }
 
-/** In maintenance a standby need not stream, and pg_autoctl does not see to it. */
+/** The node that a standby should stream from. Undefined during maintenance, when pg_autoctl does not make it stream. */
 function streamedFrom({assignedState}: MonitorNode, primary: DesiredNode | undefined): DesiredNode | undefined {
   return assignedState === 'maintenance' ? undefined : primary;
 }
 
-/** The whole of a standby: a service of pg_autoctl alone does not start again below the process that made the node, which then ends (2.0). */
+/** Restarts a standby's whole container. In 2.0, a single service cannot restart under the pg_autoctl that created the node, which then exits. */
 function restartSteps(
   docker: readonly string[],
   {host, container, port}: DesiredNode,
@@ -113,7 +113,7 @@ function restartSteps(
   ];
 }
 
-/** Run in a container: $1 is its port, $2 where it is to stream from. */
+/** Waits in a container until its PostgreSQL streams. $1 is its port, $2 the host that it should stream from. */
 const untilItStreams = [
   "streams=\"select 1 from pg_stat_wal_receiver where status = 'streaming' and sender_host = '$2'\"",
   'left=120',
@@ -123,7 +123,7 @@ const untilItStreams = [
   'done',
 ].join('\n');
 
-/** A line by which the monitor may ask after a node's health: $2 is its address, with a mask. */
+/** Adds a line to pg_hba.conf that admits the monitor's health checks. $2 is the monitor's address, with a mask. */
 export const letMonitorIn = [
   'rules="$PGDATA/pg_hba.conf"',
   'if ! grep -F pgautofailover_monitor "$rules" | grep -qF " $2 "; then',
@@ -146,7 +146,7 @@ export function addressOf(place: string): string {
   return place.split('/')[0] ?? place;
 }
 
-/** Of a container that a bootstrap made: others may know each other by addresses that this machine does not use. */
+/** Where a node finds its monitor. Only for containers that pgaf created: others may use addresses that this machine does not know. */
 function registrationOf(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],

@@ -28,13 +28,13 @@ type Facts = {
 };
 
 export type Look = {
-  /** With the addresses that it is registered with. */
+  /** The desired cluster, with the addresses that it is registered with. */
   cluster: DesiredCluster;
   /** Containers that the configuration has at another address. */
   others: readonly OtherAddress[];
   checks: readonly HostCheck[];
   plan: BootstrapPlan;
-  /** Why pgaf does not create this cluster. Absent also where it runs already, and somebody else has created it. */
+  /** Why pgaf would not create this cluster. Also absent if the cluster already runs and somebody else has created it. */
   misfit?: Problem | undefined;
 };
 

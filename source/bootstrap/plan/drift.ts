@@ -142,7 +142,7 @@ function isOver(stray: Stray, monitor: MonitorReading | undefined): boolean {
   return !stray.isRunning && hasDataOf(stray, monitor) && (node === undefined || node.assignedState === 'dropped');
 }
 
-/** Whether it was a node of this cluster. One of another cluster of the same name may only be stopped for a while. */
+/** Whether a container was a node of this cluster. It may instead be a briefly stopped node of another cluster with the same name. */
 function hasDataOf({systemIdentifier}: Stray, monitor: MonitorReading | undefined): boolean {
   return (
     systemIdentifier !== undefined && monitor?.nodes.some(node => node.systemIdentifier === systemIdentifier) === true
@@ -158,7 +158,7 @@ function strayContainers(surveys: readonly HostSurvey[], monitor: MonitorReading
         const {container} = stray;
         if (monitor !== undefined && stray.systemIdentifier !== undefined && !hasDataOf(stray, monitor))
           return `${host} has the container ${container} with the data of another cluster: if that cluster is in use, give one of the two another \`name\` in its configuration`;
-        // While the monitor does not answer, it may be.
+        // While the monitor does not answer, assume that the node is registered.
         const registered = monitor === undefined || nodeOf(monitor, container) !== undefined;
         const first = registered ? `\`pgaf drop ${container}\` removes it from the cluster, then ` : '';
         return `${host} has the container ${container}, which is not in the configuration: ${first}\`docker rm -f ${container}\` on ${host} deletes it; its volume stays`;

@@ -26,7 +26,7 @@ export function foreignContainers(
   return containers.some(({found}) => found.isCurrent !== undefined) ? [] : containers;
 }
 
-/** The reason why a bootstrap refuses such a cluster. */
+/** The failed check for a running cluster that pgaf did not create. */
 export function foreignCheck(containers: readonly ForeignContainer[]): readonly HostCheck[] {
   const [first] = containers;
   if (first === undefined) return [];
@@ -42,7 +42,7 @@ export function foreignCheck(containers: readonly ForeignContainer[]): readonly 
   ];
 }
 
-/** Changes nothing. It says what there is, which settings would get lost, and how a person can create the cluster again with pgaf. */
+/** A plan without steps for a cluster that pgaf did not create. It lists what exists, which settings would be lost, and how to take it over. */
 export function foreignPlan(
   {nodes, settings, misfit}: DesiredCluster,
   containers: readonly ForeignContainer[],
@@ -97,7 +97,7 @@ function otherSettings(wanted: DesiredNode, row: MonitorNode | undefined): reado
   return [...differs('candidate priority', 'candidatePriority'), ...differs('replication quorum', 'replicationQuorum')];
 }
 
-/** Nothing is deleted, and Docker does not start it again. */
+/** The commands that stop and rename an old container. Nothing is deleted, and Docker does not start the container again. */
 function setAside(docker: readonly string[], container: string): string {
   const commands = [
     ['update', '--restart=no', container],

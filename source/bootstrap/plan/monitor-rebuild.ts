@@ -10,12 +10,12 @@ import {letMonitorIn} from './changes-in-place.ts';
 import type {BootstrapStep} from './step.ts';
 import {monitorProof} from './step-proof.ts';
 
-/** A node that runs and is completely made, and what PostgreSQL there says, with or without a monitor. */
+/** A running node whose creation is complete, with the reading of its PostgreSQL. It may or may not have a monitor. */
 export type MadeNode = {
   node: DesiredNode;
   registration: Registration;
   postgres: PostgresReading | undefined;
-  /** The monitor has to be made to know it. */
+  /** The node has to be registered with the monitor. */
   isOrphan: boolean;
 };
 
@@ -40,7 +40,7 @@ export function nodesWithoutMonitor(
   }));
 }
 
-/** The nodes leave the monitor before there is another one, the primary last. PostgreSQL keeps running (R22). */
+/** Detaches the nodes from the old monitor before the new one starts, the primary last. PostgreSQL keeps running (R22). */
 export function leavingSteps(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
@@ -98,7 +98,7 @@ export function registeringSteps(
     if (!isOrphan) return [];
     const row = nodeOf(monitor, node.container);
     return [
-      // Registered, but interrupted before the node had stored that.
+      // An interrupted run has registered the node on the monitor, but the node has not stored that.
       ...(row === undefined
         ? []
         : [
@@ -134,7 +134,7 @@ export function standbysAmong(found: readonly MadeNode[]): readonly MadeNode[] {
   return found.filter(({postgres}) => postgres?.inRecovery !== false);
 }
 
-/** A monitor that is there and silent may come back; one without a container and without data does not, and one without nodes is another one. */
+/** Whether the monitor is lost: it has neither container nor data, or it answers but knows no nodes. A merely silent monitor may come back. */
 export function monitorIsLost(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
@@ -143,7 +143,7 @@ export function monitorIsLost(
   return monitor === undefined ? monitorIsGone(cluster, surveys) : monitor.nodes.length === 0;
 }
 
-/** Docker was asked, and has neither its container nor data of it: what is not known is not lost. */
+/** Whether Docker has confirmed that the monitor has neither a container nor data. An unknown state does not count as gone. */
 function monitorIsGone({monitor}: DesiredCluster, surveys: readonly HostSurvey[]): boolean {
   const survey = surveys.find(({host}) => host === monitor.host);
   return (
@@ -151,7 +151,7 @@ function monitorIsGone({monitor}: DesiredCluster, surveys: readonly HostSurvey[]
   );
 }
 
-/** Where the monitor was. A container of that name that no bootstrap of this cluster created may be somebody else's. */
+/** The other host on which the monitor still runs. Only a container that pgaf created counts: one of the same name may be somebody else's. */
 export function formerMonitor(cluster: DesiredCluster, surveys: readonly HostSurvey[]): HostSurvey | undefined {
   return surveys.find(({host, containers}) => {
     const found = containers.get(cluster.monitor.container);

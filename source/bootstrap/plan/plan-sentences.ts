@@ -13,7 +13,7 @@ export function planSentences(
   );
 }
 
-/** What steps remove or replace, each once with all of its containers. */
+/** One sentence for each thing that the steps remove or replace, with all containers that it affects. */
 function lossSentences(steps: readonly BootstrapStep[]): readonly string[] {
   const losses = steps.flatMap(step =>
     step.kind === 'server'
@@ -41,7 +41,7 @@ export function laterSentences({
   ];
 }
 
-/** Names as a person counts them: vm2 before vm10. */
+/** Sorts names in natural order: vm2 before vm10. */
 export function inOrder(names: readonly string[]): readonly string[] {
   return names.toSorted((one, other) => one.localeCompare(other, 'en', {numeric: true}));
 }
@@ -128,7 +128,7 @@ function sentenceOf(first: BootstrapStep, steps: readonly BootstrapStep[], allHo
   }
 }
 
-/** Files of one folder name it once. */
+/** Lists file paths. If all are in one folder, that folder is named only once. */
 function inFolders(paths: readonly string[]): string {
   const [folder, ...others] = new Set(paths.map(each => posix.dirname(each)));
   return paths.length > 1 && others.length === 0
@@ -136,7 +136,7 @@ function inFolders(paths: readonly string[]): string {
     : fewNames(paths);
 }
 
-/** What is changed of PostgreSQL, and in which container. */
+/** Splits the title of a `server` step into the change and the container. */
 function partOf(what: string): {what: string; container: string | undefined} {
   const [, part, container] = /^(pg_hba\.conf|parameters) of (\S+)/.exec(what) ?? [];
   if (container === undefined) return {what, container};

@@ -59,7 +59,7 @@ export function wrongLines(checks: readonly ShownCheck[]): readonly string[] {
   ]);
 }
 
-/** The checks that did not pass. Those that differ only in the name of their host are one, which says HOST in its place. */
+/** Groups the checks that did not pass. Checks that differ only in the host's name become one, with HOST in place of the name. */
 function sameFaults(checks: readonly ShownCheck[]): readonly {hosts: readonly string[]; check: ShownCheck}[] {
   const general = (check: ShownCheck): ShownCheck => {
     const {host, remedy} = check;
@@ -137,7 +137,7 @@ function detailLines(step: BootstrapStep, before: readonly BootstrapStep[]): rea
   ];
 }
 
-/** The lines that go and those that come, in their order; a file that is new whole. */
+/** The removed lines, then the added lines of a file. A new file is shown in full. */
 function differenceLines(before: string | undefined, after: string): readonly string[] {
   const old = (before ?? '').split('\n').filter(line => line !== '');
   const wanted = after.split('\n').filter(line => line !== '');

@@ -25,21 +25,21 @@ import {type Renewal, renewalsOf} from './renewals.ts';
 import {folderSteps, formationSteps, hbaSteps, type Part, parameterSteps} from './server-steps.ts';
 import type {BootstrapStep, WaitsFor} from './step.ts';
 
-/** What is there already, and what has to be done, in its order. Nothing to do: the cluster is as it is described. */
+/** What exists already, and the steps in their order. Without steps, the cluster matches the configuration. */
 export type BootstrapPlan = {
   exists: readonly string[];
   steps: readonly BootstrapStep[];
-  /** What takes effect only when a container is made again: nothing but `--rolling` stops one that runs. */
+  /** Changes that take effect only in a new container. Only `--rolling` stops a running container. */
   renewals: readonly Renewal[];
-  /** What is otherwise than described and left alone, each with what would repair it. */
+  /** Differences from the configuration that the bootstrap leaves alone, each with its fix. */
   drift: readonly string[];
   /** What a person has to know before the steps begin, and after them. */
   notes?: readonly string[];
 };
 
 /**
- * The plan that leads from what was found to what is described; the same facts give the same plan, so that an apply can be resumed.
- * `withoutMonitor`: nodes that have to be registered with a monitor that is made again. Encryption that is not there yet is none of it.
+ * Plans the steps from the surveyed state to the configured one. The same facts give the same plan, so an interrupted bootstrap can resume.
+ * `withoutMonitor`: the nodes to register with a rebuilt monitor. Turning on TLS in an existing cluster is not part of this plan.
  */
 export function planBootstrap(
   wanted: DesiredCluster,
@@ -57,7 +57,7 @@ export function planBootstrap(
   const stuck = neverStarted(cluster, surveys, monitor);
   const secrets: Secrets = keptSecrets(surveys.map(survey => survey.secrets)) ?? fresh;
   const asks = cluster.settings.authentication !== 'trust';
-  // First, so that no Compose file names an image that is missing or unfit.
+  // The image comes first, so that no Compose file names an image that is missing or unfit.
   steps.push(...imageSteps(cluster, surveys, dockerOn));
   for (const host of hostsOf(cluster)) {
     for (const [name, content] of filesOf(wanted, host)) {
@@ -71,7 +71,7 @@ export function planBootstrap(
     const path = `${folderOn(cluster, host)}/${secretsFileName}`;
     const kept = surveyOf(host)?.secrets;
     const isKept = kept !== undefined && sameSecrets(kept, secrets);
-    // First, so that passwords that are kept are also those that containers read.
+    // Write the containers' password file before secrets.env, so that stored passwords are always those that the containers read.
     if (!isKept || surveyOf(host)?.hasPasswordFile !== true) {
       const argv = mountedPasswordsCommand(cluster, host, secrets, dockerOn(host), home);
       steps.push({kind: 'pgpass', host, argv, passwords: secrets});
@@ -113,10 +113,10 @@ export function planBootstrap(
     steps.push({kind: 'password', host, role, argv, password: text});
   };
   steps.push(...leavingSteps(cluster, surveys, withoutMonitor, dockerOn));
-  // Behind a bridge it lets nobody in from outside before its pg_hba.conf is written.
+  // With bridge networking, the monitor admits nobody from outside until its pg_hba.conf is written.
   const formation = formationSteps(cluster, found);
   const access = hbaSteps(cluster, cluster.monitor, found);
-  // After an interruption it may ask for a password that is not set yet. Then pgaf would wait in vain to be let in.
+  // After an interruption, the monitor may ask for a password that is not set yet. pgaf would then wait in vain for the monitor to answer.
   const isClosed =
     asks &&
     access.steps.length === 0 &&
@@ -125,12 +125,12 @@ export function planBootstrap(
   start(cluster.monitor, letsIn ? 'monitor' : 'nothing');
   steps.push(...formation);
   add(access);
-  // Set again as long as somebody may still need it: an interruption may have come before it.
+  // Set the monitor's password until a node has registered, because an earlier run may have been interrupted before it did that.
   if (asks && !cluster.nodes.some(node => isMember(monitor, node)))
     password(cluster.monitor, 'pg_auto_failover', 'autoctl_node', secrets.monitorPassword);
-  // The new monitor looks after them from the first moment: a line of the configuration may lock it out before they are registered.
+  // Write pg_hba.conf before registering: the new monitor checks the nodes' health at once, and a configured line may lock it out.
   for (const {node} of withoutMonitor) add(hbaSteps(cluster, node, found));
-  // A rotation was interrupted: the new monitor has the old password, and who has a new one already would not get in. It is gone on with later.
+  // A rotation was interrupted, and the new monitor has the old password. Restore the old passwords on the nodes; the rotation resumes later.
   if (asks && secrets.next !== undefined) {
     const writing = withoutMonitor.find(takesWrites)?.node;
     if (writing !== undefined) password(writing, 'postgres', 'pgautofailover_replicator', secrets.replicationPassword);
@@ -148,7 +148,7 @@ export function planBootstrap(
       start(primary, 'primary');
       add(hbaSteps(cluster, primary, found));
     }
-    // Before a second one wants to stream from it; what is replicated holds for all.
+    // Set the replication password before a standby connects. Replication copies it to all nodes.
     if (asks && !others.every(node => isMade(node) || isMember(monitor, node)))
       password(primary, 'postgres', 'pgautofailover_replicator', secrets.replicationPassword);
     add(databaseSteps(cluster, primary, found, fresh));
@@ -208,8 +208,8 @@ function filesOf(cluster: DesiredCluster, host: string): ReadonlyMap<string, str
 type Setting = BootstrapStep & {kind: 'setting'};
 
 /**
- * Applied when every node is a member: number_sync_standbys needs its standbys (R49). By psql: pg_autoctl of 2.0 to 2.2 refuses every value in the
- * monitor's own container (cli_get_set_properties.c, a stale errno).
+ * Sets the monitor's settings once every node has joined, because number_sync_standbys needs its standbys (R49). Uses psql, because pg_autoctl 2.0 to
+ * 2.2 refuses every value in the monitor's own container (cli_get_set_properties.c, a stale errno).
  */
 function settingSteps(
   cluster: DesiredCluster,

@@ -8,8 +8,8 @@ import {addressOf} from './changes-in-place.ts';
 import {formerMonitor, type MadeNode, monitorIsLost, primariesAmong, standbysAmong} from './monitor-rebuild.ts';
 
 /**
- * Nodes that are made and do not run, of a cluster whose monitor is lost: nobody can ask PostgreSQL there who took the writes. Their gates let it
- * run without a monitor.
+ * Fails for each stopped node of a cluster whose monitor is lost, because pgaf has to ask every PostgreSQL whether it is the primary. Once the
+ * container is started, gate.sh runs PostgreSQL without a monitor.
  */
 export function downNodeChecks(
   cluster: DesiredCluster,
@@ -134,7 +134,7 @@ function followers(found: readonly MadeNode[]): readonly HostCheck[] {
   });
 }
 
-/** Two monitors would give the nodes contradicting states. */
+/** Checks that no other monitor stays running. Two monitors would assign contradicting states to the nodes. */
 function others(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],

@@ -19,7 +19,7 @@ export function renewalsOf(
 ): readonly Renewal[] {
   const primary = monitor === undefined ? undefined : primaryOf(monitor)?.name;
   const nodes = cluster.nodes.toSorted((a, b) => Number(a.container === primary) - Number(b.container === primary));
-  // For these the primary comes first; after that the plan is made again.
+  // Lowered parameters are left out: the primary has to get them first, and the plan is made again after that.
   const lowered = loweredParameters(cluster, surveys, monitor).map(({name}) => name);
   return [cluster.monitor, ...nodes].flatMap(wanted => {
     const survey = surveys.find(each => each.host === wanted.host);
@@ -75,7 +75,7 @@ function withoutPasswords({env_file: _, volumes, ...service}: Service): Service 
 
 const noReason = [madeOfLabel, 'PGAF_DATABASE', ...registrationOnly];
 
-/** The keys whose values differ; of the environment the variables, as these say more. */
+/** The keys in which two Compose services differ. For `environment` and `labels`, the names of the differing entries. */
 function differences(one: Service, other: Service): readonly string[] {
   const differ = (a: Service, b: Service) =>
     [...new Set([...Object.keys(a), ...Object.keys(b)])].filter(

@@ -1,11 +1,11 @@
 import {unpackFunction} from '../../backup/send-backup.ts';
 
-/** A file beside PGDATA that says of which backup it was made. */
+/** A file beside PGDATA that names the backup from which the data was restored. */
 export const restoredFromFile = 'restored-from';
 
 /**
- * Settings that belong to the old cluster. A new one would wait for its standbys, follow its primary, or write into its archive. What the configuration
- * says of them is set again by the bootstrap.
+ * Settings of the old cluster that a restore removes. With them, the new cluster would wait for the old standbys, follow the old primary, or write
+ * into the old archive. The bootstrap sets those again that the configuration has.
  */
 const foreignSettings =
   'synchronous_standby_names|default_transaction_read_only|primary_conninfo|primary_slot_name|restore_command|recovery_[a-z_]+|' +
@@ -18,7 +18,7 @@ const firstHbaLines = ['all', 'replication'].flatMap(database => [
   `host ${database} all ::1/128 trust`,
 ]);
 
-/** For the start in which PostgreSQL only replays the WAL: nobody connects, nothing leaves the container, and it fits into little memory. */
+/** The settings while PostgreSQL replays the backup's WAL: nobody can connect, nothing leaves the container, and little memory is used. */
 const recoverySettings = [
   "listen_addresses=''",
   'unix_socket_directories=/tmp',
@@ -33,9 +33,9 @@ const recoverySettings = [
 ];
 
 /**
- * Makes PGDATA out of a backup on standard input, after statements in SQL. Its arguments: the backup, the major version of its PostgreSQL, the bytes of
- * the statements and of the first file. PGDATA gets its name as the last thing, so an interrupted restore leaves none. PostgreSQL ends the recovery with
- * a timeline of its own, which tells the new cluster's WAL from the old one's.
+ * Creates PGDATA from standard input, which carries SQL statements and then the backup. Arguments: the backup's id, its PostgreSQL major version, and
+ * the sizes of the statements and of the first file. The folder is renamed to PGDATA last, so an interrupted restore leaves no PGDATA. PostgreSQL
+ * ends the recovery on a new timeline, which separates the new cluster's WAL from the old one's.
  */
 export const restoreScript = `
 set -eu

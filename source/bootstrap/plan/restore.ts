@@ -17,25 +17,25 @@ import type {BootstrapPlan} from './plan.ts';
 import {restoreScript} from './restore-script.ts';
 import type {BootstrapStep} from './step.ts';
 
-/** What is looked at before a cluster is made of a backup. */
+/** The facts that are needed to plan the restore of a backup. */
 type RestoreFacts = {
   surveys: readonly HostSurvey[];
   monitor: MonitorReading | undefined;
   docker: ReadonlyMap<string, readonly string[]>;
-  /** The backup that the data of the first node was made of; undefined: it was not made of one, or there is none. */
+  /** The id of the backup from which the first node was restored. Undefined if the node has no data, or was not restored. */
   restoredFrom: string | undefined;
   /** The users of the applications keep the passwords that they have in the backup. */
   keepPassword?: boolean | undefined;
 };
 
-/** Tells a backup from all others, wherever it is copied. */
+/** A unique id of a backup, which stays the same when the backup is copied. */
 export function backupId({description}: StoredBackup): string {
   return `${description.systemIdentifier} ${description.startedAt}`;
 }
 
 /**
- * The checks and the plan of a cluster that should be made with the data of a backup: the first node gets it before anything starts, and the rest is the
- * plan of every new cluster. Once the data is there, the same command continues that plan.
+ * Adds a restore to the checks and the plan of a new cluster. The first node gets the backup's data before any container starts. Once the data is
+ * there, the same command continues with the ordinary plan.
  */
 export function withRestore<Found extends {checks: readonly HostCheck[]; plan: BootstrapPlan}>(
   found: Found,
@@ -58,7 +58,7 @@ export function withRestore<Found extends {checks: readonly HostCheck[]; plan: B
   return {...found, checks, plan: hasData ? found.plan : planWithRestore(found.plan, cluster, first, backup, facts)};
 }
 
-/** Whether the PGDATA of a node is complete; one whose container runs is. */
+/** Whether a node has a complete PGDATA. That is assumed if its container runs. */
 function hasDataOn(surveys: readonly HostSurvey[], {host, container}: DesiredNode): boolean {
   const survey = surveys.find(each => each.host === host);
   return survey?.volumes.get(container)?.hasData ?? survey?.containers.has(container) === true;
@@ -119,7 +119,7 @@ function roomChecks(
   });
 }
 
-/** The files by which the application connects come before the data: whenever it is interrupted, the password in them is that of the data. */
+/** The application's settings files are written before the restore, so that their password matches the data even after an interruption. */
 function planWithRestore(
   whole: BootstrapPlan,
   cluster: DesiredCluster,
@@ -166,7 +166,7 @@ function planWithRestore(
   return {...plan, notes, steps: [...before, ...plan.steps.filter(isApplication), ...volume, restore, ...after]};
 }
 
-/** The container that unpacks a backup; there is never more than one. */
+/** The name of the container that unpacks a backup. The fixed name ensures that there is never more than one. */
 export function restoringContainer(container: string): string {
   return `${container}-restore`;
 }

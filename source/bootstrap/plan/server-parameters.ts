@@ -3,7 +3,7 @@ import {parameterWords} from '../../config/schema/server-parameters.ts';
 import {literal} from '../../text/quoting.ts';
 import type {ServerSurvey} from '../survey/server.ts';
 
-/** The parameters that a server does not have as they are described, with what ALTER SYSTEM has set instead. */
+/** The parameters whose value on a server differs from the configuration. `from` is the value that ALTER SYSTEM has set. */
 export function changedParameters(
   wanted: Readonly<Record<string, string>>,
   server: ServerSurvey | undefined,
@@ -15,8 +15,8 @@ export function changedParameters(
 }
 
 /**
- * What a bootstrap has set, and is not described any more; what somebody has set to something else since is theirs. `stays`: PostgreSQL of a
- * standby does not start with less of these than its primary has, so they are taken back only while a node is alone.
+ * The parameters that a bootstrap has set and that are no longer configured, unless somebody has changed them since. `stays`: the parameter cannot be
+ * reset unless the node is alone, because a standby does not start with a lower value than its primary has.
  */
 export function abandonedParameters(
   wanted: Readonly<Record<string, string>>,
@@ -30,11 +30,11 @@ export function abandonedParameters(
   });
 }
 
-/** ALTER SYSTEM holds on a primary and on a standby, outlasts what pg_auto_failover writes, and goes along with a base backup. */
+/** The SQL that sets a parameter. ALTER SYSTEM also works on a standby, overrides pg_auto_failover's files, and is copied by a base backup. */
 export function alterSystem(name: string, value: string): string {
   const words = (parameterWords(name, value) ?? [value]).map(literal);
   const set = `set ${name} = ${words.length === 0 ? "''" : words.join(', ')}`;
-  // What an extension brings is not known before its library is loaded: a value in this session makes it known.
+  // PostgreSQL does not know an extension's parameter until its library is loaded. Setting it in this session first makes it known.
   const known = name.includes('.')
     ? `select ${literal(set)} where not exists (select from pg_settings where name = ${literal(name)}) \\gexec\n`
     : '';
@@ -42,14 +42,14 @@ export function alterSystem(name: string, value: string): string {
 }
 
 /**
- * Restarts PostgreSQL below its pg_autoctl, if one of the parameters (its other arguments) needs that; those with which it does not start again are
- * taken back. Its first argument is the port.
+ * Restarts PostgreSQL through pg_autoctl if one of the parameters needs a restart. If PostgreSQL does not start again, the parameters are removed.
+ * Arguments: the port, then the names of the parameters.
  */
 export const restartForParametersScript = [
   'port=$1; shift',
   'query="select 1 from pg_settings where context = \'postmaster\' and name in (\'$(echo "$@" | sed "s/ /\',\'/g")\') limit 1"',
   '[ "$(psql -X -A -t -q -p "$port" -d postgres -c "$query")" = 1 ] || exit 0',
-  // 2.3 has it below `manual`, and nothing of that name below `do`.
+  // In pg_autoctl 2.3 the command is `manual service`, and `do service` does not exist.
   'pg_autoctl manual service restart postgres 2>/dev/null || pg_autoctl do service restart postgres',
   'left=60',
   'until psql -X -q -p "$port" -d postgres -c "select 1" >/dev/null 2>&1; do',
@@ -61,7 +61,7 @@ export const restartForParametersScript = [
   'done',
 ].join('\n');
 
-/** PostgreSQL keeps what was written, except that it sets its own blanks and quotes in lists. */
+/** Compares two values of a parameter. PostgreSQL stores a value as written, but normalizes blanks and quotes in lists. */
 function sameValue(name: string, one: string, other: string): boolean {
   const [first, second] = [parameterWords(name, one), parameterWords(name, other)];
   return first !== undefined && JSON.stringify(first) === JSON.stringify(second);

@@ -10,7 +10,7 @@ import {configurationLines} from '../survey/try-parameters.ts';
 import {abandonedParameters, alterSystem, changedParameters, restartForParametersScript} from './server-parameters.ts';
 import type {BootstrapStep} from './step.ts';
 
-/** What is already so, and what should be done for the rest. */
+/** A part of a plan: what exists already, and the steps for the rest. */
 export type Part = {exists: readonly string[]; steps: readonly BootstrapStep[]};
 
 /** What was found, and how docker is called on each host. */
@@ -26,14 +26,14 @@ export function folderSteps(cluster: DesiredCluster, {surveys, docker}: Surveyed
     const found = surveys.find(survey => survey.host === host)?.volumes.get(container);
     if (!('path' in storage) || found === undefined || (found.exists && (found.isOwn || !found.isEmpty))) return [];
     const run = [...dockerOn(docker, host), 'run', '--rm', '--network', 'none', '--user', '0'];
-    // A folder that is not there is made by Docker, for root.
+    // Docker creates a missing folder, with root as its owner.
     const argv = [...run, '--volume', `${storage.path}:/volume`, '--entrypoint', 'sh', cluster.image, '-c'];
     const owner = 'chown "$(stat -c %u:%g "$1")" /volume && chmod 700 /volume';
     return [{kind: 'folder', host, path: storage.path, argv: [...argv, owner, 'folder', home]}];
   });
 }
 
-/** A monitor is created with the formation "default" only, and pgaf can read no other one there before it exists. */
+/** Creates the formation on a new monitor, which starts with only "default". pgaf cannot read the monitor until the formation exists. */
 export function formationSteps(
   {formation, monitor, settings}: DesiredCluster,
   found: SurveyedServers,
@@ -82,8 +82,8 @@ export function hbaSteps(cluster: DesiredCluster, container: DesiredContainer, f
 }
 
 /**
- * The parameters that a node lacks, and those that a bootstrap has set and are not described any more. While it is alone PostgreSQL is restarted
- * for those that need it; later that is a matter of `--rolling`. `lowers`: it is the primary, whose turn it is to get less than it runs with.
+ * Sets the parameters that a node lacks, and resets those that a bootstrap set and that are no longer configured. If needed, PostgreSQL is restarted
+ * while the node is alone; later that takes `--rolling`. `lowers`: the node is the primary, and gets its lowered parameters now.
  */
 export function parameterSteps(
   cluster: DesiredCluster,
@@ -148,7 +148,7 @@ export function serverOf({surveys}: SurveyedServers, {host, container}: DesiredC
   return surveys.find(survey => survey.host === host)?.servers.get(container);
 }
 
-/** Whether a server is made before the step runs. Others that do not answer are looked at the next time; new standbys get all of it by their base backup. */
+/** Whether the plan creates this server before its steps run. Other silent servers wait for the next plan; new standbys copy the primary's. */
 export function isToCome(
   cluster: DesiredCluster,
   {host, container}: DesiredContainer,

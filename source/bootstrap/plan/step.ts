@@ -10,7 +10,7 @@ export type BootstrapStep =
   | {kind: 'pull'; host: string; image: string; argv: readonly string[]}
   /** pgaf's own image; the Dockerfile is the input of the command. */
   | {kind: 'build'; host: string; image: string; argv: readonly string[]; input: string}
-  /** An image that has just arrived is looked at before anything uses it. */
+  /** Checks a newly arrived image before anything uses it. */
   | {kind: 'check-image'; host: string; needs: ImageNeeds; argv: readonly string[]}
   /** An image that another host has. */
   | {kind: 'image'; host: string; from: string; image: string}
@@ -20,12 +20,12 @@ export type BootstrapStep =
   | {kind: 'secrets'; host: string; path: string; secrets: Secrets}
   /** A role's password; only its verifier leaves this machine. */
   | {kind: 'password'; host: string; role: string; argv: readonly string[]; password: string}
-  /** The passwords by which a container connects, on the standard input of its command; without `container` all those of the host. */
+  /** Writes a password file from standard input: that of `container`, or else the one that all containers of the host mount. */
   | {kind: 'pgpass'; host: string; container?: string; argv: readonly string[]; passwords: Passwords}
   | {kind: 'container'; host: string; container: string; argv: readonly string[]; waitsFor: WaitsFor}
-  /** A folder for data becomes the image's user's. */
+  /** Gives a data folder to the image's user. */
   | {kind: 'folder'; host: string; path: string; argv: readonly string[]}
-  /** The data of a backup, for a node that has none; the users of the applications have these passwords from then on. */
+  /** Restores a backup into a node without data, and gives the applications' users these passwords. */
   | {
       kind: 'restore';
       host: string;
@@ -35,7 +35,7 @@ export type BootstrapStep =
       argv: readonly string[];
       applications: readonly {user: string; password: string}[];
     }
-  /** Something that PostgreSQL of a container gets; what it reads is shown. `losses`: what it removes or replaces, with the old value. */
+  /** Changes the PostgreSQL of a container. `input` is shown to the user. `losses`: what the step removes or replaces, with the old value. */
   | {kind: 'server'; host: string; what: string; argv: readonly string[]; input: string; losses?: readonly string[]}
   /** The application's database and user; `later`: in a cluster that runs already. */
   | {
@@ -46,11 +46,11 @@ export type BootstrapStep =
       password: string;
       later?: boolean;
     }
-  /** How the application connects, its password among it: never shown. `keepsPassword`: the file is there, and its password stays. */
+  /** Writes the application's connection settings, which include a password and are never shown. `keepsPassword`: the password stays. */
   | {kind: 'application'; host: string; path: string; content: string; keepsPassword?: boolean}
   /**
-   * Something that running containers are made to do; `serves`: the node that has to serve before the next step; `proof`: what the host checks
-   * right before it.
+   * A command for a running container. `serves`: the node that has to be up before the next step. `proof`: what the host checks right before the
+   * command.
    */
   | {kind: 'command'; host: string; title: string; argv: readonly string[]; serves?: string; proof?: Proof}
   | {kind: 'setting'; host: string; what: string; from: string; to: string; argv: readonly string[]};

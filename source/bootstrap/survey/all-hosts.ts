@@ -23,7 +23,7 @@ type SurveyAdapters = {
 
 const deadlineMs = 15_000;
 
-/** `configuration` and `cluster` have what the hosts add to the file. */
+/** `configuration` and `cluster` include the values that were read from the hosts. */
 type Surveyed = {configuration: ClusterConfiguration; cluster: DesiredCluster; surveys: readonly HostSurvey[]};
 
 /**
@@ -44,7 +44,7 @@ export async function surveyAll(
     (file.omits?.includes('bootstrap') ? readBack(file, first.surveys, monitor) : undefined) ?? file;
   const described = configuration === file ? undefined : desiredCluster(configuration);
   const cluster = withKeptImage(described?.ok === true ? described.value : configured, file, first.surveys);
-  // The image is looked at, and the certificates with it. The other settings only change how the facts are judged.
+  // Survey again only for another image or other certificates. The other settings only change how the facts are judged.
   const isSame = cluster.image === configured.image && cluster.certificates.size === configured.certificates.size;
   const found = isSame ? compared(cluster, first.surveys, monitor, choices) : await survey(cluster);
   const isThere = found.surveys.some(({image}) => image !== undefined);
@@ -54,7 +54,7 @@ export async function surveyAll(
   const replaced = hasNoContainers(surveys) && (isNowhere || choices.isPullRefused) ? withOwnImage(cluster) : undefined;
   if (replaced === undefined) return {configuration, cluster: found.cluster, surveys};
   const again = await survey(replaced);
-  // What the registry said stays, as the reason.
+  // Keep the registry's answer from the first survey, because it explains why pgaf's own image is used.
   const withReasons = again.surveys.map((each, index) => {
     const registry = surveys[index]?.registry;
     return registry === undefined ? each : {...each, registry};
@@ -88,7 +88,7 @@ async function surveyHosts(
   return compared(cluster, surveys, monitor, choices);
 }
 
-/** The cluster with the folder and the memory of each host, and the surveys with what follows for the containers. */
+/** Adds each host's folder and memory to the cluster, and marks in the surveys which containers match the present Compose file. */
 function compared(
   configured: DesiredCluster,
   surveys: readonly HostSurvey[],
@@ -102,7 +102,7 @@ function compared(
   return {cluster, surveys: comparedWith(asRegistered(cluster, {surveys, monitor}, choices).cluster, surveys)};
 }
 
-/** Which containers were created from the present file: it has the addresses that the cluster is registered with. */
+/** Marks the containers that match the present Compose file. That file is generated with the addresses that the cluster is registered with. */
 function comparedWith(cluster: DesiredCluster, surveys: readonly HostSurvey[]): readonly HostSurvey[] {
   const compare = (name: string, found: ContainerSurvey, {servers}: HostSurvey): ContainerSurvey =>
     found.isCurrent === undefined ? found : {...found, isCurrent: isMadeOf(cluster, name, found, servers.get(name))};

@@ -4,8 +4,8 @@ import type {ContainerSurvey} from './host/facts.ts';
 import type {ServerSurvey} from './server.ts';
 
 /**
- * Whether a container was created from the present Compose file. The application's database counts in it only while a node is created: one that was
- * added or renamed since needs no new container.
+ * Whether a container was created from the present Compose file. The application's database matters only while a node is created, so adding or
+ * renaming a database needs no new container.
  */
 export function isMadeOf(
   cluster: DesiredCluster,

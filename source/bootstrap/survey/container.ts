@@ -11,7 +11,7 @@ import {
 } from './host/facts.ts';
 import type {Run} from './host/run-on-host.ts';
 
-/** What Docker says of a container. undefined: there is none. A problem: Docker did not say. */
+/** Inspects a container. The value is undefined if the container does not exist. A problem means that Docker did not answer. */
 export async function containerOf(
   cluster: DesiredCluster,
   name: string,
@@ -53,7 +53,7 @@ export async function containerOf(
   });
 }
 
-/** Where a node is registered. undefined for the monitor, and for a node while it is still made. */
+/** The monitor that a node is registered with. Undefined for the monitor itself, and for a node that is still being created. */
 export async function registrationOf(
   container: string,
   docker: readonly string[],

@@ -6,7 +6,7 @@ import type {Encryption, HostSurvey} from './host/facts.ts';
 
 type Ssl = BootstrapSettings['ssl'];
 
-/** Run in a container, with the port of its PostgreSQL as its only argument: a fact a line. */
+/** Prints the TLS state of a container, one fact a line. The only argument is the port of its PostgreSQL. */
 export const encryptionScript = [
   configurationScript,
   '[ -f "$configuration" ] || exit 1',
@@ -16,7 +16,7 @@ export const encryptionScript = [
   `psql -XAtq -F ' ' -p "$1" -d template1 -c "select 'ssl', current_setting('ssl'), current_setting('ssl_cert_file')"`,
 ].join('\n');
 
-/** undefined: its PostgreSQL did not say. */
+/** Parses the output of `encryptionScript`. Returns undefined if PostgreSQL did not answer. */
 export function parseEncryption(output: string): Encryption | undefined {
   const lines = output.split('\n').map(line => line.trim());
   const [, isOn, certificate = ''] = lines.map(line => /^ssl (on|off) ?(.*)$/.exec(line)).find(Boolean) ?? [];
@@ -24,7 +24,7 @@ export function parseEncryption(output: string): Encryption | undefined {
   return {
     isOn: isOn === 'on',
     certificate,
-    // As pg_autoctl takes a configuration that does not say.
+    // pg_autoctl also uses `prefer` if its configuration has no sslmode.
     mode: lines.map(line => /^mode (\S+)$/.exec(line)?.[1]).find(Boolean) ?? 'prefer',
     hasCertificates: lines.includes('certificates'),
     letsPlainIn: lines.includes('plain'),
@@ -33,12 +33,12 @@ export function parseEncryption(output: string): Encryption | undefined {
 
 const weakestFirst: readonly Ssl[] = ['none', 'self-signed', 'verify-ca', 'verify-full'];
 
-/** The `ssl` setting that corresponds to it: the weaker one of its server and its own connections. */
+/** The `ssl` setting that a container has in effect: the weaker of what its server offers and what its own connections use. */
 export function sslOf({isOn, mode}: Encryption): Ssl {
   return (isOn ? weakestFirst.find(ssl => ssl !== 'none' && sslMode(ssl) === mode) : undefined) ?? 'none';
 }
 
-/** Whether others can connect to it in that way. */
+/** Whether a container's server accepts connections with this `ssl` setting. */
 export function serverHas({isOn, certificate}: Encryption, ssl: Ssl): boolean {
   return ssl === 'none' || (isOn && (certificateInside(ssl) ?? certificate) === certificate);
 }

@@ -7,21 +7,21 @@ export function nodeOf(monitor: MonitorReading | undefined, container: string): 
   return monitor?.nodes.find(node => node.name === container);
 }
 
-/** Whether a node takes part: it is registered, and on its way to serve or there. */
+/** Whether a node is registered with the monitor, in any state. */
 export function isMember(monitor: MonitorReading | undefined, {container}: DesiredContainer): boolean {
   return nodeOf(monitor, container) !== undefined;
 }
 
 const longestSilenceSeconds = 10;
 
-/** Whether a node serves, as it has lately said: the first one as a primary of any kind, the others as secondaries. */
+/** Whether a node is healthy, has reported recently, and is settled as a primary of any kind or as a secondary. */
 export function serves(node: MonitorNode | undefined): boolean {
   if (node === undefined || node.health !== 'good' || node.reportedState !== node.assignedState) return false;
   if (node.reportAgeSeconds > longestSilenceSeconds) return false;
   return ['single', 'wait_primary', 'primary', 'secondary'].includes(node.reportedState);
 }
 
-/** The nodes that do not serve, and were not told to. */
+/** The nodes that are not up, except those that are in maintenance. */
 export function notServing({nodes}: DesiredCluster, monitor: MonitorReading | undefined): readonly DesiredNode[] {
   return nodes.filter(({container}) => {
     const node = nodeOf(monitor, container);
@@ -38,7 +38,7 @@ export function lostNodes(
   return cluster.nodes.filter(node => nodeOf(monitor, node.container) !== undefined && isGone(surveys, node));
 }
 
-/** Docker answers there, and has neither a container nor data of it. What cannot be looked into is not taken for empty. */
+/** Whether Docker has confirmed that a node has neither a container nor data. A volume that cannot be inspected is assumed to have data. */
 function isGone(surveys: readonly HostSurvey[], {host, container}: DesiredNode): boolean {
   const survey = surveys.find(each => each.host === host);
   const docker = survey?.docker;

@@ -21,7 +21,7 @@ export function neverStarted(
   const [row, ...otherRows] = monitor?.nodes ?? [];
   const isFirst = ({container}: DesiredContainer) =>
     row?.name === container && row.reportedState === 'init' && otherRows.length === 0;
-  // A monitor that dies again and again answers in between.
+  // A monitor without nodes may also be stuck, because a monitor in a restart loop answers between its restarts.
   const isEmpty = monitor === undefined || (row === undefined && otherFormations(monitor).length === 0);
   const stuck = isEmpty ? cluster.monitor : cluster.nodes.find(isFirst);
   if (stuck === undefined || !cluster.nodes.every(node => node === stuck || isNew(node))) return [];

@@ -9,7 +9,7 @@ export const notedFile = 'parameters-by-pgaf-bootstrap';
 /** Null: the parameter was reset, and may still wait for a restart. */
 type Noted = ReadonlyMap<string, string | null>;
 
-/** A line each: `work_mem = 64MB`, or `work_mem` alone. */
+/** The text of the notes file, one line per parameter: `work_mem = 64MB`, or only `work_mem` after a reset. */
 export function notedText(noted: Noted): string {
   return [...noted].map(([name, value]) => `${value === null ? name : `${name} = ${value}`}\n`).join('');
 }

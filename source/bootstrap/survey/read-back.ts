@@ -75,7 +75,7 @@ export function readBack(
   return {...configuration, bootstrap, hosts};
 }
 
-/** Nothing for the volume that a container gets by default. */
+/** The `storage` setting for the volume or folder that a container uses. Empty for the default volume. */
 function storageOf(found: string | undefined, usual: string): {storage?: Storage} {
   if (found === undefined || found === usual) return {};
   return {storage: found.startsWith('/') ? {path: found} : {volume: found}};
@@ -104,7 +104,7 @@ function volumesOf({volumes}: Service): readonly string[] {
   return Array.isArray(volumes) ? volumes.map(String) : [];
 }
 
-/** What the Compose file says, for a cluster of which no node runs. */
+/** The `ssl` setting according to the Compose file. Used when no node of the cluster runs. */
 function sslIn(service: Service): BootstrapSettings['ssl'] {
   const options = String(recordOf(service.environment).PGAF_SSL);
   if (options.includes('--no-ssl')) return 'none';

@@ -15,9 +15,9 @@ export type OtherAddress = {host: string; container: string; registered: string;
 type Found = {surveys: readonly HostSurvey[]; monitor: MonitorReading | undefined};
 
 /**
- * The cluster with the addresses that it is registered with. The configuration says how this machine reaches a VM, and the same file gives other
- * names and addresses elsewhere, on one of the VMs for example. An address of a registered container changes only when that is asked for
- * (`--change-addresses`), and never to another name for the same address. A container that never started is not registered. `others`: what would change then.
+ * Gives the cluster the addresses that it is registered with. The configuration says how this machine reaches a VM, and the same file can resolve
+ * differently elsewhere, for example on one of the VMs. A registered address changes only with `--change-addresses`, and never to another name for
+ * the same address. A container that never started is not registered. `others`: the addresses that this option would change.
  */
 export function asRegistered(
   cluster: DesiredCluster,
@@ -59,7 +59,7 @@ export function otherAddressLine({host, container, registered, configured}: Othe
   return `${container} is registered at ${registered}, which is no address of ${host} now; the configuration says ${configured}: \`pgaf bootstrap --change-addresses\` registers it there`;
 }
 
-/** Where most nodes look for their monitor; where none says, what its container was created with. */
+/** The monitor's address that most nodes use. If no node reports one, the address that the monitor's container was created with. */
 function monitorAddress({monitor, nodes}: DesiredCluster, surveys: readonly HostSurvey[]): string | undefined {
   const places = nodes.flatMap(({host, container}) => {
     const place = surveys.find(survey => survey.host === host)?.containers.get(container)?.registration?.place;
@@ -83,13 +83,13 @@ function createdWith(surveys: readonly HostSurvey[], {host, container}: DesiredC
   return typeof address === 'string' ? address : undefined;
 }
 
-/** Whether the VMs take two names for the same address. This machine may know them otherwise. */
+/** Whether the VMs resolve two names to the same address. This machine may resolve them differently. */
 function isSame(surveys: readonly HostSurvey[], one: string, other: string): boolean {
   const addresses = numbersOf(surveys, other);
   return numbersOf(surveys, one).some(each => addresses.includes(each));
 }
 
-/** Whether a VM has the address itself. */
+/** Whether an address is on one of a VM's own interfaces. */
 function isAt(surveys: readonly HostSurvey[], survey: HostSurvey | undefined, address: string): boolean {
   return numbersOf(surveys, address).some(each => survey?.addresses.includes(each));
 }

@@ -6,24 +6,24 @@ import type {Run} from './host/run-on-host.ts';
 import {notedFile, parseNoted} from './noted-parameters.ts';
 import {withoutLibraries} from './try-parameters.ts';
 
-/** What the PostgreSQL of a container says of what a bootstrap may have to change there. */
+/** The parts of a container's PostgreSQL that a bootstrap may have to change. */
 export type ServerSurvey = {
   /** The whole pg_hba.conf of the server. */
   hba: string;
   /** What ALTER SYSTEM has set, as it is written. */
   parameters: ReadonlyMap<string, string>;
-  /** What of it a bootstrap has set, and to what; null: it has taken it back. */
+  /** The parameters that a bootstrap has set, with their values. Null if a bootstrap has reset the parameter. */
   noted: ReadonlyMap<string, string | null>;
-  /** What it runs with of those of which a standby needs as much as its primary. */
+  /** The running values of those parameters that a standby must not have lower than its primary. */
   required: ReadonlyMap<string, number>;
   /** Parameters that wait for a restart of PostgreSQL. */
   waiting: readonly string[];
   /** The owner of each database, and whether that is a superuser. */
   databases: ReadonlyMap<string, {owner: string; isSuperuser: boolean; locale?: string}>;
   roles: readonly string[];
-  /** What all its databases take on disk. */
+  /** The size of all databases on disk. */
   bytes: number;
-  /** Of a standby: where it looks for its primary. */
+  /** The host in a standby's primary_conninfo. */
   follows?: string | undefined;
 };
 
@@ -50,7 +50,7 @@ export const serverSurveyQuery = `select json_build_object(
   'roles', (select json_agg(rolname) from pg_authid where rolcanlogin),
   'bytes', (select sum(pg_database_size(oid)) from pg_database))`;
 
-/** undefined: it is not what the query answers. */
+/** Parses the output of `serverSurveyQuery`. Returns undefined for any other text. */
 function parseServerSurvey(output: string): ServerSurvey | undefined {
   const value = parseJson(output);
   if (!isJsonObject(value) || typeof value.hba !== 'string') return undefined;
@@ -87,7 +87,7 @@ function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    // What psql says instead of a row: the server does not answer yet.
+    // psql printed a message instead of a row, because the server does not answer yet.
     return undefined;
   }
 }

@@ -18,9 +18,9 @@ function listed(name: string, value: string): string {
 }
 
 /**
- * Starts a second, empty PostgreSQL in the container with the configuration of the real one and the new parameters, and connects to it; it fails, and
- * says why, where that is impossible. Nobody can reach that server from outside, and nothing of it stays. Part of a script
- * that has the port in $1, the new lines in $4, and after that the names of parameters that are reset.
+ * Tests new parameters: starts a second, empty PostgreSQL in the container with the real configuration plus those parameters, and connects to it. On
+ * failure, prints the reason and exits. The test server is unreachable from outside, and is deleted afterwards. These lines are part of a script with
+ * the port in $1, the new lines in $4, and the names of reset parameters after that.
  */
 export const tryParameters = [
   'try=/tmp/pgaf-try-parameters port=$1 lines=$4',
@@ -32,10 +32,10 @@ export const tryParameters = [
   '  cp "$PGDATA/postgresql.auto.conf" "$try/data/postgresql.auto.conf"',
   '  for name do sed -i "/^$name = /d" "$try/data/postgresql.auto.conf"; done',
   '  printf %s "$lines" >>"$try/data/postgresql.auto.conf"',
-  // What would reach outside of it: sockets, archives and files of the real server, and standbys that a commit waits for.
+  // Override what would affect the real server: its sockets, archives and files, and the standbys that commits wait for.
   `  own="-c listen_addresses= -c unix_socket_directories=$try -c hba_file=$try/data/pg_hba.conf -c ident_file=$try/data/pg_ident.conf"`,
   '  own="$own -c external_pid_file= -c logging_collector=off -c log_destination=stderr -c archive_mode=off -c synchronous_standby_names="',
-  // The real server has its memory already.
+  // Use little memory unless those parameters are tested, because the real server already holds its own.
   '  case $lines in *huge_pages*) ;; *) own="$own -c huge_pages=off" ;; esac',
   '  case $lines in *shared_buffers*) ;; *) own="$own -c shared_buffers=16MB" ;; esac',
   '  pg_ctl -D "$try/data" -w -t 120 -l "$try/log" -o "$own" start >/dev/null 2>&1 || return 1',

@@ -20,7 +20,7 @@ export async function surveyCertificates(
   const certificates = cluster.certificates.get(host);
   const here = [cluster.monitor, ...cluster.nodes].find(each => each.host === host);
   if (certificates === undefined || here === undefined) return undefined;
-  // Unlike `--volume`, this makes no folder where a file is missing.
+  // Unlike `--volume`, `--mount` does not create a folder in place of a missing file.
   const mounts = certificateMounts(certificates).flatMap(mount => {
     const [source = '', target = ''] = mount.split(':');
     return ['--mount', `type=bind,source=${source},target=${target},readonly`];

@@ -23,19 +23,19 @@ export type Encryption = {
   letsPlainIn: boolean;
 };
 
-/** What a host has before, and after, a bootstrap: facts only. Each part that could not be learnt is a problem instead. */
+/** The facts about a host that a bootstrap plans from. A part that could not be read holds a problem, or is undefined. */
 export type HostSurvey = {
   host: string;
-  /** Nothing else is known then. */
+  /** Why the host cannot be reached. If this is set, the other fields are empty. */
   unreachable: Problem | undefined;
   architecture: string | undefined;
   memoryBytes: number | undefined;
-  /** On the file system that holds Docker's volumes. */
+  /** The free space on the file system that holds the cluster's data, usually that of Docker's volumes. */
   freeBytes: number | undefined;
   /** The host's clock minus this machine's, exact to half a round trip. */
   clockSkewSeconds: number | undefined;
   listeningPorts: readonly number[];
-  /** Who has a port that a container of the cluster needs; absent: nobody, or not known. */
+  /** The container or process that listens on each port that the cluster needs. A port is absent if it is free, or its listener is unknown. */
   listeners?: ReadonlyMap<number, string>;
   /** The IP addresses of the host, without those of the loopback interface. */
   addresses: readonly string[];
@@ -46,45 +46,45 @@ export type HostSurvey = {
   docker: {version: string} | {problem: Problem} | undefined;
   /** The argv that stands for Compose here; undefined: there is none. */
   compose: readonly string[] | undefined;
-  /** Of the image; undefined: it is not there. */
+  /** The cluster's image on this host; undefined if the host does not have it. */
   image: {id: string; architecture: string; software?: Outcome<Software>} | undefined;
-  /** Absent: a host has the image, so no registry was asked. */
+  /** The registry's answer. Absent if a host has the image, so that no registry was asked. */
   registry?: RegistryAnswer;
-  /** The architecture that the machine pgaf runs on has the image for. It was asked when neither a host nor a registry was sure to have it. */
+  /** The architecture of the image on the machine that pgaf runs on. Only looked up if no host and no registry certainly has the image. */
   ownImage?: string;
   containers: ReadonlyMap<string, ContainerSurvey>;
-  /** Containers of the cluster's Compose project that are not described, and volumes. */
+  /** Containers of the cluster's Compose project that the configuration does not name. `strayVolumes` is the same for volumes. */
   strays: readonly Stray[];
   strayVolumes: readonly string[];
-  /** By container that does not run, or is not there: what its volume holds. */
+  /** The content of the volume of each stopped or missing container, by container name. */
   volumes: ReadonlyMap<string, VolumeSurvey>;
-  /** By name, below the folder; absent: not there, or hidden. */
+  /** The text of the files in the cluster's folder, by name. Missing and unreadable files are absent. */
   files: ReadonlyMap<string, string>;
-  /** By container that runs: what its PostgreSQL says of itself; absent: it did not answer. */
+  /** The survey of PostgreSQL in each running container, by container name. Absent if PostgreSQL did not answer. */
   servers: ReadonlyMap<string, ServerSurvey>;
   /** Files of the folder that the SSH user may not read. */
   hidden: readonly HiddenFile[];
-  /** Of the files for TLS; undefined: none are needed, or there is no image to look at them with. */
+  /** The check of the TLS files. Undefined if none are needed, or if the host lacks the image in which they are checked. */
   certificates: CertificateSurvey | undefined;
-  /** The passwords that are kept there; not for showing. */
+  /** The passwords that are stored on the host. They must never be shown. */
   secrets: Secrets | undefined;
   /** Whether the file is there that containers read their passwords from. */
   hasPasswordFile?: boolean;
-  /** By name, the files for applications, with their passwords; not for showing. */
+  /** The text of the applications' settings files, by name. They contain passwords, and must never be shown. */
   applications: ReadonlyMap<string, string>;
-  /** `address:port` of the others that swallow what is sent to them. A refusal is an answer. */
+  /** The `address:port` of other containers to which packets get no answer. A refused connection counts as an answer. */
   cutOff: readonly string[];
-  /** How it finds the hosts of the cluster, itself as well; empty: not known. */
+  /** How this host resolves the addresses of all hosts, including its own. Empty if unknown. */
   peers: readonly PeerView[];
 };
 
-/** `systemIdentifier`: of its data. A cluster of the same name may be on the host as well. */
+/** A container that the configuration does not name. The system identifier of its data tells apart clusters that have the same name. */
 export type Stray = {container: string; isRunning: boolean; systemIdentifier?: string | undefined};
 
 export type ContainerSurvey = {
   id: string;
   image: string;
-  /** What that name stood for when the container was made; undefined: not known. */
+  /** The id that the image name had when the container was created; undefined if unknown. */
   imageId: string | undefined;
   state: string;
   project: string | undefined;
@@ -92,20 +92,20 @@ export type ContainerSurvey = {
   storage?: string | undefined;
   /** The labels of pgaf, by name; empty: it has none. */
   labels?: Readonly<Record<string, string>>;
-  /** False: its labels say that it was made of another file than is wanted; undefined: it has none. */
+  /** Whether the container's labels match the present Compose file. Undefined if the container has no labels of pgaf. */
   isCurrent: boolean | undefined;
-  /** Of a node that runs and is completely made. */
+  /** Set only for a running node whose creation is complete. */
   registration?: Registration;
-  /** Of one that runs and whose PostgreSQL answers. */
+  /** Set only if the container runs and its PostgreSQL answers. */
   encryption?: Encryption;
-  /** Of one that runs. */
+  /** Set only if the container runs. */
   software?: Software;
 };
 
-/** Where the configuration of a node says that its monitor is (`disabled`: it continues without one), and whether one answers there. */
+/** The monitor's address from a node's configuration, or `disabled` if the node runs without one. `answers`: a monitor answers there. */
 export type Registration = {place: string; answers: boolean};
 
-/** `system identifier` of a PGDATA, when the volume or folder has one. */
+/** What the volume or folder of a container holds. */
 export type VolumeSurvey = {
   exists: boolean;
   systemIdentifier: string | undefined;
@@ -115,13 +115,13 @@ export type VolumeSurvey = {
   /** False: the user of the image may not write there. */
   isOwn: boolean;
   isEmpty: boolean;
-  /** The passwords that its node had are beside it: another cluster's would not fit. */
+  /** The volume has the ~/.pgpass of its node, so new passwords would not match. */
   hasPasswords?: boolean;
-  /** pg_auto_failover has completely made what is in it. */
+  /** pg_autoctl has finished creating the server in this volume. */
   isMade?: boolean;
-  /** A backup is half restored into it. */
+  /** A restore into this volume has not finished. */
   isRestoring?: boolean;
-  /** A container runs on it. */
+  /** A running container uses this volume. */
   isInUse?: boolean;
 };
 
@@ -170,7 +170,7 @@ export function parseHostFacts(
   };
 }
 
-/** Run in a container; says nothing in the monitor's. A password that the configuration may have is not printed; ~/.pgpass has the one that counts. */
+/** Prints a node's monitor address, and whether it answers; nothing in the monitor's container. Never prints a password: ~/.pgpass has it. */
 export const registrationScript = [
   '[ -f "$HOME/.local/share/pg_autoctl$PGDATA/pg_autoctl.init" ] && exit 1',
   configurationScript,
@@ -189,8 +189,8 @@ export function parseRegistration(output: string): Registration | undefined {
 }
 
 /**
- * Run in a container of the image with the volume or folder at /volume: says whether there is a PGDATA, and whose. Its arguments are the
- * PGDATA below the volume, and the folder that it is at when its container runs.
+ * Prints whether the volume or folder at /volume has a PGDATA, and its system identifier. Runs in a container of the image. Arguments: the path of
+ * PGDATA below the volume, and the volume's mount point in the real container.
  */
 export const volumeFactsScript = [
   'if [ "$(stat -c %u /volume)" = "$(id -u)" ]; then echo own; fi',

@@ -7,9 +7,9 @@ export type FolderSurvey = {
   path: string;
   /** The SSH user may write it, or create it. */
   isWritable: boolean;
-  /** As `stat -f` calls it: `ext2/ext3`, `nfs`. */
+  /** The type of the folder's file system, as `stat -f` prints it: `ext2/ext3`, `nfs`. */
   fileSystem: string;
-  /** The names of the files in it. */
+  /** The names of the files in the folder. */
   names: readonly string[];
   user: string;
   home: string;
@@ -20,8 +20,8 @@ export type FolderSurvey = {
 };
 
 /**
- * Prints a fact a line. Its arguments: the cluster, its Compose project, the folder of the configuration or nothing, and the command for Docker.
- * A cluster stays where it is: the folder that its containers were created from comes first, then one with its files.
+ * Prints facts about the cluster's folder, one a line. Arguments: the cluster, its Compose project, the configured folder or '', and the docker
+ * command. An existing cluster keeps its folder: the one that its containers were created from, or else one that has its files.
  */
 export const folderScript = [
   'cluster=$1 project=$2 folder=$3 own=$HOME/pgaf/$2 snap=; shift 3',
@@ -43,7 +43,7 @@ export const folderScript = [
   'echo "folder $folder"',
 ].join('\n');
 
-/** undefined: the host did not say. */
+/** Finds the cluster's folder on a host. Returns undefined if the host did not answer. */
 export async function surveyFolder(
   {name, settings}: Pick<DesiredCluster, 'name' | 'settings'>,
   docker: readonly string[],

@@ -39,7 +39,7 @@ export async function surveyHost(
   const run = (argv: readonly string[], milliseconds = deadlineMs) => connection.run(argv, {deadlineMs: milliseconds});
   const here = [cluster.monitor, ...cluster.nodes].filter(each => each.host === name);
   const askedAt = now();
-  // A monitor takes little: where it is alone, its own disk counts.
+  // The monitor needs little space, so its disk is measured only if the host has no node.
   const nodes = here.filter(each => each !== cluster.monitor);
   const folders = [
     ...storageFolders(nodes.length > 0 ? nodes : here),
@@ -93,7 +93,7 @@ export async function surveyHost(
     });
   };
   const lookForFormerMonitor = async () => {
-    // One that is to move has to be stopped where it was.
+    // A monitor that moves to another host has to be stopped on its old host.
     const former = await inspect(cluster.monitor.container);
     if (former !== undefined) containers.set(cluster.monitor.container, former);
   };
@@ -103,7 +103,7 @@ export async function surveyHost(
     ...here.map(look),
     ...(cluster.monitor.host === name ? [] : [lookForFormerMonitor()]),
   ]);
-  // A container that Docker says nothing of may run all the same.
+  // If Docker did not answer about a container, that container may still be running.
   if (silent !== undefined) return {...known, docker: {problem: silent}, ...files};
   const taken = here.filter(({container, port}) => !containers.has(container) && known.listeningPorts.includes(port));
   const listeners = new Map<number, string>();
@@ -170,7 +170,7 @@ function versionOf(
   return {problem: dockerProblem({host, docker, exitCode, stderr})};
 }
 
-/** The plugin where there is one, else the program of its own (1.29). */
+/** The Compose command of a host: the docker plugin if there is one, otherwise the standalone docker-compose (1.29). */
 async function composeOf(docker: readonly string[], run: Run): Promise<readonly string[] | undefined> {
   const plugin = [...docker, 'compose'];
   const standalone = [...docker.slice(0, -1), 'docker-compose'];
@@ -183,7 +183,7 @@ async function composeOf(docker: readonly string[], run: Run): Promise<readonly 
   });
 }
 
-/** Before 1.27 a file without `version` was one of the first format, which has no `services`. */
+/** Before 1.27, Compose reads a file without `version` as format 1, which has no `services`. */
 function readsFilesWithoutVersion(version: string): boolean {
   const [, major, minor] = /(\d+)\.(\d+)/.exec(version) ?? [];
   return major === undefined || Number(major) > 1 || Number(minor) >= 27;
@@ -196,7 +196,7 @@ async function imageOf(image: string, docker: readonly string[], run: Run): Prom
   return {id, architecture, software: await surveySoftware(lookIntoImage(docker, image), run)};
 }
 
-/** Whose data a container has, whether it runs or not. */
+/** The system identifier of a container's data, whether the container runs or not. */
 async function systemIdentifierOf(container: string, docker: readonly string[], run: Run): Promise<string | undefined> {
   const answer = await run(identityOutside(docker, container));
   if (!answer.ok) return undefined;
@@ -229,7 +229,7 @@ async function straysOf(
   };
 }
 
-/** The files of the cluster's folder, those with passwords apart. */
+/** Reads the files in the cluster's folder. Files with passwords are returned in separate fields. */
 async function filesOf(
   folder: FolderSurvey | undefined,
   run: Run,
@@ -259,7 +259,7 @@ async function filesOf(
   };
 }
 
-/** A host that is not connected, as its survey says it. */
+/** The survey of a host that is not connected. */
 export function notConnected(host: string): HostSurvey {
   return unreachableHost(host, bad('not-connected', `${host} is not connected`).problem);
 }

@@ -11,7 +11,7 @@ const listenerScript = [
   `grep -o '[0-9a-f]\\{64\\}' "/proc/\${found%% *}/cgroup" 2>/dev/null | head -n 1`,
 ].join('\n');
 
-/** Who has a port of a host, as a person knows it: the container, otherwise the process. undefined: the host does not say. */
+/** Names the container, or else the process, that listens on a port of a host. Returns undefined if the host cannot tell. */
 export async function listenerOn(port: number, docker: readonly string[], run: Run): Promise<string | undefined> {
   const linesOf = async (argv: readonly string[]) => {
     const answer = await run(argv);

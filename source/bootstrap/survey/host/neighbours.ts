@@ -4,8 +4,8 @@ import {surveyPeers} from './peers.ts';
 import type {Run} from './run-on-host.ts';
 
 /**
- * How a host finds and reaches the others. `registered`: the cluster with the addresses that it uses, which is how they have to reach each other;
- * those of the configuration are only resolved, to compare them.
+ * Surveys how a host resolves and reaches the other hosts. Connections are tried to the addresses in `registered`, which the cluster really uses. The
+ * addresses in `configured` are only resolved, for comparison.
  */
 export async function surveyNeighbours(
   configured: DesiredCluster,
@@ -20,7 +20,7 @@ export async function surveyNeighbours(
   return {cutOff, peers};
 }
 
-/** The ports of the others from which nothing comes back: something on the way drops packets. A refusal is an answer. */
+/** The ports on other hosts that do not answer, because something on the way drops packets. A refused connection counts as an answer. */
 async function cutOffFrom(cluster: DesiredCluster, from: string, run: Run): Promise<readonly string[]> {
   const others = [cluster.monitor, ...cluster.nodes].filter(each => each.host !== from);
   const found = await Promise.all(others.map(other => answers(other, run)));

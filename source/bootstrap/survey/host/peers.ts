@@ -1,17 +1,17 @@
 import type {Run} from './run-on-host.ts';
 
-/** What an address of the cluster is on one host. */
+/** How one host resolves an address of the cluster. */
 export type PeerView = {
   address: string;
-  /** The IP addresses that it stands for there; empty: none. */
+  /** The IP addresses that the address resolves to; empty if it does not resolve. */
   resolved: readonly string[];
-  /** What those are called when they are asked back. */
+  /** The names that a reverse lookup of those IP addresses returns. */
   names: readonly string[];
-  /** From where packets to it leave; undefined: not known. */
+  /** The source address of packets to this peer; undefined if unknown. */
   leavesFrom: string | undefined;
 };
 
-/** Prints a fact a line, `fact address value…`; its arguments are the addresses. Without the tools it says nothing. */
+/** Resolves the addresses in its arguments, and prints lines of `fact address value…`. Prints nothing if the host has no getent. */
 export const peersScript = [
   'command -v getent >/dev/null || exit 0',
   'for address do',
@@ -34,13 +34,13 @@ export function parsePeers(output: string): readonly PeerView[] {
   });
 }
 
-/** How a host finds these addresses; nothing where it cannot say. */
+/** How a host resolves these addresses. Empty if the host cannot tell. */
 export async function surveyPeers(addresses: readonly string[], run: Run): Promise<readonly PeerView[]> {
   const answer = await run(['sh', '-c', peersScript, 'survey', ...new Set(addresses)]);
   return answer.ok && answer.value.exitCode === 0 ? parsePeers(answer.value.stdout) : [];
 }
 
-/** Whether an address leads every machine to itself. Debian gives 127.0.1.1 to a machine's own name. */
+/** Whether an address is a loopback address. Debian resolves a machine's own name to 127.0.1.1. */
 export function isLoopback(address: string): boolean {
   return /^(::ffff:)?127\./.test(address) || address === '::1';
 }

@@ -13,7 +13,7 @@ type ProjectOnHost = {
   answers: boolean;
 };
 
-/** Asks Docker on a host; nothing there is changed. */
+/** Lists the containers, volumes and networks of the cluster's Compose project on a host. Changes nothing. */
 export async function projectOn(cluster: DesiredCluster, docker: readonly string[], run: Run): Promise<ProjectOnHost> {
   let answers = true;
   const list = async (argv: readonly string[], ...labels: readonly string[]) => {

@@ -5,7 +5,7 @@ export type HiddenFile = {path: string; owner: string; user: string};
 
 const hiddenStatus = 3;
 
-/** Prints the file $1. When it is hidden: the path that may not be read, its owner, and the user who asks. */
+/** Prints the file $1. If it may not be read, prints the path that blocks access, the owner of that path, and the current user. */
 export const readScript = [
   'if [ -r "$1" ]; then exec cat "$1"; fi',
   'at=$1; while [ ! -e "$at" ] && [ "$at" != / ]; do at=$(dirname "$at"); done',

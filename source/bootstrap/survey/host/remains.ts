@@ -15,13 +15,13 @@ import type {Run} from './run-on-host.ts';
 /** What a host has of a cluster: only what carries a mark of pgaf, and volumes and networks that nobody else uses. */
 export type Remains = {
   host: string;
-  /** Nothing else is known then. */
+  /** Why the host cannot be reached. If this is set, the lists are empty. */
   unreachable: Problem | undefined;
   containers: readonly string[];
   volumes: readonly string[];
   networks: readonly string[];
   folder: string;
-  /** Below the folder; the Compose file, which marks the others as the cluster's, is the last. */
+  /** The names of the files in the folder. The Compose file is last, because it proves that the others belong to the cluster. */
   files: readonly string[];
   /** What looks like the cluster's and stays, because it may be somebody else's. */
   strange: readonly string[];
@@ -37,7 +37,7 @@ const composeFileName = 'docker-compose.yml';
 
 const deadlineMs = 15_000;
 
-/** Looks at one host; nothing there is changed. */
+/** Lists what a teardown would delete on one host. Changes nothing. */
 export async function remainsOn(
   cluster: DesiredCluster,
   {name: host, docker}: Pick<HostConfiguration, 'name' | 'docker'>,
@@ -52,7 +52,7 @@ export async function remainsOn(
     run([...docker, 'ps', '--all', '--no-trunc', '--format', '{{.Names}}|{{.Mounts}}']),
     readHostFile(`${folder}/${composeFileName}`, run),
   ]);
-  // What could not be listed may still be there.
+  // If anything could not be listed, treat the host as unreachable, because parts of the cluster may still be there.
   if (found === undefined || !project.answers || !all.ok || all.value.exitCode !== 0) {
     const message = `Docker on ${host} does not answer`;
     const unreachable = problemOf(connection?.link()) ?? {kind: 'not-connected' as const, message};
@@ -69,7 +69,7 @@ export async function remainsOn(
   const own = project.containers.filter(each => each.isOwn).map(each => each.container);
   const strangers = project.containers.filter(each => !each.isOwn).map(each => each.container);
   const containers = own.filter(isDescribed);
-  /** Used by containers of pgaf alone; where none uses it any more, the file says that it was made for one. */
+  /** A volume is the cluster's if only pgaf's containers use it. An unused volume must be named in the cluster's Compose file. */
   const isOwnVolume = (volume: string) => {
     const users = mounts.filter(({volumes}) => volumes.includes(volume)).map(({container}) => container);
     const isWanted = described.some(({storage}) => 'volume' in storage && storage.volume === volume);

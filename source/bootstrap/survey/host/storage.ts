@@ -8,10 +8,10 @@ const nothing: VolumeSurvey = {
   ...{exists: false, hasData: false, systemIdentifier: undefined},
   ...{isOwn: true, isEmpty: true},
 };
-/** What cannot be looked into is not taken for empty. */
+/** A volume that cannot be inspected is assumed to have data. */
 const unknown: VolumeSurvey = {...nothing, exists: true, hasData: true, isEmpty: false};
 
-/** Looks into a volume, or into a folder of the host, with a container that is gone afterwards. */
+/** Inspects a volume or a host folder with a temporary container. */
 export async function surveyStorage(
   image: string,
   storage: Storage,
@@ -19,7 +19,7 @@ export async function surveyStorage(
   hasImage: boolean,
   run: Run,
 ): Promise<VolumeSurvey> {
-  // A folder can be where the one who looks may not: only Docker tells then.
+  // Only volumes are checked here. The SSH user may have no access to a folder, so only a container can tell whether that exists.
   const there = 'volume' in storage ? await run([...docker, 'volume', 'inspect', storage.volume]) : undefined;
   if (there?.ok === true && there.value.exitCode !== 0) return nothing;
   if (!hasImage) return unknown;
@@ -34,7 +34,7 @@ export async function surveyStorage(
   return {...(answer.ok && answer.value.exitCode === 0 ? parseVolumeFacts(answer.value.stdout) : unknown), isInUse};
 }
 
-/** Runs something in a container that is gone afterwards and sees a volume or folder as /volume; the image and its words have to follow. */
+/** The start of a `docker run` command for a temporary container with the volume or folder at /volume. The caller appends image and command. */
 export function lookInto(storage: Storage, docker: readonly string[]): readonly string[] {
   const mount = 'volume' in storage ? `type=volume,source=${storage.volume}` : `type=bind,source=${storage.path}`;
   return [...docker, 'run', '--rm', '--network', 'none', '--mount', `${mount},target=/volume,readonly`];

@@ -6,7 +6,7 @@ import type {DesiredCluster} from '../../files/desired-cluster.ts';
 import {ownImageFor, ownImageNamed} from '../../files/own-image.ts';
 import type {HostSurvey} from '../host/facts.ts';
 
-/** The cluster with the image that it was created with, where the configuration names none, or still the one that could not be had. */
+/** Keeps the image that the cluster was created with, if the configuration names no image, or still names the one that was unavailable. */
 export function withKeptImage(
   cluster: DesiredCluster,
   {omits = []}: Pick<ClusterConfiguration, 'omits'>,

@@ -1,16 +1,16 @@
 /** What a registry says of an image that no host has, asked from a host that pulled nothing yet. */
 export type RegistryAnswer =
-  /** The architectures that it has it for, in Docker's words; empty: they are not known. */
+  /** The registry has the image for these architectures, as Docker names them. Empty if they are unknown. */
   | {kind: 'has-it'; architectures: readonly string[]}
-  /** Docker's client there could not find out, and its daemon may pull it all the same: it is tried. */
+  /** The Docker client on the host could not tell. Its daemon may still be able to pull the image, so pgaf tries that. */
   | {kind: 'unclear'; reason: string}
   | {kind: 'refused'; reason: string; remedy: string};
 
-/** What is asked, and of whom. */
+/** The image, and the host that asked the registry for it. */
 type Asked = {
   image: string;
   host: string;
-  /** Of Docker's client there, which asks by itself; the daemon, which pulls, has ways and rights of its own. */
+  /** The version of the host's Docker client. The client asks the registry itself; the daemon, which pulls, has its own routes and rights. */
   clientVersion: string;
   /** The daemon has a proxy or a mirror, of which the client knows nothing. */
   hasOwnWay: boolean;
@@ -22,7 +22,7 @@ export function registryOf(image: string): string | undefined {
   return rest.length > 0 && (/[.:]/.test(first) || first === 'localhost') ? first : undefined;
 }
 
-/** Docker's daemon asks these without TLS where they have none; its client only when it is told to. */
+/** Whether a registry is on loopback. Docker's daemon falls back to plain HTTP for those, but its client needs `--insecure`. */
 export function isLocalRegistry(registry: string): boolean {
   return /^(127\.[\d.]+|localhost|\[::1\])(:\d+)?$/.test(registry);
 }
@@ -33,10 +33,7 @@ export function architecturesIn(manifests: string): readonly string[] {
   return [...new Set(found)].filter(name => name !== 'unknown');
 }
 
-/**
- * Docker's clients before these take an OCI image for none (docker/cli#3990), or ask for more than a token for reading gives
- * (docker/cli#4345).
- */
+/** Older Docker clients report an OCI image as missing (docker/cli#3990), or ask for more rights than a read-only token gives (docker/cli#4345). */
 const firstThat = {seesEveryImage: 23, asksOnlyToRead: 25};
 
 /** Interprets the error with which a registry was asked for an image. */
@@ -66,7 +63,7 @@ const causes: readonly (readonly [RegExp, Cause])[] = [
 /** Why an image cannot be pulled, in Docker's words in a line, and what helps. */
 export function refusalOf(words: string, image: string, host: string): {cause: Cause; reason: string; remedy: string} {
   const last = words.split('\n').findLast(line => line.trim() !== '') ?? 'it does not say why';
-  // The local port of a failed question to DNS is another one each time.
+  // Remove the local port of a failed DNS query, because it differs each time.
   const reason = last
     .trim()
     .replace(/^.*(Error response from daemon: |Get "[^"]*": )(dial tcp:? )?/, '')
@@ -75,7 +72,7 @@ export function refusalOf(words: string, image: string, host: string): {cause: C
   const registry = registryOf(image);
   const login = `on ${host}: docker login${registry === undefined ? '' : ` ${registry}`}`;
   const allow = `on ${host}: name it in insecure-registries of /etc/docker/daemon.json`;
-  // Docker's client, not its daemon, says the same of a registry that has no TLS.
+  // Docker's client, unlike its daemon, also says "no such manifest" if a registry has no TLS.
   const mayLackTls = registry !== undefined && !isLocalRegistry(registry) && words.includes('no such manifest');
   const remedies: Record<Cause, string> = {
     limit: `wait, or ${login}`,

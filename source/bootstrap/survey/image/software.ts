@@ -2,7 +2,7 @@ import {bad, good, type Outcome} from '../../../cluster/problem.ts';
 import {home} from '../../files/compose-file.ts';
 import type {Run} from '../host/run-on-host.ts';
 
-/** What an image has, or a container that runs. undefined: the program is missing, or does not say. */
+/** The software in an image or a running container. A version is undefined if its program is missing or does not report it. */
 export type Software = {
   userId: number;
   user: string;
@@ -26,7 +26,7 @@ const programs = [
   ...['pg_rewind', 'pg_verifybackup', 'openssl', 'awk', 'sed', 'grep', 'tar'],
 ];
 
-/** Prints a fact a line. */
+/** Prints the facts for `parseSoftware`, one a line. */
 export const softwareScript = [
   'echo "user $(id -u) $(id -un 2>/dev/null)"',
   'echo "home $HOME"',
@@ -40,7 +40,7 @@ export const softwareScript = [
   'echo locales $(locale -a)',
 ].join('\n');
 
-/** The command that looks into an image, with a container that is gone afterwards. */
+/** The command that runs `softwareScript` in a temporary container of an image. */
 export function lookIntoImage(docker: readonly string[], image: string): readonly string[] {
   return [...docker, 'run', '--rm', '--network', 'none', '--entrypoint', 'sh', image, '-c', softwareScript, 'software'];
 }
@@ -49,7 +49,7 @@ export function lookIntoContainer(docker: readonly string[], container: string):
   return [...docker, 'exec', container, 'sh', '-c', softwareScript, 'software'];
 }
 
-/** Runs one of these commands. */
+/** Runs the command from `lookIntoImage` or `lookIntoContainer`, and parses its output. */
 export async function surveySoftware(argv: readonly string[], run: Run): Promise<Outcome<Software>> {
   const answer = await run(argv, 60_000);
   if (!answer.ok) return answer;
@@ -58,7 +58,7 @@ export async function surveySoftware(argv: readonly string[], run: Run): Promise
   return bad('command-failed', answer.value.stderr.trim().split('\n')[0] || 'it printed nothing');
 }
 
-/** undefined: the script did not run to its end. */
+/** Parses the output of `softwareScript`. Returns undefined if the script did not run to its end. */
 export function parseSoftware(output: string): Software | undefined {
   const all = (name: string) =>
     [...output.matchAll(new RegExp(`^${name} (.*)$`, 'gm'))].flatMap(([, value]) => value ?? []);
