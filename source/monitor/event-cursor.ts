@@ -1,36 +1,36 @@
 import type {ClusterEvent} from '../cluster/snapshot.ts';
 
 /**
- * How long an id stays open after it was read: a transaction that took a smaller one may commit a little later, and what lies before
- * the id from which we continue is never read.
+ * How long the cursor waits before it moves past an event id. A transaction that took a smaller id may commit a little later, and events before the
+ * cursor are never read.
  */
 const settleMs = 1000;
 
-/** Where we are in the monitor's event table: which events are new, and from which id the next read continues. */
+/** The read position in the monitor's event table. It tells which events are new, and from which id the next read continues. */
 export class EventCursor {
   /** Everything up to here has been read; -1: nothing yet. */
   #settled = -1;
-  /** Ids after `#settled` that were delivered, with the time when; in ascending order, but for latecomers. */
+  /** The ids after `#settled` that were already delivered, each with the time of delivery. Ascending, except for late commits. */
   readonly #delivered = new Map<number, number>();
 
-  /** The next read returns events after this id; below 0: the last ones. */
+  /** The next read returns the events after this id. Below 0, it returns the newest events. */
   get from(): number {
     return this.#settled;
   }
 
-  /** Takes the page that was read from `from` on, oldest first, and returns what was not there before. `fullPage`: there is more. */
+  /** Takes a page of events that was read after `from`, oldest first, and returns the new ones. `fullPage`: more events follow. */
   take(events: readonly ClusterEvent[], fullPage: boolean, now: number): ClusterEvent[] {
     const fresh = events.filter(event => event.id > this.#settled && !this.#delivered.has(event.id));
     for (const event of fresh) this.#delivered.set(event.id, now);
     let settled = this.#settled;
     for (const [id, at] of this.#delivered) if (now - at >= settleMs) settled = Math.max(settled, id);
-    // The first page, and one that hides others behind it, are not read twice. What lies behind a full page is not settled yet.
+    // Move past the first page and past a full page at once, so that neither is read twice. Events after a full page are not settled yet.
     if (settled < 0 || fullPage) settled = Math.max(0, this.#settled, events.at(-1)?.id ?? 0);
     this.#settle(settled);
     return fresh;
   }
 
-  /** Whether the table ends before what was read from it: another monitor took this one's place. */
+  /** Whether the event table ends before an id that was already read. That means that another monitor has replaced this one. */
   isBehind(lastEventId: number): boolean {
     return lastEventId < Math.max(this.#settled, ...this.#delivered.keys());
   }

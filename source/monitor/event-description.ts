@@ -1,8 +1,8 @@
 import type {ClusterEvent} from '../cluster/snapshot.ts';
 
 /**
- * What an event says, in the words of 2.0 to 2.2. Of a new goal, version 2.3 says only the comment of its rule ("manual failover, >2-node group ->
- * primary drains, ..."), and in columns of its own which rule that was (`rule_section` of pgautofailover.event).
+ * The description of an event in the wording of 2.0 to 2.2. For a new goal state, 2.3 stores only the comment of its rule ("manual failover, >2-node
+ * group -> primary drains, ..."), and names the rule in separate columns (`rule_section` of pgautofailover.event).
  */
 export function eventDescription(
   event: Pick<ClusterEvent, 'nodeId' | 'nodeName' | 'reportedState' | 'assignedState'>,
@@ -16,7 +16,7 @@ export function eventDescription(
   return `Setting goal state of node ${nodeId} "${nodeName}" to ${assignedState}${why}: ${description}`;
 }
 
-/** The function that an operator has called. */
+/** The reason for a goal state that an operator has requested, such as a failover or maintenance. */
 function askedFor({assignedState}: Pick<ClusterEvent, 'assignedState'>): string {
   switch (assignedState) {
     case 'draining':

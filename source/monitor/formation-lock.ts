@@ -17,8 +17,8 @@ const statementTimeoutMs = 2000;
 const namePrefix = 'pgaf ';
 
 /**
- * Takes the advisory lock of a formation in the monitor's database, on a connection of its own: it ends with the connection, so that a
- * console that died holds nobody up (PostgreSQL documentation, 13.3.5). `operator` is what others read when they find it taken.
+ * Takes the advisory lock of a formation in the monitor's database, on a separate connection. The lock ends with that connection, so a console that
+ * has died blocks nobody (PostgreSQL documentation, 13.3.5). `operator` is shown to others who find the lock taken.
  */
 export async function lockFormation(options: MonitorOptions, operator: string): Promise<FormationLock> {
   const connected = await connectMonitor(options, {
@@ -34,7 +34,7 @@ export async function lockFormation(options: MonitorOptions, operator: string): 
     release();
     return {kind: 'taken', by};
   } catch {
-    // The monitor went away in the meantime: what the action's own checks say is the better reason.
+    // The monitor has gone away in the meantime. The action's own checks report that more clearly.
     release();
     return {kind: 'unknown'};
   }
@@ -51,7 +51,7 @@ async function holderOf({client}: MonitorConnection, formation: string): Promise
   const found = await client.query<Holder>(monitorStatements.lockHolder, [lockClass, formation]);
   const [holder] = found.rows;
   if (holder === undefined) return 'one that has just ended: try again';
-  // Anybody may call himself anything.
+  // Any client can set any application_name, so the name is sanitized.
   const name = safeLine(holder.application_name?.replace(namePrefix, '') ?? '').trim() || 'somebody';
   const from = holder.client_address === null ? '' : ` from ${holder.client_address}`;
   return `${name}${from}${holder.seconds === null ? '' : `, for ${duration(holder.seconds)}`}`;

@@ -1,10 +1,10 @@
 import {errorText, type Problem} from '../cluster/problem.ts';
 import {TunnelError} from './connection/tunnel-socket.ts';
 
-/** Whom the failure is about; `where` is host:port as seen from the monitor's host. */
+/** The monitor that a failure concerns. `where` is host:port as seen from the monitor's host. */
 type MonitorTarget = {host: string; container: string; where: string; user: string; database: string};
 
-/** Turns what `pg` threw, or the tunnel under it, into the person's words. By SQLSTATE where there is one: texts may be translated. */
+/** Turns an error of `pg` or of its tunnel into a readable problem. Uses the SQLSTATE if there is one, because texts may be translated. */
 export function monitorProblem(error: unknown, target: MonitorTarget): Problem {
   if (error instanceof TunnelError) return tunnelProblem(error.outcome.problem, target);
   const code = sqlState(error);

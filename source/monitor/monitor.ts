@@ -19,10 +19,10 @@ import {monitorStatements} from './statements.ts';
 /** What one reading of the monitor brought: the state, and what happened since the last reading. */
 export type MonitorUpdate = {
   reading: Sample<MonitorReading>;
-  /** Oldest first, none twice. */
+  /** The events since the last reading, oldest first, without duplicates. */
   newEvents: readonly ClusterEvent[];
   newMessages: readonly MonitorMessage[];
-  /** Another monitor has taken the place of the one that was read before: the events of that one are no longer true. */
+  /** Another monitor has replaced the one that was read before, so the earlier events no longer apply. */
   isAnother: boolean;
 };
 
@@ -86,7 +86,7 @@ export function watchMonitor(
           continue;
         }
         if (session.reads > 0) failures = 0;
-        // When the host is gone, its own words say more.
+        // If the host is unreachable, report its problem, which is more informative.
         if (!closed) fail(problemOf(host.link()) ?? session.problem);
       } else {
         fail(await explained(connected.problem));
@@ -100,7 +100,7 @@ export function watchMonitor(
   const runSession = async (session: MonitorConnection): Promise<{reads: number; problem: Problem}> => {
     const target = {...session, host: host.name, container: options.container};
     let reads = 0;
-    /** Since the last rest. */
+    /** The number of new events since the last pause between reads. */
     let newEvents = 0;
     session.client.on('notification', message => {
       if (message.channel === 'log' && message.payload !== undefined)
@@ -120,7 +120,7 @@ export function watchMonitor(
         wake.forget();
         const outcome = await read(session);
         if (outcome === undefined) break;
-        // What the way there and back takes is work for nobody.
+        // The network's round trip is no load on the monitor, so it does not count as work.
         const workMs = Math.max(0, clock.now() - startedAt - (current(host.link())?.roundTripMs ?? 0));
         if (closed) break;
         reads += 1;
@@ -128,7 +128,7 @@ export function watchMonitor(
           const {reading, events, full} = outcome.value;
           const at = clock.now();
           deliver({value: reading, at, source: `monitor ${where}`, tookMs: at - startedAt}, events);
-          // The first read brings the past.
+          // The first read returns old events, which do not count as new.
           if (reads > 1) newEvents += events.length;
           if (full) continue;
         } else {
@@ -141,18 +141,18 @@ export function watchMonitor(
         if (rang && lostCause === undefined && rest > 0) await pause(rest);
       }
     } catch (error) {
-      // The cause of a loss comes as an event just before or after the query's own, vaguer error.
+      // Prefer the cause from the connection's error event, which comes just before or after the query's own, vaguer error.
       return {reads, problem: monitorProblem(lostCause ?? error, target)};
     }
     return {reads, problem: monitorProblem(lostCause ?? new Error('the connection was closed'), target)};
   };
 
-  /** undefined: it is the monitor of another cluster, and its connection is closed. */
+  /** Reads the monitor once. Returns undefined if it turns out to be another cluster's monitor, whose connection is then closed. */
   const read = async (
     session: MonitorConnection,
   ): Promise<Outcome<{reading: MonitorReading; events: ClusterEvent[]; full: boolean}> | undefined> => {
     const parsed = await readOnce(session, options.formation, cursor.from);
-    // Docker may take longer than all the rest, and need not be waited for when a node of this cluster reports here.
+    // If a node of this cluster reports to this monitor, do not wait for Docker's confirmation, which may be the slowest part.
     isOurs ||= parsed.ok && hasOwnReports(parsed.value.reading, options.nodes ?? []);
     isOurs ||= !(await isOtherMonitor(session));
     if (!isOurs) return undefined;
@@ -169,7 +169,7 @@ export function watchMonitor(
     return good({reading, events: cursor.take(events, full, clock.now()), full});
   };
 
-  /** Why nothing listens, as docker knows it. */
+  /** Adds the reason to "nothing listens", if Docker says that the container is stopped or missing. */
   const explained = async (problem: Problem): Promise<Problem> => {
     if (problem.kind !== 'monitor-refused') return problem;
     const runs = await containerRuns(host, options.docker, options.container);
@@ -209,12 +209,12 @@ export function watchMonitor(
   };
 }
 
-/** Waits for Docker, unless the connection ends before. */
+/** Whether Docker says that the connection leads to another monitor. False if the connection ends before Docker answers. */
 async function isOtherMonitor({proof, lost}: MonitorConnection): Promise<boolean> {
   return (await Promise.race([proof, lost.then(() => true)])) === false;
 }
 
-/** One reading, one round trip. Problems of the connection are thrown; what the answer lacks is a problem. */
+/** Reads the monitor in one round trip. Connection errors are thrown. An incomplete answer is returned as a problem. */
 async function readOnce(
   session: MonitorConnection,
   formation: string,

@@ -16,7 +16,7 @@ import {eventDescription} from './event-description.ts';
 export type ParsedReading = {
   reading: MonitorReading;
   events: readonly ClusterEvent[];
-  /** The newest event id of any formation; 0 when there is none. Smaller than before: this is another monitor. */
+  /** The newest event id of any formation; 0 if there is none. An id that is smaller than before means that the monitor was replaced. */
   lastEventId: number;
 };
 
@@ -172,7 +172,7 @@ function text(value: unknown): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }
 
-/** Clocks of one machine may step: an age is never negative. A node that never reported has none. */
+/** An age in seconds. A negative value, from a clock that was set back, becomes 0. Undefined for a node that has never reported. */
 function age(value: unknown): number | undefined {
   const seconds = number(value);
   return seconds === undefined ? undefined : Math.max(0, seconds);

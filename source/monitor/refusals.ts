@@ -13,8 +13,8 @@ const deadlineMs = 8000;
 const mostNodes = 3;
 
 /**
- * Asks why the monitor cannot connect to a node that reports to it: connects from its container as its health check does, and keeps the error.
- * Once a minute, and only as long as there is such a node.
+ * Finds out why the monitor cannot connect to a node that reports to it. Connects from the monitor's container as the health check does, and keeps
+ * the error. Runs once a minute, and only while there is such a node.
  */
 export function watchRefusals(
   monitor: {host: Pick<HostConnection, 'run'>; docker: readonly string[]; container: string; clock: AdapterClock},

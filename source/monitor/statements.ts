@@ -14,7 +14,7 @@ export const lockHolderQuery = `
  * those of the extension pgautofailover take locks of the formation, and one of them can crash the server.
  */
 export const monitorStatements = {
-  /** What the monitor says of changes. */
+  /** Subscribes to the monitor's notifications of state changes and log messages. */
   listen: 'listen state; listen log',
   /** One reading; $1 formation, $2 event id. */
   reading: readingQuery,
@@ -22,7 +22,7 @@ export const monitorStatements = {
   nodeIdentity: 'select sysidentifier::text as system from pgautofailover.node where nodeid = $1::bigint',
   /** The lock that keeps other pgafs from acting on a formation; it belongs to the session. $1 and $2 are its keys. */
   lock: 'select pg_try_advisory_lock($1::int, hashtext($2)) as locked',
-  /** Who has that lock. */
+  /** Finds the session that holds the lock of a formation. */
   lockHolder: lockHolderQuery,
   /** What the monitor's health check asks a node; sent to PostgreSQL of that node. */
   healthCheck: 'select 1',

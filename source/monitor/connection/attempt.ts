@@ -13,15 +13,15 @@ export type Purpose = {readOnly: boolean; statementTimeoutMs: number; applicatio
 
 export type MonitorConnection = {
   client: Client;
-  /** `vm3:6000`, and how it is reached where that is not its port at its own host. */
+  /** The monitor's place for messages: `vm3:6000`, plus the route if that is not the port on the monitor's own host. */
   where: string;
   user: string;
   database: string;
   /** Resolves with the cause when the connection is gone. */
   lost: Promise<unknown>;
   /**
-   * Whether Docker says that this is the monitor of the container; it is closed where Docker names another port. Not there: nothing else can be
-   * reached this way.
+   * Resolves with whether this connection leads to the configured container. If Docker names another port, the connection is closed. Absent for
+   * routes that cannot lead to another monitor.
    */
   proof?: Promise<boolean>;
   close(): Promise<void>;
@@ -31,14 +31,14 @@ export type MonitorConnection = {
 export type Route = {
   /** A port of the monitor's host, `docker exec` there, or a port through another host. */
   kind: 'port' | 'container' | 'other-host';
-  /** The host that they go through. */
+  /** The host that the connection goes through. */
   through: HostConnection;
   open(address: string, port: number): Promise<Outcome<Duplex>>;
   /** What a person reads for an address and port. */
   shown(address: string, port: number): string;
 };
 
-/** One way to the monitor's database. Holds the password. */
+/** One way to connect to the monitor's database: route, address and login. It includes the password. */
 export type Way = {
   route: Route;
   address: string;
@@ -46,11 +46,11 @@ export type Way = {
   user: string;
   database: string;
   password: string | undefined;
-  /** `name`: what the certificate has to be for, where that is not the address. `isUsual`: nobody has said yet how to encrypt. */
+  /** `name`: the name that the certificate must have, if not the address. `isUsual`: `mode` is only the default, not a configured value. */
   tls: {mode: SslMode; rootCertificatePath: string | undefined; name?: string | undefined; isUsual?: boolean};
 };
 
-/** The monitor's container, where its files are. */
+/** The monitor's container, from which pgaf reads the CA certificate. */
 export type MonitorContainer = {host: HostConnection; docker: readonly string[]; container: string};
 
 const attemptMs = 4000;
@@ -67,7 +67,7 @@ export async function tryWay(
   if (!ssl.ok) return ssl;
   if (mode !== 'prefer' && mode !== 'allow') return attempt(monitor, purpose, way, ssl.value);
   const first = await attempt(monitor, purpose, way, mode === 'prefer' ? ssl.value : undefined);
-  // A refused password is refused either way.
+  // Do not retry after a refused password, which would be refused with and without TLS.
   if (first.ok || first.passwordAsked || !/^monitor-(tls|authentication)$/.test(first.problem.kind)) return first;
   const second = await attempt(monitor, purpose, way, mode === 'prefer' ? undefined : ssl.value);
   return second.ok || first.problem.kind === 'monitor-tls' ? second : first;
@@ -97,7 +97,7 @@ async function attempt(
     user: way.user,
     database: way.database,
   };
-  // Before `pg` begins to count: connecting to the host may take most of its time.
+  // Open the tunnel before `pg` starts its connect timeout, because connecting to the host may use up most of that time.
   const tunnel = await way.route.open(way.address, way.port);
   const socket = new TunnelSocket(() => Promise.resolve(tunnel));
   let passwordAsked = false;
@@ -107,7 +107,7 @@ async function attempt(
     port: way.port,
     user: way.user,
     database: way.database,
-    // A function, or pg looks for a ~/.pgpass and a PGPASSWORD of this machine.
+    // The password is a function, because otherwise `pg` would look for this machine's ~/.pgpass and PGPASSWORD.
     password: async () => {
       passwordAsked = true;
       if (way.password === undefined) return '';
@@ -121,7 +121,7 @@ async function attempt(
     statement_timeout: purpose.statementTimeoutMs,
     lock_timeout: purpose.statementTimeoutMs,
     idle_in_transaction_session_timeout: 10_000,
-    // Leaves the connection out of step: who sees it closes the connection.
+    // After this timeout the connection is out of sync with the server, so the caller has to close it.
     query_timeout: purpose.statementTimeoutMs + 1000,
     options: purpose.readOnly ? '-c default_transaction_read_only=on' : '-c default_transaction_read_only=off',
   });
@@ -151,7 +151,7 @@ async function attempt(
   return {ok: true, value};
 }
 
-/** A broken transport would let the goodbye wait for ever. */
+/** Closes a client, and waits at most 500 ms. On a broken transport, `client.end()` would wait forever. */
 async function closeClient(client: Client, socket: TunnelSocket): Promise<void> {
   const {promise, resolve} = Promise.withResolvers<void>();
   const timer = setTimeout(resolve, 500);

@@ -8,8 +8,8 @@ import {credentialsOfContainer} from './credentials.ts';
 type MonitorContainer = {host: HostConnection; docker: readonly string[]; container: string};
 
 /**
- * What TLS verifies for verify-ca and verify-full. Where the way to the monitor does not come from its connection string, that string is read:
- * it has the path of the CA certificate, and the name in the monitor's own certificate. `address` is where pgaf connects, and `tls.name` what the certificate has to be for where that is known.
+ * The TLS options for verify-ca and verify-full. If the path of the CA certificate is unknown, it is read from the monitor's own connection string,
+ * together with the monitor's name. The certificate must be for `tls.name`, or else for that name, or else for `address`.
  */
 export async function verifyingTls(
   {host, docker, container}: MonitorContainer,
@@ -32,8 +32,8 @@ export async function verifyingTls(
 }
 
 /**
- * Whether the monitor's own connection string asks to verify the certificate that was not verified on this stream. One that the server has
- * signed itself, as pg_autoctl makes it, is not worth the question.
+ * Whether the monitor's own connection string demands that the certificate of this unverified stream be verified. The container is not asked if the
+ * certificate is self-signed, as those of pg_autoctl are.
  */
 export async function demandsVerification(
   {host, docker, container}: MonitorContainer,

@@ -6,7 +6,7 @@ import {type MonitorConnection, type Purpose, tryWay} from './attempt.ts';
 import {connectThroughOthers, type ThroughOthers} from './other-hosts.ts';
 import {connectAsBefore, connectThroughOwnHost, type MonitorOptions, plainWay, type WayMemory} from './own-host.ts';
 
-/** How long only the monitor's own host is tried. */
+/** How long pgaf tries only the monitor's own host, before it also tries the other hosts. */
 const aloneMs = 1000;
 
 /** Connects to the monitor's database. Docker has confirmed that it is not the monitor of another cluster. */
@@ -50,7 +50,7 @@ export async function connectUnproven(
   const answered = memory.answered ?? new Map();
   memory.answered = answered;
   const through = connectThroughOthers(others, plain, (files, found) => tryWay(files, purpose, found), answered);
-  // A failure waits for the other one.
+  // Wait for the first success, or until both attempts have failed.
   await Promise.race([
     own.then(found => (found.ok ? undefined : through)),
     through.then(found => (found.ok ? undefined : own)),
@@ -58,7 +58,7 @@ export async function connectUnproven(
   return quicker(own, through, memory);
 }
 
-/** One of the two has connected, or both have failed. */
+/** Picks the connection that is ready, and closes the other. Called when one attempt has connected, or both have failed. */
 async function quicker(
   own: Promise<Outcome<MonitorConnection>>,
   through: Promise<ThroughOthers>,
@@ -78,7 +78,7 @@ async function quicker(
   return {ok: false, problem: other?.answers === undefined ? problem : {...problem, answers: other.answers}};
 }
 
-/** Whether the monitor may be well all the same: its host keeps pgaf from it. */
+/** Whether the monitor may be healthy despite the problem, because only the way through its host fails. */
 function isOnlyOurs(problem: Problem, host: HostConnection): boolean {
   return current(host.link()) === undefined || problem.kind === 'unreachable';
 }

@@ -65,7 +65,7 @@ function parseUri(source: string): Map<string, string> | undefined {
       values.set(decodeURIComponent(key), decodeURIComponent(rest.join('=')));
     }
   } catch {
-    // A percent sign that is none of an encoding: libpq refuses it, too.
+    // The URI has an invalid percent-encoding, which libpq refuses too.
     return undefined;
   }
   return values;

@@ -7,7 +7,7 @@ import {dockerProblem} from '../../docker/docker-problem.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import type {HostConnection, Session} from '../../ssh/host-connection.ts';
 
-/** A container whose server is wanted. `port`: where the server does not say it itself. */
+/** The container of a PostgreSQL server to connect to. `port` is used only if the server's pid file names none. */
 export type ServerContainer = {
   host: HostConnection;
   docker: readonly string[];
@@ -20,8 +20,8 @@ export type ServerContainer = {
 export const streamMark = 'pgaf_open';
 
 /**
- * Connects its input and output with the server in its container, until one of the two sides ends. Debian's images have bash, Alpine's have nc.
- * It waits for what it starts: pg_autoctl logs an error for each process that it inherits.
+ * Connects standard input and output to the server in this container, until one side ends. Debian's images have bash, Alpine's have nc. The script
+ * waits for its child processes, because pg_autoctl logs an error for each process that it inherits.
  */
 export const containerStreamScript = `
 ${serverPlaceScript}
@@ -48,7 +48,7 @@ export async function streamIntoContainer(server: ServerContainer, deadlineMs: n
     interactive: true,
     ...configuredData(pgdata),
   });
-  // The end of its input ends what runs in the container. A `docker exec` that hangs is ended on the host: the monitor is tried again and again.
+  // Closing the input ends the script in the container. A hanging `docker exec` is ended on the host, so that retries do not pile up.
   const started = await host.session(argv, {deadlineMs, afterLoss: undefined});
   if (!started.ok) return started;
   const session = started.value;
@@ -68,7 +68,7 @@ export async function streamIntoContainer(server: ServerContainer, deadlineMs: n
     : {ok: false, problem: failure};
 }
 
-/** Reads the first line and leaves the rest; false: it is another one, or there is none. */
+/** Consumes the first line of the stream. Resolves with whether that line is `streamMark`. */
 function readMark(stdout: Readable): Promise<boolean> {
   const {promise, resolve} = Promise.withResolvers<boolean>();
   let head = Buffer.alloc(0);
@@ -85,7 +85,7 @@ function readMark(stdout: Readable): Promise<boolean> {
   return promise;
 }
 
-/** What a process reads and writes, as one stream that ends, breaks and is destroyed as a socket is. */
+/** The input and output of a remote process as one stream that behaves like a socket. */
 class ProcessStream extends Duplex {
   readonly #session: Session;
 

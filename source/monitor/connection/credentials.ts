@@ -16,7 +16,7 @@ export async function credentialsOfContainer(
 ): Promise<Outcome<ConnectionTarget>> {
   const owner = await containerOwner(host, docker, container, {pgdata});
   if (!owner.ok) return owner;
-  // Of `--formation monitor` it only reads its configuration file. Without that it calls a function of the extension pgautofailover.
+  // With `--formation monitor`, pg_autoctl only reads its configuration file. Without it, it calls a function of the monitor's extension.
   const words = ['pg_autoctl', 'show', 'uri', '--formation', 'monitor', '--json'];
   const argv = dockerExec(docker, container, words, asOwner(owner.value));
   const outcome = await host.run(argv, {deadlineMs});

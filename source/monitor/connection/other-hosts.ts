@@ -15,21 +15,21 @@ export type OtherHost = {
   pgdata?: string | undefined;
 };
 
-/** `answers`: the host that the monitor answers, although it does not let pgaf in from there. */
+/** `answers`: a host from which the monitor answered, but did not let pgaf in. */
 export type ThroughOthers =
   | {ok: true; value: {connection: MonitorConnection; way: Way}}
   | {ok: false; answers: string | undefined};
 
-/** What keepers have said of their monitor, by host: a monitor that is down for long is tried again and again. Holds passwords. */
+/** The monitor's address and password as each host's keeper has them. Cached, because a monitor that is down is retried many times. */
 export type KeeperAnswers = Map<string, Partial<ConnectionTarget>>;
 
-/** Tries one way; certificates are in that container. */
+/** Tries one way to the monitor. `files` is the container from which certificates are read. */
 type Connect = (files: MonitorContainer, way: Way) => Promise<Outcome<MonitorConnection>>;
 
 const mostHosts = 3;
 const tunnelMs = 2000;
 
-/** Connects to the monitor's port as the data nodes do, through their hosts, all at once. The first that gets there counts. */
+/** Connects to the monitor's port through the hosts of the data nodes, all in parallel. The first connection wins. */
 export function connectThroughOthers(
   others: readonly OtherHost[],
   plain: Omit<Way, 'route'>,
@@ -54,7 +54,7 @@ export function connectThroughOthers(
   return promise;
 }
 
-/** At the address that the keeper has for the monitor, with the password that it has; then at the address of the configuration. */
+/** Connects through one host: first to the monitor's address that the keeper has, with its password, then to the configured address. */
 async function connectThrough(
   other: OtherHost,
   plain: Omit<Way, 'route'>,
@@ -76,7 +76,7 @@ async function connectThrough(
   if (first.ok) return {ok: true, value: {connection: first.value, way: registered}};
   if (first.problem.kind === 'monitor-authentication') answered.delete(host.name);
   const isSame = registered.address === configured.address && registered.port === configured.port;
-  // A machine that is off has no other address either.
+  // After a timeout the machine is probably off, so its other address is not tried.
   if (isSame || first.problem.kind === 'timeout' || isAnswer(first.problem)) return first;
   const second = await connect(other, configured);
   if (!second.ok) return second;
@@ -104,7 +104,7 @@ async function askKeeper({host, docker, container, pgdata}: OtherHost): Promise<
   return {...target.value, password: target.value.password ?? (await passwordInContainer(host, docker, container))};
 }
 
-/** The server itself has said something. */
+/** Whether a problem comes from the monitor's server itself, which proves that the server was reached. */
 function isAnswer({kind}: Problem): boolean {
   return ['monitor-authentication', 'monitor-tls', 'monitor-schema', 'postgres-down', 'query'].includes(kind);
 }

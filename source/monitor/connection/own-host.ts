@@ -27,12 +27,12 @@ export type MonitorOptions = {
   /** `bootstrap.folder`, where the configuration has it. */
   folder?: string | undefined;
   formation: string;
-  /** What the container's own connection string would say, when the configuration says otherwise. */
+  /** Configured values that override those in the container's own connection string. */
   user?: string;
   database?: string;
   sslMode?: SslMode;
   password?: () => Promise<Outcome<string | undefined>>;
-  /** Hosts with data nodes: they reach the monitor, or there would be no cluster. */
+  /** The hosts of the data nodes. They can reach the monitor, so pgaf may connect through them. */
   others?: readonly OtherHost[];
   /** Where the data nodes are, as the configuration has it. */
   nodes?: readonly NodeAddress[];
@@ -46,8 +46,8 @@ const defaultUser = 'autoctl_node';
 const defaultDatabase = 'pg_auto_failover';
 
 /**
- * Connects in the way that worked last. undefined: another way may work now. The container may have been created again with another port, and the
- * former port may lead to the monitor of another cluster.
+ * Reconnects in the way that worked last. Returns undefined if another way may work now. Docker is asked for the port again, because the container
+ * may have been recreated with another port, and the old port may now lead to the monitor of another cluster.
  */
 export async function connectAsBefore(
   options: MonitorOptions,
@@ -87,11 +87,10 @@ function withProof(
 }
 
 /**
- * Tries loopback and the host's address with pg_autoctl's own role and no password; where that is not let in, asks the host and the monitor's
- * container for its password or its connection string. Then the same from inside the container. One problem, the most telling one, when no way works.
- *
- * On a host with several clusters, the configured port may lead to the monitor of another cluster. pgaf asks Docker for the right port while it
- * connects. If the answer comes late and shows that the connection is wrong, pgaf closes it.
+ * Connects through the monitor's own host. Tries loopback and the host's address as autoctl_node without a password. If that is refused, reads the
+ * password or the connection string from the host and the container. Then tries the same from inside the container. If nothing works, returns the
+ * most informative problem. On a host with several clusters, the configured port may lead to another cluster's monitor. So pgaf asks Docker for the
+ * right port while it connects, and closes the connection if a late answer shows that it is wrong.
  */
 export async function connectThroughOwnHost(
   configured: MonitorOptions,
@@ -128,7 +127,7 @@ export async function connectThroughOwnHost(
   const asksForPassword = first.problem.kind === 'monitor-authentication';
   if (asksForPassword && password !== undefined) return first;
 
-  // What pgaf can find is the password of pg_autoctl's own role.
+  // pgaf can only find the password of autoctl_node, which does not help another user.
   if (asksForPassword && plain.user !== defaultUser) return first;
   for (const ofHost of asksForPassword ? await passwordsOnHost(host, container, options.folder) : []) {
     const withIt = await tryPlainly({password: ofHost});
@@ -140,7 +139,7 @@ export async function connectThroughOwnHost(
   const credentials = await credentialsOfContainer(host, docker, container, pgdata);
   if (!credentials.ok) {
     const {kind, message, remedy = ''} = credentials.problem;
-    // Behind a forbidden tunnel, only Docker tells that nothing runs there.
+    // If sshd forbids tunnels, only Docker's answer shows that the container does not run.
     if (kind.startsWith('container-'))
       return first.problem.kind === 'unreachable' ? bad('monitor-refused', message, {remedy}) : first;
     return kind.startsWith('docker-')
@@ -156,7 +155,7 @@ export async function connectThroughOwnHost(
   return better(second, await tryInside(second.problem, wayOf(target, options, inside), tryAll));
 }
 
-/** Where no port of the host leads to the monitor. */
+/** Connects through `docker exec`, for a monitor without a published port. */
 async function connectInside(
   options: MonitorOptions,
   password: string | undefined,
@@ -172,7 +171,7 @@ async function connectInside(
   return better(first, await tryAll([wayOf({...credentials.value, password: secret}, options, inside)]));
 }
 
-/** From inside the container there is no published port, no sshd that forbids tunnels, and another line of pg_hba.conf. */
+/** Tries again from inside the container, which needs neither a published port nor an SSH tunnel, and matches another line of pg_hba.conf. */
 async function tryInside(
   problem: Problem,
   way: Way,
@@ -203,7 +202,7 @@ export function plainWay(options: MonitorOptions, password: string | undefined):
   };
 }
 
-/** What the container's own connection string says, as far as the configuration says nothing else. */
+/** Builds a way to connect from the container's own connection string. Configured values take precedence. */
 function wayOf(target: ConnectionTarget, options: MonitorOptions, route: Route): Way {
   return {
     route,
@@ -250,7 +249,7 @@ async function tryWays(
   return worst;
 }
 
-/** Whether another address or other credentials may fare better; a host that cannot be reached stays so. */
+/** Whether another address or other credentials may work after this failure. False if the host itself is unreachable. */
 function mayDifferElsewhere(outcome: Outcome<unknown>, host: HostConnection): boolean {
   if (outcome.ok || current(host.link()) === undefined) return false;
   const {kind} = outcome.problem;

@@ -6,7 +6,7 @@ const tunnelMs = 3500;
 /** The deadline for a stream into a container. On a busy host, Docker takes seconds to start a program. */
 const containerMs = 8000;
 
-/** The monitor's port, through its own host. Loopback means nothing to a reader: there the host's name stands for it. */
+/** The route to the monitor's port through its own host. Messages show the host's name instead of a loopback address. */
 export function portRoute(host: HostConnection, ownAddress: string): Route {
   return {
     kind: 'port',

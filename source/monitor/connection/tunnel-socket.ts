@@ -1,15 +1,13 @@
 import {Duplex} from 'node:stream';
 import {errorText, type Outcome} from '../../cluster/problem.ts';
 
-/**
- * What `pg` takes for a TCP socket: a byte stream that is opened when `pg` connects, here through SSH. Ends and breaks as a socket does.
- */
+/** A stand-in for the TCP socket of `pg`. It opens an SSH byte stream when `pg` connects, and ends and fails like a socket. */
 export class TunnelSocket extends Duplex {
   readonly #open: () => Promise<Outcome<Duplex>>;
   #channel: Duplex | undefined;
 
   constructor(open: () => Promise<Outcome<Duplex>>) {
-    // Half-open would keep 'close' from `pg` after the server's end.
+    // With a half-open stream, `pg` would get no 'close' event after the server has ended the connection.
     super({allowHalfOpen: false});
     this.#open = open;
   }
@@ -50,7 +48,7 @@ export class TunnelSocket extends Duplex {
     else this.#channel.write(chunk, done);
   }
 
-  /** `pg` asks a question in four messages. Together they are one packet of SSH, for both machines. */
+  /** Joins the four messages in which `pg` sends a query, so that both machines handle only one SSH packet. */
   override _writev(chunks: readonly {chunk: Buffer}[], done: (error?: Error | null) => void): void {
     this._write(Buffer.concat(chunks.map(({chunk}) => chunk)), 'binary', done);
   }
@@ -62,7 +60,7 @@ export class TunnelSocket extends Duplex {
 
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {
     this.#channel?.destroy();
-    // Later, or the cause is masked by pg's "Connection terminated unexpectedly".
+    // Finish a moment later, because otherwise pg's "Connection terminated unexpectedly" masks the real cause.
     setImmediate(done, error);
   }
 
