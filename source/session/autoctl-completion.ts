@@ -14,7 +14,7 @@ export function autoctlCandidates(before: readonly string[], nodes: readonly str
   return [...(values[command] ?? []).filter(() => path.length === command.split(' ').length), ...options];
 }
 
-/** What the tab key makes of a line, as node:readline asks for it: the whole words that fit, and the part that they complete. */
+/** The completer for node:readline. Returns the words that match the end of the line, and the partial word that they complete. */
 export function completeAutoctl(line: string, nodes: readonly string[]): [string[], string] {
   const words = line.trimStart().split(/\s+/);
   const last = words.pop() ?? '';
@@ -37,7 +37,7 @@ const query = '--pgdata --monitor --formation --group --json';
 const node = '--pgdata --monitor --formation --name --json';
 const create = `--pgctl --pgdata --pghost --pgport --listen --username --dbname --name --hostname --formation --monitor --auth --skip-pg-hba --pg-hba-lan ${ssl} --candidate-priority --replication-quorum --maximum-backup-rate --run`;
 
-/** The commands that a person types, with their options. pg_autoctl has a few more, which complete nothing. */
+/** The pg_autoctl commands that have completion, with their options. pg_autoctl has a few more commands. */
 const commands: Readonly<Record<string, string>> = {
   'show state': `${query} --local --watch`,
   'show events': `${query} --count --watch`,

@@ -18,7 +18,7 @@ type AutoctlPrompt = {
   run(words: readonly string[]): Promise<Outcome<HandedOver>>;
 };
 
-/** Lines for pg_autoctl, one after the other, until ctrl-d, `exit` or the escape. Resolves with the last exit status. */
+/** A prompt that runs each line as a pg_autoctl command, until ctrl-d, `exit` or `enter ~ .`. Resolves with the last exit status. */
 export async function autoctlPrompt(lent: LentTerminal, options: AutoctlPrompt): Promise<number> {
   let status = 0;
   const lines = new Lines(lent, options);
@@ -94,7 +94,7 @@ class Lines {
     this.#reader.on('line', line => {
       if (line.trim() !== '') history.push(line);
       this.#typed.push(line);
-      // What follows belongs to the command; readline would keep reading.
+      // Further input belongs to the command, so stop passing it to readline.
       this.leaveTerminal();
       this.#wake();
     });
@@ -107,7 +107,7 @@ class Lines {
       this.#reader.write(null, {ctrl: true, name: 'e'});
       this.#reader.write(null, {ctrl: true, name: 'u'});
     });
-    // Stopping is for who runs this program, and not for a line.
+    // Ignore ctrl-z, because readline would suspend all of pgaf.
     this.#reader.on('SIGTSTP', () => undefined);
   }
 
@@ -124,7 +124,7 @@ class Lines {
     }
   }
 
-  /** From here on the keys are somebody else's. */
+  /** Stops reading keys from the terminal, so that a command can read them. */
   leaveTerminal(): void {
     this.#unlisten?.();
     this.#unlisten = undefined;
@@ -143,7 +143,7 @@ class Lines {
     this.#unlisten = this.#lent.listen(bytes => {
       const {send, leave} = recogniser.push(bytes);
       if (leave) this.#reader.close();
-      // Of what comes at once readline takes a tab for a part of a paste. A few keys are typed.
+      // readline treats a tab within a larger chunk as pasted text. So a short chunk, which was typed, is passed on byte by byte.
       else if (send.length > mostTypedAhead) this.#keys.write(send);
       else for (const byte of send) this.#keys.write(Uint8Array.of(byte));
     });

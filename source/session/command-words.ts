@@ -1,6 +1,6 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 
-/** The words of a line as a shell would cut it, without anything that a shell would replace: spaces part them, quotes and \ keep them. */
+/** Splits a line into words as a shell does, with quotes and backslashes, but without any expansion. */
 export function commandWords(line: string): Outcome<string[]> {
   const words: string[] = [];
   let word: string | undefined;

@@ -10,15 +10,15 @@ export type SessionContainer = {
   /** The argv that stands for `docker` on that host. */
   docker: readonly string[];
   role: 'node' | 'monitor';
-  /** Of its PostgreSQL. */
+  /** The port of the container's PostgreSQL. */
   port: number;
   /** PGDATA, where the configuration has it. */
   pgdata?: string | undefined;
-  /** Of the monitor; a node's own configuration knows which database its formation is about. */
+  /** The monitor's database. Not set for a node, whose own configuration names the database of its formation. */
   database?: string;
 };
 
-/** What runs in it. */
+/** The program that a session runs in the container. */
 export type SessionProgram =
   | {kind: 'shell'}
   | {kind: 'psql'; write: boolean; words: readonly string[]}
@@ -26,11 +26,11 @@ export type SessionProgram =
   | {kind: 'exec'; words: readonly string[]};
 
 type SessionSurroundings = {
-  /** The terminal that it runs on, if any: TERM there. */
+  /** The value of TERM for the session; undefined without a terminal. */
   terminal: string | undefined;
   /** PGDATA's owner, for those programs that have to run as it. */
   owner: ContainerOwner | undefined;
-  /** Names this one session and no other. */
+  /** A unique id of this session. */
   mark: string;
 };
 
@@ -75,7 +75,7 @@ function programArgv(place: SessionContainer, program: SessionProgram, terminal:
   }
 }
 
-/** The container's environment may say otherwise, for pg_autoctl. */
+/** The environment of psql. It overrides variables that the container may set for pg_autoctl. */
 function psqlEnvironment({port, database}: SessionContainer, write: boolean): Record<string, string> {
   return {
     PGUSER: '',
@@ -87,7 +87,7 @@ function psqlEnvironment({port, database}: SessionContainer, write: boolean): Re
   };
 }
 
-/** What PostgreSQL is at the moment of the prompt, by what it keeps in PGDATA: a word from the start of the session would soon be wrong. */
+/** Prints PostgreSQL's role from the files in PGDATA. It runs at every prompt, because the role can change during a session. */
 const roleScript =
   'if test -e "$PGDATA/standby.signal"; then echo standby; ' +
   'elif test -e "$PGDATA/postmaster.pid"; then echo primary; else echo down; fi';
@@ -102,8 +102,8 @@ function promptName({container}: SessionContainer): string {
 }
 
 /**
- * bash with its own prompt and the container's name and role before it, else sh. Without any locale, one that lets type what is not ASCII.
- * bash sets its prompt from files when it starts, so it is completed when it first shows.
+ * Starts bash, or else sh, with the container's name and role before the prompt. Sets a UTF-8 locale if there is none, for non-ASCII input. bash sets
+ * PS1 from its startup files, so PROMPT_COMMAND adds the prefix at the first prompt.
  */
 export const shellScript = `
 test -n "$LC_ALL$LC_CTYPE$LANG" || export LC_CTYPE=C.UTF-8
@@ -116,7 +116,7 @@ fi
 export PS1="[$1 $role] \\$ "
 exec sh`.trim();
 
-/** psql with a pager if there is one; where its socket is and what its database is called, the container knows. Arguments go before. */
+/** Starts psql with the script's arguments, and with a pager if there is one. Finds the socket and the database name in the container. */
 export const psqlSessionScript = `
 data=\${PGDATA:-/var/lib/postgres/pgaf}
 ${findServingServer}

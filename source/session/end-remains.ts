@@ -1,15 +1,15 @@
-/** The environment of everything that a session starts in a container carries its mark. */
+/** The environment variable that holds a session's id. Every process that the session starts in a container inherits it. */
 export const markVariable = 'PGAF_SESSION';
 
 /**
- * The argv that hangs up on a session inside its container, as a terminal would: Docker leaves the process of a `docker exec` running when
- * its client is gone. Only what is still of that session hears of it, so a PostgreSQL that was started from it lives on; nothing is killed.
+ * The command that hangs up a session's processes in their container, as a terminal would. Docker leaves a `docker exec` running when its client is
+ * gone. Only processes of that session get the signals, so a PostgreSQL that was started from it keeps running. No SIGKILL is sent.
  */
 export function endRemains(mark: string): readonly string[] {
   return ['sh', '-c', endScript, 'sh', `${markVariable}=${mark}`];
 }
 
-/** The process that Docker started has no parent in the container, and is the leader of its session. It may have been on its way. */
+/** Finds the session by its leader, the process without a parent in the container. Tries three times, as Docker may still be starting it. */
 export const endScript = `
 of() { read -r line <"/proc/$1/stat" && set -- \${line##*) } && parent=$2 session=$4; }
 tell() {

@@ -1,12 +1,12 @@
 /** Typed at the beginning of a line, as in ssh, these two keys leave a session whose other side does not answer any more. */
 export const escapeKeys = 'enter ~ .';
 
-/** What becomes of input: bytes for the session, and whether it should be left. */
+/** The result of scanning input: the bytes to send to the session, and whether the user has typed the escape. */
 type Escaped = {send: Uint8Array; leave: boolean};
 
 /**
- * Finds `~.` at the beginning of a line; `~~` is one `~`, and before any other key a `~` is only held until that key comes. All other bytes
- * pass as they are. What comes in large pieces or framed as a paste was not typed, and is never an escape.
+ * Detects `~.` at the beginning of a line. `~~` sends one `~`, and a single `~` is held back until the next key. All other bytes pass unchanged.
+ * Input in large chunks or in a bracketed paste was not typed, and never counts as an escape.
  */
 export class EscapeRecogniser {
   #state: 'line start' | 'held' | 'line' = 'line start';
@@ -42,7 +42,7 @@ export class EscapeRecogniser {
     return {send: Buffer.from(send), leave: false};
   }
 
-  /** A paste that a program asked to have framed may arrive in any pieces. */
+  /** Tracks whether the input is inside a bracketed paste, whose markers may be split across chunks. */
   #followPaste(bytes: Uint8Array): void {
     const text = this.#tail + Buffer.from(bytes).toString('latin1');
     const begun = text.lastIndexOf(pasteBegin);

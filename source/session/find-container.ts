@@ -9,9 +9,8 @@ import type {SessionContainer} from './container-session.ts';
 type KnownNode = {name: string; host: string | null; container: string | null};
 
 /**
- * The container that a word means: its own name, `CONTAINER@HOST`, `monitor`, the name of a host (its node, or the monitor where it has no
- * other), or what the monitor calls the node. A word that fits several containers is refused with the list; the problem for one that fits none
- * suggests the closest name.
+ * Finds a container by its name, by `CONTAINER@HOST`, by `monitor`, by its node's name on the monitor, or by its host. A host means its node, or the
+ * monitor if the host has no node. An ambiguous word is refused with the list of matches. For an unknown word, the problem suggests the closest name.
  */
 export function findContainer(
   word: string,

@@ -5,12 +5,12 @@ import {EscapeRecogniser} from './escape.ts';
 import type {OpenedSession} from './open-session.ts';
 import {type SessionEnd, sessionEnd} from './session-end.ts';
 
-/** How it ended, the first words that came, in which docker says why nothing ran, and whether the last ones ended their line. */
+/** How a session ended. `firstWords`: its first output, where docker says why nothing ran. `inLine`: the output did not end with a newline. */
 export type HandedOver = SessionEnd & {firstWords: string; inLine: boolean};
 
 /**
- * Puts a session on a terminal until it ends or the person leaves it by the escape. Input is taken from the first moment on: what is typed
- * before the session is there is its own, and the escape leads out of one that does not come up.
+ * Connects a session to a terminal until the session ends or the user types the escape. Input is read from the first moment: keys typed before the
+ * session starts are passed on to it, and the escape also leaves a session that does not start.
  */
 export async function handOver(
   lent: LentTerminal,
@@ -55,7 +55,7 @@ async function connect(
   session.stdout.on('data', onOutput);
   input.passTo(session);
   const unresize = lent.onResize(() => session.resize(lent.size()));
-  // The window may have changed while the session was on its way.
+  // The window may have been resized while the session was starting.
   session.resize(lent.size());
 
   const end = await untilLeft(session.ended, leaving);
@@ -70,7 +70,7 @@ async function connect(
   return {...sessionEnd(end), firstWords, inLine};
 }
 
-/** What was typed and is not taken yet. A session that takes nothing holds the terminal back, once there is more than a screen's worth. */
+/** Buffers input until the session starts. Pauses the terminal when the buffer exceeds 1 MB, or when the session stops reading. */
 class HeldInput {
   readonly #lent: LentTerminal;
   #held: Uint8Array[] = [];

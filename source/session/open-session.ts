@@ -5,26 +5,26 @@ import {dockerProblem} from '../docker/docker-problem.ts';
 import type {HostConnection, Session, WindowSize} from '../ssh/host-connection.ts';
 import {runsAsOwner, type SessionContainer, type SessionProgram, sessionArgv} from './container-session.ts';
 
-/** How a session is reached and what it should be. */
+/** The host, container and program of a session to open. */
 type SessionRequest = {
   connection: HostConnection;
   place: SessionContainer;
   program: SessionProgram;
-  /** Undefined: no terminal, standard output and error apart. */
+  /** Undefined for a session without a terminal, whose standard output and standard error stay separate. */
   terminal: {type: string; size: WindowSize} | undefined;
-  /** Names this session and no other: letters and digits. */
+  /** A unique id of this session, of letters and digits. */
   mark: string;
   signal: AbortSignal;
-  /** As whom psql and pg_autoctl run, where that is known already. */
+  /** The user that runs psql and pg_autoctl, if that is already known. */
   owner?: ContainerOwner | undefined;
 };
 
 const startMs = 15_000;
 
-/** A session, as whom it runs, and what ends what is left of it in its container. */
+/** An open session, the user that it runs as, and a function that ends its remaining processes in the container. */
 export type OpenedSession = {session: Session; owner: ContainerOwner | undefined; endRemains(): void};
 
-/** Starts a program in a container; the problem says why it cannot be. */
+/** Starts a program in a container, or returns the reason why that failed. */
 export async function openSession(request: SessionRequest): Promise<Outcome<OpenedSession>> {
   const {connection, place, program, terminal, mark, signal} = request;
   const owner =
@@ -43,21 +43,21 @@ export async function openSession(request: SessionRequest): Promise<Outcome<Open
   return good({session: session.value, owner: owner.value, endRemains: () => runWhenConnected(connection, afterLoss)});
 }
 
-/** A host whose network is gone does not hear that a session was closed, and may keep it for hours: it is told once it can be reached. */
+/** Runs a cleanup command once the host is reachable. A host without network misses the end of a session, and may keep it for hours. */
 function runWhenConnected(connection: HostConnection, argv: readonly string[]): void {
   const unsubscribe = connection.subscribe(() => attempt());
   const attempt = () => {
     if (current(connection.link()) === undefined) return;
     unsubscribe();
-    // What it says is of no use to anybody: the session is over here.
+    // The result is ignored, because the session has already ended for the user.
     void connection.run(argv, {deadlineMs: startMs});
   };
   attempt();
 }
 
 /**
- * Docker's own reason why the program did not run, by its exit status and the first words that came; undefined when it ran. Those words are
- * the only way to tell docker's status from the program's.
+ * Docker's reason why a program did not run, from the exit status and the first output; undefined if the program ran. That output is the only way to
+ * tell docker's exit status from the program's.
  */
 export function dockerRefusal(status: number, firstWords: string, place: SessionContainer): Problem | undefined {
   if (![1, 125, 126, 127].includes(status)) return undefined;

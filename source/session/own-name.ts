@@ -4,8 +4,8 @@ import type {HostConnection} from '../ssh/host-connection.ts';
 import type {SessionContainer} from './container-session.ts';
 
 /**
- * Whether a container that was named by its own name calls itself something else. Then the word may stand for another node, and the monitor has
- * to be asked. One that says nothing is taken as it is: the program in it will tell what is wrong.
+ * Whether the node in a container has another name than the container. The typed name may then mean another node, so the monitor has to be asked.
+ * False if the container does not answer: the session's program will then report what is wrong.
  */
 export async function hasAnotherName(connection: HostConnection, place: SessionContainer): Promise<boolean> {
   if (place.role === 'monitor') return false;

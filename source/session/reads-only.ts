@@ -2,8 +2,8 @@ import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {SessionProgram} from './container-session.ts';
 
 /**
- * Whether a session may be opened where nothing may be changed. psql may, as it is read-only then; pg_autoctl may where it only shows; a
- * shell, or any other program, can change everything.
+ * Whether a session is allowed in read-only mode. psql is allowed without --write, and so are pg_autoctl commands that only show something. A shell
+ * or any other program is refused, because it can change everything.
  */
 export function allowedReadOnly(program: SessionProgram): Outcome<SessionProgram> {
   switch (program.kind) {
@@ -69,10 +69,10 @@ const crash: Harm = {
   instead: 'get formation number-sync-standbys, get node candidate-priority, get node replication-quorum',
 };
 
-/** Commands below `do` that begin as `show state --local` does. */
+/** The subcommands of `pg_autoctl do` that delete pg_autoctl.pg when they start, as `show state --local` does. */
 const touchingNode = ['fsm', 'monitor', 'coordinator', 'primary', 'standby', 'pgctl'];
 
-/** Up to 2.2 they begin with local_postgres_init (primary_standby.c), which deletes the file. */
+/** Up to 2.2, `show state --local` and some `do` commands call local_postgres_init (primary_standby.c), which deletes pg_autoctl.pg. */
 const deletion: Harm = {
   message: 'it deletes pg_autoctl.pg, the file that tells pg_autoctl whether PostgreSQL should run on this node',
   instead: 'show file --state --contents --json',
@@ -81,7 +81,7 @@ const deletion: Harm = {
 /** The harm of a command that seems to be read-only. */
 function harmOf(words: readonly string[]): Harm | undefined {
   if (crashing.some(known => startsWith(words, known))) return crash;
-  // An option may be shortened as long as no other begins like it.
+  // pg_autoctl accepts any unambiguous prefix of an option, such as `--l` for `--local`.
   const isLocal = startsWith(words, ['show', 'state']) && words.some(word => /^--l(o(c(al?)?)?)?$/.test(word));
   const isInternal = words[0] === 'do' && touchingNode.includes(words[1] ?? '');
   return isLocal || isInternal ? deletion : undefined;

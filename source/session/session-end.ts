@@ -5,7 +5,7 @@ import type {ProcessEnd} from '../ssh/host-connection.ts';
 /** How a session was left: its program ended, the person left it, or it was lost or never began. */
 export type SessionEnd = {kind: 'exited'; status: number} | {kind: 'left'} | {kind: 'lost'; problem: Problem};
 
-/** The end of the process on the host, as its shell would tell it: a signal is 128 and its number. */
+/** Converts the end of a remote process into the end of a session. As in a shell, a signal gives the status 128 plus its number. */
 export function sessionEnd({exitCode, signal, problem}: ProcessEnd): SessionEnd {
   if (problem !== undefined) return {kind: 'lost', problem};
   if (exitCode !== null) return {kind: 'exited', status: exitCode};

@@ -21,27 +21,27 @@ type TerminalSession = {
   cluster: {name: string; environment?: string | undefined; readOnly: boolean};
   /** TERM in the container. */
   type: string;
-  /** A new one each time: names a session and no other. */
+  /** Returns a new, unique session id. */
   newMark(): string;
-  /** What the node is at the moment, if that is known. */
+  /** The node's present state, if it is known. */
   state: string | undefined;
   /** Names for the completion. */
   nodes: readonly string[];
-  /** Lines of pg_autoctl's prompt; added to. */
+  /** The history of the pg_autoctl prompt. New lines are appended to this array. */
   history: string[];
-  /** What was on the terminal before has not ended its line. */
+  /** The previous output on the terminal did not end with a newline. */
   inLine: boolean;
-  /** Writes each program that runs down. */
+  /** Records each program that runs in the audit log. */
   record: RecordSession;
   now(): number;
 };
 
-/** Runs a session on a terminal to its end, with a line before it that says where one is. */
+/** Runs a session on a terminal until it ends. First prints a line that names the container, the cluster and the program. */
 export async function sessionOnTerminal(lent: LentTerminal, session: TerminalSession): Promise<HandedOver> {
   const {place, program} = session;
   await lent.write(`${session.inLine ? '\r\n' : ''}${whereLine(session)}\r\n`);
   if (program.kind !== 'autoctl' || program.words.length > 0) return run(lent, session, program);
-  // Each line is a session of its own; whose PGDATA it is, is asked once.
+  // Each line at the prompt is its own session. The owner of PGDATA is looked up only once.
   const known: Known = {owner: undefined};
   const status = await autoctlPrompt(lent, {
     prompt: `[${place.container}] pg_autoctl> `,

@@ -1,5 +1,5 @@
 /**
- * TERM for a program in a container: this terminal's own name where the usual terminfo has it, else the one that every newer terminal
+ * The TERM for a program in a container: this terminal's own type if the usual terminfo has it, otherwise xterm-256color, which every newer terminal
  * understands.
  */
 export function terminalType(own: string | undefined): string {
