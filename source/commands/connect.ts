@@ -12,7 +12,7 @@ import {newestKnown} from './backup/newest-backup.ts';
 import {unreachableStatus} from './command-line/exit-status.ts';
 import type {CommandIo} from './io/command-io.ts';
 
-/** `pgaf connect`: what an application needs to reach the cluster. 69 when no host is reachable. */
+/** `pgaf connect`: prints what an application needs to connect to the cluster. The exit status is 69 when no host is reachable. */
 export async function connect(
   configuration: ClusterConfiguration,
   {
@@ -59,7 +59,7 @@ async function currentHandover(
   );
 }
 
-/** Hosts and the monitor are the source of most of it, so no line may control the terminal. */
+/** The connection details as text. Most come from the hosts and the monitor, so the lines are cleaned of terminal control characters. */
 export function shownLines(
   configuration: ClusterConfiguration,
   handover: Handover,

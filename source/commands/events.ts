@@ -9,7 +9,7 @@ import {unreachableStatus} from './command-line/exit-status.ts';
 import type {CommandIo} from './io/command-io.ts';
 import {problemLines} from './io/problem-lines.ts';
 
-/** `pgaf events`: the monitor's last events, oldest first; with `follow` the new ones as they come. 69 when the monitor is not reachable. */
+/** `pgaf events`: prints the monitor's last events, oldest first, and with `follow` also new ones. Exits with 69 when the monitor is unreachable. */
 export async function events(
   cluster: ClusterConfiguration,
   options: {count: number; follow: boolean; json: boolean; readOnly: boolean; timeout: number},
@@ -50,7 +50,7 @@ function eventText(event: ClusterEvent): string {
   return `${time}Z  ${safeLine(event.nodeName).padEnd(12)} ${states.padEnd(34)} ${safeLine(event.description)}`;
 }
 
-/** One object a line, with the column names of `pgautofailover.event`. */
+/** Formats an event as one line of JSON, with the column names of `pgautofailover.event`. */
 function eventJson(event: ClusterEvent): string {
   return JSON.stringify({
     eventid: event.id,

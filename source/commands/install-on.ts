@@ -21,19 +21,19 @@ import {firstLink} from './config/try-connections.ts';
 import type {CommandIo} from './io/command-io.ts';
 import {complain} from './io/endings.ts';
 
-/** What `pgaf install-on` was given: the host, an archive in place of this program, and where a configuration may be. */
+/** The arguments of `pgaf install-on`. `archive` is installed instead of the running program. `load` says where to look for a configuration. */
 type InstallOn = {
   host: string;
   cluster: string | undefined;
   archive: string | undefined;
   load: LoadOptions;
-  /** The file that runs. */
+  /** The file that runs as `pgaf`. */
   program: URL;
 };
 
 /**
- * `pgaf install-on HOST`: copies this program and its Node to a host, or what an archive of `npm run package` has. Exit status: 0 it is
- * installed, 1 it failed, 64 the host or the archive is not known, 69 no connection, 78 the configuration.
+ * `pgaf install-on HOST`: copies this program and its Node.js to a host, or installs an archive from `npm run package`. Exit status: 0 installed, 1
+ * failed, 64 unknown host or archive, 69 no connection, 78 configuration error.
  */
 export async function installOn(given: InstallOn, io: CommandIo): Promise<number> {
   const settings = await settingsOf(given);
@@ -79,14 +79,14 @@ export async function installOn(given: InstallOn, io: CommandIo): Promise<number
   }
 }
 
-/** Sends the clusters that have this host, so that pgaf there knows their settings. Gives the exit status. */
+/** Copies the configuration of the clusters that include this host, so that pgaf on the host can use it. Returns the exit status. */
 async function sendConfiguration(
   connection: HostConnection,
   {host, cluster, load}: InstallOn,
   io: CommandIo,
 ): Promise<number> {
   const loaded = await loadConfiguration(load);
-  // A configuration that is wrong has ended the command before.
+  // There is no configuration to copy. An invalid configuration would have ended the command earlier.
   if (!loaded.ok) return 0;
   const {file} = loaded.value;
   const clusters = loaded.value.clusters.filter(({name, hosts}) =>
@@ -109,7 +109,7 @@ async function sendConfiguration(
   return 0;
 }
 
-/** By the configuration where it has the host, else as ssh reaches it: this works without any configuration. */
+/** Finds the SSH settings of the host in the configuration, or else in ssh_config. So the command also works without a configuration. */
 async function settingsOf({host, cluster, load}: InstallOn): Promise<Outcome<HostSettings>> {
   const found = await findConfiguration(load);
   if (found.ok || load.file !== undefined) {
@@ -134,7 +134,7 @@ async function settingsOf({host, cluster, load}: InstallOn): Promise<Outcome<Hos
   return resolveHost(hop.destination, {user: hop.user, port: hop.port}, context);
 }
 
-/** Node's words for what `uname -m` says. */
+/** Maps the output of `uname -m` to the architecture names of Node.js. */
 const processors: Readonly<Record<string, string>> = {x86_64: 'x64', aarch64: 'arm64', arm64: 'arm64'};
 
 async function archiveFor(
@@ -175,12 +175,12 @@ async function readArchive(file: string, processor: string, host: string): Promi
   }
 }
 
-/** Beside the program, as Node's own archives and the one of pgaf have it. */
+/** Reads the licence of Node.js from its installation folder, where the archives of Node.js and of pgaf have it. */
 async function licenceOfNode(): Promise<string> {
   try {
     return await readFile(join(dirname(process.execPath), '../LICENSE'), 'utf8');
   } catch {
-    // Installed in another way: its licence is then on this machine elsewhere, and always here.
+    // Node.js was installed in another way, so link to the licence instead.
     return `The licence of Node.js: https://github.com/nodejs/node/blob/${process.version}/LICENSE\n`;
   }
 }
@@ -195,7 +195,7 @@ function refusalOf(
       remedy: 'remove it there, or update it the way it was installed',
     }).problem;
   }
-  // The last four bytes of a gzip file are the size of what is in it.
+  // The last four bytes of a gzip file hold its uncompressed size.
   const needed = archive.length + archive.readUInt32LE(archive.length - 4);
   if (freeKilobytes * 1024 >= needed) return undefined;
   return bad(
@@ -207,7 +207,7 @@ function refusalOf(
   ).problem;
 }
 
-/** A line at the start and one for each quarter. */
+/** Prints the progress of the copy: one line at the start, and one after each quarter. */
 function progress(host: string, archive: Buffer, io: CommandIo): (bytes: number) => void {
   const whole = size(archive.length);
   io.stderr(`copying ${whole} to ${host}\n`);

@@ -49,7 +49,7 @@ async function run<Name extends CommandName>(name: Name, line: CommandLine): Pro
   return runners[name](flags.value, line.words.slice(fixedWords(name).length), line);
 }
 
-/** `operands`: the words behind the name of the command. */
+/** Runs one command. `operands` are the words after the name of the command. */
 type Runner<Name extends CommandName> = (
   flags: Flags<Name>,
   operands: readonly string[],
@@ -175,7 +175,7 @@ async function configuredAction(flags: Flags, [word]: readonly string[]) {
   return cluster.ok ? cluster.value.actions.find(({name}) => name === word) : undefined;
 }
 
-/** A person who has no configuration yet is offered one. */
+/** Opens the console. If there is no configuration yet, offers to create one. */
 async function openConsole(flags: Flags): Promise<number> {
   const opened = await (await import('./console/open-console.ts')).consoleOfFile(flags);
   if (opened.ok) return opened.value;
@@ -215,7 +215,7 @@ async function withIncident(
   if (!back.ok) return complain(back.problem, usageStatus);
   const ago = flags.at === undefined ? undefined : secondsBack(flags.at, Date.now(), '0s', '--at');
   if (ago?.ok === false) return complain(ago.problem, usageStatus);
-  // An incident may have begun long before the moment that is named.
+  // Read one hour further back than the given time, because an incident may have begun long before it.
   const period = {at: ago && Date.now() - ago.value * 1000, seconds: Math.max(back.value, ago ? ago.value + 3600 : 0)};
   return withCluster(flags, 'watch', cluster => use(cluster, period));
 }

@@ -20,7 +20,7 @@ import {askOnTerminal} from './io/ask-on-terminal.ts';
 import {onOutputClosed} from './io/process-io.ts';
 import {findByName, findOnMonitor} from './target/find-by-name.ts';
 
-/** What the command line asks for; `argv` is what stands behind `--`. */
+/** The command-line arguments of a session. `argv` holds the arguments after `--`. */
 type SessionArguments = {
   words: readonly string[];
   argv: readonly string[] | undefined;
@@ -30,12 +30,12 @@ type SessionArguments = {
   timeoutMs: number;
 };
 
-/** The exit status and, unless it is the program's own, what should be said about it. */
+/** The exit status of a session, and the problem to print when the status does not come from the remote program. */
 type SessionResult = {status: number; problem?: Problem};
 
 /**
- * `pgaf shell|psql|autoctl|exec NODE`: runs a program in a container with this process's own input and outputs; its exit status is the
- * result. On a terminal when both are one, or when asked for.
+ * `pgaf shell|psql|autoctl|exec NODE`: runs a program in a container with this process's standard streams, and returns its exit status. The program gets
+ * a terminal when standard input and output are terminals, or with --tty.
  */
 export async function sessionCommand(
   cluster: ClusterConfiguration,
@@ -59,7 +59,7 @@ export async function sessionCommand(
   const written = noticingProblems(record);
   const connection = openHost(host.ssh, {ask: askOnTerminal(), now: Date.now, random: Math.random});
   try {
-    // What has to be asked for connecting is asked before the terminal is somebody else's.
+    // Connect first, so that SSH prompts appear before the remote program takes over the terminal.
     const problem = await firstProblem(connection, given.timeoutMs);
     if (problem !== undefined) return {status: unreachableStatus, problem};
     if (word === place.value.container && (await hasAnotherName(connection, place.value))) {
@@ -176,7 +176,7 @@ async function onPipes(
     ending.abort();
   };
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, end);
-  // A terminal that goes away may say so twice, and the end has to be recorded.
+  // A closing terminal may send SIGHUP twice. The second signal must not kill pgaf before it has recorded the end of the session.
   process.on('SIGHUP', end);
   onOutputClosed(() => end('SIGPIPE'));
 
@@ -195,7 +195,7 @@ async function onPipes(
   return over;
 }
 
-/** Standard input goes there with its end, both outputs come from there, byte for byte. */
+/** Pipes standard input, including its end, to the remote program, and copies both of its outputs back, byte for byte. */
 async function passThrough(
   session: Session,
   place: SessionContainer,
@@ -209,7 +209,7 @@ async function passThrough(
   const {stdin} = process;
   stdin.on('error', () => session.stdin.end());
   if (terminal) {
-    // A terminal has no end of its input; it has a key for it.
+    // A terminal has no end of file, so send ctrl-D when standard input ends.
     stdin.pipe(session.stdin, {end: false});
     stdin.once('end', () => session.stdin.write('\u0004'));
   } else {
@@ -219,7 +219,7 @@ async function passThrough(
   const ended = await session.ended;
   stdin.unpipe(session.stdin);
   stdin.destroy();
-  // What was given up has outputs that do not end.
+  // Do not wait for the outputs of a lost or aborted session, because they never end.
   if (ended.problem === undefined && !ending.aborted) await Promise.all(outputs);
   const end = sessionEnd(ended);
   if (end.kind !== 'exited') return end;
@@ -227,7 +227,7 @@ async function passThrough(
   return refusal === undefined ? end : {kind: 'lost', problem: refusal};
 }
 
-/** Resolves when all of a remote output has been taken by one of ours. */
+/** Copies a remote output to a local stream, and resolves when everything is written. */
 function drain(source: Session['stdout'], target: NodeJS.WriteStream): Promise<void> {
   return new Promise(resolve => {
     const sink = new Writable({

@@ -14,7 +14,7 @@ import {problemLines} from './io/problem-lines.ts';
 
 type SessionsOptions = {node: string | undefined; json: boolean; timeout: number; columns: number | undefined};
 
-/** `pgaf sessions`: who blocks whom, once. The exit status is 69 when no node can be read, and 1 when some cannot. */
+/** `pgaf sessions`: prints once which database sessions block which. The exit status is 69 when no node can be read, and 1 when some cannot. */
 export async function sessions(
   cluster: ClusterConfiguration,
   {node, json, timeout, columns}: SessionsOptions,
@@ -74,7 +74,7 @@ function textOf(servers: readonly Server[], width: number): string {
   ].join('\n');
 }
 
-/** Every session, also the idle ones, with those that block first. */
+/** The JSON document of one server. It lists all sessions, including idle ones, and the blocking sessions come first. */
 function documentOf(server: Server) {
   const {name, role, reading, problem} = server;
   return {

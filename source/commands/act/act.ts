@@ -59,7 +59,7 @@ export async function act(
     return actionStatus[run.outcome?.kind ?? 'unknown'];
   };
   try {
-    // The time that a person takes to answer questions of SSH does not count.
+    // The time that the user takes to answer SSH prompts does not count toward the timeout.
     do {
       questions.forget();
       await firstLook(collector, io);

@@ -20,7 +20,7 @@ export async function actionCommand(line: CommandLine, isOfTeam: boolean): Promi
   const flags = flagsOf(line, {usage: `${words[0]} ...`, options: {...ofUsages, ...actionOptions}});
   const isOwn = entries.length > 0 && !isOfTeam;
   const own = requestOf(line, actionKinds);
-  // What is wrong with the words is said before any configuration is asked for.
+  // Report usage errors before the configuration is loaded.
   if (isOwn && !flags.ok) return complain(flags.problem, usageStatus);
   if (isOwn && !own.ok) return complain(own.problem, usageStatus);
   const cluster = await loadCluster(line.flags);
@@ -36,7 +36,7 @@ export async function actionCommand(line: CommandLine, isOfTeam: boolean): Promi
   return act(cluster.value, asked.value, flags.value, processIo(), auditWriter(cluster.value, process.env));
 }
 
-/** The action that a command line means. It needs no connection. */
+/** Parses a command line into the requested action. This needs no connection. */
 export function requestOf({words, given}: CommandLine, kinds: readonly ActionKind[]) {
   const ofUsage = given.filter(({key}) => !(key in commonOptions || key in actionOptions));
   const options = new Map(ofUsage.map(({typed, value}) => [typed.slice(2), value === true || String(value)]));

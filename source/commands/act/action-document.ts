@@ -1,7 +1,7 @@
 import type {ActionRun} from '../../actions/run/action-run.ts';
 import {checkRecord} from '../../audit/audit-line.ts';
 
-/** The `--json` document of an action. The outcome of one that was only planned is null. The field names are a promise. */
+/** The `--json` document of an action. `outcome` is null for an action that was only planned. Scripts rely on the field names. */
 export function actionDocument(run: ActionRun) {
   const {action, outcome} = run;
   return {

@@ -6,8 +6,8 @@ import {shownCommand} from '../../ssh/quote.ts';
 import {exactDuration} from '../../text/duration.ts';
 
 /**
- * Plan and checks in words; failed checks come last, where they are read first. Passed checks are only counted, unless `listsPassed`: the
- * others have to stay in the window.
+ * The plan and the checks of an action as text. Failed checks come last, next to the prompt. Passed checks are only counted, unless `listsPassed` is
+ * set, so that warnings and failures fit in the window.
  */
 export function planLines(
   {action, plan, checks, forced}: ActionRun,
@@ -39,7 +39,7 @@ export function planLines(
   ];
 }
 
-/** A wait gets a line of its own when it takes longer than this. */
+/** A wait that takes longer than this gets its own progress line. */
 const patienceMs = 3000;
 
 /**
@@ -71,7 +71,7 @@ export function progressLines(now: () => number): (before: ActionRun, after: Act
 
 function stepLines(before: StepRun | undefined, step: StepRun, several: boolean): readonly string[] {
   const known = before?.output ?? [];
-  // A full output drops its first line for each new one.
+  // When the output buffer of a step is full, each new line pushes out the oldest one.
   const fresh = step.output === known ? [] : step.output.slice(step.output.length > known.length ? known.length : -1);
   const words = before?.state === step.state ? undefined : stateWords(step, several);
   return [
@@ -80,7 +80,7 @@ function stepLines(before: StepRun | undefined, step: StepRun, several: boolean)
   ];
 }
 
-/** pg_autoctl's own table of notifications, which it prints at its end without a terminal: pgaf has printed these states already. */
+/** Recognizes the table of state changes that pg_autoctl prints on exit when it has no terminal. pgaf has already printed these states. */
 function isStateTable(line: string): boolean {
   return /^\s*(\d\d:\d\d:\d\d|Time) \||^-+\+-|INFO {2}Following table displays/.test(line);
 }
@@ -103,7 +103,7 @@ function stateWords(step: StepRun, several: boolean): string | undefined {
   }
 }
 
-/** How a run ended, and what can be done about a refusal. `isPossible` is false where not even --force helps. */
+/** Describes how an action ended, and what the user can do about a refusal. `isPossible` is false when even --force does not help. */
 export function outcomeLine(run: ActionRun, isPossible = true): readonly string[] {
   const {outcome, checks, forced, startedAt, endedAt, withoutWritesSeconds, lacksWrites} = run;
   if (outcome === undefined) return [];
@@ -117,7 +117,7 @@ export function outcomeLine(run: ActionRun, isPossible = true): readonly string[
     startedAt === undefined || endedAt === undefined || outcome.kind === 'refused'
       ? ''
       : ` after ${exactDuration((endedAt - startedAt) / 1000)}`;
-  // Each node is asked once a second, so the length of the gap is known to the second.
+  // pgaf polls each node once a second, so the time without writes is accurate to one second.
   const writes =
     withoutWritesSeconds === null || outcome.kind === 'refused'
       ? ''

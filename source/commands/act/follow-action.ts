@@ -10,12 +10,12 @@ import type {CommandIo} from '../io/command-io.ts';
 import {asTypedInShell} from '../io/shell-words.ts';
 import {progressLines} from './action-text.ts';
 
-/** The operator, and the audit log. */
+/** Who runs an action, and the function that records the run in the audit log. */
 export type ActRecord = {operator: Operator; record(run: ActionRun): Outcome<void>};
 
 const tickMs = 1000;
 
-/** Somebody else took the lock while the monitor was away from the one who had it. */
+/** The warning that another console took the lock while this one had lost its connection to the monitor. */
 export function alsoActs(by: string): string {
   return `warning: another console is acting on this formation too: ${by}`;
 }
@@ -50,7 +50,7 @@ export async function followAction(
   };
   const tick = setInterval(() => {
     say(words(last, last));
-    // A script must not wait forever: an outcome that is unknown when the time is over stays unknown.
+    // A script must not wait forever: stop watching when the action is overdue and its outcome is still unknown.
     const overdue = last.startedAt !== undefined && Date.now() - last.startedAt > last.plan.budgetSeconds * 1000;
     if (overdue && last.outcome?.kind === 'unknown') giveUp();
   }, tickMs);

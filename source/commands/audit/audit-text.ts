@@ -4,7 +4,7 @@ import type {AuditLine} from '../../audit/audit-line.ts';
 import {shownCommand} from '../../ssh/quote.ts';
 import {exactDuration} from '../../text/duration.ts';
 
-/** A run of the audit log for a person: when, what and by whom, the result, and each command with its host. */
+/** Formats one run of the audit log as text: the time, the action, the operator, the result, and each command with its host. */
 export function auditText({line, ended}: AuditEntry): readonly string[] {
   const {at, title, cluster, formation, forced, message} = line;
   const time = new Date(at).toISOString().replace('T', ' ').slice(0, 19);

@@ -13,7 +13,7 @@ import {sessionLine} from './session-line.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Who acts on a cluster from this process, and how that is recorded in the audit log. */
+/** Returns the operator of this process, and the functions that write and read the audit log of a cluster. */
 export function auditWriter(
   cluster: ClusterConfiguration,
   environment: Environment,
@@ -21,9 +21,9 @@ export function auditWriter(
   operator: Operator;
   record(run: ActionRun): Outcome<void>;
   recordSession: RecordSession;
-  /** Of one bootstrap: begun, and ended. */
+  /** Records the start or the end of a bootstrap. */
   recordBootstrap(record: BootstrapRecord): Outcome<void>;
-  /** What was done since a moment of this machine's clock. */
+  /** Reads the audit log from a given time, by this machine's clock. */
   audit: ReadAudit;
 } {
   const operator = thisOperator(environment);
@@ -36,7 +36,7 @@ export function auditWriter(
   };
   const docker = dockerByHost(cluster);
   const dockerOn = (host: string) => docker.get(host) ?? ['docker'];
-  // A console may create the cluster several times, and each time has its own entry.
+  // One console may run several bootstraps, and each bootstrap gets its own id in the audit log.
   const ids = new Map<number, string>();
   const bootstrapId = ({startedAt}: BootstrapRecord) => {
     const id = ids.get(startedAt) ?? randomUUID();
@@ -50,12 +50,12 @@ export function auditWriter(
     recordSession: session => appendLine(file, sessionLine(session, place, Date.now())),
     recordBootstrap: record =>
       appendLine(file, bootstrapLine(record, bootstrapId(record), dockerOn, place, Date.now())),
-    // What checks its lines takes longer to load than the first frame may take.
+    // Imported on demand: the code that validates audit lines loads slowly, and would delay the first frame.
     audit: async since => (await import('../../audit/audit-end.ts')).readAuditLog(file, since),
   };
 }
 
-/** The audit log of a cluster. */
+/** The path of a cluster's audit log. */
 export function auditFileOf(cluster: Pick<ClusterConfiguration, 'name'>, environment: Environment): string {
   return auditFile(stateFolder(environment), cluster.name);
 }

@@ -9,8 +9,8 @@ import {auditText} from './audit-text.ts';
 const lookMs = 500;
 
 /**
- * `pgaf audit`: the last runs of a cluster's audit log, oldest first, each as it ended or as unfinished; with `follow` those that come. `json`
- * prints the lines themselves. 0, also when there is no log yet: nothing was done then.
+ * `pgaf audit`: prints the last runs in a cluster's audit log, oldest first, with their outcome or as unfinished. `follow` also prints new runs. `json`
+ * prints the log lines as JSON. The exit status is 0 even when there is no log yet, because nothing was run then.
  */
 export async function audit(
   file: string,
@@ -52,7 +52,7 @@ export async function audit(
 
 type Lines = {ok: true; value: readonly string[]} | {ok: false; problem: string};
 
-/** Gives the whole lines that have come since it was last read; a file that is not there has none. */
+/** Each `read` returns the complete lines that were appended to the file since the last call. A missing file has no lines. */
 function growingFile(file: string, from: number): {read(): Promise<Lines>} {
   let at = from;
   let rest = Buffer.alloc(0);

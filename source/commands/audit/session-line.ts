@@ -2,7 +2,7 @@ import {type AuditLine, type AuditPlace, whoAndWhere} from '../../audit/audit-li
 import type {SessionEnd} from '../../session/session-end.ts';
 import {type SessionRecord, typedArgv} from '../../session/session-record.ts';
 
-/** A session as a line of the audit log: like an action without checks, whose outcome nobody judges. */
+/** Builds the audit log line for a session in a container. The line looks like that of an action, but has no checks and no verified outcome. */
 export function sessionLine(session: SessionRecord, auditPlace: AuditPlace, now: number): AuditLine {
   const {id, program, place, startedAt, ended} = session;
   const status = ended?.end.kind === 'exited' ? ended.end.status : null;
@@ -35,7 +35,7 @@ export function sessionLine(session: SessionRecord, auditPlace: AuditPlace, now:
 
 const titles = {shell: 'Shell', psql: 'psql', autoctl: 'pg_autoctl', exec: 'A program'} as const;
 
-/** What its exit status does not tell. */
+/** Explains why a session ended when it has no exit status; null when the program exited. */
 function messageOf(end: SessionEnd): string | null {
   switch (end.kind) {
     case 'exited':

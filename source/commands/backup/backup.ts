@@ -27,10 +27,10 @@ import {transferProgress} from '../io/transfer-progress.ts';
 const firstLookMs = 60_000;
 const done = 0;
 const failed = 1;
-/** The backup is there, and nobody knows whether it is sound. */
+/** The exit status for a backup that was stored, but could not be verified. */
 const notChecked = 3;
 
-/** Where the backups of a cluster are: in the folder that was given, or in the default one. */
+/** The folder with the backups of a cluster: the given one, or the default. */
 function folderOf(cluster: ClusterConfiguration, directory: string | undefined): string {
   return directory === undefined ? backupsFolder(cluster.name, process.env) : resolve(directory);
 }

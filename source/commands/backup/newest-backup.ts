@@ -12,7 +12,7 @@ export async function newestKnown({name}: ClusterConfiguration): Promise<KnownBa
   return newest && {at: Date.parse(newest.description.startedAt), place: newest.folder};
 }
 
-/** Hosts without a container of the cluster are new, or have lost it. A backup on this machine tells which. */
+/** Adds the time of the newest local backup when no host has a container of the cluster. A backup shows that the cluster is lost, not new. */
 export async function withFormerBackup(cluster: ClusterConfiguration, snapshot: Snapshot): Promise<Snapshot> {
   return isNothingCreated(snapshot) ? {...snapshot, newestBackup: (await newestKnown(cluster))?.at ?? null} : snapshot;
 }

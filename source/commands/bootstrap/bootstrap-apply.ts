@@ -9,7 +9,7 @@ import type {BootstrapOptions, Work} from './bootstrap-work.ts';
 
 const {done, failed, refused} = actionStatus;
 
-/** Carries out the plan, and prints how far it is. */
+/** Carries out the bootstrap plan, and prints its progress. */
 export async function apply(
   work: Work,
   found: Inspection,
@@ -21,7 +21,7 @@ export async function apply(
   const say: Following['say'] = (line, progress) => {
     const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
     io.stderr(`${seconds.padStart(6)} s  ${line}\n`);
-    // After the plan, one document a line.
+    // With --json, each progress message after the plan is one JSON document on its own line.
     if (json)
       io.stdout(
         `${JSON.stringify({seconds: Number(seconds), text: line.trim(), ...(progress && 'bytes' in progress && {progress})})}\n`,

@@ -58,7 +58,7 @@ export function changesOf({rolling, rotatePasswords, ssl}: BootstrapOptions): re
   ];
 }
 
-/** A change as the cluster is now, with its checks; undefined when there is nothing to it. */
+/** Prepares the action for a change, with its checks, from the current state of the cluster; undefined when there is nothing to change. */
 export function openChange(
   work: Work,
   {cluster, surveys, plan}: Inspection,
@@ -87,7 +87,7 @@ export async function makeChanges(work: Work, changes: readonly BootstrapChange[
   return done;
 }
 
-/** Carries out a change as the hosts are now, then checks that nothing of it is left. */
+/** Inspects the hosts again, carries out a change, then checks that the change is complete. */
 async function makeChange(work: Work, change: BootstrapChange, io: CommandIo): Promise<number> {
   const opened = openChange(work, await look(work), change);
   if (opened === undefined) return done;

@@ -13,7 +13,7 @@ import type {ActRecord} from '../act/follow-action.ts';
 
 export type BootstrapOptions = {
   plan: boolean;
-  /** Every check, file and command is printed, not the short plan. */
+  /** Print every check, file and command instead of the short plan. */
   details?: boolean;
   yes: boolean;
   /** Continue even if the audit log cannot be written, or while another console acts. */
@@ -28,7 +28,7 @@ export type Work = BootstrapWork & {collector: Collector; record: BootstrapRecor
 
 export type BootstrapRecords = ActRecord & {recordBootstrap(record: BootstrapRecord): Outcome<void>};
 
-/** The work of a bootstrap that starts from the data of a backup. */
+/** Finds a backup, and prepares a bootstrap that restores the data from that backup. */
 export async function restoring(
   {configuration, collector}: Work,
   found: Inspection,

@@ -61,7 +61,7 @@ export async function bootstrap(
   // Every line may contain text from the hosts or the monitor.
   const plain = (write: (text: string) => void) => (text: string) => write(text.split('\n').map(safeLine).join('\n'));
   const io: CommandIo = {...others, stderr: plain(stderr)};
-  // The plan is what was asked for, so that it can be piped.
+  // With --plan, the plan goes to standard output, so that it can be piped.
   const print = options.plan && !options.json ? plain(io.stdout) : io.stderr;
   if (options.keepPassword === true && options.restore === undefined)
     return complain({kind: 'configuration', message: '--keep-password belongs to --restore BACKUP'}, usageStatus, io);
@@ -112,7 +112,7 @@ export async function bootstrap(
       const run = openChange(work, found, change);
       return run === undefined ? [] : [{change, run}];
     });
-    // Parameters that the plan will set may need a restart.
+    // Keep --rolling even if no container is outdated yet: parameters that the plan sets may need a restart.
     const asked = changesOf(options).filter(each => each === 'rolling' || opened.some(({change}) => change === each));
     const changes = opened.map(({run}) => run);
     const actions = [...(forgetting === undefined ? [] : [forgetting]), ...changes];
@@ -127,7 +127,7 @@ export async function bootstrap(
       const hosts = inOrder(hostsOf(cluster));
       const matrix = (options.details ? checkMatrix : shortMatrix)(checks, hosts);
       const steps = options.details ? planLines(plan) : shortPlanLines(plan, hosts);
-      // What has failed stands at the end.
+      // Only warnings are listed here. Failed checks are printed at the end.
       const warnings = wrongLines(checks.filter(({result}) => result === 'warn'));
       const more = options.details || plan.steps.length === 0 ? [] : ['--details shows every check, file and command.'];
       const lines = [...matrix, ...warnings, '', ...first, ...steps, ...more, ...last];
@@ -168,7 +168,7 @@ export async function bootstrap(
       if (answer === 'nobody') return refused;
       if (answer === 'no') return refuse('it was not confirmed');
     }
-    // Waiting needs no lock.
+    // A read-only bootstrap only waits for the nodes, so it needs no lock.
     const lock = readOnly
       ? undefined
       : await collector.lock(operatorName(record.operator), by => io.stderr(`${alsoActs(by)}\n`));
@@ -203,7 +203,7 @@ async function make(
     const status = await run(work, forgetting, io);
     if (status !== done) return status;
   }
-  // These changes come first. A node that waits for its password does not get ready, and a standby cannot have lower limits than its primary.
+  // These two changes run before the plan: a node without its new password never gets ready, and a standby cannot have lower limits than its primary.
   const first = asked.filter(
     change => change === 'lowering' || (change === 'rotation' && rotationIsUnderWay(found.surveys)),
   );
@@ -214,7 +214,7 @@ async function make(
   return status === done ? await makeChanges(work, others, io) : status;
 }
 
-/** The actions of a bootstrap run under its own lock. */
+/** Turns locking off for the actions of a bootstrap, because the bootstrap already holds the lock. */
 function withItsLock(collector: Collector): Collector {
   return {...collector, lock: () => Promise.resolve({kind: 'unknown', release: () => undefined})};
 }

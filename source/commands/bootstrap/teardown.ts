@@ -34,7 +34,7 @@ type TeardownWork = {
 
 /**
  * `pgaf bootstrap --teardown CLUSTER`: shows what would be deleted, asks for the cluster's name on the terminal (`--yes` uses the one on the command
- * line), and deletes the cluster. 1: something is left on a host that cannot be reached.
+ * line), and deletes the cluster. The exit status is 1 when something remains on an unreachable host.
  */
 export async function teardownCommand(
   {cluster, configuration, collector, record}: TeardownWork,

@@ -16,11 +16,11 @@ export type Flags<Name extends CommandName = ''> = FlagsWith<(typeof commands)[N
 
 type FlagsWith<Own extends Options> = TypedFlags<typeof commonOptions & Own>;
 
-/** A command line whose command is not chosen yet. */
+/** A parsed command line, before its command is looked up. */
 export type CommandLine = {
-  /** What stands before `--`. */
+  /** The arguments before `--`. */
   argv: readonly string[];
-  /** What stands behind `--`, as it is. */
+  /** The arguments after `--`, unchanged. */
   passedOn: readonly string[] | undefined;
   /** The command and its arguments. */
   words: readonly string[];
@@ -29,7 +29,7 @@ export type CommandLine = {
   given: readonly {key: string; typed: string; value: unknown}[];
 };
 
-/** Options may stand before the command. So this first reading has to know those of all commands. */
+/** Parses a command line with the options of all commands, because options may come before the name of the command. */
 export function readCommandLine(all: readonly string[]): Outcome<CommandLine> {
   const end = all.indexOf('--');
   const argv = end < 0 ? all : all.slice(0, end);

@@ -25,14 +25,14 @@ export type CommandEntry = {
   help: string;
   /** The options of this command, beside those that every command takes. */
   options: Options;
-  /** One to three. */
+  /** One to three example command lines. */
   examples: readonly Example[];
   exits: readonly ExitMeaning[];
   /** Set for commands that run an action. */
   action?: ActionKind;
 };
 
-/** The commands of pgaf without the actions, by their fixed words. Parsing, help, manual page and completion come out of this table. */
+/** All commands of pgaf except the actions, keyed by name. Parsing, help, the manual page and completion are generated from this table. */
 export const commands = {
   '': {
     usage: '',
@@ -281,7 +281,7 @@ export const commands = {
 
 export type CommandName = keyof typeof commands;
 
-/** Commands that pgaf got after its first release. A configured action with such a name keeps it, and replaces the command. */
+/** Commands that were added after the first release. A configured action with one of these names replaces the command. */
 export const overridableWords: readonly string[] = [
   'backup',
   'connect',
@@ -322,7 +322,7 @@ function commandOfAction(action: ActionKind): CommandEntry {
   };
 }
 
-/** An action that the configuration of a cluster adds. */
+/** Builds the command entry for a custom action from a cluster's configuration. */
 export function commandOfTeam({name, help}: {name: string; help: string}): CommandEntry {
   const [options, exits] = [actionOptions, exitMeanings.action];
   return {usage: `${name} NAME`, help, options, examples: [[`pgaf ${name} pg_node1`]], exits};
@@ -341,7 +341,7 @@ export function mostWords(usage: string): number {
   return usage.includes('...') ? Number.POSITIVE_INFINITY : words.filter(word => word !== '').length;
 }
 
-/** The commands that words may mean. For an action: all that begin with the same word, because later words decide. */
+/** Finds the commands that the typed words may mean. For actions, returns all with the same first word, because later words decide. */
 export function commandsCalled(words: readonly string[]): readonly CommandEntry[] {
   const [first] = words;
   if (first === undefined) return commandList.filter(({usage}) => usage === '');

@@ -1,7 +1,7 @@
 import type {Level} from '../../cluster/assessment.ts';
 import type {Problem} from '../../cluster/problem.ts';
 
-/** Exit statuses of `status`, those of a Nagios plugin; the others are sysexits: 64 usage, 69 nothing reachable, 78 configuration. */
+/** The exit status of `pgaf status` follows the Nagios convention. Its errors use sysexits: 64 usage, 69 unreachable, 78 configuration. */
 export function exitStatus(level: Level): number {
   const statuses: Record<Level, number> = {healthy: 0, degraded: 1, changing: 1, blocked: 2, down: 2, unknown: 3};
   return statuses[level];
@@ -17,7 +17,7 @@ export const refusedStatus = 4;
 export const usageStatus = 64;
 export const unreachableStatus = 69;
 export const configurationStatus = 78;
-/** Something of the program itself has failed (EX_SOFTWARE of sysexits). */
+/** The exit status for an internal error of pgaf (EX_SOFTWARE in sysexits). */
 export const failedStatus = 70;
 
 /** An exit status of a command, and what it means. `N` stands for the status of the program that ran. */
@@ -29,7 +29,7 @@ const badConfiguration: ExitMeaning = [configurationStatus, 'the configuration i
 const noTerminal: ExitMeaning = [usageStatus, 'wrong usage, or there is no terminal'];
 const interrupted: ExitMeaning = [130, 'interrupted by Ctrl-C'];
 
-/** What commands have in common. */
+/** The exit statuses that most commands share. */
 export const commonExits: readonly ExitMeaning[] = [wrongUsage, unreachable, badConfiguration];
 
 /** The exit statuses of each kind of command. Help, the manual page and docs/commands.md list them. */

@@ -1,8 +1,8 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 
-/** A flag as meow takes it, with what help and completion say of it. */
+/** A flag in the format of the meow parser, plus its texts for help and completion. */
 export type CommandOption = {
-  /** What its value stands for. */
+  /** The placeholder for the option's value, such as FILE. */
   takes?: string;
   shortFlag?: string;
   help: string;
@@ -12,7 +12,7 @@ export type CommandOption = {
   | {type: 'number'; default?: number; range?: Range}
 );
 
-/** The values that a number may have, and the same in words. */
+/** A test for the allowed values of a number, and their description for the error message. */
 type Range = readonly [holds: (value: number) => boolean, words: string];
 
 /** Options by their names in camel case. */
@@ -27,7 +27,7 @@ const upTo = (most: number, unit = ''): Range => [
   `a number${unit} above 0 and at most ${most}`,
 ];
 
-/** What every command takes. */
+/** The options that every command accepts. */
 export const commonOptions = {
   config: text('FILE', 'configuration file; default: ./pgaf.yaml, then $XDG_CONFIG_HOME/pgaf/config.yaml'),
   cluster: text('CLUSTER', 'cluster to use, when the configuration has several'),
@@ -55,7 +55,7 @@ export const count = {
 const yes = {...toggle('do not ask for confirmation'), shortFlag: 'y'};
 const force = toggle('run even though checks failed, where that is allowed; recorded in the audit log');
 
-/** What every action takes beside the options of its usage. */
+/** The options that every action accepts, in addition to its own. */
 export const actionOptions = {dryRun: toggle('show the checks and the plan, and run nothing'), yes, force, json};
 
 export const sessionOptions = {
@@ -98,7 +98,7 @@ export const bootstrapOptions = {
 /** The highest `--speed`, in simulated seconds a second. More would only keep the machine busy. */
 export const mostSpeed = 100;
 
-/** What shapes the simulated cluster. */
+/** The options that configure the simulated cluster. */
 export const simulationOptions = {
   speed: {...number('N', 'run N times as fast as real time'), default: 1, range: upTo(mostSpeed)},
   seed: {

@@ -2,12 +2,12 @@ import {encodings} from '../../logs/encoding/find-encoding.ts';
 import type {CommandEntry} from '../command-line/command-list.ts';
 import {type CommandOption, commonOptions, type Options, typedAs} from '../command-line/options.ts';
 
-/** What a command line could continue with: words with what they are for, or the names of files, which the shell knows. */
+/** The suggestions for a command line: words with their descriptions, or `files` to let the shell complete file names. */
 type Completion = readonly CompletionWord[] | 'files';
 
 type CompletionWord = {word: string; help: string};
 
-/** What stands for something in a usage. */
+/** The names that can replace the placeholders in a command's usage. */
 type Names = {
   clusters: readonly string[];
   /** Containers and hosts of nodes. */
@@ -22,7 +22,7 @@ export function complete(words: readonly string[], list: readonly CommandEntry[]
   const last = words.at(-1) ?? '';
   const {plain, open} = withoutOptions(words.slice(0, -1), list);
   if (open !== undefined) return standingFor(open, names, last);
-  // Behind `help` stands a command.
+  // The argument of `help` is a command, so complete it like one.
   if (plain[0] === 'help' && !last.startsWith('-')) return complete([...plain.slice(1), last], list, names);
   const fitting = mostLiteral(list, plain);
   if (last.startsWith('-'))
@@ -31,7 +31,7 @@ export function complete(words: readonly string[], list: readonly CommandEntry[]
       optionsOf(fitting).map(named => ({word: typedAs(named), help: named[1].help})),
     );
   const next = fitting.map(({usage, help}) => ({part: partsOf(usage)[plain.length], help}));
-  // A name of a scenario may be that of a file as well.
+  // A scenario may also be given as a file. A dot or a slash marks a file name.
   if (next.some(({part}) => part === 'NAME|FILE') && /[./]/.test(last)) return 'files';
   return beginning(
     last,
@@ -39,7 +39,7 @@ export function complete(words: readonly string[], list: readonly CommandEntry[]
   );
 }
 
-/** The words without options and their values; `open`: what the value of the last option stands for, when it is still to come. */
+/** Removes options and their values from the words. `open` is the placeholder of the last option, if its value is still missing. */
 function withoutOptions(
   words: readonly string[],
   list: readonly CommandEntry[],

@@ -1,4 +1,4 @@
-/** What makes a shell complete `pgaf`: each asks the program itself, so that it knows the nodes of the configuration of the moment. */
+/** The completion scripts for each shell. They call pgaf for every completion, so they always offer the currently configured nodes. */
 export const completionScripts: Readonly<Record<'bash' | 'zsh' | 'fish', string>> = {
   bash: `# pgaf completion for bash: source <(pgaf completion bash)
 _pgaf() {

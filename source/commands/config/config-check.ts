@@ -41,7 +41,7 @@ export async function configCheck(
   return checkStatus(trials);
 }
 
-/** Tries one cluster and prints a line for each thing that was tried, in the order of the file. */
+/** Tests the connections of one cluster, and prints a line for each test, in the order of the configuration file. */
 export async function checkCluster(
   cluster: ClusterConfiguration,
   io: Output,

@@ -5,7 +5,7 @@ import {findConfiguration} from '../../config/find-configuration.ts';
 import type {PromptCommand} from '../../console/prompt/prompt.ts';
 import type {DemoAccess} from '../demo/demo-access.ts';
 
-/** `:config` of a console on a real cluster: where its configuration comes from and what it means. `given` is --config. */
+/** The `:config` command for a real cluster: shows the configuration file and its settings. `given` is the value of --config. */
 export function configCommand(cluster: ClusterConfiguration, given: string | undefined): PromptCommand {
   return {
     name: 'config',
@@ -24,7 +24,7 @@ export function configCommand(cluster: ClusterConfiguration, given: string | und
   };
 }
 
-/** `:config` of a console on a simulated cluster: the same, and how a second terminal reaches it. */
+/** The `:config` command for a simulated cluster: shows its settings, and how to reach the cluster from a second terminal. */
 export function demoConfigCommand(cluster: ClusterConfiguration, {file, command}: DemoAccess): PromptCommand {
   const [node] = cluster.hosts.flatMap(host => (host.node === undefined ? [] : [host.node.container]));
   const begin = cluster.bootstrap.database === undefined ? [] : ['bootstrap --plan', 'bootstrap'];

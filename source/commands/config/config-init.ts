@@ -29,7 +29,7 @@ export type InitEnvironment = HostDiscovery & {
   dialog: Dialog | undefined;
 };
 
-/** The usual exit status of a program that ctrl-C has ended. */
+/** The usual exit status of a program that was interrupted by ctrl-C. */
 const interruptedStatus = 130;
 
 /**
@@ -93,13 +93,13 @@ async function offerAnswers(ask: Questions, answers: Answers): Promise<void> {
   if (!isWanted) answers.clear();
 }
 
-/** Keeps the answers for the next start, and says so. */
+/** Saves the answers for the next `pgaf config init`, and returns the message about the interruption. */
 async function keep(file: string, answers: Answers): Promise<string> {
   const isKept = answers.size > 0 && writeAnswers(file, answers);
   return `interrupted; no configuration was written${isKept ? '. The next `pgaf config init` proposes your answers again' : ''}`;
 }
 
-/** The file, and whether its cluster is still to be created. */
+/** The configuration file that was written. `isNew`: its cluster does not exist yet. */
 type Written = {file: string; isNew: boolean};
 
 async function dialogue(plain: Questions, answers: Answers, environment: InitEnvironment): Promise<Outcome<Written>> {
@@ -127,12 +127,12 @@ async function dialogue(plain: Questions, answers: Answers, environment: InitEnv
     ...read,
   });
   ask.say(`\n${text}\n`);
-  // Whether a file may be overwritten is asked without an earlier answer.
+  // Use the questions without saved answers here: an earlier "yes" must not become the default for overwriting a file.
   const file = await writeConfiguration(plain, text, environment.load);
   return file.ok ? good({file: file.value, isNew: created !== undefined}) : file;
 }
 
-/** Some host was looked at, and none has containers of pg_auto_failover. */
+/** Whether at least one host was inspected, and no host has containers of pg_auto_failover. */
 function isBare(hosts: readonly FoundHost[]): boolean {
   return (
     hosts.some(({containers}) => containers !== undefined) &&
@@ -140,7 +140,7 @@ function isBare(hosts: readonly FoundHost[]): boolean {
   );
 }
 
-/** What is left to ask of a cluster that exists. */
+/** Asks the remaining questions about an existing cluster: the data nodes that were not detected, and the monitor. */
 async function askForCluster(ask: Questions, name: string, found: readonly FoundHost[]) {
   const hosts = await askForUnseenNodes(ask, found);
   const monitor = await askForMonitor(ask, hosts);

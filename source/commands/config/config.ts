@@ -22,7 +22,7 @@ export async function configCommand(
   command: string,
   flags: Selection & {config?: string | undefined},
 ): Promise<number> {
-  // The terminal of a dialog has to be given back first, so `init` continues without its listener.
+  // Exit when standard output is closed. `config init` continues, because its dialog must restore the terminal first.
   onOutputClosed(() => (command === 'config init' ? undefined : process.exit()));
   const load = ownPlaces(flags.config);
   switch (command) {
@@ -38,7 +38,7 @@ export async function configCommand(
 async function init(load: LoadOptions): Promise<number> {
   const dialog =
     process.stdin.isTTY && process.stderr.isTTY ? openDialog(process.stdin, process.stderr, true) : undefined;
-  // ssh's questions go through the same dialog: two readers of one terminal would share out its keys.
+  // SSH prompts use the same dialog: two readers of one terminal would each get only some of the keys.
   const ask = askThrough(() => dialog && shared(dialog));
   const readOptions = await optionsReader(load);
   const context = {...load, readOptions, directory: load.workingDirectory};
@@ -52,7 +52,7 @@ async function init(load: LoadOptions): Promise<number> {
   });
 }
 
-/** pg_auto_failover registers IPv4 addresses as a rule, so one of those comes first. */
+/** Resolves a name to an address other than loopback. IPv4 is preferred, because pg_auto_failover usually registers IPv4 addresses. */
 async function addressOf(name: string): Promise<string | undefined> {
   try {
     const {address} = await lookup(name, {order: 'ipv4first'});

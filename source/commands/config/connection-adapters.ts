@@ -13,38 +13,38 @@ import {openHost} from '../../ssh/keep-connected.ts';
 import {monitorOptions} from '../../watch/monitor-options.ts';
 import {type ContainerRole, containerRole} from './container-role.ts';
 
-/** The ways to the outside that `config check` and `config init` try, each once; nothing throws. */
+/** The connections that `config check` and `config init` test. Each function tries once and never throws. */
 export type ConnectionAdapters = {
   open(settings: HostSettings): HostConnection;
   containers(connection: HostConnection, docker: readonly string[]): Promise<Outcome<readonly Container[]>>;
-  /** psql in the container of the host's node. */
+  /** Reads the status of PostgreSQL with psql in the host's node container. */
   postgres(connection: HostConnection, host: HostConfiguration): Promise<Outcome<PostgresReading>>;
-  /** Which node a container is, by its own files. `stopped`: it does not run, and its files are read from outside. */
+  /** Reads from a container's files which node it is. Pass `stopped` for a stopped container: its files are then read from outside. */
   identity(
     connection: HostConnection,
     docker: readonly string[],
     container: string,
     stopped?: Container,
   ): Promise<Outcome<NodeIdentity>>;
-  /** The port of the host that leads to this port of a container; undefined: there is none. */
+  /** The host port that Docker publishes for this container port; undefined when there is none. */
   publishedPort(
     connection: HostConnection,
     docker: readonly string[],
     container: string,
     port: number,
   ): Promise<number | undefined>;
-  /** What pg_autoctl in a container says it is; undefined: it does not say. */
+  /** Asks pg_autoctl in a container whether it runs a data node or a monitor; undefined when it does not answer. */
   role(connection: HostConnection, docker: readonly string[], container: string): Promise<ContainerRole | undefined>;
-  /** The monitor's database, and at which port it was found (pg_autoctl in its container knows better than the configuration). */
+  /** Reads the monitor's database, and returns the port used. The port that pg_autoctl reports overrides the configured one. */
   monitor(connection: HostConnection, host: HostConfiguration, formation: string): Promise<Outcome<FoundMonitor>>;
 };
 
-/** `way`: how it was reached, where that is not its port on the host. */
+/** `way` describes how the monitor was reached, if not through its port on the host. */
 type FoundMonitor = {reading: MonitorReading; port: number | undefined; way?: string | undefined};
 
 const firstSampleMs = 15_000;
 
-/** The real ones. `ask` answers what ssh wants to know. */
+/** The real adapters, which connect over SSH. `ask` answers SSH prompts. */
 export function connectionAdapters(ask: Ask): ConnectionAdapters {
   const clock = {now: Date.now, random: Math.random};
   return {
@@ -87,7 +87,7 @@ function portAtTheEnd(where: string): number | undefined {
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** The first thing that a watcher says, good or bad; then it is closed. */
+/** Returns the first reading or the first error of a watcher, then closes the watcher. */
 async function firstSample<T>(
   what: string,
   watch: (listener: (sample: Sample<T>) => void) => {close(): void | Promise<void>},
@@ -115,7 +115,7 @@ async function firstSample<T>(
 
 const deadlineMs = 8000;
 
-/** Asks Docker which port of the host leads to this port of a container; undefined: none, as with host networking. */
+/** Asks Docker which host port is published for this container port; undefined when there is none, as with host networking. */
 async function publishedPort(
   host: HostConnection,
   docker: readonly string[],

@@ -4,14 +4,14 @@ import {parseConnectionString} from '../../monitor/connection/connection-string.
 import type {HostConnection} from '../../ssh/host-connection.ts';
 
 /**
- * What a container of pg_auto_failover is for, the port of the PostgreSQL in it, the address that the other containers know, and the one at which
- * a data node finds its monitor.
+ * The role of a pg_auto_failover container and the port of its PostgreSQL. `address` is where other containers reach this one. `monitor` is the address
+ * at which a data node reaches its monitor.
  */
 export type ContainerRole = {role: 'node' | 'monitor'; port: number; address?: string; monitor?: string};
 
 const deadlineMs = 8000;
 
-/** Asks pg_autoctl's own configuration in a container; undefined when it has none or does not answer. */
+/** Reads a container's role with `pg_autoctl config get`; undefined when pg_autoctl has no configuration or does not answer. */
 export async function containerRole(
   host: HostConnection,
   docker: readonly string[],

@@ -5,7 +5,7 @@ import {hasDomain} from './portable-address.ts';
 
 type MonitorPlace = {host: FoundHost; container: FoundContainer};
 
-/** The monitors that can be the one of the chosen data nodes; where one of them knows such a node, only those that do. */
+/** The monitors that the chosen data nodes may belong to. If some monitors have registered one of these nodes, only they are returned. */
 export function monitorsOf(hosts: readonly FoundHost[]): readonly MonitorPlace[] {
   const chosen = chosenIdentities(hosts).filter(({nodeId}) => nodeId !== undefined);
   const all = hosts.flatMap(host =>
@@ -18,7 +18,7 @@ export function monitorsOf(hosts: readonly FoundHost[]): readonly MonitorPlace[]
   return all.filter(({container}) => chosen.length === 0 || container.registered.length === 0);
 }
 
-/** The nodes that the monitor knows; empty while no monitor has said. */
+/** The nodes that are registered on the monitor; empty until a monitor has answered. */
 export function registeredNodes(hosts: readonly FoundHost[]): readonly MonitorNode[] {
   return monitorsOf(hosts).find(({container}) => container.registered.length > 0)?.container.registered ?? [];
 }
@@ -37,12 +37,12 @@ export function lacksMonitor(hosts: readonly FoundHost[]): boolean {
   return hasNodes && monitorsOf(hosts).length === 0;
 }
 
-/** The monitor's row for a container; undefined: it has none, or nobody can say. */
+/** The monitor's row for a container; undefined when the container is not registered, or its identity is unknown. */
 export function rowOf({identity}: FoundContainer, hosts: readonly FoundHost[]): MonitorNode | undefined {
   return identity === undefined ? undefined : registeredNodes(hosts).find(row => isNode(identity, row));
 }
 
-/** Whether a data node is of the same cluster as the chosen ones. undefined: nobody can say. */
+/** Whether a data node belongs to the same cluster as the nodes that the user has chosen; undefined when that is unknown. */
 export function isOfCluster(container: FoundContainer, hosts: readonly FoundHost[]): boolean | undefined {
   const system = container.identity?.systemIdentifier;
   if (rowOf(container, hosts) !== undefined) return true;
@@ -50,7 +50,7 @@ export function isOfCluster(container: FoundContainer, hosts: readonly FoundHost
   return system === undefined || systems.length === 0 ? undefined : systems.includes(system);
 }
 
-/** Whether an address that the monitor knows is this host's. A VM may be known by its full name there, and by a short one here. */
+/** Whether a registered address belongs to this host. The monitor may have the full name of a VM while the user typed the short one. */
 export function isAt({name, settings, given}: FoundHost, address: string): boolean {
   return [name, settings?.address, given.address].some(own => own !== undefined && isSameName(own, address));
 }
@@ -63,7 +63,7 @@ export function isSameName(one: string, other: string): boolean {
   );
 }
 
-/** Whether one of the host's containers is this node, by its own files. */
+/** Whether the files of one of the host's containers identify that container as this registered node. */
 export function has({containers = []}: FoundHost, row: MonitorNode): boolean {
   return containers.some(({identity}) => identity !== undefined && isNode(identity, row));
 }

@@ -2,7 +2,7 @@ import {type ConfigurationPlaces, lacksConfiguration} from '../../config/find-co
 import {isYes} from '../io/ask-on-terminal.ts';
 import type {Dialog} from '../io/dialog.ts';
 
-/** `written`: there is a configuration now; `none`: it stays as it was; a number: the exit status of the command that did not write one. */
+/** `written`: a configuration was created. `none`: nothing changed. A number: the exit status of a `config init` that wrote no file. */
 type FirstConfiguration = 'written' | 'none' | number;
 
 /** Asks a person who has no configuration yet whether to start `pgaf config init`. */

@@ -2,19 +2,19 @@ import type {Container, MonitorNode, NodeIdentity} from '../../cluster/snapshot.
 import type {HostDraft} from '../../config/configuration-text.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
 
-/** A container of pg_auto_failover, as far as it says what it is. */
+/** A pg_auto_failover container that `config init` found on a host. Facts that could not be read are undefined. */
 export type FoundContainer = {
   name: string;
   image: string;
   state: Container['state'];
   role: 'node' | 'monitor';
-  /** Of PostgreSQL inside the container. */
+  /** The port of PostgreSQL inside the container. */
   port: number | undefined;
-  /** The port of the host that leads there, where that is another one. */
+  /** The port that Docker publishes on the host, if it differs from `port`. */
   published: number | undefined;
-  /** Of a data node. */
+  /** Which data node the container is, according to its files. */
   identity: NodeIdentity | undefined;
-  /** Where the other containers find it. */
+  /** The address at which other containers reach this container. */
   address: string | undefined;
   /** Where a data node finds its monitor. */
   monitorAddress: string | undefined;
@@ -22,7 +22,7 @@ export type FoundContainer = {
   registered: readonly MonitorNode[];
 };
 
-/** How a host is reached, as far as it goes into the file. */
+/** The settings for reaching a host that are written to the configuration file. */
 export type HostAccess = Pick<HostDraft, 'address' | 'clusterAddress' | 'port' | 'user' | 'identityFile' | 'jump'>;
 
 export type ChosenContainer = {container: string; port: number};
@@ -31,14 +31,14 @@ export type ChosenMonitor = ChosenContainer & {host: string};
 export type FoundHost = {
   name: string;
   given: HostAccess;
-  /** undefined: ssh_config gives no way to it. */
+  /** The resolved SSH settings; undefined when the host could not be resolved with ssh_config. */
   settings: HostSettings | undefined;
   docker: readonly string[];
   /** The containers of pg_auto_failover; undefined if the host or its Docker did not answer. */
   containers: readonly FoundContainer[] | undefined;
-  /** The names of all its containers. */
+  /** The names of all containers on the host. */
   names: readonly string[];
-  /** Of a host without such containers: its own IP addresses, and those that its address stands for there. */
+  /** Set for a host without pg_auto_failover containers: its IP addresses, and what its configured address resolves to on the host. */
   network?: {addresses: readonly string[]; resolved: readonly string[]};
   /** The data nodes that the person has chosen. */
   nodes: readonly ChosenContainer[];

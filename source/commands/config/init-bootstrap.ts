@@ -22,7 +22,7 @@ type NewCluster = {
 const authentications: readonly BootstrapSettings['authentication'][] = ['scram-sha-256', 'md5', 'trust'];
 const encryptions: readonly BootstrapSettings['ssl'][] = ['self-signed', 'none', 'verify-ca', 'verify-full'];
 
-/** Asks whether `pgaf bootstrap` should create a cluster on hosts that have none, and how. undefined: it should not. */
+/** Asks whether and how `pgaf bootstrap` should create a cluster on hosts that have none. Returns undefined when the user declines. */
 export async function askForBootstrap(
   ask: Questions,
   cluster: string,
@@ -68,8 +68,8 @@ const usual = {
 };
 
 /**
- * The nodes are registered at the addresses in the file, and each has to be on an interface of its VM. `localhost` would lead each VM to itself,
- * Ubuntu gives the name of a VM 127.0.1.1 there, and a cloud translates the public address.
+ * Asks for another address when a host's address is not on an interface of its VM, because nodes register with it. `localhost` leads each VM to itself,
+ * Ubuntu resolves a VM's own name to 127.0.1.1, and a cloud translates the public address.
  */
 async function askForAddresses(ask: Questions, hosts: readonly FoundHost[]): Promise<readonly FoundHost[]> {
   const complete: FoundHost[] = [];
@@ -87,14 +87,14 @@ async function askForAddresses(ask: Questions, hosts: readonly FoundHost[]): Pro
           answer => (answer === '-' || hostNamePattern.test(answer) ? undefined : 'expected a DNS name or an address'),
         )
       : '-';
-    // A port of this machine may be a tunnel: only sshd's own port says that this machine is the VM.
+    // A port on localhost may be a tunnel to another machine. Only port 22 means that this machine is the VM.
     const key = isLocal && (host.settings?.port ?? 22) === 22 ? 'address' : 'clusterAddress';
     complete.push(other === '-' ? host : {...host, given: {...host.given, [key]: other}});
   }
   return complete;
 }
 
-/** A data node on each host, and the monitor beside one of them or alone. */
+/** Asks which host gets the monitor. Each host gets a data node, but the monitor may have a host to itself. */
 async function askForPlaces(
   ask: Questions,
   found: readonly FoundHost[],
@@ -116,7 +116,7 @@ async function askForPlaces(
   return {hosts, monitor: {host, container: 'pg_monitor', port: isShared ? 6000 : 5432}};
 }
 
-/** The monitor needs one standby more than those that acknowledge a commit, so with two data nodes there is no choice. */
+/** Asks for the number of synchronous standbys. The monitor requires one more standby than that, so two data nodes leave no choice. */
 async function askForStandbys(ask: Questions, nodes: number): Promise<number> {
   const most = Math.max(0, nodes - 2);
   if (most === 0) return 0;
@@ -151,7 +151,7 @@ async function askForDatabase(ask: Questions, cluster: string): Promise<Bootstra
   return {name, user: name, from: places === sameNetwork ? undefined : networksIn(places)};
 }
 
-/** Addresses and networks as pg_hba.conf has them; undefined: one of them is none. */
+/** Parses a list of addresses and networks into the CIDR form of pg_hba.conf; undefined when an entry is invalid. */
 function networksIn(text: string): readonly string[] | undefined {
   const networks = text.split(/[\s,]+/).map(word => {
     const [address = '', bits, ...rest] = word.split('/');
@@ -203,7 +203,7 @@ function nameMistake(answer: string): string | undefined {
   return isPlainName(answer) ? undefined : 'expected a plain name in lower case, such as orders';
 }
 
-/** What Compose accepts as the name of a project. */
+/** Whether Docker Compose accepts this as a project name. */
 function isComposeName(name: string): boolean {
   return /^[a-z0-9][a-z0-9_-]*$/.test(name);
 }

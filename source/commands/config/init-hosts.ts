@@ -13,7 +13,7 @@ import {reachHost} from './reach-host.ts';
 
 /** How hosts are found, resolved and reached. */
 export type HostDiscovery = NameResolution & {
-  /** The names that ssh_config has. */
+  /** The host aliases in ssh_config. */
   aliases: readonly string[];
   adapters: ConnectionAdapters;
 };
@@ -69,7 +69,7 @@ function offered(aliases: readonly string[]): string {
   return `~/.ssh/config knows ${shown}${aliases.length > 12 ? ` and ${aliases.length - 12} more` : ''}; a DNS name or an address works too.`;
 }
 
-/** The hosts as the file has them. */
+/** Converts the found hosts into entries for the configuration file. */
 export function hostDrafts(hosts: readonly FoundHost[], monitor: ChosenMonitor | undefined): readonly HostDraft[] {
   return hosts.map(host => ({
     name: host.name,
@@ -81,7 +81,7 @@ export function hostDrafts(hosts: readonly FoundHost[], monitor: ChosenMonitor |
   }));
 }
 
-/** `localhost`, or a machine's own name, is another machine elsewhere. The monitor knows this one by an address that is not. */
+/** Replaces `localhost` or a name without a domain, which are valid only on this machine, by the address that the monitor has registered. */
 function registeredAddress(host: FoundHost, hosts: readonly FoundHost[]): string | undefined {
   const {settings, containers = [], nodes} = host;
   if (settings === undefined || !isLocalName(settings.address) || settings.port !== 22) return undefined;

@@ -6,7 +6,7 @@ import type {Questions} from './questions.ts';
 export const whatTheMonitorIs =
   'The monitor is a small PostgreSQL server. It watches the data nodes, and decides\nwhich one is the primary.';
 
-/** Asks for the monitor of a cluster that exists. undefined: it has none, or none that is known. */
+/** Asks for the monitor of an existing cluster. Returns undefined when the cluster has no known monitor. */
 export async function askForMonitor(ask: Questions, hosts: readonly FoundHost[]): Promise<ChosenMonitor | undefined> {
   const monitors = monitorsOf(hosts);
   if (monitors.length === 0 && !hosts.some(mayHaveMore)) return undefined;

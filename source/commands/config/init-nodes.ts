@@ -6,7 +6,7 @@ import type {Questions} from './questions.ts';
 
 const usualPort = 5432;
 
-/** Asks which containers of a host are data nodes of this cluster. Those that are likely to be come first. */
+/** Asks which containers on a host are data nodes of this cluster. The most likely containers are offered first. */
 export async function askForNodes(
   ask: Questions,
   host: FoundHost,
@@ -20,7 +20,7 @@ export async function askForNodes(
   const hasOthers = others.some(each => each.nodes.length > 0);
   const rank = (container: FoundContainer) => {
     const belongs = isOfCluster(container, hosts());
-    // Before the first choice the monitor on this host may be that of another cluster: the name tells more.
+    // Until the user has chosen a node, the monitor on this host may belong to another cluster, so the container's name counts more.
     const byFacts = belongs === false ? 0 : belongs === true && hasOthers ? 4 : 1;
     return byFacts + (container.name.includes(cluster) ? 2 : 0);
   };
@@ -62,14 +62,14 @@ export async function askForUnseenNodes(ask: Questions, hosts: readonly FoundHos
   return complete;
 }
 
-/** What the monitor knows at the host's address; else the only node that is on no other host, where no other host is open. */
+/** Guesses the node of a host: the one registered at its address, or else the only unmatched node if only one host may still have one. */
 function likelyRow(host: FoundHost, hosts: readonly FoundHost[]): MonitorNode | undefined {
   const open = registeredNodes(hosts).filter(row => !hosts.some(each => has(each, row)));
   const isOnly = open.length === 1 && hosts.filter(mayHaveMore).length === 1;
   return open.find(row => isAt(host, row.host)) ?? (isOnly ? open[0] : undefined);
 }
 
-/** Whether the monitor calls the nodes by the names of their containers, as after `pgaf bootstrap`. Other clusters need not. */
+/** Whether the registered node names equal the container names. That is true after `pgaf bootstrap`, but not for every cluster. */
 function containersAreNodes(hosts: readonly FoundHost[]): boolean {
   const names = hosts.flatMap(({containers = []}) =>
     containers.flatMap(container => {
@@ -90,7 +90,7 @@ async function askForNode(
   return container === '-' ? [] : [{container, port: await ask.number('  Its port', standardPort)}];
 }
 
-/** `-`: none. Where the host has said which containers it has, only those count. */
+/** Asks for a container name; `-` means none. If the host's containers are known, the answer must be one of them. */
 export function askForContainer(ask: Questions, label: string, {name, names}: FoundHost): Promise<string> {
   return ask.text(`${label} (- for none)`, '-', answer => {
     if (answer === '-' || names.includes(answer)) return undefined;

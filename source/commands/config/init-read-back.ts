@@ -11,10 +11,10 @@ import type {BootstrapDraft, HostDraft} from '../../config/configuration-text.ts
 import type {ConnectionAdapters} from './connection-adapters.ts';
 import type {ChosenMonitor, FoundHost} from './found-host.ts';
 
-/** What a cluster that pgaf created adds to its configuration. */
+/** The settings that are read back from a cluster that pgaf created, for its configuration file. */
 type ReadBack = {name: string; formation: string; bootstrap: BootstrapDraft; hosts: readonly HostDraft[]};
 
-/** Reads the settings back from a cluster. undefined: pgaf did not create it, or a host does not say all that it has. */
+/** Reads the bootstrap settings back from a cluster. Returns undefined when pgaf did not create the cluster, or a host's answer is incomplete. */
 export async function readCluster(
   found: readonly FoundHost[],
   drafts: readonly HostDraft[],
@@ -47,11 +47,11 @@ export async function readCluster(
     adapters.monitor(adapters.open(ofMonitor.ssh), ofMonitor, formation),
     Promise.all(hosts.map(host => surveyHost(cluster.value, host, adapters.open(host.ssh), Date.now))),
   ]);
-  // What a silent server has would be missing from the file, and the next bootstrap would remove it.
+  // The settings of a server that does not answer would be missing from the file, and the next bootstrap would remove them.
   const isWhole = cluster.value.nodes.some(({container}) => surveys.some(({servers}) => servers.has(container)));
   const read = answer.ok && isWhole ? readBack(configuration, surveys, answer.value.reading) : undefined;
   if (!answer.ok || read === undefined) return undefined;
-  // The URL and pg_hba.conf name the nodes in the order of the file, in which they have also joined.
+  // Sort the hosts in the order in which their nodes joined, because the URL and pg_hba.conf list the nodes in the order of the file.
   const joined = ({nodes}: HostDraft) =>
     nodeOf(answer.value.reading, nodes?.[0]?.container ?? '')?.id ?? Number.MAX_SAFE_INTEGER;
   const isUsual = folder === systemFolder || folder.endsWith(`/pgaf/${projectName(name)}`);
@@ -69,7 +69,7 @@ export async function readCluster(
   };
 }
 
-/** What the Compose file of the first node says of its cluster. */
+/** Reads the cluster's name, formation, image and folder from the Compose file of the first node. */
 async function madeAs(
   hosts: readonly HostConfiguration[],
   adapters: ConnectionAdapters,

@@ -3,12 +3,12 @@ import * as z from 'zod';
 import {replaceFile} from '../../config/own-files.ts';
 import {isPort, type Questions} from './questions.ts';
 
-/** Answers of a dialog by their questions. Passwords are asked elsewhere and are never among them. */
+/** The answers of a dialog, keyed by question. Passwords are asked elsewhere and are never stored here. */
 export type Answers = Map<string, string>;
 
 const schema = z.array(z.tuple([z.string(), z.string()]));
 
-/** What an interrupted dialog has kept in a file; nothing where it cannot be read. */
+/** Reads the answers that an interrupted dialog saved. Returns no answers when the file cannot be read. */
 export async function readAnswers(file: string): Promise<Answers> {
   try {
     const parsed = schema.safeParse(JSON.parse(await readFile(file, 'utf8')));
@@ -18,7 +18,7 @@ export async function readAnswers(file: string): Promise<Answers> {
   }
 }
 
-/** Writes them so that only their owner can read them. false: that was not possible. */
+/** Saves the answers in a file that only its owner can read. Returns false when that fails. */
 export function writeAnswers(file: string, answers: Answers): boolean {
   return replaceFile(file, JSON.stringify([...answers])) === undefined;
 }
@@ -26,7 +26,7 @@ export function writeAnswers(file: string, answers: Answers): boolean {
 /** Wraps the questions, so that earlier answers become the defaults. Every new answer is added to `answers`. */
 export function keepAnswers(ask: Questions, answers: Answers): Questions {
   const asked = new Map<string, number>();
-  // Two hosts may have containers of the same name, and so the same question.
+  // The key includes a counter, because a question repeats when two hosts have containers with the same name.
   const keyOf = (label: string) => {
     const count = (asked.get(label) ?? 0) + 1;
     asked.set(label, count);

@@ -11,7 +11,7 @@ import type {FoundContainer, FoundHost} from './found-host.ts';
 import type {Questions} from './questions.ts';
 import {sayProblem} from './reach-host.ts';
 
-/** A host that is reached, and how its Docker is called. */
+/** A connected host, and the command that runs Docker on it. */
 type Place = {
   connection: HostConnection;
   settings: HostSettings;
@@ -105,7 +105,7 @@ async function examine(container: Container, place: Place): Promise<FoundContain
   };
 }
 
-/** A monitor has data, but no number of a node: that also tells what a stopped container is, whatever its name. */
+/** Determines a container's role. A monitor has a data directory but no node id, so this also works for a stopped container with any name. */
 function roleOf(name: string, said: ContainerRole | undefined, identity: NodeIdentity | undefined) {
   if (said !== undefined) return said.role;
   if (identity?.nodeId !== undefined) return 'node';
@@ -129,7 +129,7 @@ function candidateContainers(containers: readonly Container[]): Container[] {
   );
 }
 
-/** What a container of this name is most likely for, when pg_autoctl in it does not say. */
+/** Guesses a container's role from its name, for when pg_autoctl does not report the role. */
 function likelyRole(name: string): 'node' | 'monitor' {
   return /monitor/i.test(name) ? 'monitor' : 'node';
 }

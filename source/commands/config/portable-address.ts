@@ -6,15 +6,15 @@ import type {HostAccess} from './found-host.ts';
 
 /** How names become addresses on this machine. */
 export type NameResolution = {
-  /** What ssh_config says of a host. */
+  /** Resolves the SSH settings of a host with ssh_config. */
   resolve(name: string, given: GivenHost): Promise<Outcome<HostSettings>>;
-  /** The IP address of a name; undefined: it has none, or only one that leads every machine to itself. */
+  /** Looks up the IP address of a name; undefined when the name has no address, or only a loopback address. */
   lookup(name: string): Promise<string | undefined>;
 };
 
 /**
- * Resolves a host, and finds what has to stand in the file so that it means the same host on every machine: the names of ssh_config and
- * /etc/hosts mean something on this one only.
+ * Resolves a host, and finds an address for the configuration file that means the same host on every machine. Names from ssh_config and /etc/hosts are
+ * valid only on this machine.
  */
 export async function resolvePortably(
   name: string,
@@ -24,7 +24,7 @@ export async function resolvePortably(
   const settings = await resolve(name, asGiven(given));
   if (!settings.ok) return settings;
   const {address, port, jump, proxyCommand} = settings.value;
-  // Only the proxy knows what the address means.
+  // Keep an explicit address. Also keep an address behind a ProxyCommand, because only the proxy can resolve it.
   if (given.address !== undefined || proxyCommand !== undefined) return good({given, settings: settings.value});
   const number = isLocalName(address) && jump.length === 0 ? await lookup(address) : undefined;
   const portable: HostAccess = {
@@ -33,12 +33,12 @@ export async function resolvePortably(
     port: given.port ?? (port === 22 ? undefined : port),
   };
   if (number === undefined) return good({given: portable, settings: settings.value});
-  // Connects to what the file will say, so that the host key is asked for once.
+  // Connect to the address that the file will contain, so that the user confirms the host key only once.
   const again = await resolve(name, asGiven(portable));
   return again.ok ? good({given: portable, settings: again.value}) : again;
 }
 
-/** A name without a domain. */
+/** Whether an address is a host name without a domain. */
 export function isLocalName(address: string): boolean {
   return isIP(address) === 0 && !address.includes(':') && !hasDomain(address);
 }

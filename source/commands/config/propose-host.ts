@@ -4,15 +4,15 @@ import {isAt, isSameName, lacksMonitor, missingNodes} from './find-cluster.ts';
 import type {FoundHost} from './found-host.ts';
 import type {NameResolution} from './portable-address.ts';
 
-/** A cluster has three data nodes as a rule. Without any containers there, Enter leads to no more hosts than that. */
+/** A cluster usually has three data nodes. When the hosts have no containers, `config init` proposes at most this many hosts. */
 export const usualHosts = 3;
 
 /** The most aliases of ssh_config that are tried. Each has to be resolved to learn its address. */
 const mostAliases = 50;
 
 /**
- * The host that is proposed next: one where the monitor knows a data node, or where a data node finds its monitor, by its name in ssh_config if
- * it has one there; else the next name of ssh_config until there is a monitor. `-`: there are no more.
+ * Proposes the next host: the address of a missing data node or of the missing monitor, by its ssh_config alias if it has one. Otherwise proposes the
+ * next ssh_config alias, until a monitor is found. Returns `-` when there are no more hosts.
  */
 export async function proposeHost(
   found: readonly FoundHost[],
@@ -34,7 +34,7 @@ export async function proposeHost(
   return (mayBeMore ? free[0] : undefined) ?? '-';
 }
 
-/** Whether ssh reaches the hosts where their containers reach each other. Otherwise an address of a container leads nowhere, or to another machine. */
+/** Whether ssh and the containers use the same addresses. If not, ssh to a container's address would fail, or reach another machine. */
 function isSameNetwork(found: readonly FoundHost[]): boolean {
   return found.every(host =>
     (host.containers ?? []).every(({address}) => address === undefined || isAt(host, address)),

@@ -6,14 +6,14 @@ export class DialogEnded extends Error {}
 /** Questions with a default each, asked again until the answer can be used. Every method throws DialogEnded when the person leaves. */
 export type Questions = {
   say(text: string): void;
-  /** Enter takes the default. `wrong` says what an unusable answer lacks. */
+  /** Asks for a text; Enter takes the default. `wrong` returns the error message for an invalid answer. */
   text(label: string, standard: string, wrong?: (answer: string) => string | undefined): Promise<string>;
-  /** A port. */
+  /** Asks for a port number. */
   number(label: string, standard: number): Promise<number>;
   yes(label: string, standard: boolean): Promise<boolean>;
-  /** One of these letters; the label says what each does. */
+  /** Asks for one of the given letters. The label explains each letter. */
   letter<T extends string>(label: string, letters: readonly T[], standard: T): Promise<T>;
-  /** Waits for something else, unless the person leaves first. */
+  /** Waits for `work`. Throws DialogEnded if the user leaves first. */
   during<T>(work: Promise<T>): Promise<T>;
 };
 

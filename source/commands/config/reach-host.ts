@@ -12,7 +12,7 @@ import {destinationText, firstLink} from './try-connections.ts';
 
 type Reached = {given: HostAccess; settings: HostSettings | undefined; connection: HostConnection | undefined};
 
-/** Another address does not make the key of a host right. */
+/** Host key problems. The dialog does not offer other connection settings for them, because another address does not fix a host key. */
 const hostKeyProblems: readonly ProblemKind[] = [
   'host-key-unknown',
   'host-key-changed',
@@ -20,7 +20,7 @@ const hostKeyProblems: readonly ProblemKind[] = [
   'host-certificate',
 ];
 
-/** Tries to connect. When that fails, it says why, and the person tries again, changes how, or leaves the host for later. */
+/** Connects to a host. After a failure it prints the reason, and the user can retry, change the SSH settings, or skip the host. */
 export async function reachHost(
   ask: Questions,
   name: string,
@@ -54,7 +54,7 @@ async function connect(
   return link;
 }
 
-/** Enter alone has to come to an end: only the first failure proposes another try. */
+/** Asks what to do after a failed connection. Only the first failure defaults to a retry, so that pressing Enter cannot loop forever. */
 function askWhatNext(ask: Questions, kind: ProblemKind, attempt: number): Promise<'t' | 'c' | 'l'> {
   if (hostKeyProblems.includes(kind))
     return ask.letter<'t' | 'c' | 'l'>('  Try again (t), or leave it for later (l)?', ['t', 'l'], 'l');

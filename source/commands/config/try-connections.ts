@@ -7,8 +7,8 @@ import type {ConnectionAdapters} from './connection-adapters.ts';
 import {type FoundIdentity, identityTrials, type Trial} from './try-identities.ts';
 
 /**
- * Tries everything that the configuration of a cluster names, all hosts at once: SSH, Docker, each container, psql in the node, the monitor's
- * database. `tried` is called at once for each; the result is the same in the order of the file. `close` ends the connections afterwards.
+ * Tests all hosts of a cluster in parallel: SSH, Docker, each container, psql in the node, and the monitor's database. Calls `tried` after each test.
+ * Returns all results in the order of the configuration file.
  */
 export async function tryConnections(
   cluster: ClusterConfiguration,
@@ -32,7 +32,7 @@ export async function tryConnections(
   return [...perHost.flat(), ...identities];
 }
 
-/** What the hosts say that has to be held against each other. */
+/** Collects the identities of the containers and the monitor's list of nodes, which are compared after all hosts have answered. */
 type Facts = {identity(found: FoundIdentity): void; monitor(reading: MonitorReading): void};
 
 /** Waits until a connection is up, or the first attempt has failed. A person's time to answer a question does not count. */
@@ -137,7 +137,7 @@ async function tryDocker(
   );
 }
 
-/** Notes whether a container is there; true when it runs. */
+/** Records the test result for a container. Returns true when the container is running. */
 function noteContainer(
   host: HostConfiguration,
   name: string,

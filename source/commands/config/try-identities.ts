@@ -2,19 +2,19 @@ import {isNode} from '../../cluster/analysis/match-nodes.ts';
 import {bad, type Outcome, type Problem} from '../../cluster/problem.ts';
 import type {MonitorNode, MonitorReading, NodeIdentity} from '../../cluster/snapshot.ts';
 
-/** One thing that was tried: on which host, what, and how it went. `skipped`: what it needs had failed already. */
+/** The result of one test of `config check` on a host. `skipped` means that a test it depends on has failed. */
 export type Trial = {host: string; what: string} & (
   | {result: 'ok'; remark: string}
   | {result: 'failed'; problem: Problem}
   | {result: 'skipped'; because: string}
 );
 
-/** What the container of a configured node says of itself. */
+/** The node identity that was read from the files of a configured container. */
 export type FoundIdentity = {host: string; container: string; identity: Outcome<NodeIdentity>};
 
 /**
- * Holds what the configured containers say of themselves against the monitor's nodes: a container that is none of them is a mistake of the
- * configuration, and the nodes that are left over are those that it may have meant.
+ * Compares the identities of the configured containers with the monitor's nodes. A container that matches no node is a configuration error, and the
+ * unmatched nodes are the ones that the user may have meant.
  */
 export function identityTrials(
   found: readonly FoundIdentity[],
@@ -49,7 +49,7 @@ export function identityTrials(
   });
 }
 
-/** `node_1, registered as 10.0.0.11:5432`. */
+/** Describes a node, for example `node_1, registered as 10.0.0.11:5432`. */
 function registered({name, host, port}: MonitorNode): string {
   return `${name}, registered as ${host.includes(':') ? `[${host}]` : host}:${port}`;
 }

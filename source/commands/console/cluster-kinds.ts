@@ -7,9 +7,9 @@ import {type ChosenKeys, commandName, withChosenKeys} from '../../console/keys/k
 import {withOtherClusters} from '../../console/overview-bindings.ts';
 import {commandList, fixedWords, overridableWords} from '../command-line/command-list.ts';
 
-/** Every kind of action that a cluster has; a configured one that takes a key or a word of pgaf's own is a problem of the configuration. */
+/** Returns the built-in and the configured actions of a cluster. Fails when a configured action uses a reserved key or command name. */
 export function kindsOfCluster({actions}: Pick<ClusterConfiguration, 'actions'>): Outcome<readonly ActionKind[]> {
-  // Keys on the screen of the logs are younger than configured actions too.
+  // The keys of the log and sessions screens are not reserved: existing configurations may already use them for actions.
   const others = bindings.filter(({id}) => !/^(?:action|log|sessions):/.test(id) && !overridableCommands.includes(id));
   return kindsOf(actions, {
     keys: others.flatMap(binding => binding.keys),
@@ -19,7 +19,7 @@ export function kindsOfCluster({actions}: Pick<ClusterConfiguration, 'actions'>)
   });
 }
 
-/** The actions of a cluster, and those of the chosen keys that apply in it. A key that fits no cluster, or two commands, is a problem. */
+/** Returns the actions of a cluster and the custom keys that apply to it. Fails for a key that fits no cluster, or is bound to two commands. */
 export function kindsWithKeys(
   cluster: Pick<ClusterConfiguration, 'actions'>,
   {keys: all, actions = []}: Pick<ConsoleSettings, 'keys' | 'actions'>,
@@ -36,7 +36,7 @@ export function kindsWithKeys(
   return bindings.ok ? good({kinds, keys}) : bindings;
 }
 
-/** What the prompt takes beside keys and actions; a test compares it with a running console. */
+/** The commands of the prompt that are neither key bindings nor actions. A test compares this list with a running console. */
 export const wordsOfThePrompt: readonly string[] = [
   'force',
   'help',
@@ -57,7 +57,7 @@ export const wordsOfThePrompt: readonly string[] = [
   'done',
 ];
 
-/** The commands of `pgaf` beside the actions, and words that are kept for those to come. */
+/** The commands of `pgaf` that are not actions, and names that are reserved for future commands. */
 const wordsOfTheCommandLine: readonly string[] = [
   ...commandList.filter(({action}) => action === undefined).flatMap(({usage}) => fixedWords(usage)[0] ?? []),
   'exec',

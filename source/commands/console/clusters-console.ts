@@ -15,15 +15,15 @@ import {withPresentContainers} from '../target/load-cluster.ts';
 import {type ConsoleOptions, copyCommand, type OpenedConsole, openConsole} from './console.ts';
 import {openSharedTerminal, type SharedTerminal, type SharedTerminalOptions} from './shared-terminal.ts';
 
-/** What a console of one cluster is opened with. */
+/** Returns the options for opening the console of one cluster. */
 type OptionsOfCluster = (
   cluster: ClusterConfiguration,
 ) => Outcome<ConsoleOptions & {commands: readonly PromptCommand[]}>;
 
-/** Where a person goes next. */
+/** Where the user goes next: to the list of clusters, to one cluster, or out of the program. */
 type Destination = {to: 'overview'} | {to: 'cluster'; name: string} | {to: 'end'};
 
-/** `pgaf` with several clusters: a list of all, and a console for the one that is looked at. Resolves with the exit status. */
+/** Runs `pgaf` with several clusters: shows the list of clusters, and the console of the selected one. Resolves with the exit status. */
 export async function clustersCommand(
   clusters: readonly OpenedCluster[],
   optionsOf: OptionsOfCluster,
@@ -47,16 +47,16 @@ class ClustersSession {
   readonly #shared: SharedTerminal;
   readonly #watch: ClusterWatch;
   readonly #overview: Overview;
-  /** The console on the screen, and those that were left while something ran in them. */
+  /** The visible console, and hidden consoles in which something was still running when the user left them. */
   readonly #open = new Map<string, OpenedConsole>();
-  /** The clusters of which a person in another one has heard that they are down. */
+  /** The other clusters that the user was already warned about, because they do not accept writes. */
   readonly #down = new Set<string>();
-  /** The clusters that were looked at, the last one at the end. */
+  /** The clusters that the user has visited, the most recent one last. */
   #visited: readonly string[] = [];
   /** The cluster whose console is on the screen. */
   #shown: string | undefined;
   #isListed: boolean = false;
-  /** Something was asked while the list did not show. */
+  /** An SSH prompt was dismissed while the list of clusters was hidden. */
   #hasQuestions: boolean = false;
   #lines: () => readonly string[] = () => [];
   #go: (destination: Destination) => void = () => undefined;
@@ -117,7 +117,7 @@ class ClustersSession {
     this.#hasQuestions = false;
     const unsubscribe = this.#watch.subscribe(see);
     const clock = setInterval(see, tickMs);
-    // The connections are on their way while React and Ink load.
+    // The connections are being opened while React and Ink load.
     const {startScreens, windowLines} = await import('../../screens/start-screens.tsx');
     this.#lines = () => windowLines(this.#overview, terminal);
     const drawing = startScreens(this.#overview, terminal);
@@ -158,7 +158,7 @@ class ClustersSession {
     return {to: 'overview'};
   }
 
-  /** A person's next wish; `left`: what ends the console, and with it this program. */
+  /** Waits until the user chooses where to go next. When a promise in `left` resolves, the console has ended and the program ends too. */
   async #destination(left: readonly Promise<void>[]): Promise<Destination> {
     const {promise, resolve} = Promise.withResolvers<Destination>();
     this.#go = resolve;
@@ -189,21 +189,21 @@ class ClustersSession {
     const {store} = opened.running;
     store.subscribe(({snapshot, assessment, now, action}, before) => {
       if (action?.outcome !== undefined && action.outcome !== before.action?.outcome) this.#ended(name, action);
-      // Before every host has answered, nothing that is missing is news.
+      // Update the list of clusters only after every host has answered. Before that, missing data is not a problem.
       if (assessment !== before.assessment && isSettled(snapshot) && this.#open.get(name) === opened)
         this.#watch.tell(name, {assessment, at: now});
     });
     return opened;
   }
 
-  /** To the cluster that was looked at before this one; else to the worst of the others. */
+  /** Switches to the previously visited cluster, or else to the other cluster that is in the worst state. */
   #toPrevious(here: string | undefined): void {
     const others = this.#watch.clusters().map(({configuration}) => configuration.name);
     const name = this.#visited.findLast(each => each !== here) ?? others.find(each => each !== here);
     if (name !== undefined) this.#go({to: 'cluster', name});
   }
 
-  /** What would end with this program, in a console that is not on the screen. `here`: the one in which a person quits. */
+  /** Returns a warning when quitting would interrupt an action in a hidden console. `here` is the cluster in which the user quits. */
   #running(here?: string): string | undefined {
     const states = new Map([...this.#open].map(([name, {running}]) => [name, running.store.getState()]));
     const names = forgottenRuns(states, here);
@@ -212,7 +212,7 @@ class ClustersSession {
       : `an action still runs in ${names.join(', ')}. q again quits; its remaining steps will not run`;
   }
 
-  /** Questions of SSH wait for each other: one that nobody sees would hold up those of the console on the screen. */
+  /** Shows an SSH prompt, or dismisses it when the list is hidden. Prompts are queued, so a hidden one would block the visible console's. */
   #askPerson(question: Question | undefined): void {
     if (question === undefined || this.#isListed) {
       this.#overview.set({question}, true);
@@ -228,7 +228,7 @@ class ClustersSession {
     else this.#overview.notify('not suspended: an action is running, and it would stand still', 'warning');
   }
 
-  /** Of an action whose console was left, the end is said where the person is now. */
+  /** When an action ends in a hidden console, reports its outcome on the visible screen. */
   #ended(name: string, {action, outcome}: ActionRun): void {
     if (this.#shown === name || outcome === undefined) return;
     const text = `${action.title} in ${name}: ${outcome.kind}, ${outcome.message}`;
@@ -236,13 +236,13 @@ class ClustersSession {
     this.#notify(text, tone);
   }
 
-  /** Says something where the person is now. */
+  /** Shows a notice in the visible console, or in the list of clusters. */
   #notify(text: string, tone: 'info' | 'warning'): void {
     const here = this.#shown === undefined ? undefined : this.#open.get(this.#shown);
     (here?.running ?? this.#overview).notify(text, tone);
   }
 
-  /** A person in one cluster hears when another one stops accepting writes. */
+  /** Warns the user in the visible console when another cluster stops accepting writes. */
   #warn(other: string, here: string, {running}: OpenedConsole): void {
     const sample = this.#watch.clusters().find(({configuration}) => configuration.name === other)?.sample;
     if (other === here || sample === undefined) return;

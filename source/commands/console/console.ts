@@ -30,40 +30,40 @@ export type ConsoleOptions = {
   readOnly: boolean;
   color: boolean;
   logFile: string | undefined;
-  /** What the person has chosen in the configuration. */
+  /** The user's console settings from the configuration file. */
   settings?: ConsoleSettings;
   /** The actions that can be started; pgaf's own when not given. */
   kinds?: readonly ActionKind[];
-  /** The time of an embedded cluster. */
+  /** Returns the time of the simulated cluster; absent for a real cluster. */
   time?: () => ClusterTime | undefined;
   operator: Operator;
-  /** Writes runs of actions down. */
+  /** Records the run of an action in the audit log. */
   record(run: ActionRun): Outcome<void>;
-  /** Writes sessions in containers down. */
+  /** Records a session in a container in the audit log. */
   recordSession: RecordSession;
-  /** Writes bootstraps down. */
+  /** Records a bootstrap in the audit log. */
   recordBootstrap(record: BootstrapRecord): Outcome<void>;
-  /** The cluster as its file describes it now; absent where there is no file. */
+  /** Reloads the cluster from its configuration file; absent when there is no file. */
   readAgain?: () => Promise<Outcome<ClusterConfiguration>>;
-  /** What was done since a moment of this machine's clock. */
+  /** Reads the audit log from a given time, by this machine's clock. */
   audit?: ReadAudit;
-  /** What keys do beside those of the console itself. */
+  /** Key handlers in addition to the console's own. */
   handlers?: ConsoleEnvironment['handlers'];
   /** Commands of the prompt beside the console's own. */
   commands?: readonly PromptCommand[];
-  /** The way to the other clusters of the configuration; absent when there is only this one. */
+  /** Switches to the other clusters of the configuration; absent when there is only one cluster. */
   clusters?: OtherClusters;
   /** Called when the console is on the screen. */
   opened?(running: RunningConsole): void;
-  /** Opens what keys come from when standard input is something else. */
+  /** Opens the keyboard when standard input is not the terminal. */
   openInput?: () => ReadStream;
   /** Shows these logs, and no cluster. */
   savedLogs?: SavedLogs;
-  /** In place of hosts: what was recorded of them. Nothing can be changed then, and no program can be opened. */
+  /** Replays a recording instead of connecting to hosts. The user then cannot change anything or open a program. */
   replay?: {now(): number; open: typeof collect};
-  /** The folder where what the console sees is kept. */
+  /** The folder in which the console records its snapshots. */
   recordings?: string;
-  /** What the console looks at has ended, and the console with it. */
+  /** The console closes when this promise resolves, for example because the simulated cluster has died. */
   ended?: Promise<unknown>;
 };
 
@@ -82,16 +82,16 @@ export async function consoleCommand(cluster: ClusterConfiguration, options: Con
   return 0;
 }
 
-/** A console that runs, on the screen or not. */
+/** A running console, visible or hidden. */
 export type OpenedConsole = {
   running: RunningConsole;
-  /** Puts it on the screen and gives it the keys; returns what takes it away. */
+  /** Shows the console and sends the keys to it. Returns a function that hides the console. */
   show(): () => void;
   /** Does not wait long for a host that does not answer. */
   close(): Promise<void>;
 };
 
-/** Starts a console on a terminal that may have been another one's before. */
+/** Starts a console on a terminal that it may share with the consoles of other clusters. */
 export async function openConsole(
   cluster: ClusterConfiguration,
   options: ConsoleOptions,
@@ -168,7 +168,7 @@ export async function openConsole(
   };
   // A signal or a crash ends the process without closing the console.
   process.on('exit', saveWhatIsPending);
-  // In this turn the first connection opens, so its host answers while React and Ink load.
+  // Yield to the event loop, so that the first connection opens and its host answers while React and Ink load.
   await setImmediate();
   const {startScreens, windowLines} = await import('../../screens/start-screens.tsx');
   return {
@@ -182,7 +182,7 @@ export async function openConsole(
         windowTitle: cluster.windowTitle === true && hasWindowTitle(process.env),
       });
       return () => {
-        // What is typed until another one is on the screen is for neither.
+        // Ignore the keys that are typed until the next console is visible.
         hear(() => undefined);
         running.setAttended(false);
         unsignal();
@@ -194,14 +194,14 @@ export async function openConsole(
       unlog();
       unkeep();
       unhook();
-      // A host that does not answer must not hold the person who wants to leave.
+      // A host that does not answer must not delay quitting.
       await Promise.race([running.close(), new Promise(resolve => setTimeout(resolve, 500).unref())]);
       log.write('info', 'end', '');
     },
   };
 }
 
-/** `:copy`: the screen as text, for a message to a colleague. */
+/** The `:copy` command: copies the screen as text to the clipboard. */
 export function copyCommand(lines: () => readonly string[], copy: (text: string) => void): PromptCommand {
   return {
     name: 'copy',
@@ -214,7 +214,7 @@ export function copyCommand(lines: () => readonly string[], copy: (text: string)
   };
 }
 
-/** Tells the configured receiver whenever the verdict changes; returns what ends it. */
+/** Notifies the configured receiver whenever the verdict changes. Returns a function that stops the notifications. */
 function callOnChange(
   {onChange}: ClusterConfiguration,
   store: StateChanges,

@@ -9,7 +9,7 @@ import type {StateChanges} from '../../console/store.ts';
 /** The console's own log: JSON lines in a file, because the screen belongs to the console. */
 export type LogFile = {
   write(level: 'info' | 'warning' | 'error', event: string, text: string): void;
-  /** Writes each change of the verdict and of what is wrong with a connection; returns what stops it. */
+  /** Logs each change of the verdict and of a connection's error. Returns a function that stops the logging. */
   follow(store: StateChanges): () => void;
   close(): void;
 };
@@ -26,7 +26,7 @@ export function openLogFile(file: string | undefined, environment: NodeJS.Proces
         `${JSON.stringify({at: new Date().toISOString(), level, event, text: maskPasswords(text)})}\n`,
       );
     } catch (error) {
-      // A full disk must not take the console down with it; there is nobody else to tell.
+      // A full disk must not crash the console, and there is no other place to report the error.
       if (!(error instanceof Error)) throw error;
     }
   };
@@ -58,7 +58,7 @@ function openForAppending(target: string): number | undefined {
   }
 }
 
-/** The hosts of a console keep their places. */
+/** Logs the connection errors that changed between two snapshots. Hosts are compared by index, because their order never changes. */
 function logProblems(write: LogFile['write'], before: Snapshot, after: Snapshot): void {
   const compare = (source: string, old: Sample<unknown> | undefined, now: Sample<unknown> | undefined) => {
     const message = problemOf(now)?.message;

@@ -6,7 +6,7 @@ import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
 import type {LogPiece} from '../../console/log/log-texts.ts';
 import type {Terminal} from '../../terminal/terminal.ts';
 
-/** Shows a text in the person's own pager, which has the terminal until it ends. The file that it reads is only its owner's, and goes with it. */
+/** Shows a text in the user's pager, which has the terminal until it exits. The temporary file is private, and is deleted afterwards. */
 export async function openPager(
   pieces: Iterable<LogPiece>,
   terminal: Pick<Terminal, 'suspend' | 'resume'>,
@@ -32,9 +32,9 @@ export async function openPager(
   }
 }
 
-/** With a group of its own (-m), so that ctrl-c in the pager is for the pager alone. */
+/** Runs the pager in its own process group (`sh -m`), so that ctrl-c reaches only the pager. */
 async function run(pager: string, file: string): Promise<number | null> {
-  // Standard input may be the log itself.
+  // The pager reads keys from /dev/tty when standard input is a piped log.
   const keyboard = process.stdin.isTTY ? undefined : await open('/dev/tty', 'r');
   try {
     return await new Promise((resolve, reject) => {

@@ -13,10 +13,10 @@ const writeMs = 60_000;
 /** After a change of the verdict, the recording is written this soon, because somebody may want a report at once. */
 const soonMs = 5000;
 
-/** Keeps what a console sees in a folder, for `pgaf replay`; returns what ends it. A full disk ends it too, and never the console. */
+/** Records the console's snapshots in a folder, for `pgaf replay`. Returns a function that stops it. A full disk stops only the recording. */
 export function recordConsole(store: StateChanges, folder: string, now: () => number, owner: number): () => void {
   let lines: string[] = [];
-  /** What is being compressed, and not written yet. */
+  /** The batches of lines that are being compressed, and are not written yet. */
   const waiting = new Set<readonly string[]>();
   let before: Observation | undefined;
   let last: Recorded | undefined;

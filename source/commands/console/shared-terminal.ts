@@ -4,11 +4,11 @@ import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import {openTerminal, type Terminal} from '../../terminal/terminal.ts';
 import {type LogFile, openLogFile} from './log-file.ts';
 
-/** The terminal that consoles take turns on, and the log of this program. */
+/** The terminal that the consoles of several clusters share, and pgaf's own log file. */
 export type SharedTerminal = {
   terminal: Terminal;
   log: LogFile;
-  /** From now on the keys are this one's. */
+  /** Sends all further key events to `press`. */
   hear(press: (event: KeyEvent) => void): void;
   /** Resolves when the terminal is gone. */
   gone: Promise<void>;
@@ -18,11 +18,11 @@ export type SharedTerminalOptions = {
   color: boolean;
   logFile: string | undefined;
   settings?: ConsoleSettings;
-  /** Opens what keys come from when standard input is something else. */
+  /** Opens the keyboard when standard input is not the terminal. */
   openInput?: (() => ReadStream) | undefined;
 };
 
-/** Takes the terminal of this process. Undefined, and said so: there is none. */
+/** Opens the terminal of this process. Prints an error and returns undefined when there is no terminal. */
 export function openSharedTerminal({
   color,
   logFile,

@@ -18,7 +18,7 @@ type Environment = Record<string, string | undefined>;
 
 const fileName = 'pgaf.yaml';
 
-/** Writes both into the private folder of a simulated cluster, which is removed with it. `program` is the file that runs as `pgaf`. */
+/** Writes the configuration file and a wrapper script into the temporary folder of a simulated cluster. `program` is the file that runs as `pgaf`. */
 export function writeAccess(folder: string, cluster: ClusterConfiguration, program: URL): DemoAccess {
   const file = join(folder, fileName);
   const command = join(folder, 'pgaf');
@@ -29,8 +29,8 @@ export function writeAccess(folder: string, cluster: ClusterConfiguration, progr
 }
 
 /**
- * Has to be called before a configuration file is used. Where `pgaf demo` wrote it, what pgaf keeps of a cluster (the audit log) is kept
- * beside it, and is removed with it. The problem: that demo has ended.
+ * Must be called before a configuration file is used. If `pgaf demo` wrote the file, pgaf keeps its state (the audit log) in the same temporary folder.
+ * Returns a problem when that demo has ended.
  */
 export function enterDemo(file: string, environment: Environment): Problem | undefined {
   const path = resolve(file);
@@ -45,7 +45,7 @@ export function enterDemo(file: string, environment: Environment): Problem | und
   return undefined;
 }
 
-/** The variables that say where pgaf keeps things, for a simulated cluster: nothing of it stays. */
+/** The environment variables that redirect pgaf's state and cache into the temporary folder of a simulated cluster. */
 export function keptBeside(folder: string): Environment {
   const kept = join(folder, 'kept');
   return {XDG_STATE_HOME: kept, XDG_CACHE_HOME: kept};

@@ -84,7 +84,7 @@ function faultCommand(
   };
 }
 
-/** What a parameter of a fault may be, where the cluster itself says it. */
+/** The completions for a parameter of a fault: the cluster's hosts, nodes or containers, or the fixed choices. */
 function placesFor(name: string, position: number, {hosts}: ClusterConfiguration): readonly string[] {
   const parameters = faultCommands.find(command => command.name === name)?.parameters.split(' ') ?? [];
   const parameter = (parameters[position] ?? '').replaceAll(/[[\]]/g, '');

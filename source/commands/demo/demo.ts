@@ -9,7 +9,7 @@ import {type DemoAccess, keptBeside, writeAccess} from './demo-access.ts';
 import {type DemoCluster, demoCommands} from './demo-commands.ts';
 import {findScenario} from './find-scenario.ts';
 
-/** What the command line says of an embedded cluster. */
+/** The command-line options for the simulated cluster. */
 export type DemoOptions = Flags<'drill'> & {nodes: number; scenario?: string | undefined};
 
 /** `pgaf demo`: opens the console on the embedded cluster; resolves with the exit status when the person has left it. `program` is the file that runs. */
@@ -47,7 +47,7 @@ function firstWords({step}: DemoOptions, {story, begin}: Scenario, {command}: De
   return `in a second terminal: ${command} ${first}   (more: :config)`;
 }
 
-/** The audit log of a simulated cluster is in its own folder, and is removed with it. */
+/** Returns the audit log functions for a simulated cluster. The log is in the cluster's temporary folder, and is deleted with it. */
 export function recorded({
   configuration,
   folder,
@@ -55,7 +55,7 @@ export function recorded({
   return auditWriter(configuration, {...process.env, ...keptBeside(folder)});
 }
 
-/** Starts the thread of a cluster for a scenario. This thread loads what the console needs at the same time. */
+/** Starts the simulated cluster for a scenario in a worker thread. The main thread loads the console's modules at the same time. */
 export async function openCluster(
   options: DemoOptions,
   scenario: Scenario,
@@ -76,7 +76,7 @@ export async function openCluster(
     import('../../ssh/transport/connect.ts'),
     import('pg'),
   ]);
-  // If one fails, the other one is waited for: no thread is left running, and no error is lost.
+  // Wait for both promises even if one fails, so that no thread is left running and no error is lost.
   const [started, loaded] = await Promise.allSettled([starting, loading]);
   if (started.status === 'rejected') return notStarted(started.reason);
   const cluster = started.value;
@@ -93,7 +93,7 @@ function notStarted(error: unknown) {
   return bad('internal', `the simulated cluster cannot be started: ${errorText(error)}`);
 }
 
-/** A console that ended because its cluster died says so. */
+/** Returns the exit status of the console. If the simulated cluster has crashed, prints the error and returns a failure instead. */
 export async function statusAfter(cluster: EmbeddedThread, status: number): Promise<number> {
   const alive = Symbol('alive');
   const death = await Promise.race([cluster.died, Promise.resolve(alive)]);

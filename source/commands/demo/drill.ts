@@ -23,7 +23,7 @@ export async function drill(name: string, options: DemoOptions, program: URL): P
       },
     );
   }
-  // Nobody reads the introduction against the clock.
+  // Start with the time stopped, so that reading the introduction does not count toward the score.
   const opening = await openCluster({...options, step: true}, scenario.value, true, program);
   if (!opening.ok) return opening;
   const cluster = opening.value;
@@ -31,7 +31,7 @@ export async function drill(name: string, options: DemoOptions, program: URL): P
   let asked: ReturnType<typeof cluster.ask> | undefined;
 
   const score = async () => {
-    // Asked once, unless there was no answer: the drill is over then.
+    // Asking for the score ends the drill, so ask only once. Ask again only after a failure.
     asked ??= cluster.ask({ask: 'score'});
     const answer = await asked;
     if (!answer.ok) asked = undefined;

@@ -18,7 +18,7 @@ export async function findScenario(name: string): Promise<Outcome<Scenario>> {
   });
 }
 
-/** The names and titles of those that come with the program, a line each. */
+/** The names and titles of the built-in scenarios, one per line. */
 export function scenarioList(): readonly string[] {
   const width = Math.max(...scenarios.map(({name}) => name.length));
   return scenarios.map(({name, title}) => `${name.padEnd(width)}  ${title}`);

@@ -1,14 +1,14 @@
-/** A command line, and what it does where that is not plain. */
+/** An example command line, and its effect if that is not obvious. */
 export type Example = readonly [line: string, effect?: string];
 
-/** What help says of an action beside its record in the registry. */
+/** The help for an action, in addition to its entry in the registry of actions. */
 type ActionHelp = {
   examples: readonly Example[];
-  /** What the options of its usage mean. */
+  /** The descriptions of the action's options. */
   options?: Readonly<Record<string, string>>;
 };
 
-/** By the id of the action. A test fails when one is missing. */
+/** The help for each action, keyed by the action's id. A test fails when an action is missing. */
 export const actionHelp: Readonly<Record<string, ActionHelp>> = {
   switchover: {
     examples: [

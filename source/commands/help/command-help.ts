@@ -7,7 +7,7 @@ import {commandName, type HelpSection, noteOnActions, type Row, sectionText, typ
 /** Help has to fit the smallest usual terminal. */
 const columns = 80;
 
-/** The commands that words mean: one, or all that begin with them, such as `maintenance`. None when there is no such command. */
+/** Finds the command that the words name, or all commands that begin with them, such as `maintenance`. Empty when none matches. */
 export function commandsMeant(words: readonly string[]): readonly CommandEntry[] {
   const possible = mostLiteral(commandList, words);
   const whole = possible.filter(({usage}) => partsOf(usage).length === words.length);
@@ -46,7 +46,7 @@ function usageLines(entry: CommandEntry): readonly string[] {
   );
 }
 
-/** The phrase of the list of commands as a sentence. What it says about an option stands beside that option. */
+/** Turns a command's short help into a sentence. A trailing remark about an option is dropped, because the option has its own row. */
 function sentence(help: string): string {
   const [phrase = ''] = help.split('. --');
   return `${phrase.charAt(0).toUpperCase()}${phrase.slice(1)}${phrase.endsWith('.') ? '' : '.'}`;

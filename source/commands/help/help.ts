@@ -3,7 +3,7 @@ import {commandList, commands, fixedWords} from '../command-line/command-list.ts
 import {commonExits, type ExitMeaning, exitMeanings} from '../command-line/exit-status.ts';
 import {actionOptions, type CommandOption, commonOptions, type Options, typedAs} from '../command-line/options.ts';
 
-/** One part of the help: left what is typed, right what it means. */
+/** One section of the help. Each row has what the user types on the left, and its meaning on the right. */
 export type HelpSection = {title: string; rows: readonly Row[]; note?: string};
 
 /** The text of --help, from the lists of commands and options, in lines of at most `columns`. */
@@ -13,7 +13,7 @@ export function helpText(columns?: number): string {
     .join('\n\n');
 }
 
-/** A section in lines of at most `columns`. */
+/** Formats a help section in lines of at most `columns` characters. */
 export function sectionText({title, rows, note}: HelpSection, columns = Number.POSITIVE_INFINITY): string {
   const notes = note === undefined ? [] : wrapText(note, columns - 2).map(line => `  ${line}`);
   return [title, ...table(rows, columns), ...notes].join('\n');
@@ -44,7 +44,7 @@ export function helpSections(exits: readonly Row[]): readonly HelpSection[] {
   ];
 }
 
-/** Such an option may mean something else to each command, so its row only names them. */
+/** The help row for an option whose meaning depends on the command. The row only lists the commands that accept the option. */
 function takersRow(named: readonly [string, CommandOption]): Row {
   const takers = commandList.filter(({options}) => named[0] in options).map(({usage}) => usage.split(' [')[0]);
   return [typedOption(named), `of ${takers.join(', ')}`];
@@ -84,7 +84,7 @@ function listed(exits: readonly ExitMeaning[], separator: string): string {
   return exits.map(([status, meaning]) => `${status} ${meaning}`).join(separator);
 }
 
-/** Where the left part is too long for its column, the right part stands on the next line. */
+/** The maximum width of the left help column. After a longer entry, the description starts on the next line. */
 const widest = 34;
 
 function table(rows: readonly Row[], columns: number): readonly string[] {

@@ -3,8 +3,8 @@ import {safeLine} from '../../text/safe-line.ts';
 import {type Dialog, openControllingTerminal} from './dialog.ts';
 
 /**
- * Asks the questions of SSH on the controlling terminal, whatever the standard streams are; without one they stay unanswered. For commands,
- * and for the console before its screen is up. ctrl-C ends the program as it does outside of a question.
+ * Shows SSH prompts on the controlling terminal, even when the standard streams are redirected. Without a terminal they stay unanswered. Commands use
+ * this, and so does the console before it draws its screen. ctrl-C at a prompt ends the program as usual.
  */
 export function askOnTerminal(): Ask {
   return askThrough(openControllingTerminal, () => void process.kill(process.pid, 'SIGINT'));

@@ -1,10 +1,10 @@
 import type {Ask} from '../../ssh/ask.ts';
 
-/** What a command may touch of the outside: its streams, its person, and the signal to end. */
+/** The input and output of a command: its streams, the prompts for the user, and the signal to stop. */
 export type CommandIo = {
   stdout(text: string): void;
   stderr(text: string): void;
-  /** The width of the terminal on standard output; undefined when it is none. */
+  /** The width of the terminal; undefined when standard output is not a terminal. */
   columns?: number | undefined;
   ask: Ask;
   /** Aborted by ctrl-C, SIGTERM and SIGHUP, and when nobody reads the output any more. */

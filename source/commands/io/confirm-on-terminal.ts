@@ -5,12 +5,12 @@ import {type Dialog, openControllingTerminal} from './dialog.ts';
 /** `nobody`: there is no terminal on which a person could answer. */
 type Confirmation = 'yes' | 'no' | 'nobody';
 
-/** Keys that were typed sooner than this were not meant as an answer. */
+/** Keys that arrive within this time are discarded, because the user cannot have meant them as an answer. */
 const armMs = 300;
 
 /**
- * Asks on the controlling terminal for what has to be typed; the default is no. Keys that were pressed before the question was there, and
- * what is pasted, confirm nothing.
+ * Asks the user to type `expected` on the controlling terminal; the default is no. Keys that were pressed before the prompt appeared, and pasted text,
+ * do not confirm.
  */
 export async function confirmOnTerminal(
   expected: string,

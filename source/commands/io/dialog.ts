@@ -4,26 +4,26 @@ import {type Readable, Writable} from 'node:stream';
 import {setTimeout as delay} from 'node:timers/promises';
 import {ReadStream, WriteStream} from 'node:tty';
 
-/** Questions and answers, a line each, with one person. */
+/** A line-based dialog with the user. */
 export type Dialog = {
   say(text: string): void;
   /**
-   * The line that was typed, without its end; undefined when the person does not answer any more (ctrl-C, ctrl-D, hang-up). `typed`: a line
-   * that was pasted is an empty one.
+   * Returns the typed line without its newline; undefined after ctrl-C, ctrl-D or a hang-up. With the option `typed`, a pasted line counts as an empty
+   * answer.
    */
   question(prompt: string, options?: {hidden?: boolean; typed?: boolean}): Promise<string | undefined>;
-  /** Waits so long, and forgets what has been typed until then: it was not meant for what is asked next. */
+  /** Waits `ms` milliseconds, then discards everything typed so far, because it was not meant for the next question. */
   forgetTyped(ms: number): Promise<void>;
-  /** Runs what is said and asked together when nobody else is asking: the questions of two hosts may come at the same time. */
+  /** Runs a conversation after all earlier ones have finished, because two hosts may ask questions at the same time. */
   inTurn<T>(conversation: () => Promise<T>): Promise<T>;
-  /** Whether ctrl-C ended it. */
+  /** Whether the user ended the dialog with ctrl-C. */
   interrupted(): boolean;
   /** Resolves when the person does not answer any more. */
   ended: Promise<void>;
   close(): void;
 };
 
-/** Bracketed paste (xterm, DECSET 2004): the terminal says what is pasted. */
+/** Turns on bracketed paste (xterm, DECSET 2004), so that the terminal marks pasted text. */
 const markPastes = '\u001b[?2004h';
 const doNotMarkPastes = '\u001b[?2004l';
 
@@ -78,14 +78,14 @@ export function openDialog(input: Readable, output: Writable, terminal: boolean)
       const {promise, resolve} = Promise.withResolvers<string | undefined>();
       waiting = resolve;
       pasted = false;
-      // Before the question can be seen: what is pasted at once is marked too.
+      // Turn on bracketed paste before the prompt appears, so that an immediate paste is marked too.
       if (options.typed === true) output.write(markPastes);
       lines.setPrompt(prompt);
       lines.prompt();
       hidden = options.hidden === true;
       const line = await promise;
       if (options.typed === true) output.write(doNotMarkPastes);
-      // The end of the line was not echoed either.
+      // A hidden answer does not echo its newline, so print one.
       if (hidden) output.write('\n');
       hidden = false;
       return options.typed === true && pasted && line !== undefined ? '' : line;
@@ -95,7 +95,7 @@ export function openDialog(input: Readable, output: Writable, terminal: boolean)
       await delay(ms);
       hidden = false;
       typedAhead.length = 0;
-      // Only a terminal's line can be cleared before its end.
+      // Discard the unfinished line with ctrl-U. That works only on a terminal.
       if (terminal && !over) lines.write(null, {ctrl: true, name: 'u'});
     },
     inTurn(conversation) {
@@ -116,7 +116,7 @@ export function openControllingTerminal(): Dialog | undefined {
   try {
     descriptor = openSync('/dev/tty', 'r+');
   } catch {
-    // ENXIO: nobody is there to be asked.
+    // ENXIO: the process has no controlling terminal.
     return undefined;
   }
   const input = new ReadStream(descriptor);

@@ -6,10 +6,10 @@ import type {CommandIo} from './command-io.ts';
 export function processIo(): CommandIo {
   const ending = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => ending.abort());
-  // A terminal that goes away may say so twice, and what is known has to be recorded before the end.
+  // A closing terminal may send SIGHUP twice. The second signal must not kill pgaf before it has written the audit log.
   process.on('SIGHUP', () => ending.abort());
   onOutputClosed(() => ending.abort());
-  // A terminal that is gone takes no words, and what is being done has to be brought to its end all the same.
+  // Writing to a closed terminal fails, but the command must still shut down in order.
   process.stderr.on('error', () => ending.abort());
   return {
     stdout: text => void process.stdout.write(text),
@@ -28,7 +28,7 @@ export function processIo(): CommandIo {
   };
 }
 
-/** Calls back when nobody reads standard output any more (`| head`), which is then no defect; any other failure to write is sysexits' 74. */
+/** Calls the listener when a write to standard output fails. A closed pipe (`| head`) is no error; other failures set exit status 74. */
 export function onOutputClosed(listener: () => void): void {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') process.exitCode = 74;

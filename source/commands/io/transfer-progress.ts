@@ -3,10 +3,10 @@ import type {CommandIo} from './command-io.ts';
 
 const onTerminalMs = 500;
 const inLogMs = 10_000;
-/** The rate is that of the last seconds: the first byte may be long in coming, and later ones too. */
+/** The transfer rate is averaged over this period, because a transfer may start late or stall. */
 const rateOverMs = 10_000;
 
-/** Says how many bytes have gone: on a terminal in one line that changes, elsewhere a line now and then. */
+/** Prints the progress of a transfer. On a terminal it updates one line; otherwise it prints a new line at intervals. */
 export function transferProgress(
   what: string,
   {stderr}: Pick<CommandIo, 'stderr'>,
@@ -16,7 +16,7 @@ export function transferProgress(
   const everyMs = isTerminal ? onTerminalMs : inLogMs;
   let latest = {at: now(), bytes: 0, totalBytes: 0};
   let saidAt = latest.at;
-  /** What was said within the time of the rate, and the last before it. */
+  /** The progress reports within the last `rateOverMs`, plus the last report before that period. */
   let said: {at: number; bytes: number}[] = [latest];
   const print = (at: number) => {
     const {bytes, totalBytes} = latest;

@@ -22,7 +22,7 @@ type EventOptions = {
 /** How far back pgaf asks for Docker's events. Docker keeps only its last 256 anyway. */
 const pastMs = 7 * 86_400_000;
 
-/** What happens around the logs of these containers: Docker's events on each host, and the monitor's where its log is among them. */
+/** The event sources for these containers: Docker's events on each host, and the monitor's events if the monitor is one of the containers. */
 export function eventInputs(options: EventOptions): readonly LogInput[] {
   const {cluster, containers, connection, offsetMs, follow, tail, since, clock} = options;
   const ofMonitor = containers.find(({host, container}) => host.monitor?.container === container)?.host;
@@ -48,7 +48,7 @@ export function isEvent({component}: LogEntry): boolean {
   return component === 'docker' || component === 'monitor';
 }
 
-/** An event of Docker, whose source is Docker, says in its message which container it is about. */
+/** Adds the container's name to the message of a Docker event, because the source of such an event is only "Docker". */
 export function namingContainer(entry: LogEntry): LogEntry {
   const {origin, ...event} = entry;
   if (origin === undefined) return entry;

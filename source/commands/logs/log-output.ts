@@ -1,7 +1,7 @@
-/** Texts are written together once they have this many characters. */
+/** The output buffer is flushed when it has this many characters. */
 const most = 64 * 1024;
 
-/** Makes one write of many short texts, each of which would be a call of the system. What was added shows at the end of the turn. */
+/** Buffers short texts to save system calls. The buffer is flushed at the end of the current turn of the event loop. */
 export class LogOutput {
   readonly #write: (text: string) => void;
   #text = '';

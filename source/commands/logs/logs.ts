@@ -37,17 +37,17 @@ type LogFlags = {encoding?: string | undefined} & Pick<
 > &
   Parameters<typeof loadCluster>[0];
 
-/** The exit status, and what kept the command from beginning. */
+/** The exit status, and the problem that prevented the command from starting. */
 export type LogsResult = {status: number; problem?: Problem};
 
 /** The number of lines of each log, without --since and --tail. */
 const usualTail = 1000;
-/** Some of the logs could not be read. */
+/** The exit status when some of the logs could not be read. */
 const partlyStatus = 1;
 
 /**
- * `pgaf logs`: the logs of the named containers, or of all, merged by time; with names of files those instead. 0 when all were read, 1 when some
- * were not, 69 when none was; as other tools, 141 when nobody reads the output any more, and 130 after Ctrl-C.
+ * `pgaf logs`: prints the logs of the named containers or files, or of all containers, merged by time. Exit status: 0 all logs were read, 1 some were
+ * not, 69 none was, 141 the output pipe was closed, 130 after Ctrl-C.
  */
 export async function logs(
   names: readonly string[],
@@ -94,7 +94,7 @@ export async function logs(
     const skew = compareClocks(new Map([...hosts].map(([name, {offsetMs}]) => [name, offsetMs])));
     for (const [name, offsetMs] of skew.differing) io.stderr(`pgaf: ${skewText(name, offsetMs)}\n`);
     const passes = entryFilter({...wanted.value, since: since === undefined ? undefined : since + skew.usual});
-    // A host that is away must not hold back the logs of the others; when they are followed, it may still come.
+    // Skip unreachable hosts, so that they do not delay the other logs. With --follow they are kept, because they may come back.
     const away = flags.follow ? [] : [...hosts.values()].flatMap(({connection}) => awayProblem(connection) ?? []);
     for (const {host, problem} of away) io.stderr(problemText(host, problem));
     const isAway = ({host}: LogInput) => away.some(each => each.host === host);
@@ -105,7 +105,7 @@ export async function logs(
             ...{cluster, containers, connection: open, follow: flags.follow, tail: flags.tail, since, clock},
             offsetMs: name => hosts.get(name)?.offsetMs ?? 0,
           }).filter(input => !isAway(input));
-    // The monitor decides and the nodes follow: entries of the same moment are in this order.
+    // Events come first among entries with the same time, because the monitor decides before the nodes act.
     const inputs = [...events, ...all.filter(input => !isAway(input))];
     const names = shownNames(inputs);
     const nameOf = (input: LogInput) => names.get(input) ?? input.name;
@@ -116,7 +116,7 @@ export async function logs(
       isLightByEnvironment(process.env),
     );
     const told = new Map<string, number>();
-    /** Before the first line of a log, events would be without what they explain. */
+    /** Older events are skipped: before the first log line, they would have no lines to explain. */
     let eventsFrom = since === undefined ? clock.now() + skew.usual : Number.NEGATIVE_INFINITY;
     const read = await printLogs(inputs, {
       ...{follow: flags.follow, now: clock.now, signal: io.signal},
@@ -134,7 +134,7 @@ export async function logs(
         );
       },
       problem(problem, input) {
-        // What keeps one log of a host from being read mostly keeps the others too.
+        // Do not repeat a recent error: it usually affects all logs of a host.
         if (clock.now() - (told.get(problem.message) ?? 0) < sameProblemMs) return;
         told.set(problem.message, clock.now());
         output.flush();
@@ -173,14 +173,14 @@ export function wantedEntries({level, grep, since, tail, encoding}: WantedFlags)
 }
 
 export function isFile(name: string): boolean {
-  // A container may be called like a file beside us; with its host it is meant for certain.
+  // A container may have the same name as a local file. The file wins, unless the user adds the container's host.
   return existsSync(name) || /^[./~]/.test(name);
 }
 
 type FoundContainer = {host: HostConfiguration; container: string};
 type Found = {cluster: ClusterConfiguration | undefined; containers: readonly FoundContainer[]};
 
-/** The containers that are named; all of the cluster without any name. Files need no configuration. */
+/** Finds the named containers, or all containers of the cluster when no name is given. Files alone need no configuration. */
 async function findContainers(
   names: readonly string[],
   files: readonly string[],
@@ -219,7 +219,7 @@ function containersOf({hosts}: ClusterConfiguration): readonly FoundContainer[] 
   });
 }
 
-/** The name alone where no other log has it: of a file without its folder, of a container without its host. */
+/** Shortens the names of the logs: a file loses its folder, and a container its host, unless the short name is ambiguous. */
 function shownNames(inputs: readonly LogInput[]): ReadonlyMap<LogInput, string> {
   const shown = ({name, host}: LogInput) => {
     if (host !== null) {
@@ -231,7 +231,7 @@ function shownNames(inputs: readonly LogInput[]): ReadonlyMap<LogInput, string> 
   return new Map(inputs.map(input => [input, safeLine(shown(input))]));
 }
 
-/** A host that drops packets has this long. */
+/** How long to wait for a host that drops packets. */
 const firstAnswerMs = 3700;
 
 function awayProblem(connection: HostConnection): {host: string; problem: Problem} | undefined {
@@ -247,7 +247,7 @@ function problemText(name: string, {message, remedy}: Problem): string {
 
 const sameProblemMs = 30_000;
 
-/** How far the clock of a host is ahead of ours; NaN where it cannot be told. */
+/** How far the clock of a host is ahead of this machine's; NaN when it cannot be measured. */
 async function clockOffset(host: HostConnection, now: () => number): Promise<number> {
   if (current(host.link()) === undefined) return Number.NaN;
   const before = now();
@@ -275,7 +275,7 @@ function skewText(host: string, offsetMs: number): string {
   return `the clock of ${host} is ${seconds} s ${offsetMs > 0 ? 'ahead of' : 'behind'} the others; its times are corrected here`;
 }
 
-/** Says afterwards by what this process was ended: 128 and the number of the signal, as a shell has it. */
+/** Returns a function that gives the exit status for the signal that ended this process: 128 plus the signal number, as in a shell. */
 export function noticeEnding(): () => number {
   let status: number | undefined;
   const by = (number: number) => () => {

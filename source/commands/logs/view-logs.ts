@@ -11,7 +11,7 @@ import {usageStatus} from '../command-line/exit-status.ts';
 import {consoleCommand} from '../console/console.ts';
 import {isFile, type LogsResult, wantedEntries} from './logs.ts';
 
-/** Whether these are saved logs, all of which can be read; what is wrong with the others is for `logs` to say. */
+/** Whether all names are readable log files or `-`. Otherwise the plain `logs` command runs, and reports any errors. */
 export function canView(names: readonly string[]): boolean {
   return names.length > 0 && names.every(name => name === '-' || (isFile(name) && canRead(name)));
 }
@@ -45,7 +45,7 @@ export async function viewLogs(names: readonly string[], flags: Flags<'logs'>): 
   return {status};
 }
 
-/** Of the terminal that this process belongs to, when its standard input is a log. */
+/** The controlling terminal. Keys are read from it when standard input is a piped log. */
 const keyboard = '/dev/tty';
 
 function hasKeyboard(): boolean {

@@ -9,7 +9,7 @@ import type {ChangeReceiver} from '../../config/configuration.ts';
 /** One assessed snapshot. */
 type Look = {snapshot: Snapshot; assessment: Assessment; now: number};
 
-/** Who hears of a change, by a name without secrets. `deliver` resolves with why it failed, in words that follow the name. */
+/** A command or URL that is notified of changes. `name` contains no secrets. `deliver` resolves with an error text to print after the name. */
 type Receiver = {
   name: string;
   /** The most calls that run at once, so that a flapping cluster cannot fill this machine with processes. */
@@ -51,7 +51,7 @@ export function changeHook(
   return look => {
     const {level, writable, primary} = look.assessment.verdict;
     const verdict = `${level} ${writable} ${primary}`;
-    // The first thing that is known is no change.
+    // The first known verdict does not count as a change.
     const isChange = before !== undefined && before !== verdict;
     if (before !== undefined || level !== 'unknown') before = verdict;
     if (!isChange) return;
@@ -73,10 +73,10 @@ function receiverOf(receiver: ChangeReceiver, environment: Readonly<Record<strin
   return {name: `the variable ${receiver.environment}`, atOnce: 1, deliver: async () => why};
 }
 
-/** One document at a time, so that they arrive in their order. */
+/** A receiver that posts to a URL. It sends one document at a time, so that the documents arrive in order. */
 function receiverAt(address: string): Receiver {
   const url = new URL(address);
-  // The path of such an address is often a secret.
+  // Use only the origin as the name, because the path of a webhook URL is often a secret.
   return {name: url.origin, atOnce: 1, deliver: look => postJson(url, postOf(look), postMs)};
 }
 
@@ -84,7 +84,7 @@ function documentOf({snapshot, assessment, now}: Look): string {
   return `${JSON.stringify(statusDocument(snapshot, assessment, now))}\n`;
 }
 
-/** With a line that chat programs show. */
+/** The body of the POST request: the status document, plus a `text` field that chat programs display. */
 function postOf({snapshot, assessment, now}: Look): string {
   const {level, summary} = assessment.verdict;
   const text = `${snapshot.cluster.name}: ${level.toUpperCase()}. ${summary}`;
@@ -100,15 +100,15 @@ function runWith([program = '', ...words]: readonly string[], document: string):
     if (code === 0) resolve(undefined);
     else resolve(code === null ? 'was ended' : `ended with exit status ${code}`);
   });
-  // A command that does not read is no mistake.
+  // Ignore write errors: the command does not have to read its standard input.
   child.stdin.on('error', () => undefined);
   child.stdin.end(document);
   return promise;
 }
 
 /**
- * Posts a document to an http or https address. Resolves with why that failed, in words that follow the name of the address; undefined: it was
- * taken. No redirect is followed: the document is for this address only.
+ * Posts a document to an http or https address. Resolves with an error text to print after the address, or with undefined on success. Redirects are not
+ * followed, because the document is meant only for this address.
  */
 export async function postJson(address: URL, document: string, deadlineMs: number): Promise<string | undefined> {
   const open: (to: URL, options: RequestOptions) => ClientRequest =
@@ -117,7 +117,7 @@ export async function postJson(address: URL, document: string, deadlineMs: numbe
   const signal = AbortSignal.timeout(deadlineMs);
   const headers = {'content-type': 'application/json', 'content-length': Buffer.byteLength(document)};
   const request = open(address, {method: 'POST', headers, agent: false, signal});
-  // An address that does not answer must not hold a person who leaves.
+  // A server that does not answer must not keep pgaf from exiting.
   request.on('socket', socket => socket.unref());
   request.on('response', response => {
     resolve(complaint(response.statusCode ?? 0));

@@ -8,8 +8,8 @@ import {displayWidth} from '../../terminal/width.ts';
 import {safeLine} from '../../text/safe-line.ts';
 
 /**
- * `pgaf status` for a person: the verdict first, then the nodes, then what is wrong, each with what to do. No line break at the end. Only the table
- * is fitted to a terminal of `width` columns: a command in a long line can be copied from it.
+ * The text of `pgaf status`: the verdict, the nodes, then each problem with its remedy. There is no final newline. Only the table is fitted to `width`
+ * columns. Other lines are not wrapped, so that the user can copy the commands in them.
  */
 export function statusText(snapshot: Snapshot, assessment: Assessment, width = Number.POSITIVE_INFINITY): string {
   const {verdict} = assessment;
@@ -32,7 +32,7 @@ function monitorLine(snapshot: Snapshot): string {
   const reading = current(snapshot.monitor);
   if (reading !== undefined) {
     const standbys = reading.synchronousStandbyNames === '' ? 'asynchronous' : reading.synchronousStandbyNames;
-    // Where it is not the monitor's port on its own host, the source says how it is reached.
+    // If pgaf does not reach the monitor through its port on its own host, the source ends with ", through ...".
     const way = /, through .*$/.exec(snapshot.monitor?.source ?? '')?.[0] ?? '';
     return `${name} ${reading.version}${way}, number_sync_standbys ${reading.formation.numberSyncStandbys}, ${standbys}`;
   }
@@ -84,7 +84,7 @@ function unknown(value: number | null): string {
   return value === null ? '?' : String(value);
 }
 
-/** What is left out in a narrow terminal, the first one first. */
+/** The columns that are dropped in a narrow terminal, in this order. */
 const dispensable: readonly string[] = ['SYNC', 'HEALTH', 'LSN', 'CONTAINER', 'TLI'];
 
 function nodeTable(nodes: readonly NodeAssessment[], width: number): readonly string[] {

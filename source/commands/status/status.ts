@@ -12,7 +12,7 @@ import {changeHook} from './on-change.ts';
 import {statusText} from './status-text.ts';
 
 const watchMs = 1000;
-/** A container that does not run is asked by its files, after everything else. */
+/** How long to wait for the node identity of a stopped container. It is read from the container's files, after everything else. */
 const identityMs = 5000;
 
 /** `pgaf status`: one reading, or one a second with `watch`, or one at every change with `changes`. The exit status is that of the last reading (0 healthy … 69 nothing reachable). */
@@ -60,13 +60,13 @@ export async function status(
   }
 }
 
-/** What has to differ for a change: whether writes work, who the primary is, and what is wrong. Ages and countdowns do not count. */
+/** A key that differs whenever the cluster's condition changes: the verdict, the primary or the findings. Ages and countdowns do not count. */
 export function conditionOf({verdict, findings}: Assessment): string {
   const wrong = findings.filter(({severity}) => severity !== 'info').map(({code, node}) => `${code} ${node}`);
   return [verdict.level, verdict.writable, verdict.primary, ...wrong.sort()].join('\n');
 }
 
-/** A change in one line. */
+/** Formats a changed verdict as one line, with the time. */
 function changeText({verdict}: Assessment, now: number): string {
   return safeLine(`${new Date(now).toISOString()}  ${verdict.level}  ${verdict.summary}`);
 }

@@ -18,7 +18,7 @@ export async function findByName(
   return found.ok || fitsContainers(word, cluster) ? found : findOnMonitor(word, cluster, timeoutMs);
 }
 
-/** A word that names several containers does so whatever the monitor says. */
+/** Whether the word is the name of a configured container. If several containers have that name, the monitor cannot resolve the ambiguity. */
 function fitsContainers(word: string, {hosts}: ClusterConfiguration): boolean {
   return hosts.some(({node, monitor}) => node?.container === word || monitor?.container === word);
 }
@@ -40,7 +40,7 @@ export async function findOnMonitor(
   }
 }
 
-/** The name may well be that of a node: only the monitor knows. */
+/** The error for a name that is not in the configuration while the monitor is unreachable. The name may still be a registered node. */
 function notAsked(word: string, {monitor, hosts}: Snapshot, {remedy}: Problem): Outcome<never> {
   const reason = problemOf(monitor) ?? problemOf(hosts.find(host => host.monitor !== undefined)?.link);
   const message = `the configuration has no "${word}", and the monitor cannot be asked: ${reason?.message ?? 'it has not answered yet'}`;

@@ -7,10 +7,10 @@ import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
 import {hasChangingNames, type NamesFor, withPresentNames} from './present-containers.ts';
 
-/** Opens a connection, whose questions go to `ask`. */
+/** Opens an SSH connection. `ask` answers its prompts. */
 type OpenHost = (settings: HostSettings, adapters: {ask: Ask; now(): number; random(): number}) => HostConnection;
 
-/** The cluster that the command line means, with the names that its containers have now. */
+/** Loads the cluster that the command line selects, and looks up the current names of its containers. */
 export async function loadCluster(
   flags: Parameters<typeof load>[0],
   use: NamesFor = 'act',
@@ -33,7 +33,7 @@ export function withPresentContainers(cluster: OpenedCluster, ask: Ask, open?: O
   };
 }
 
-/** The cluster with the names that its containers have now, where the configuration finds them by a pattern or a label. */
+/** Looks up the current names of the containers that the configuration selects by a pattern or a label. */
 export async function withNamesOfNow(
   cluster: ClusterConfiguration,
   use: NamesFor,

@@ -9,12 +9,12 @@ export function hasChangingNames({hosts}: ClusterConfiguration): boolean {
   return hosts.some(host => placesOf(host).some(({container}) => isChanging(container)));
 }
 
-/** `watch`: a node whose container is unclear is shown with the reason, beside the others. */
+/** What the container names are needed for. With `watch`, an ambiguous node container is no error: the node is shown with the reason. */
 export type NamesFor = 'act' | 'watch';
 
 /**
- * The cluster with the names that its containers have now. What is not found stays as it is: the commands say so in their own words. The problem is
- * that a pattern also fits the containers of another cluster. That of the monitor is always one: without it, it is not known which cluster this is.
+ * Looks up the current container names of a cluster. A container that is not found stays unchanged, and each command reports that itself. Fails when a
+ * pattern also matches another cluster's containers. For the monitor this fails even with `watch`, because it identifies the cluster.
  */
 export async function withPresentNames(
   cluster: ClusterConfiguration,

@@ -15,7 +15,7 @@ import {auditFileOf} from '../audit/audit-writer.ts';
 import {withFormerBackup} from '../backup/newest-backup.ts';
 import type {CommandIo} from '../io/command-io.ts';
 
-/** One reading of a cluster, and then at what has happened to it. */
+/** One reading of a cluster, and a function that reads what happened before that reading. */
 type Incident = {
   snapshot: Snapshot;
   assessment: Assessment;
@@ -28,7 +28,7 @@ type Incident = {
   past(seconds: number, deadlineMs: number): Promise<Past>;
 };
 
-/** A container that does not run is asked which node it is by its files, after everything else. */
+/** How long to wait for the node identity of a stopped container. It is read from the container's files, after everything else. */
 const identityMs = 5000;
 
 /** Connects to a cluster and passes what it sees to `use`. Waits at most `timeout` seconds for slow hosts. Closes all connections at the end. */

@@ -17,18 +17,18 @@ const readMs = 20_000;
 export type ReportOptions = {
   readOnly: boolean;
   timeout: number;
-  /** How far back. */
+  /** How many seconds of the past to read. */
   seconds: number;
-  /** A moment of the incident that is wanted, by this machine's clock; undefined: the newest one. */
+  /** A time within the wanted incident, by this machine's clock; undefined selects the newest incident. */
   at?: number | undefined;
-  /** A new file; undefined: standard output, or for an archive a name with the cluster and the time. */
+  /** The file to create. When undefined, a report goes to standard output, and an archive is named after the cluster and the time. */
   output: string | undefined;
   full: boolean;
-  /** false: passwords and keys stay in it. */
+  /** Whether to remove passwords and keys from the report. */
   redact: boolean;
 };
 
-/** `pgaf report`: a post-mortem in Markdown, or an archive with everything that belongs to it. 1 when it cannot be written. */
+/** `pgaf report`: writes a post-mortem in Markdown, or an archive with all related files. The exit status is 1 when writing fails. */
 export function report(
   cluster: ClusterConfiguration,
   options: ReportOptions,

@@ -9,15 +9,15 @@ import type {CommandIo} from '../io/command-io.ts';
 import {asTypedInShell} from '../io/shell-words.ts';
 import {withIncident} from './incident.ts';
 
-/** The past is worth a few seconds, and what a host says later is left out. */
+/** The deadline for reading logs and events. Later answers from a host are left out. */
 const pastMs = 6000;
 
-/** A person reads no more than this in the night; `--json` and the report have everything. */
+/** The text shows at most this many lines of past events. `--json` and `pgaf report` have all of them. */
 const mostLines = 25;
 
 /**
- * `pgaf triage`: whether the application can write, what is wrong, what to do and what not; then what everybody says, and what has happened in
- * the last `seconds`. Changes nothing. The exit status is that of `pgaf status`.
+ * `pgaf triage`: prints whether the application can write, what is wrong, and what to do and to avoid. Then it prints what each source reports, and the
+ * events of the last `seconds`. It changes nothing. The exit status is that of `pgaf status`.
  */
 export function triage(
   cluster: ClusterConfiguration,
@@ -27,7 +27,7 @@ export function triage(
   return withIncident(cluster, options, io, async ({snapshot, assessment, now, docker, isReached, past}) => {
     const print = (lines: readonly string[]) => io.stdout(`${asTypedInShell(lines.map(safeLine).join('\n'))}\n`);
     const actions = possibleActions({snapshot, assessment, now, docker});
-    // Whoever was asleep a minute ago reads this while the rest is fetched.
+    // Print the verdict at once, so that the user can read it while the logs are fetched.
     if (!options.json) print([...verdictLines(snapshot, assessment, now), ...actionLines(actions, 'pgaf ')]);
     const read = await past(options.seconds, pastMs);
     const {story, keepers, missing, reach, now: clock} = read;
