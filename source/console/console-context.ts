@@ -10,7 +10,7 @@ import type {ConsoleEnvironment} from './running-console.ts';
 import type {StateUpdates} from './state/state-changes.ts';
 import type {ConsoleState, ConsoleStore} from './store.ts';
 
-/** What all parts of a running console share: the cluster, the state, the way through the screens, and the program around it. */
+/** What all parts of a running console share: the cluster, the state, the navigation, and the services of the program. */
 export type ConsoleContext = Navigation &
   StateUpdates<ConsoleState> & {
     cluster: ClusterConfiguration;
@@ -18,15 +18,15 @@ export type ConsoleContext = Navigation &
     collector: Collector;
     store: ConsoleStore;
     kinds: readonly ActionKind[];
-    /** pgaf's own keys; those of the state are the ones that the person has chosen. */
+    /** The default key bindings. The bindings in the state include the user's custom keys. */
     usualBindings: readonly Binding[];
-    /** The node that the keys are about. */
+    /** The name of the selected node. */
     selected(): string | undefined;
-    /** What actions see of the cluster. */
+    /** The current state of the cluster, as actions need it. */
     situation(): Situation;
     /** Reads the sessions of a host's node, and keeps them at least until `use` has returned. */
     readSessions(host: string | undefined, use: () => void): Promise<void>;
-    /** Judges what is known now. */
+    /** Assesses the newest snapshot at once, and updates the store. */
     observe(urgent: boolean): void;
     host(name: string): HostConnection | undefined;
     /** The argv that stands for `docker`, by host. */
@@ -37,8 +37,8 @@ export type ConsoleContext = Navigation &
     copy(text: string): void;
     /** Shows a text in the person's own pager. */
     page(pieces: Iterable<LogPiece>): void;
-    /** Whether a person sees this console. What SSH asks while nobody does stays unanswered, and is asked again when somebody comes. */
+    /** Sets whether this console is visible. SSH prompts are dismissed while it is hidden, and repeated when it is shown again. */
     setAttended(isThere: boolean): void;
-    /** Ends the watching; the collector is closed apart. */
+    /** Stops observing the collector. The collector itself is closed separately. */
     stop(): void;
   };

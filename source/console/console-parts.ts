@@ -13,7 +13,7 @@ import {type LogKeys, logKeys} from './log/log-keys.ts';
 import {connectPage} from './prompt/uri-command.ts';
 import {type ContainerSessions, containerSessions} from './sessions/container-sessions.ts';
 
-/** What a person works with in a console. Each part has its own keys. */
+/** The features of a console. Each one handles its own keys. */
 export type ConsoleParts = {
   actions: ActionKeys;
   sessions: ContainerSessions;
@@ -21,12 +21,12 @@ export type ConsoleParts = {
   logs: LogKeys;
   incident: IncidentKeys;
   activity: SessionsKeys;
-  /** What down, up, the page keys and the ends do on the screen that shows. */
+  /** Moves the selection or scrolls the current screen, for the arrow, page, home and end keys. */
   move(by: number): void;
   pointing: Pointing;
   nodeFilter: NodeFilterKeys;
   lineFilter: LineFilterKeys;
-  /** Asks first while an action runs. */
+  /** Quits the console. While an action runs, it asks for confirmation first. */
   leave(): void;
   /** Shows how an application connects. */
   showConnection(): Promise<void>;

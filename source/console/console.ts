@@ -11,7 +11,7 @@ import {consoleCommands} from './prompt/console-commands.ts';
 import {promptLine} from './prompt/prompt-line.ts';
 import type {ConsoleEnvironment, RunningConsole} from './running-console.ts';
 
-/** Starts the watchers and the store. `open` makes the watchers; tests pass their own. */
+/** Starts the watchers and the store. `open` creates the watchers; tests pass their own. */
 export function startConsole(
   cluster: ClusterConfiguration,
   environment: ConsoleEnvironment,

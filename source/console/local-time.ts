@@ -5,7 +5,7 @@ export function localDay(at: number): string {
   return [date.getMonth() + 1, date.getDate()].map(part => String(part).padStart(2, '0')).join('-');
 }
 
-/** The time of day in this machine's time zone, on 24 hours. */
+/** The time of day in this machine's time zone, in 24-hour format. */
 export function localTimeOfDay(at: number): string {
   if (!Number.isFinite(at)) return '??:??:??';
   const date = new Date(at);

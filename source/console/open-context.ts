@@ -16,7 +16,7 @@ import {observing} from './state/observing.ts';
 import {type StateUpdates, stateUpdatesOf} from './state/state-changes.ts';
 import {type ConsoleState, createConsoleStore} from './store.ts';
 
-/** Starts the watchers, and brings what they see into a new store. */
+/** Starts the watchers, and feeds their snapshots into a new store. */
 export function openContext(
   cluster: ClusterConfiguration,
   environment: ConsoleEnvironment,

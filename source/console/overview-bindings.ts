@@ -3,7 +3,7 @@ import {bindingsOf} from './keys/bindings.ts';
 import type {ChosenKeys} from './keys/key-map.ts';
 import {lists} from './screen.ts';
 
-/** The keys of a console that the list of all clusters has too, and what is different about them there. */
+/** The console keys that also work in the list of clusters, with the properties that differ there. */
 const inOverview: Partial<Record<Command, Partial<Binding>>> = {
   open: {
     keys: ['enter', 'd'],
@@ -21,7 +21,7 @@ const inOverview: Partial<Record<Command, Partial<Binding>>> = {
   ...{help: {}, retry: {}, suspend: {}, redraw: {}, 'previous-cluster': {}},
 };
 
-/** The bindings of the list, with the keys that a person has chosen. A chosen key loses the meaning that it has only in this list. */
+/** The bindings for the list of clusters, with the user's custom keys. A custom key overrides a default key of this list. */
 export function overviewBindingsWith(chosen: ChosenKeys): readonly Binding[] {
   const usual = withOtherClusters(bindingsOf([]))
     .filter(({id}) => id in inOverview)
@@ -33,7 +33,7 @@ export function overviewBindingsWith(chosen: ChosenKeys): readonly Binding[] {
   }));
 }
 
-/** The bindings of a console from which a person can go on to other clusters. */
+/** Adds the bindings for switching to other clusters to the bindings of a console. */
 export function withOtherClusters(own: readonly Binding[]): readonly Binding[] {
   const previous: Binding = {
     id: 'previous-cluster',

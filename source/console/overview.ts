@@ -19,37 +19,37 @@ import {expired, newWindow, type WindowState} from './window-state.ts';
 
 /** Everything that the list of all clusters draws. */
 export type OverviewState = WindowState & {
-  /** The worst first. */
+  /** The clusters, sorted so that the one in the worst state is first. */
   clusters: readonly ListedCluster[];
-  /** undefined: the first one, whichever that is. */
+  /** The name of the selected cluster; undefined selects whichever is first. */
   selected: string | undefined;
 };
 
 type OverviewEnvironment = {
   now(): number;
-  /** Keys that the person has chosen; they were checked. */
+  /** The user's custom keys, already validated. */
   keys: ChosenKeys;
   /** Opens the console of a cluster. */
   enter(name: string): void;
   previous(): void;
   quit(): void;
-  /** What still runs in a cluster whose console was left; quitting ends it. */
+  /** Returns a warning if an action still runs in a hidden console, because quitting would interrupt it. */
   running(): string | undefined;
   retryNow(): void;
   suspend(): void;
-  /** Commands of the prompt beside those of the list. */
+  /** Prompt commands in addition to those of the list. */
   commands: readonly PromptCommand[];
 };
 
-/** The list of all clusters while it shows. */
+/** The controller for the list of all clusters. */
 export type Overview = Pick<StateUpdates<OverviewState>, 'set' | 'onDraw' | 'onRedraw'> &
   Pick<WindowContext, 'notify' | 'resize' | 'scrolled'> &
   Pick<Pointing, 'setRowLookup'> & {
     store: StoreApi<OverviewState>;
     press(event: KeyEvent): void;
-    /** Takes what is known now. */
+    /** Updates the list with the newest state of the clusters. */
     see(clusters: readonly ListedCluster[]): void;
-    /** The list is no longer on the screen: its help and its notice end. */
+    /** Closes the help and clears the notice when the list is hidden. */
     leave(): void;
     select(name: string): void;
   };
@@ -78,7 +78,7 @@ export function createOverview(clusters: readonly ListedCluster[], environment: 
     if (next !== undefined) select(next);
   }
 
-  /** Asks once more while something runs that would end with this program. */
+  /** Quits. If an action is still running, the first call only warns. */
   function quit(): void {
     const running = environment.running();
     if (running === undefined || store.getState().notice?.text === running) environment.quit();
@@ -159,7 +159,7 @@ export function selectedCluster(
   return shown.find(({configuration}) => configuration.name === state.selected) ?? shown[0];
 }
 
-/** `:cluster NAME`. */
+/** The `:cluster NAME` command, which switches to another cluster. */
 export function clusterCommand(names: () => readonly string[], enter: (name: string) => void): PromptCommand {
   return {
     name: 'cluster',

@@ -25,7 +25,7 @@ import type {Notice} from './window-state.ts';
 /** The console while it runs: what the screens read, and the keys that they pass on. */
 export type RunningConsole = {
   store: ConsoleStore;
-  /** The lines of the open log, for the one who paints them. */
+  /** The pane of the open log, from which the log screen reads its lines. */
   logPane(): LogPane | undefined;
   press(event: KeyEvent): void;
   /** The screens give a function that says whether a dialog is completely visible. Until it is, nothing can be confirmed. */
@@ -38,7 +38,7 @@ export type RunningConsole = {
   scrolled: Navigation['scrolled'];
   onDraw(listener: (urgency: Urgency) => void): () => void;
   onRedraw(listener: () => void): () => void;
-  /** Says something at the bottom of the screen. */
+  /** Shows a notice at the bottom of the screen. */
   notify(text: string, tone: Notice['tone'], more?: Pick<Notice, 'stays'>): void;
   /** Shows a page of text, as an answer of the prompt. */
   showPage(page: {title: string; lines: readonly string[]}): void;
@@ -49,49 +49,49 @@ export type RunningConsole = {
 
 /** How the console switches to another cluster of the configuration. */
 export type OtherClusters = {
-  /** To the list of all. */
+  /** Switches to the list of all clusters. */
   overview(): void;
-  /** To the one that was looked at before. */
+  /** Switches to the previously visited cluster. */
   previous(): void;
 };
 
 export type ConsoleEnvironment = AdapterClock & {
-  /** Nothing can be changed, and the person cannot lift that. */
+  /** The console is read-only, and `:write` cannot change that. */
   readOnly: boolean;
   /** The actions that can be started; pgaf's own when not given. */
   kinds?: readonly ActionKind[];
-  /** Keys that the person has chosen; they were checked. */
+  /** The user's custom keys, already validated. */
   keys?: ChosenKeys;
   /** Gives the terminal back to the shell until `fg`. */
   suspend?(): void;
   /** Puts a text into the clipboard of the person's terminal. */
   copy?(text: string): void;
-  /** Creates the cluster; loaded when somebody asks. */
+  /** Plans and runs a bootstrap. The code is loaded on first use. */
   bootstrap?: OpenBootstrap;
   /** The newest backup that this machine has of the cluster. */
   lastBackup?(): Promise<KnownBackup | undefined>;
-  /** What was done to the cluster from this machine. */
+  /** Reads the audit log of the cluster on this machine. */
   audit?: ReadAudit;
   recorded?: ReadRecorded;
-  /** The time of an embedded cluster. */
+  /** Returns the time of the simulated cluster; absent for a real cluster. */
   time?: () => ClusterTime | undefined;
   operator: Operator;
-  /** Writes runs of actions down. */
+  /** Records the run of an action in the audit log. */
   record(run: ActionRun): Outcome<void>;
-  /** Writes sessions in containers down. */
+  /** Records a session in a container in the audit log. */
   recordSession: RecordSession;
-  /** What keys do beside those of the console itself. */
+  /** Key handlers in addition to the console's own. */
   handlers?: {readonly [command in Command]?: () => void};
   /** Commands of the prompt beside the console's own. */
   commands?: readonly PromptCommand[];
-  /** Commits on the primary, to see whether writes get through; without it nobody does. */
+  /** Opens the write probe, which tests commits on the primary. Without it, the console never probes. */
   probe?: OpenProbe;
-  /** Hands the terminal to programs in containers; without it there are none. */
+  /** Hands the terminal to a program in a container. Without it, the console cannot open such programs. */
   handover?: TerminalHandover;
   /** Shows a text in the person's own pager. */
   page?(pieces: Iterable<LogPiece>): Promise<Outcome<void>>;
   /** Saved logs that the console shows in place of a cluster. */
   savedLogs?: SavedLogs;
-  /** Absent when the configuration has only this one. */
+  /** Switches to other clusters; absent when the configuration has only one cluster. */
   clusters?: OtherClusters;
 };

@@ -4,25 +4,25 @@ import type {View} from '../cluster/sessions/session-rows.ts';
 import type {TypedFilter} from './filters/line-filter.ts';
 import type {Anchor} from './state/reading-position.ts';
 
-/** How far a screen is scrolled, and what is being read there. */
+/** The scroll position of a screen, and the item that the user is reading. */
 export type Scrolled = {scroll: number; anchor?: Anchor | undefined};
 
 type Filtered = {filter?: TypedFilter | undefined};
 
-/** A screen with what its keys have changed. `screens/app.tsx` has the component of each. */
+/** A screen and its own state, such as scroll position and filter. `screens/app.tsx` maps each screen to its component. */
 export type Screen =
   | ({name: 'clusters'} & Filtered)
   | {name: 'cluster'}
   | ({name: 'node'; node: string} & Scrolled)
-  /** One finding as it was when its screen was opened, and since when it holds, by the cluster's clock. */
+  /** The screen of one finding. It keeps the finding as it was when opened, and the time it began by the cluster's clock. */
   | ({name: 'finding'; key: string; finding: Finding; beganAt: number} & Scrolled)
   | {name: 'log'}
   | {name: 'action'}
   | {name: 'bootstrap'}
-  /** The story of what has happened; `isSingle`: the monitor's events one by one. */
+  /** The events screen. It shows the summarized story, or with `isSingle` the monitor's individual events. */
   | ({name: 'events'; isSingle?: boolean} & Scrolled & Filtered)
   | ({name: 'triage'} & Scrolled)
-  /** `order` is an index into the orders of the view. `selected` has the last place of its row too, in case the row ends. */
+  /** The sessions screen. `order` indexes the sort orders of the view. `selected` also keeps its row index, in case the session ends. */
   | ({
       name: 'sessions';
       view: View;
@@ -32,7 +32,7 @@ export type Screen =
       paused?: readonly Server[] | undefined;
     } & Filtered)
   | ({name: 'help'} & Scrolled & Filtered)
-  /** A page of plain text, with which the prompt answers. */
+  /** A page of plain text, shown as the result of a prompt command. */
   | ({name: 'page'; title: string; lines: readonly string[]} & Scrolled);
 
 export type ScreenName = Screen['name'];
@@ -43,17 +43,17 @@ export const everywhere: readonly ScreenName[] = [
   ...(['cluster', 'node', 'finding', 'log', 'action'] as const),
   ...(['bootstrap', 'events', 'triage', 'sessions', 'help', 'page'] as const),
 ];
-/** The screens in which a person moves about. A dialog has all keys to itself. */
+/** The screens on which the navigation keys work. Dialogs are left out, because they consume all keys. */
 export const lists: readonly ScreenName[] = everywhere.filter(name => name !== 'action' && name !== 'bootstrap');
 /** The screens on which a node is selected. */
 export const withNode: readonly ScreenName[] = ['cluster', 'node'];
 
-/** The screen that shows. */
+/** The screen that is currently visible. */
 export function topScreen({screens}: {screens: readonly Screen[]}): Screen {
   return screens.at(-1) ?? {name: 'cluster'};
 }
 
-/** Whether two screens are the same one, wherever each is scrolled. */
+/** Whether two screens show the same thing, regardless of their scroll positions. */
 export function isSameScreen(one: Screen | undefined, other: Screen | undefined): boolean {
   if (one?.name === 'node' && other?.name === 'node') return one.node === other.node;
   if (one?.name === 'finding' && other?.name === 'finding') return one.key === other.key;

@@ -17,23 +17,23 @@ import {editedFilter, newWindow, type WindowState} from './window-state.ts';
 export type ConsoleState = WindowState & {
   snapshot: Snapshot;
   assessment: Assessment;
-  /** The worst lag of every few seconds, newest last, by node name. */
+  /** The highest lag in each interval of a few seconds, newest last, by node name. */
   lagHistory: ReadonlyMap<string, readonly LagPoint[]>;
   /** Names of nodes and fields that changed lately, with the time of the change: `pg_node1.reportedState`. */
   changes: ReadonlyMap<string, number>;
-  /** What has happened, as far as it is known; told while somebody looks. */
+  /** What is known about past events. It is updated only while the user views it. */
   past: PastState;
   selectedNode: string | undefined;
-  /** The finding that the keys of the first screen are about; undefined: they are about the nodes. */
+  /** The selected finding on the cluster screen; undefined when the focus is on the nodes. */
   chosenFinding: ChosenFinding | undefined;
   /** The action that is being confirmed, runs, or has ended. */
   action: ActionRun | undefined;
-  /** Commits on the primary that show whether writes get through; undefined: none are made. */
+  /** The results of the write probe; undefined while the probe is off. */
   probe: ProbeState | undefined;
-  /** A cluster that is being created, or was. */
+  /** The bootstrap that is being planned, is running, or has ended. */
   bootstrap: BootstrapState | undefined;
   logPane: LogPaneState | undefined;
-  /** Of a recording that is seen again. */
+  /** The timeline of the recording; set only during a replay. */
   timeline?: Timeline | undefined;
   /** The actions that can be started here; never changes. */
   kinds: readonly ActionKind[];
@@ -60,7 +60,7 @@ export function createConsoleStore(
   }));
 }
 
-/** Whether letters are letters now, or the keys those of a dialog. */
+/** Whether keys currently go to a text field or a dialog, instead of the key bindings. */
 export function isTyping(state: ConsoleState): boolean {
   const {name} = topScreen(state);
   if (state.question !== undefined || state.prompt !== undefined || name === 'action' || name === 'bootstrap')

@@ -6,13 +6,13 @@ import type {Question} from './sessions/question.ts';
 
 /** What a console and the list of clusters both have. The prompt, the notices, the footer and the help read only this. */
 export type WindowState = {
-  /** This machine's clock in ms; moves once a second at least. */
+  /** This machine's clock in ms. It is updated at least once a second. */
   now: number;
-  /** The way from the first screen to the one that shows; never empty. */
+  /** The stack of open screens, with the visible one last; never empty. */
   screens: readonly Screen[];
-  /** Only nodes that fit are in the table; undefined: all are. */
+  /** The filter for the table of nodes; undefined shows all nodes. */
   nodeFilter: TypedFilter | undefined;
-  /** Asked by the SSH edge: shown above everything until it is answered. */
+  /** An open question, such as an SSH prompt. It covers the screen until it is answered. */
   question: Question | undefined;
   /** The line that is typed after `:`; undefined when none is. */
   prompt: PromptState | undefined;
@@ -23,7 +23,7 @@ export type WindowState = {
   quitAskedAt: number | undefined;
 };
 
-/** A line above the footer. It goes after some seconds, or with `stays` only when the person leaves the screen. */
+/** A line above the footer. It disappears after a few seconds, or with `stays` only when the user leaves the screen. */
 export type Notice = {text: string; tone: 'info' | 'warning' | 'danger'; at: number; stays?: true};
 
 export function newWindow(first: Screen, bindings: readonly Binding[], now: number): WindowState {
@@ -33,7 +33,7 @@ export function newWindow(first: Screen, bindings: readonly Binding[], now: numb
   };
 }
 
-/** The filter of the screen that shows, while it is being typed. */
+/** The filter of the current screen while the user is editing it; otherwise undefined. */
 export function editedFilter(state: WindowState): TypedFilter | undefined {
   const screen = topScreen(state);
   const filter = screen.name === 'cluster' ? state.nodeFilter : 'filter' in screen ? screen.filter : undefined;
@@ -44,7 +44,7 @@ export function editedFilter(state: WindowState): TypedFilter | undefined {
 export const quitAgainMs = 2000;
 const noticeMs = 6000;
 
-/** The changes that end a notice and the question of ctrl-c when their time is over. */
+/** The state changes that clear an expired notice and an expired "press ctrl-c again" hint. */
 export function expired({notice, quitAskedAt}: WindowState, now: number): Partial<WindowState> {
   return {
     ...(notice !== undefined && notice.stays !== true && now - notice.at > noticeMs ? {notice: undefined} : {}),

@@ -8,12 +8,12 @@ import type {PaletteEntry, PromptCommand} from '../prompt/prompt.ts';
 import {onSelected} from './bound-action.ts';
 
 type ActionCommandContext = Pick<ConsoleContext, 'kinds' | 'situation' | 'selected'> & {
-  /** The line of the prompt as far as it is typed. */
+  /** The text that the user has typed at the prompt so far. */
   typed: string;
   start(action: Action, forced: boolean): void;
 };
 
-/** Every action as words of the prompt, and `force` before any of them to go past a failed check. */
+/** Returns a prompt command for each action, plus `:force`, which runs an action even though its checks failed. */
 export function actionCommands(context: ActionCommandContext): readonly PromptCommand[] {
   const {kinds} = context;
   const names = [...new Set(kinds.map(firstWord))];
@@ -42,7 +42,7 @@ function actionCommand(name: string, context: ActionCommandContext): PromptComma
   };
 }
 
-/** One form of an action, with the reason when it cannot start now: on the node that is typed, or else on the selected one. */
+/** Builds the palette entry for an action. It says why the action cannot start on the typed node, or else on the selected node. */
 function entryOf(kind: ActionKind, {situation, selected, typed}: ActionCommandContext): PaletteEntry {
   const now = situation();
   const words = typed.split(/\s+/).filter(word => word !== '');
@@ -51,7 +51,7 @@ function entryOf(kind: ActionKind, {situation, selected, typed}: ActionCommandCo
     target === undefined ? good(onSelected(kind, selected())) : withTarget(now, kind, {node: target}, selected());
   const whole = readAction(words, [kind], now, selected());
   const action = whole.ok ? whole.value : request.ok ? kind.of(request.value) : undefined;
-  // While the name is unfinished, only a reason that is true for every node counts.
+  // While the node name is incomplete, show only a reason that applies to every node.
   const possible = action?.available(now) ?? (kind.tier === 'read' ? available : mayChange(now));
   const {usage, help} = kind;
   return {
@@ -61,7 +61,7 @@ function entryOf(kind: ActionKind, {situation, selected, typed}: ActionCommandCo
   };
 }
 
-/** The word in the place of the node, when the words before it are those of this kind. */
+/** Returns the typed node name, if the words before it match the usage of this action. */
 function typedTarget(kind: ActionKind, words: readonly string[]): string | undefined {
   const {parts} = readUsage(kind.usage);
   const place = parts.findIndex(part => part.part === 'placeholder' && standsForNode(part.placeholder));
@@ -82,7 +82,7 @@ function start(
   return good({});
 }
 
-/** The action that words mean now; a node that is left out is the selected one. */
+/** Parses the typed words into an action. If they name no node, the action applies to the selected node. */
 function readAction(
   words: readonly string[],
   kinds: readonly ActionKind[],

@@ -15,25 +15,25 @@ import {isTyping} from '../store.ts';
 
 /** How a person starts an action, confirms it and leaves its screen. */
 export type ActionKeys = {
-  /** Opens the action's screen to be confirmed; one that runs is shown instead. `forced`: failed checks may be gone past. */
+  /** Opens the confirmation dialog of an action, or shows the running action instead. `forced` overrides failed checks. */
   start(action: Action, forced?: boolean): void;
-  /** A key on the action's screen. */
+  /** Handles a key on the action's screen. */
   press(event: KeyEvent): void;
   setVisibilityCheck(isShownWhole: (run: ActionRun) => boolean): void;
 };
 
-/** A key that arrives sooner than this after a dialog opened was meant for what was there before. */
+/** A dialog ignores keys for this long after it opens, because they were meant for the previous screen. */
 const armMs = 250;
 /** A destructive action cannot be confirmed until its dialog has been open for this long. */
 const destructiveArmMs = 3000;
 
-/** The keys of an action's dialog. An action runs only after it was shown whole and was confirmed by keys, not by a paste. */
+/** Handles the keys of an action's dialog. An action runs only if its dialog was fully visible and the confirmation was typed, not pasted. */
 export function actionKeys(context: ConsoleContext): ActionKeys {
   const {store, set, situation, now, collector, environment, notify} = context;
   const showRun = () => context.show({name: 'action'});
   let isShownWhole: (run: ActionRun) => boolean = () => false;
   let identity = '';
-  /** Keys were pressed before they counted, so an `n` after them may belong to the name. */
+  /** Set when the dialog has ignored early keys. A following `n` may then be a letter of the name, not a "no". */
   let isHasty = false;
   let stop = new AbortController();
   let leave = new AbortController();
@@ -53,7 +53,7 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
     else open(action, forced);
   }
 
-  /** The dialog opens on a list that is read after the key. If the person has moved on by then, it does not open. */
+  /** Reads the database sessions again, then opens the dialog. The dialog does not open if the user has left the screen or is typing. */
   async function openWithSessions(action: Action, forced: boolean): Promise<void> {
     const from = context.screen();
     await context.readSessions(placeOf(situation(), action.request.node)?.host.name, () => {
@@ -69,7 +69,7 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
     set({action: run}, true);
     showRun();
     if (collector.readSetup !== undefined && restsOnSetup(run.checks)) void readSetup();
-    // The screen says when, so that nobody types in vain.
+    // The dialog shows when it starts to accept keys, so that the user does not type too early.
     setTimeout(() => arm(run), leastMs(run)).unref();
   }
 
@@ -114,13 +114,13 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
     }
     if (asking) typeConfirmation(run, event);
     else if (key === 'c' && canStop(run)) stop.abort();
-    // Who sees that it does not end by itself needs another action to help it, and one is watched at a time.
+    // `w` stops watching a stuck action. The user may need another action to fix it, and only one is watched at a time.
     else if (key === 'w' && run.phase === 'running') leave.abort();
     else if (key === 'u') takeBack(run);
     else if (key === 'y') copyCommands(run);
   }
 
-  /** Whether `n` says no, and is not a letter of the name that has to be typed. */
+  /** Whether the key `n` means "no", rather than a letter of the name that confirms the action. */
   function isNo(run: ActionRun): boolean {
     const expected = confirmationOf(run, store.getState().snapshot.cluster);
     return run.typed === '' && !expected.startsWith('n') && !(isHasty && expected.includes('n'));
@@ -161,12 +161,12 @@ function leastMs(run: ActionRun): number {
   return run.action.tier === 'destructive' ? destructiveArmMs : armMs;
 }
 
-/** A step as a person would paste it on this machine. */
+/** Formats a step as an ssh command that the user can paste into a local shell. */
 function commandOf({host, argv}: {host: string; argv: readonly string[]}): string {
   return pastedCommand(['ssh', host, pastedCommand(argv)]);
 }
 
-/** True when a run has further steps that can be left undone. */
+/** Whether a running action can be stopped, because some of its steps have not started yet. */
 export function canStop(run: ActionRun): boolean {
   return run.phase === 'running' && !run.stopping && run.steps.some(step => step.state === 'waiting');
 }

@@ -5,7 +5,7 @@ import {memoize} from '../../scheduling/memoize.ts';
 import type {Binding} from '../keys/binding.ts';
 import type {ConsoleState} from '../store.ts';
 
-/** The action that a binding starts for the selected node. Where several share the key: the one that can be started now. */
+/** Returns the action that a key starts for the selected node. If several actions share the key, prefers one that is available now. */
 export function actionOf(
   binding: Binding,
   kinds: readonly ActionKind[],
@@ -20,7 +20,7 @@ export function actionOf(
   return possible.find(action => action.available(situation).available) ?? possible[0];
 }
 
-/** Why a binding does nothing now. Undefined: it works. */
+/** Returns the reason why a key does nothing at the moment; undefined when the key works. */
 export function unavailable(
   binding: Binding,
   state: Pick<ConsoleState, 'snapshot' | 'assessment' | 'now' | 'selectedNode' | 'kinds'>,
@@ -32,7 +32,7 @@ export function unavailable(
   return available === undefined || available.available ? undefined : available.reason;
 }
 
-/** The request of a kind, with the selected node where the kind needs one. */
+/** Builds the request for an action. The request names the selected node if the action needs a node. */
 export function onSelected(kind: ActionKind, selectedNode: string | undefined): {node?: string} {
   return needsNode(kind) && selectedNode !== undefined ? {node: selectedNode} : {};
 }

@@ -6,7 +6,7 @@ import type {ConsoleState} from '../store.ts';
 
 export type SessionsScreen = ScreenNamed<'sessions'>;
 
-/** The servers that the screen shows: as they are, or as they were when it was paused. Only the connections have the monitor. */
+/** The servers on the sessions screen: live, or frozen while the screen is paused. Only the Connections view includes the monitor. */
 export function shownServers(
   {snapshot, assessment}: Pick<ConsoleState, 'snapshot' | 'assessment'>,
   screen: Pick<SessionsScreen, 'scope' | 'paused' | 'view'>,
@@ -15,7 +15,7 @@ export function shownServers(
   return servers.filter(({role}) => role !== 'monitor' || screen.view === 'connections');
 }
 
-/** A filter that is no valid expression yet hides nothing. */
+/** The sorted and filtered rows of the sessions screen. An invalid filter expression hides nothing. */
 export function listedRows(
   servers: readonly Server[],
   {view, order, filter}: Pick<SessionsScreen, 'view' | 'order' | 'filter'>,
@@ -24,7 +24,7 @@ export function listedRows(
   return rowsOf(view, servers, {order, fits: parsed?.ok === true ? parsed.value.matches : undefined});
 }
 
-/** The row that the keys are about: the first one until the person has chosen. undefined when what was chosen has ended. */
+/** The selected row: the first one until the user selects another. undefined when the selected session has ended. */
 export function selectedRow(
   rows: readonly ListedRow[],
   {selected}: Pick<SessionsScreen, 'selected'>,

@@ -2,7 +2,7 @@ import {clientWords, protection} from '../../cluster/sessions/session.ts';
 import type {ListedRow} from '../../cluster/sessions/session-rows.ts';
 import {duration} from '../../text/duration.ts';
 
-/** All that is known of a row, for a page and for the clipboard. */
+/** All details of a row on the sessions screen, for the details page and the clipboard. */
 export function rowDetails(row: ListedRow): {title: string; lines: readonly string[]} {
   if (row.view === 'connections') {
     const states = [...Map.groupBy(row.sessions, ({state}) => state)].map(([state, {length}]) => `${length} ${state}`);

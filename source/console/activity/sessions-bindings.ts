@@ -2,7 +2,7 @@ import type {Binding} from '../keys/binding.ts';
 
 const here = {screens: ['sessions'], group: 'look', isOverridable: true} as const;
 
-/** The key of the sessions, and the keys on their screen. */
+/** The key that opens the sessions screen, and the keys on that screen. */
 export const sessionsBindings: readonly Binding[] = [
   {
     ...here,

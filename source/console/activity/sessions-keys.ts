@@ -13,7 +13,7 @@ export type SessionsKeys = {handlers: CommandHandlers; move(by: number): void; s
 const nextView = {now: 'connections', connections: 'statements', statements: 'now'} as const;
 const idleMinutes = '10';
 
-/** What the keys of the sessions do. `start` opens the dialog of an action. */
+/** Handles the keys of the sessions screen. `start` opens the dialog of an action. */
 export function sessionsKeys(context: ConsoleContext, start: (action: Action) => void): SessionsKeys {
   const {store, screen, show, replace, notify} = context;
   const on = (work: (top: SessionsScreen, rows: readonly ListedRow[]) => void) => () => {
@@ -68,7 +68,7 @@ export function sessionsKeys(context: ConsoleContext, start: (action: Action) =>
     move: by =>
       on((top, rows) => {
         const row = selectedRow(rows, top);
-        // The row that has taken the place of an ended session is the next one in both directions.
+        // If the selected session has ended, both up and down select the row that took its place.
         const index =
           row === undefined ? (top.selected?.index ?? 0) + (Math.abs(by) === 1 ? 0 : by) : rows.indexOf(row) + by;
         choose(top, rows, Math.max(0, Math.min(rows.length - 1, index)));

@@ -4,8 +4,8 @@ import {topScreen} from '../screen.ts';
 import type {ConsoleState, ConsoleStore} from '../store.ts';
 
 /**
- * Has the sessions read while their screen is open, or an action on them is, and at no other time. Returns what reads those of a host for a dialog that
- * is about to open.
+ * Makes the collector read database sessions only while the sessions screen or an action on sessions is open. Returns a function that reads the sessions
+ * of one host before a dialog opens.
  */
 export function followWanted(
   store: ConsoleStore,

@@ -16,18 +16,18 @@ import {
   refusalOf,
 } from './bootstrap-state.ts';
 
-/** How a person creates the cluster: looks at the plan, confirms it, and follows it or leaves it running. */
+/** The bootstrap screen: the user reads the plan, confirms it, and then watches the progress or leaves the bootstrap running. */
 export type BootstrapKeys = {
-  /** Shows the plan, or the bootstrap that runs. */
+  /** Shows the plan, or the running bootstrap. */
   open(): Promise<void>;
-  /** A key on its screen. */
+  /** Handles a key on the bootstrap screen. */
   press(event: KeyEvent): void;
   setVisibilityCheck(isShownWhole: (page: BootstrapPage) => boolean): void;
-  /** Begins no further step; resolves when that is in the audit log. */
+  /** Stops the bootstrap before its next step. Resolves when the audit log has recorded the stop. */
   close(): Promise<void>;
 };
 
-/** A key that arrives sooner than this after the question was shown was meant for what was there before. */
+/** The confirmation ignores keys for this long after it appears, because they were meant for the previous screen. */
 const armMs = 250;
 const maximumLines = 1000;
 
@@ -39,7 +39,7 @@ export function bootstrapConfirmation({
   return isProduction(environment) ? name : 'y';
 }
 
-/** `connect` shows how an application connects. */
+/** Handles the keys of the bootstrap screen. `connect` opens the page that shows how an application connects. */
 export function bootstrapKeys(context: ConsoleContext, connect: () => void): BootstrapKeys {
   const {store, set, cluster, collector, environment, now} = context;
   const adapters: BootstrapSurroundings = {
@@ -51,7 +51,7 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
   let stopLooking = new AbortController();
   let isShownWhole: (page: BootstrapPage) => boolean = () => false;
   let opened: OpenedBootstrap | undefined;
-  /** Keys were pressed before they counted, so an `n` after them may belong to the name. */
+  /** Set when the confirmation has ignored early keys. A following `n` may then be a letter of the name, not a "no". */
   let isHasty = false;
   let running: Promise<void> = Promise.resolve();
   const change = (bootstrap: BootstrapState | undefined) => set({bootstrap}, true);
@@ -60,7 +60,7 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
     const look = environment.bootstrap;
     if (look === undefined) return;
     context.show({name: 'bootstrap'});
-    // One that runs, or has ended since it was left, is shown first.
+    // Show a bootstrap that is running, or that ended while its screen was closed, instead of a new plan.
     if (store.getState().bootstrap !== undefined) return;
     const looking: BootstrapState = {phase: 'looking', hosts: cluster.hosts.map(({name}) => name)};
     change(looking);
@@ -106,13 +106,13 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
       context.showPage({title: 'Bootstrap: what it has done so far', lines: bootstrap.lines});
   }
 
-  /** Whether `n` says no, and is not a letter of the name that has to be typed. */
+  /** Whether the key `n` means "no", rather than a letter of the name that confirms the bootstrap. */
   function isNo({typed}: BootstrapQuestion): boolean {
     const expected = bootstrapConfirmation(cluster);
     return typed === '' && !expected.startsWith('n') && !(isHasty && expected.includes('n'));
   }
 
-  /** Only what was shown whole is confirmed, and by keys, not by a paste. */
+  /** Handles a key of the confirmation. The plan must be fully visible, and pasted text is ignored. */
   function type(question: BootstrapQuestion, event: KeyEvent): void {
     if (!question.armed || event.kind === 'paste' || !isShownWhole(question)) {
       isHasty = true;
@@ -134,7 +134,7 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
     };
     let last: string | undefined;
     const update = (more: Partial<BootstrapProgress>) => {
-      // A late line must not bring this bootstrap back to the screen: another one may be there.
+      // Ignore output that arrives after the end, because the screen may already show another bootstrap.
       if (progress.phase === 'ended') return;
       progress = {...progress, ...more};
       change(progress);
@@ -171,7 +171,7 @@ export function isDone(bootstrap: BootstrapState): boolean {
   return bootstrap.phase === 'ended' && bootstrap.outcome?.ok === true;
 }
 
-/** Otherwise the screen would wait for ever for what has failed. */
+/** Turns an unexpected exception into a problem. Otherwise the bootstrap screen would wait forever. */
 function mistakeOfPgaf(error: unknown): Outcome<never> {
   return bad('internal', `an error in pgaf: ${errorText(error)}`, {
     remedy: 'leave the console and run `pgaf bootstrap`',

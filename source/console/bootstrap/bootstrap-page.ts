@@ -16,7 +16,7 @@ import type {HostSurvey} from '../../bootstrap/survey/host/facts.ts';
 import {fewNames} from '../../text/words.ts';
 import type {BootstrapPage} from './bootstrap-state.ts';
 
-/** What `pgaf bootstrap` has found and would do, for a person who has to decide. */
+/** Builds the page that the user reads before confirming a bootstrap: the checks and the plan. */
 export function bootstrapPage({cluster, surveys, checks, plan}: Inspection): BootstrapPage {
   const hosts = inOrder(hostsOf(cluster));
   const refusal = refusalIn(cluster, surveys, checks) ?? (plan.steps.length === 0 ? nothingToDo(plan) : undefined);

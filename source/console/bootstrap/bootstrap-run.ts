@@ -25,13 +25,13 @@ import {bootstrapPage} from './bootstrap-page.ts';
 import type {BootstrapFollower, BootstrapSurroundings, OpenedBootstrap} from './bootstrap-state.ts';
 import {followSurvey} from './survey-progress.ts';
 
-/** What a bootstrap needs of the program, beside the console. */
+/** The dependencies of a bootstrap that come from the program, not from the console. */
 export type BootstrapProgram = Pick<WorkAdapters, 'ownDocker' | 'random' | 'elapsed' | 'record' | 'lastBackup'> & {
-  /** The cluster as its file describes it now. */
+  /** Reloads the cluster from its configuration file. */
   readAgain?: (() => Promise<Outcome<ClusterConfiguration>>) | undefined;
 };
 
-/** Looks at the hosts as `pgaf bootstrap` does. What it finds can be shown, and carried out once it is confirmed. */
+/** Inspects the hosts as `pgaf bootstrap` does. Returns the plan to show, and a function that runs the plan after confirmation. */
 export async function openBootstrap(
   opened: ClusterConfiguration,
   surroundings: BootstrapSurroundings,
@@ -59,7 +59,7 @@ export async function openBootstrap(
   return good({page: bootstrapPage(found), run: follower => runConfirmed(work, found, surroundings, follower)});
 }
 
-/** What the connections and watchers of a console were started with. */
+/** A key made of the settings that the console's connections and watchers depend on. It reveals changes to the configuration. */
 function watchedBy({formation, hosts}: ClusterConfiguration): string {
   const place = (of: HostConfiguration['node' | 'monitor']) => [of?.pattern ?? of?.container, of?.port];
   return JSON.stringify([
@@ -83,7 +83,7 @@ function lookAt(work: BootstrapWork, follower: BootstrapFollower): Promise<Outco
 
 const what = {options: [], forced: false};
 
-/** Holds the lock of the formation, and starts only what was confirmed: another bootstrap may have run since the plan was made. */
+/** Takes the formation's lock and runs only the confirmed steps, because another bootstrap may have run since the plan was made. */
 async function runConfirmed(
   work: BootstrapWork,
   confirmed: Inspection,
@@ -120,11 +120,11 @@ async function runConfirmed(
       ...{signal, warn},
       say(line, progress) {
         say(line, progress?.what);
-        // Watchers that wait after a failure do not know yet that there is a container.
+        // Wake the watchers that are waiting to retry, because the step may have created their container.
         refresh();
       },
       note(each, state) {
-        // What the check of an image prints is for pgaf.
+        // Hide the output of an image check: only pgaf needs it.
         step = state === 'running' && each.kind !== 'check-image' ? each : undefined;
       },
       async agrees(rest) {
@@ -156,7 +156,7 @@ export function unseenSteps(shown: BootstrapPlan, rest: BootstrapPlan): readonly
   const started = shown.steps.flatMap(step => (step.kind === 'container' ? [step.container] : []));
   const sentences = new Set(shown.steps.flatMap(step => planSentences({steps: [step]})));
   return rest.steps.filter(step => {
-    // The present value of a setting could not be read before the monitor ran.
+    // Match settings by their new value only: the old value could not be read before the monitor was running.
     if (
       step.kind === 'setting' &&
       shown.steps.some(each => each.kind === 'setting' && each.what === step.what && each.to === step.to)
@@ -177,7 +177,7 @@ export function withOutput(
     ...host,
     async run(argv, options) {
       const ran = await host.run(argv, options);
-      // What a failed command printed is in the reason of the failure.
+      // Skip the output of a failed command, because the error message already contains it.
       if (!ran.ok || ran.value.exitCode !== 0 || !isOfStep(argv)) return ran;
       const lines = `${ran.value.stdout}\n${ran.value.stderr}`.split('\n');
       for (const line of lines) if (line.trim() !== '') say(maskPasswords(safeLine(line)).trim());

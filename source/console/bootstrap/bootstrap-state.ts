@@ -5,17 +5,17 @@ import type {Collector} from '../../watch/collector.ts';
 
 /** What a person reads before a bootstrap starts. */
 export type BootstrapPage = {
-  /** The checks, a column for each host; in `short` those that passed everywhere share a row. */
+  /** The table of checks, with a column for each host. In `short`, the checks that passed on all hosts share one row. */
   matrix: {full: readonly string[]; short: readonly string[]};
-  /** What is wrong, each followed by what to do about it. */
+  /** The warnings and failed checks, each followed by its remedy. */
   wrong: readonly string[];
-  /** What it would do, in its order. */
+  /** The steps of the plan, in order. */
   sentences: readonly string[];
-  /** What needs another command, which is named. */
+  /** The changes that this bootstrap does not make, each with the command that does. */
   later: readonly string[];
-  /** Checks, files and commands, whole. */
+  /** The detailed plan: all checks, files and commands. */
   details: readonly string[];
-  /** Why it cannot be started; undefined: it can. */
+  /** Why the bootstrap cannot start; undefined when it can. */
   refusal: string | undefined;
 };
 
@@ -24,45 +24,45 @@ export type BootstrapQuestion = BootstrapPage & {phase: 'plan'; typed: string; a
 /** Times are in ms of this machine's clock. */
 export type BootstrapProgress = {
   phase: 'running' | 'ended';
-  /** The hosts had nothing of the cluster when it began. */
+  /** True when the hosts had no part of the cluster before this bootstrap. */
   isFirst?: boolean;
   startedAt: number;
   endedAt: number | undefined;
-  /** Steps, what they print and what they wait for; newest last. */
+  /** The progress lines: the steps, their output and their waits. The newest line is last. */
   lines: readonly string[];
   outcome: Outcome<string> | undefined;
 };
 
-/** A bootstrap in the console, from the first look at the hosts to its end. */
+/** The state of a bootstrap in the console, from the inspection of the hosts to its end. */
 export type BootstrapState = {phase: 'looking'; hosts: readonly string[]} | BootstrapQuestion | BootstrapProgress;
 
 /** What a bootstrap needs of the console around it. */
 export type BootstrapSurroundings = Pick<Collector, 'host' | 'snapshot' | 'subscribe' | 'refresh'> & {
   now(): number;
-  /** `tell`: somebody else has the lock since the monitor was away. */
+  /** Takes the formation's lock. Calls `tell` if another console takes the lock while the monitor is unreachable. */
   lock(tell: (by: string) => void): ReturnType<Collector['lock']>;
 };
 
 export type OpenedBootstrap = {
   page: BootstrapPage;
-  /** Carries out what was confirmed; resolves with how it ended. */
+  /** Runs the confirmed plan, and resolves with its outcome. */
   run(following: BootstrapFollower): Promise<Outcome<string>>;
 };
 
 export type BootstrapFollower = {
-  /** `progress`: the line replaces the one before it of the same name. */
+  /** Shows a progress line. The line replaces the previous one if both have the same `progress` name. */
   say(line: string, progress?: string): void;
   signal: AbortSignal;
 };
 
-/** Looks at the hosts until the signal comes; loaded when somebody asks. */
+/** Inspects the hosts and plans a bootstrap; `signal` aborts the inspection. The code is loaded on first use. */
 export type OpenBootstrap = (
   configuration: ClusterConfiguration,
   surroundings: BootstrapSurroundings,
   signal: AbortSignal,
 ) => Promise<Outcome<OpenedBootstrap>>;
 
-/** Why a bootstrap cannot be started from here now; undefined: it can. */
+/** Why the console cannot start this bootstrap now; undefined when it can. */
 export function refusalOf({refusal}: BootstrapPage, {cluster}: Pick<Snapshot, 'cluster'>): string | undefined {
   return refusal ?? (cluster.readOnly ? 'pgaf is in read-only mode: this is only the plan.' : undefined);
 }

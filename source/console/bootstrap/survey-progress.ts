@@ -11,8 +11,8 @@ const sayEveryMs = 5000;
 const deadlineMs = 240_000;
 
 /**
- * Looks at the hosts, and says every few seconds which of them have not answered. A look changes nothing: when the signal comes, or after four
- * minutes, it is given up and its commands on the hosts end.
+ * Inspects the hosts, and reports every few seconds which of them have not answered. The inspection changes nothing, so it is safe to abort: after the
+ * signal or after four minutes, its commands on the hosts are ended.
  */
 export async function followSurvey<T>(
   look: (host: HostByName) => Promise<T>,

@@ -4,11 +4,11 @@ import {keyOf, typeInto} from '../keys/typing.ts';
 import type {Screen} from '../screen.ts';
 import type {TypedFilter} from './line-filter.ts';
 
-/** How a person types which clusters, or which lines of the events or the help show. */
+/** Handles the typing of a filter on the clusters, sessions, events and help screens. */
 export type LineFilterKeys = {
-  /** Begins to type, or continues with what was typed before. */
+  /** Starts editing the filter, and keeps its previous text. */
   edit(): void;
-  /** Takes a key while there is a filter; false when the key means the same without one. */
+  /** Handles a key for the filter. Returns false when the filter does not use the key. */
   press(event: KeyEvent): boolean;
 };
 

@@ -1,9 +1,9 @@
 import {parseFilter} from '../../logs/filter.ts';
 
-/** What is typed to see only some lines of the events or the help. */
+/** A filter that the user types to narrow a list, such as the events or the help. */
 export type TypedFilter = {text: string; editing: boolean};
 
-/** The items whose text fits; all of them when nothing is typed, or no valid expression yet. */
+/** The items that match the filter. An empty or invalid filter matches all items. */
 export function fittingLines<Item>(
   items: readonly Item[],
   filter: TypedFilter | undefined,

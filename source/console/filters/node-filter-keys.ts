@@ -3,11 +3,11 @@ import type {ConsoleContext} from '../console-context.ts';
 import {keyOf, typeInto} from '../keys/typing.ts';
 import {fittingNodes} from './node-filter.ts';
 
-/** How a person types which nodes the table shows. */
+/** Handles the typing of the filter for the table of nodes. */
 export type NodeFilterKeys = {
-  /** Begins to type, or continues with what was typed before. */
+  /** Starts editing the filter, and keeps its previous text. */
   edit(): void;
-  /** Takes a key while it is typed; false when it is not. */
+  /** Handles a key while the filter is being edited. Returns false at other times. */
   press(event: KeyEvent): boolean;
 };
 

@@ -5,8 +5,8 @@ import type {TypedFilter} from './line-filter.ts';
 type FilteredNodes = {assessment: Assessment; nodeFilter: TypedFilter | undefined; selectedNode: string | undefined};
 
 /**
- * The nodes that the table shows: those of which a name, a place, a state or the trouble fits, as `vm7`, `catchingup`, `!secondary`. The
- * selected one stays when it does not fit any more, because the keys are about it; text that is no valid expression yet hides nothing.
+ * The nodes whose name, place, state or problem matches the filter, such as `vm7`, `catchingup` or `!secondary`. The selected node stays visible when it
+ * stops matching, because the keys act on it. An invalid expression hides nothing.
  */
 export function shownNodes({assessment, nodeFilter, selectedNode}: FilteredNodes): readonly NodeAssessment[] {
   if (nodeFilter === undefined) return assessment.nodes;
@@ -16,7 +16,7 @@ export function shownNodes({assessment, nodeFilter, selectedNode}: FilteredNodes
   return assessment.nodes.filter(node => fits.has(node) || node.name === selectedNode);
 }
 
-/** The nodes that fit a text; all of them when it is empty or no valid expression. */
+/** The nodes that match a filter text; all nodes when the text is empty or an invalid expression. */
 export function fittingNodes(nodes: readonly NodeAssessment[], text: string): readonly NodeAssessment[] {
   const filter = parseFilter(text);
   if (!filter.ok) return nodes;

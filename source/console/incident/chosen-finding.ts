@@ -1,9 +1,9 @@
 import type {Assessment, Finding} from '../../cluster/assessment.ts';
 
-/** The finding that the keys are about. Its words and its place in the list change from second to second. */
+/** The selected finding. It is identified by a key, because its text and its position in the list change from second to second. */
 export type ChosenFinding = {key: string; index: number};
 
-/** A key for each finding that stays the same while the finding holds. */
+/** Returns a key for each finding. The key stays the same as long as the finding exists. */
 export function findingKeys(findings: readonly Finding[]): readonly string[] {
   const seen = new Map<string, number>();
   return findings.map(({code, node, group}) => {
@@ -14,7 +14,7 @@ export function findingKeys(findings: readonly Finding[]): readonly string[] {
   });
 }
 
-/** The place of the chosen finding in the list, or of the one that has taken its place. undefined: the keys are about the nodes. */
+/** The index of the selected finding, or of the finding that took its place; undefined when the focus is on the nodes. */
 export function chosenIndex(state: {
   assessment: Assessment;
   chosenFinding: ChosenFinding | undefined;
@@ -26,7 +26,7 @@ export function chosenIndex(state: {
   return index >= 0 ? index : Math.min(chosenFinding.index, findings.length - 1);
 }
 
-/** The finding of a screen as it is now; the last one that was seen when it no longer holds. */
+/** The current version of the finding on a finding screen. When the finding is resolved, returns the version that the screen has kept. */
 export function shownFinding(
   {findings}: Assessment,
   {key, finding}: {key: string; finding: Finding},

@@ -6,17 +6,17 @@ import {findingHere, remedyHere} from './remedy-here.ts';
 
 /** How a person goes through the findings and acts on them. */
 export type FindingKeys = {
-  /** From the nodes to the findings, and back. */
+  /** Moves the focus from the nodes to the findings, or back. */
   toggle(): void;
-  /** Gives the keys back to the nodes; false: they had them. */
+  /** Moves the focus back to the nodes. Returns false when it was there already. */
   leave(): boolean;
-  /** Chooses another finding; false: the keys are about the nodes. */
+  /** Selects another finding. Returns false when the focus is on the nodes. */
   move(by: number): boolean;
-  /** Shows all about the chosen finding; false: there is none. */
+  /** Opens the screen of the selected finding. Returns false when no finding is selected. */
   open(): boolean;
-  /** When the finding that is chosen or on the screen began, by the cluster's clock. undefined: there is none. */
+  /** When the selected or open finding began, by the cluster's clock; undefined when there is no such finding. */
   moment(): number | undefined;
-  /** Opens the dialog of the action that the finding names; without one, that of the first finding that names one. */
+  /** Opens the dialog of the action that the selected finding suggests. Without a selection, uses the first finding that suggests an action. */
   remedy(): void;
 };
 
@@ -30,7 +30,7 @@ export function findingScreenKeys(
     const finding = findings[index];
     const key = findingKeys(findings)[index];
     if (finding === undefined || key === undefined) return;
-    // The keys for a node are then about the one that is in trouble.
+    // Also select the finding's node, so that the node keys act on the node that has the problem.
     const isKnown = nodes.some(({name}) => name === finding.node);
     const selectedNode = isKnown && finding.node !== null ? {selectedNode: finding.node} : {};
     set({chosenFinding: {key, index}, ...selectedNode}, true);

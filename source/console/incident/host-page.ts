@@ -6,11 +6,11 @@ import type {Notice} from '../window-state.ts';
 type HostPage = Pick<ConsoleContext, 'store' | 'set' | 'now' | 'screen' | 'answered'> & {
   /** Asks the hosts, which may take seconds. */
   ask(): Promise<PromptAnswer>;
-  /** What to do for a person who has opened another screen in the meantime. */
+  /** A hint on how to open the page again. It is shown if the user has switched screens before the answer arrives. */
   later: string;
 };
 
-/** A key that shows what the hosts answer: one question at a time. */
+/** Returns a key handler that queries the hosts and shows the answer as a page. Only one query runs at a time. */
 export function hostPage({ask, later, screen, store, set, now, answered}: HostPage): () => Promise<void> {
   let isUnderWay = false;
   const noticeOf = (text: string): Notice => ({text, tone: 'info', at: now()});
@@ -23,7 +23,7 @@ export function hostPage({ask, later, screen, store, set, now, answered}: HostPa
     try {
       const answer = await ask().catch((error: unknown): PromptAnswer => bad('internal', errorText(error)));
       if (store.getState().notice === asking) set({notice: undefined}, true);
-      // A person who has opened another screen stays there, above all in a confirmation.
+      // Do not open the page over another screen that the user has opened since, least of all over a confirmation.
       if (screen().name === from) answered(answer);
       else set({notice: noticeOf(`the hosts have answered: ${later}`)}, true);
     } finally {

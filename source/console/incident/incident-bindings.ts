@@ -1,6 +1,6 @@
 import type {Binding} from '../keys/binding.ts';
 
-/** Keys that show what is wrong and what has happened, and that act on it. */
+/** The keys for incidents: they show findings and past events, and start remedies. */
 export const incidentBindings: readonly Binding[] = [
   {
     id: 'findings',

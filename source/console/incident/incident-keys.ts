@@ -14,7 +14,7 @@ import {reachCommand, reportCommand} from './triage-page.ts';
 export type IncidentKeys = {
   findings: Pick<FindingKeys, 'leave' | 'move' | 'open'>;
   handlers: {[command in Command]?: () => void};
-  /** The logs around the finding that is chosen or on the screen; false: there is none. */
+  /** Opens the logs at the time when the selected or open finding began. Returns false when there is no such finding. */
   openLogs(): boolean;
   commands: readonly PromptCommand[];
   stop(): void;

@@ -5,7 +5,7 @@ import {itemsBelow} from '../state/reading-position.ts';
 import type {ConsoleState} from '../store.ts';
 import {storyItems} from './story-items.ts';
 
-/** What a person goes through on the screen with the events: the story, or the monitor's events one by one. Newest last. */
+/** The items on the events screen, newest last: the summarized story, or the monitor's individual events. */
 export function listedEvents(
   {snapshot, past}: Pick<ConsoleState, 'snapshot' | 'past'>,
   {filter, isSingle}: Pick<Screen & {name: 'events'}, 'filter' | 'isSingle'>,
@@ -16,7 +16,7 @@ export function listedEvents(
   ).map(({id, at}) => ({key: String(id), at}));
 }
 
-/** The moment on the screen with the events from which `enter` leads to the logs: that of the marked one, or of the newest. */
+/** The time at which `enter` on the events screen opens the logs: that of the selected event, or else of the newest event. */
 export function markedMoment(state: Pick<ConsoleState, 'snapshot' | 'past' | 'screens'>): number | undefined {
   const screen = state.screens.at(-1);
   if (screen?.name !== 'events') return undefined;
@@ -29,10 +29,10 @@ export function markedMoment(state: Pick<ConsoleState, 'snapshot' | 'past' | 'sc
   return at ?? state.snapshot.events.at(-1)?.at;
 }
 
-/** How far back the last thing is that happened until a moment. */
+/** The scroll position, counted from the newest event, of the last event at or before a given time. */
 export function scrollTo(moment: number, state: Pick<ConsoleState, 'snapshot' | 'past'>): number {
   const listed = listedEvents(state, {});
-  // What is noticed at once happened a little before.
+  // The search allows one second of tolerance after the given time.
   const index = listed.findLastIndex(({at}) => at <= moment + 1000);
   return index < 0 ? 0 : listed.length - 1 - index;
 }

@@ -3,14 +3,14 @@ import type {Reach} from '../../triage/reach.ts';
 import type {Missing} from '../../triage/sources/read-sources.ts';
 import type {Story} from '../../triage/story/story.ts';
 
-/** What the console knows by now of what has happened. Times are those of the hosts' clocks, corrected where they differ. */
+/** What the console knows about past events. Times are by the hosts' clocks, corrected where the clocks differ. */
 export type PastState = {
   story: Story;
   /** State files of pg_autoctl, by the names of nodes. */
   keepers: ReadonlyMap<string, KeeperState>;
   reach: readonly Reach[];
   missing: readonly Missing[];
-  /** Questions to the hosts, and how many were answered or given up; undefined: none was asked yet. */
+  /** How many queries were sent to the hosts, and how many have finished or failed; undefined before the first query. */
   asked: {answered: number; of: number} | undefined;
 };
 
@@ -22,7 +22,7 @@ export const nothingPast: PastState = {
   asked: undefined,
 };
 
-/** Whether answers are still on their way. */
+/** Whether some queries to the hosts are still unanswered. */
 export function isReading({asked}: PastState): boolean {
   return asked !== undefined && asked.answered < asked.of;
 }

@@ -24,21 +24,21 @@ import type {ConsoleContext} from '../console-context.ts';
 import type {PastState} from './past-state.ts';
 
 type PastContext = Pick<ConsoleContext, 'store' | 'set' | 'situation' | 'host' | 'clock'> & {
-  /** Without it, the story has nothing of what operators did. */
+  /** Reads the audit log. Without it, the story does not include the actions of operators. */
   audit: ReadAudit | undefined;
 };
 
 export type ReadingPast = {
-  /** Tells what is known now. */
+  /** Rebuilds the story from what is known, without querying the hosts. */
   tell(): void;
   /** Shows what is known now, and asks the hosts for the rest. */
   open(): void;
-  /** Logs in from each node to each other. */
+  /** Tests a PostgreSQL login from each node to every other node. */
   logIn(): Promise<readonly Reach[]>;
   stop(): void;
 };
 
-/** What came of one question; logs are kept as what they tell. */
+/** The answer to one query about the past. Logs are kept only as the story lines that were extracted from them. */
 type Heard = Omit<PastPiece, 'logs'> & {
   told?: readonly Told[];
   audit?: readonly AuditEntry[];
@@ -55,8 +55,8 @@ const freshMs = 2000;
 const againMs = 15_000;
 
 /**
- * Keeps the story of the cluster. What the console has seen itself is there at once; the logs and what else only the hosts know is added as
- * it arrives. Nobody is asked before somebody wants to read it.
+ * Maintains the story (the timeline) of the cluster. The console's own observations appear at once. Logs and other data from the hosts are added as they
+ * arrive. The hosts are queried only when the user wants to read the story.
  */
 export function readingPast({store, set, situation, host, audit, clock}: PastContext): ReadingPast {
   const connections = new ConnectionStory();
@@ -64,11 +64,11 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
   const locks = new LockStory();
   const writes = new WriteGaps();
   const seen = () => [...connections.told, ...commits.told, ...locks.told];
-  /** By what was asked. */
+  /** The answers of the hosts, keyed by the name of the query. */
   const heard = new Map<string, Heard>();
   let asked: PastState['asked'];
   let askedAt = Number.NEGATIVE_INFINITY;
-  /** What the hosts looked like when they were asked. */
+  /** The value of `newsOf` when the hosts were last queried. */
   let askedOf = '';
   let facts = '';
   let isStopped = false;
@@ -88,7 +88,7 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
         ),
         audit: answers.flatMap((answer): readonly AuditEntry[] => answer.audit ?? []),
         gaps: writes.gaps,
-        // A recording can be played backwards.
+        // Leave out later observations, because the user can rewind a recording.
         told: [...seen().filter(({at}) => at <= known.now), ...answers.flatMap(({told = []}) => told)],
       },
       known.now - tellsSeconds * 1000,
@@ -97,7 +97,7 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
     const past: PastState = {
       story,
       keepers: new Map(answers.flatMap(({keepers = []}) => keepers)),
-      // A container that did not answer in time takes back nothing.
+      // Results of the login test take precedence. Other evidence stays for pairs of nodes that the test has no result for.
       reach: [...(logins ?? []), ...reached.filter(({from, to}) => !logins?.some(isBetween(from, to)))],
       missing: answers.flatMap(({missing = []}) => missing),
       asked,
@@ -123,7 +123,7 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
     ];
     const progress = {answered: 0, of: questions.length};
     asked = progress;
-    // Of a host that cannot be asked any more, what it has told stays; how it is now is not known.
+    // For a host that cannot be queried any more, keep its past events, but drop its current state.
     for (const [what, {told = [], containers = []}] of heard)
       if (!questions.some(([again]) => again === what)) heard.set(what, {told, containers});
     for (const [what, question] of questions) {
@@ -183,7 +183,7 @@ function isBetween(from: string, to: string): (reach: Reach) => boolean {
   return reach => reach.from === from && reach.to === to;
 }
 
-/** An answer that failed does not take back what was told before. */
+/** When a query fails, keeps the events and containers from its previous answer. */
 function withOlder(answer: Heard, before: Heard = {}): Heard {
   if ((answer.missing ?? []).length === 0) return answer;
   const {told = [], containers = []} = answer;
@@ -200,7 +200,7 @@ function auditPiece(answer: Awaited<ReturnType<ReadAudit>>, snapshot: Snapshot):
     : {missing: [{what: 'what operators did', problem: answer.problem}]};
 }
 
-/** When this changes, the hosts have something new to say, or there are others that can be asked. */
+/** A key made of the newest event and the answering nodes. When it changes, querying the hosts again may bring new information. */
 function newsOf({events, hosts}: Snapshot): string {
   const running = hosts.filter(({postgres}) => current(postgres) !== undefined).map(({name}) => name);
   return [events.at(-1)?.id, ...running].join(' ');

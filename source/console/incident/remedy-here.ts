@@ -6,7 +6,7 @@ import {chosenIndex, shownFinding} from './chosen-finding.ts';
 
 type Here = Pick<ConsoleState, 'snapshot' | 'assessment' | 'now' | 'kinds' | 'screens' | 'chosenFinding'>;
 
-/** The finding on the screen, or the one that is chosen among the others. undefined: the keys are about none. */
+/** The finding whose screen is open, or the one that is selected in the list; undefined when there is neither. */
 export function findingHere(state: Omit<Here, 'kinds'>): {finding: Finding; isOver: boolean} | undefined {
   const screen = state.screens.at(-1);
   if (screen?.name === 'finding') return shownFinding(state.assessment, screen);
@@ -15,7 +15,7 @@ export function findingHere(state: Omit<Here, 'kinds'>): {finding: Finding; isOv
   return finding === undefined ? undefined : {finding, isOver: false};
 }
 
-/** What `!` starts on this screen: the action of the finding here, else of the worst finding that names one. */
+/** The action that the key `!` starts: the remedy of the open or selected finding, or else of the worst finding that has one. */
 export function remedyHere(state: Here): Offer {
   const here = findingHere(state);
   if (here?.isOver === true) return {reason: 'this finding no longer holds: there is nothing to do'};

@@ -5,7 +5,7 @@ import {failoverLines} from '../../triage/triage-text.ts';
 import {fittingLines, type TypedFilter} from '../filters/line-filter.ts';
 import {dayAndTime} from '../local-time.ts';
 
-/** One thing that a person reads of the story: a sentence, or a change of the primary summed up. Its key stays while others come in around it. */
+/** One item of the story: a sentence, or the summary of a failover. Its key stays the same when other items are added. */
 export type StoryItem = {key: string; at: number} & (
   | {kind: 'line'; line: StoryLine}
   | {kind: 'failover'; failover: Failover}
@@ -13,7 +13,7 @@ export type StoryItem = {key: string; at: number} & (
 
 const known = new WeakMap<Story, readonly StoryItem[]>();
 
-/** Oldest first. Each failover stands where it ended; one that lasts is the newest. */
+/** The items of the story, oldest first. A failover is placed at its end; a failover in progress comes last. */
 export function storyItems(story: Story, filter?: TypedFilter): readonly StoryItem[] {
   const all = known.get(story) ?? itemsOf(story);
   known.set(story, all);
@@ -32,11 +32,11 @@ function itemsOf({lines, failovers}: Story): readonly StoryItem[] {
       failover,
     }),
   );
-  // Of the same moment, the sentence comes first.
+  // The sort is stable, so a sentence comes before a failover summary with the same time.
   return [...sentences, ...sums].sort((one, other) => (one.at === other.at ? 0 : one.at - other.at));
 }
 
-/** What a search looks at. */
+/** The text of a story item that the filter searches. */
 function wordsOf(item: StoryItem): string {
   if (item.kind === 'failover') return failoverLines(item.failover).join(' ');
   const {at, source, about, text} = item.line;

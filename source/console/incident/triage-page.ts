@@ -11,7 +11,7 @@ import type {PromptCommand} from '../prompt/prompt.ts';
 import type {ReadingPast} from './reading-past.ts';
 
 type TriageContext = Pick<ConsoleContext, 'situation' | 'host' | 'clock'> & {
-  /** Without it, the story has nothing of what operators did. */
+  /** Reads the audit log. Without it, the story does not include the actions of operators. */
   audit?: ReadAudit | undefined;
   recorded?: ReadRecorded | undefined;
 };
@@ -19,7 +19,7 @@ type TriageContext = Pick<ConsoleContext, 'situation' | 'host' | 'clock'> & {
 const reportsSeconds = 24 * 3600;
 const deadlineMs = 20_000;
 
-/** `:report FILE`: what `pgaf report` writes. */
+/** The `:report FILE` command: writes the same report as `pgaf report`. */
 export function reportCommand(context: TriageContext): PromptCommand {
   return {
     name: 'report',
@@ -54,7 +54,7 @@ function lookBack({host, audit, recorded, clock}: TriageContext, {snapshot, asse
   });
 }
 
-/** `:reach`: logs in from everywhere to everywhere; the triage screen shows which layer fails. `show` opens that screen. */
+/** The `:reach` command: tests a login from each node to every other node. `show` opens the triage screen, which shows the failing layer. */
 export function reachCommand(past: Pick<ReadingPast, 'logIn'>, show: () => void): PromptCommand {
   return {
     name: 'reach',

@@ -5,7 +5,7 @@ export type Binding = {
   id: Command;
   /** Names as in `KeyEvent.key`; the first one is shown. */
   keys: readonly string[];
-  /** Where the person has chosen others: the keys that pgaf gives it. */
+  /** The default keys; set only when the user has configured other keys. */
   usual?: readonly string[];
   /** For the help screen: a short phrase. */
   title: string;
@@ -13,7 +13,7 @@ export type Binding = {
   short: string;
   screens: readonly ScreenName[];
   group: 'move' | 'look' | 'change' | 'general';
-  /** The binding gives up a key that a configuration has for something else, which was allowed before pgaf had this binding. */
+  /** The binding yields its key to a configured action, because configurations could use that key before the binding existed. */
   isOverridable?: true;
   /** The screen that the key opens. Without it, the key needs a handler in command-handlers.ts. */
   opens?: Screen;

@@ -7,7 +7,7 @@ import {replayBindings} from '../replay/replay-bindings.ts';
 import {everywhere, lists, type ScreenName, withNode} from '../screen.ts';
 import type {Binding, Command} from './binding.ts';
 
-/** Commands that pgaf got after its first release. A configured action with the key of one of them keeps that key. */
+/** Commands that were added after the first release. If a configured action uses the key of one of them, the action keeps the key. */
 export const overridableCommands: readonly Command[] = [
   ...(['connect', 'findings', 'previous-cluster', 'remedy'] as const),
   ...(['sessions', 'single-events', 'suspend', 'triage'] as const),
@@ -204,7 +204,7 @@ function allBindings(kinds: readonly ActionKind[]): readonly Binding[] {
   ];
 }
 
-/** The actions of a console on a recording: none. It has keys of its own instead. */
+/** A console that replays a recording has no actions. It has the replay keys instead. */
 export const replayKinds: readonly ActionKind[] = [];
 
 const known = new WeakMap<readonly ActionKind[], readonly Binding[]>([
@@ -225,7 +225,7 @@ export function bindingAmong(among: readonly Binding[], key: string, screen: Scr
   return among.find(binding => binding.screens.includes(screen) && binding.keys.includes(key));
 }
 
-/** One binding for each key. Its title lists all kinds that share it. */
+/** Creates one binding for each action key. The binding's title lists all actions that share the key. */
 function actionBindings(all: readonly ActionKind[]): readonly Binding[] {
   const keys = [...new Set(all.map(kind => kind.key))].filter(key => key !== undefined);
   return keys.map((key): Binding => {

@@ -4,7 +4,7 @@ import type {PromptLine} from '../prompt/prompt-line.ts';
 import {whatRuns} from './quitting.ts';
 import {type CommandHandlers, windowHandlers} from './window-keys.ts';
 
-/** What each command of the bindings does, except the actions. */
+/** The handlers for the commands that keys are bound to, except the actions. */
 export function commandHandlers(context: ConsoleContext, parts: ConsoleParts, prompt: PromptLine): CommandHandlers {
   const {environment, store, set, show, back} = context;
   const {incident, logs, sessions, nodeFilter, lineFilter} = parts;

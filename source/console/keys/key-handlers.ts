@@ -10,7 +10,7 @@ import {asUsual} from './key-map.ts';
 import {keyOf} from './typing.ts';
 import {type KeyHandler, windowKeys} from './window-keys.ts';
 
-/** What a key does: the first handler that takes it decides. `run` does what a binding says. */
+/** Returns the console's key dispatcher: the first handler that accepts a key consumes it. `run` executes a key binding. */
 export function pressing(
   context: ConsoleContext,
   parts: ConsoleParts,
@@ -19,7 +19,7 @@ export function pressing(
 ): (event: KeyEvent) => void {
   const {store} = context;
   const isOn = (name: Screen['name']) => context.screen().name === name;
-  /** Does something before the handlers that follow, whatever the key is. */
+  /** A handler that runs `work` for every key, and then passes the key on. */
   const first =
     (work: () => void): KeyHandler =>
     () => {
@@ -33,7 +33,7 @@ export function pressing(
       work();
       return true;
     };
-  /** A dialog has all keys but the one that draws the screen again. */
+  /** An open dialog consumes every key except ctrl-l, which redraws the screen. */
   const dialog =
     (name: 'action' | 'bootstrap', press: (event: KeyEvent) => void): KeyHandler =>
     event => {
@@ -49,7 +49,7 @@ export function pressing(
     event => isOn('log') && parts.logs.press(event),
     event => isOn('cluster') && parts.nodeFilter.press(event),
     parts.lineFilter.press,
-    // A person is looking: whoever waits for a back-off tries again now.
+    // A key press shows that the user is watching, so connections that are waiting to retry do so now.
     first(() => context.collector.retryNow(false)),
     dialog('action', parts.actions.press),
     dialog('bootstrap', parts.bootstrap.press),

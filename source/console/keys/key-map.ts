@@ -6,10 +6,10 @@ import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import type {Screen} from '../screen.ts';
 import type {Binding} from './binding.ts';
 
-/** The keys that a person has chosen, by the names of the commands. */
+/** The custom keys from the configuration, by command name. */
 export type ChosenKeys = Readonly<Record<string, readonly string[]>>;
 
-/** What `keys:` of the configuration calls a command: `logs`, `log:next`, `switchover`. */
+/** The name of a command in the `keys:` section of the configuration, such as `logs`, `log:next` or `switchover`. */
 export function commandName({id}: Pick<Binding, 'id'>, kinds: readonly ActionKind[]): string {
   const key = /^action:(.+)$/.exec(id)?.[1];
   const kind = key === undefined ? undefined : kinds.find(each => each.key === key);
@@ -18,11 +18,11 @@ export function commandName({id}: Pick<Binding, 'id'>, kinds: readonly ActionKin
   return first?.part === 'word' ? first.word : id;
 }
 
-/** Nobody confirms an action with the key that has opened its dialog, and ctrl-c always quits. */
+/** An action cannot be bound to these keys, because the key that opens a dialog must not also answer it. ctrl-c always quits. */
 const confirming: readonly string[] = ['y', 'n', 'enter', 'escape'];
 const fixed: readonly string[] = ['ctrl-c'];
 
-/** The bindings with the chosen keys; a problem when a name is not known, or a key would mean two things on one screen. */
+/** Applies the custom keys to the bindings. Fails when a command name is unknown, or a key would have two meanings on one screen. */
 export function withChosenKeys(
   usual: readonly Binding[],
   kinds: readonly ActionKind[],

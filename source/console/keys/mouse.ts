@@ -2,13 +2,13 @@ import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import type {WindowContext} from './navigation.ts';
 
 export type Pointing = {
-  /** Takes an event of the mouse; false when it is another one. */
+  /** Handles a mouse event. Returns false for any other event. */
   press(event: KeyEvent): boolean;
   /** The screens report which node or cluster is in a row of the window. */
   setRowLookup(nodeAt: (row: number) => string | undefined): void;
 };
 
-/** What the mouse does: it moves and selects. It starts nothing, and nothing that is being typed hears of it. */
+/** Handles the mouse, which only scrolls and selects. It never starts an action, and it is ignored while a prompt is open. */
 export function pointing(
   {store, screen}: WindowContext,
   move: (by: number) => void,
@@ -21,7 +21,7 @@ export function pointing(
       const {question, prompt} = store.getState();
       if (question !== undefined || prompt !== undefined) return true;
       const isTable = ['cluster', 'clusters', 'sessions'].includes(screen().name);
-      // A notch is some lines of a text; in the table it is one row.
+      // One notch of the wheel scrolls a text by several lines, but a table by one row.
       if (event.kind === 'wheel') move(isTable ? Math.sign(event.by) : event.by);
       else if (isTable) {
         const name = nodeAt(event.row);

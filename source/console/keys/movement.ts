@@ -5,13 +5,13 @@ import type {LogPane} from '../log/log-pane.ts';
 import type {Screen} from '../screen.ts';
 
 type Moved = {
-  /** Chooses another finding; false: the keys are about the nodes. */
+  /** Selects another finding. Returns false when the focus is on the nodes. */
   moveFinding(by: number): boolean;
   moveSession(by: number): void;
   pane(): LogPane | undefined;
 };
 
-/** What down, up, the page keys and the ends do on each screen. */
+/** Handles the arrow, page, home and end keys on each screen. */
 export function movement(
   {store, set, screen, replace, selected}: ConsoleContext,
   {moveFinding, moveSession, pane}: Moved,
@@ -33,7 +33,7 @@ export function movement(
       case 'bootstrap':
         return;
       default: {
-        // Events are newest last and scroll back from the end; the others scroll down from their top.
+        // The events screen counts its scroll position up from the end; other screens count down from the top.
         const direction = top.name === 'events' ? -1 : 1;
         const scroll = Math.max(0, Math.min(top.scroll + by * direction, scrollLimit(top)));
         replace({...top, scroll});
@@ -48,7 +48,7 @@ export function movement(
     else log?.scroll(by);
   }
 
-  /** Where a page ends is known only when it is drawn, which then corrects this. */
+  /** The largest scroll position. For most screens it is known only when they are drawn, and the drawing then corrects the position. */
   function scrollLimit(top: Screen): number {
     return top.name === 'events'
       ? Math.max(0, listedEvents(store.getState(), top).length - 1)

@@ -4,24 +4,24 @@ import {type Screen, type Scrolled, topScreen} from '../screen.ts';
 import type {StateUpdates} from '../state/state-changes.ts';
 import type {Notice, WindowState} from '../window-state.ts';
 
-/** The way through the screens, and what is said at the bottom of them. */
+/** Moves between the screens, and shows notices at the bottom of the window. */
 export type Navigation = {
   screen(): Screen;
   show(next: Screen): void;
   /** Shows another screen in place of this one. */
   replace(next: Screen): void;
-  /** To the screen before; nothing on the first one. */
+  /** Returns to the previous screen. Does nothing on the first screen. */
   back(): void;
-  /** The screen that shows has found where it is scrolled to. Only its component knows where it ends, and what is being read. */
+  /** Stores the scroll position that the current screen reports. Only its component knows the length of the content. */
   scrolled(place: Scrolled): void;
   /** The height of the window, which the screens report. */
   resize(rows: number): void;
-  /** Lines of a page: half a window, as ctrl-d does in less and vi. */
+  /** The number of lines that a page key scrolls: half a window, like ctrl-d in less and vi. */
   pageRows(): number;
   notify(text: string, tone: Notice['tone'], more?: Pick<Notice, 'stays'>): void;
-  /** Shows a page of text, in place of one that shows. */
+  /** Shows a page of text. It replaces the current screen if that is a page too. */
   showPage(page: {title: string; lines: readonly string[]}): void;
-  /** Shows what came of a command: a page, a line, or what went wrong. */
+  /** Shows the result of a prompt command: a page, a notice, or an error. */
   answered(answer: PromptAnswer): void;
 };
 
@@ -29,14 +29,14 @@ type NavigationOptions = {
   store: {getState(): WindowState; setState(more: Partial<WindowState>): void};
   set(more: Partial<WindowState>, urgent: boolean): void;
   now(): number;
-  /** Ends the log that shows. Returns the changes that take it out of the state. */
+  /** Closes the open log. Returns the changes that remove it from the state. */
   closeLog?(): object;
 };
 
-/** What the keys need that a console and the list of clusters share. */
+/** The context for the key handlers that a console and the list of clusters share. */
 export type WindowContext = Navigation & StateUpdates<WindowState> & Pick<NavigationOptions, 'store' | 'now'>;
 
-/** Rows of the window that are not the list's or the log's. */
+/** The rows of the window that the header and the footer take from a list or a log. */
 const chromeRows = 4;
 
 export function navigation({store, set, now, closeLog}: NavigationOptions): Navigation {

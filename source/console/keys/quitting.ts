@@ -33,8 +33,8 @@ export function whatRuns({
 }
 
 /**
- * The clusters in which something runs that would end with this program, among the consoles that are open. A person who quits in the console `here`
- * was asked about what runs there, and ctrl-c twice quits whatever runs.
+ * The clusters whose open consoles run something that quitting would interrupt. The console `here` is left out, because it has already asked the user.
+ * The result is empty after ctrl-c, because a second ctrl-c always quits.
  */
 export function forgottenRuns(
   consoles: ReadonlyMap<string, Pick<ConsoleState, 'action' | 'bootstrap' | 'quitAskedAt'>>,

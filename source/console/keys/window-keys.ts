@@ -6,12 +6,12 @@ import type {Binding, Command} from './binding.ts';
 import type {WindowContext} from './navigation.ts';
 import {keyOf} from './typing.ts';
 
-/** Takes a key; false: the next handler gets it. */
+/** Handles a key. Returns false to pass the key to the next handler. */
 export type KeyHandler = (event: KeyEvent) => boolean;
 
 export type CommandHandlers = {readonly [command in Command]?: () => void};
 
-/** What comes before the keys of every screen: the prompt, ctrl-c, and an open question. The second ctrl-c calls `quit`, whatever runs. */
+/** Handles the prompt, ctrl-c and an open question, before the keys of any screen. A second ctrl-c calls `quit`, even while an action runs. */
 export function windowKeys({store, set, now}: WindowContext, prompt: PromptLine, quit: () => void): KeyHandler {
   return event => {
     const {question, quitAskedAt} = store.getState();

@@ -5,7 +5,7 @@ import type {LogTarget} from './log-targets.ts';
 const mostBytes = 32 * 1024 * 1024;
 const mostPanes = 10;
 
-/** The logs that a person has left, the newest last: what a host wrote before it was lost can be read only there. */
+/** Keeps the logs that the user has closed, newest last. When a host is lost, they are the only copy of its last lines. */
 export class ClosedLogs {
   readonly #panes = new Map<string, LogPane>();
 
@@ -21,7 +21,7 @@ export class ClosedLogs {
     }
   }
 
-  /** The pane of the same containers. */
+  /** Removes and returns the kept pane for exactly these containers. */
   take(targets: readonly LogTarget[]): LogPane | undefined {
     const key = keyOf(targets);
     const pane = this.#panes.get(key);

@@ -2,7 +2,7 @@ import type {LogInput, LogInputListener, RunningInput} from '../../logs/log-inpu
 
 type Run = {running?: RunningInput; hasProblem: boolean; isReplaced: boolean};
 
-/** A log that is read, and that others may continue: its container may be replaced by one of another name. */
+/** A running log that can continue with another input, because its container may be replaced by one with another name. */
 export class ContinuedLog implements RunningInput {
   readonly #listener: LogInputListener;
   readonly #runs = new Set<Run>();
@@ -34,7 +34,7 @@ export class ContinuedLog implements RunningInput {
     });
   }
 
-  /** Reads another log instead. A problem comes after the last words of a log, so until then they are still read. */
+  /** Switches to another log. The old logs are read until they report an error, so that their last lines are not lost. */
   replace(next: LogInput): void {
     for (const run of this.#runs) {
       run.isReplaced = true;

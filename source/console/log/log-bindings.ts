@@ -3,7 +3,7 @@ import type {Binding} from '../keys/binding.ts';
 
 const onLog = {screens: ['log'], group: 'look'} as const;
 
-/** Keys of the logs that are younger than configured actions: an action that has one of them keeps it. */
+/** The keys for logs. If a configured action already uses the key that opens all logs, the action keeps that key. */
 const all: readonly Binding[] = [
   {
     id: 'log:all',
@@ -53,7 +53,7 @@ const all: readonly Binding[] = [
   {id: 'log:next-source', keys: ['tab'], title: 'show the next source alone', short: '', ...onLog},
 ];
 
-/** The keys of the logs in a console with these actions. */
+/** The log key bindings, without the one whose key is taken by one of these actions. */
 export function logBindings(kinds: readonly ActionKind[]): readonly Binding[] {
   const owned = new Set(kinds.map(kind => kind.key));
   return all.filter(({id, keys}) => id !== 'log:all' || !keys.some(key => owned.has(key)));

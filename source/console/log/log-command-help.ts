@@ -1,4 +1,4 @@
-/** What can be typed behind `:` on the log screen: for the prompt, and for the help. */
+/** The parameters and help texts of the `:` commands on the log screen. The prompt and the help screen both use them. */
 export const logCommandHelp = {
   at: {
     parameters: '[DATE] TIME',

@@ -8,31 +8,31 @@ import type {KeptEntry, LogEntry} from '../../logs/log-entry.ts';
 import {stateChange} from '../../logs/short-message.ts';
 import {LogPlace} from './log-place.ts';
 
-/** In memory: of a live log, and of one that has a file for the rest. */
+/** The memory limits for log entries: for a live log, and for a log that spills older entries into a file. */
 const mostBytes = {live: 32 * 1024 * 1024, withFile: 8 * 1024 * 1024};
-/** The number of entries of the same moment that are compared. */
+/** When an entry is looked up, at most this many entries with the same time are compared. */
 const alike = 20_000;
 /** Logs with more entries than this are not sorted again. */
 const mostSorted = 30_000;
-/** Sorting pauses after this number of entries, so that a key is answered. */
+/** Sorting yields after this many entries, so that key presses are handled. */
 const sortedAtOnce = 500;
 
-/** Numbers of sources. */
+/** The source numbers of the monitor's events and of the monitor's log. */
 export type MonitorSources = {events: number; log: number};
 
-/** What a pane has read, what shows of it, and where a person is in it. */
+/** The entries that a log pane has read, the filtered view of them, and the user's position. */
 export class LogContent {
   readonly ring: EntryRing;
   readonly view: LogView;
   readonly place: LogPlace;
-  /** The time of the newest entry that a log had; -Infinity without one. */
+  /** The time of the newest log entry; -Infinity when there is none. */
   newest = Number.NEGATIVE_INFINITY;
   readonly errors: ErrorHistory = new ErrorHistory();
   readonly monitor: MonitorSources | undefined;
   readonly #overflow: OverflowFile | undefined;
   readonly #copies = new EventCopies();
 
-  /** With a file for what has no room in memory nothing drops out. */
+  /** With an `overflow` file, entries that do not fit in memory are written there instead of being dropped. */
   constructor({overflow, monitor}: {overflow?: OverflowFile; monitor?: MonitorSources | undefined} = {}) {
     this.#overflow = overflow;
     this.monitor = monitor;
@@ -48,7 +48,7 @@ export class LogContent {
     if (entry.component !== 'pgaf') this.newest = Math.max(this.newest, entry.order);
   }
 
-  /** The sequence number that an entry of another reading has here, or else of the next one in time. */
+  /** Finds an entry from an earlier read of the log. Returns its sequence number here, or else that of the next entry in time. */
   find({order, text, source}: KeptEntry): number {
     const first = this.ring.since(order);
     for (let sequence = first; sequence < Math.min(this.ring.end, first + alike); sequence++) {
@@ -100,7 +100,7 @@ export class LogContent {
   }
 }
 
-/** What the monitor tells every node. */
+/** Whether a log entry is pg_autoctl's message about a state change, which the monitor sends to every node. */
 function isChangeOfStates({component, message}: LogEntry): boolean {
   return component === 'pg_autoctl' && stateChange(message) !== undefined;
 }

@@ -10,7 +10,7 @@ const writers: Readonly<Record<LogEntry['component'], string>> = {
   pgaf: 'pgaf',
 };
 
-/** Everything that an entry says, as a page, with the lines of other logs that say the same. */
+/** The details page of a log entry, with its duplicates from other logs. */
 export function entryPage(
   entry: LogEntry,
   container: string,

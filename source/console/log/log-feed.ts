@@ -14,34 +14,34 @@ export type LogContainer = {
   host: HostConnection;
   docker: readonly string[];
   container: string;
-  /** The one that it has replaced while its log was read. */
+  /** The name of the container that this one replaced while its log was open. */
   formerName?: string;
   /** How far the clock of its host is ahead of the others. */
   offsetMs: number;
 };
 
-/** A log that is none of a container. */
+/** A log that does not come from a container, such as the monitor's events. */
 export type OtherLog = {input: LogInput; source: number; offsetMs: number};
 
 /** Where reading begins: at the last `lines` lines of each log, or at a time of this machine's clock. */
 export type LogBegin = {lines: number} | {since: number};
 
 export type LogFeed = {
-  /** Logs that wait for their next attempt are read now. */
+  /** Retries the failed logs now, without waiting for their next attempt. */
   retryNow(): void;
-  /** A container was replaced by one of another name: reads the logs of that. */
+  /** Continues with the logs of the container `name`, which has replaced `container`. */
   follow(container: LogContainer, name: string): void;
-  /** Ends what runs on the hosts. */
+  /** Stops the commands that read the logs on the hosts. */
   close(): void;
 };
 
-/** Lines of the past to begin with, shared by all containers; each gets some. */
+/** How many past lines are read when a log opens: in total, and at most and at least for each container. */
 const pastLines = {together: 20_000, most: 5000, least: 100};
-/** The log begins with Docker's events of this last time. Milliseconds. */
+/** When a log opens, it includes Docker's events from this many milliseconds back. */
 const pastEventsMs = 3_600_000;
 /** How long the merge waits for a slower log. PostgreSQL's files are polled twice a second, so it cannot be shorter. */
 const patienceMs = 600;
-/** A busy host may send what was written before seconds after the others: a person sees those first. */
+/** How long the merge waits when a log opens. A busy host may send its past lines seconds late, and the other logs are shown first. */
 const openingMs = 2000;
 /** For this long after a log is opened, late entries are sorted into their place. After that, they are marked as late. */
 const sortingMs = 60_000;
@@ -53,7 +53,7 @@ export function usualBegin(containers: number): {lines: number} {
   return {lines: Math.max(least, Math.min(most, Math.floor(together / containers)))};
 }
 
-/** Whose an entry is, and how its time is corrected. */
+/** The source of a log's entries, and the offset that corrects their times. */
 type LogOrigin = {sourceOf(entry: LogEntry): number; offsetMs: number; container: LogContainer | undefined};
 
 /** The two logs of each container. With one container, each log is a source. With several, each container is one source. */
@@ -73,7 +73,7 @@ export function containerLogs(
   );
 }
 
-/** What Docker does with the containers: one stream for each host. */
+/** Streams Docker's events for the containers, with one stream for each host. */
 function dockerEvents(
   containers: readonly LogContainer[],
   begin: LogBegin,
@@ -102,9 +102,7 @@ function dockerEvents(
   );
 }
 
-/**
- * Follows the logs of containers into a pane, with what Docker does with them. What a host wrote before it was lost stays in the pane.
- */
+/** Follows the logs of containers and their Docker events into a pane. The lines of a lost host stay in the pane. */
 export function feedLogs(
   containers: readonly LogContainer[],
   pane: Pick<LogPane, 'newest' | 'add' | 'setConnection' | 'sort'>,
@@ -112,7 +110,7 @@ export function feedLogs(
   {begin = usualBegin(containers.length), others = []}: {begin?: LogBegin; others?: readonly OtherLog[]} = {},
 ): LogFeed {
   const ending = new AbortController();
-  /** Up to here the pane has them from an earlier time. */
+  /** The pane already has the entries up to this time, from an earlier visit. */
   const known = pane.newest;
   const running = new Map<LogInput, ContinuedLog>();
   const problems = new Map<LogInput, {container: LogContainer; problem: Problem}>();
@@ -153,7 +151,7 @@ export function feedLogs(
   const logs = containerLogs(containers, {follow: true, begin, clock});
   const events = dockerEvents(containers, begin, clock);
   const inputs = [
-    // First, as the monitor decides and the nodes follow: the order of the logs is that of their entries of the same moment.
+    // The monitor's events come first among entries with the same time, because the monitor decides before the nodes act.
     ...others.map(({input, source, offsetMs}): readonly [LogInput, LogOrigin] => [
       input,
       {sourceOf: () => source, offsetMs, container: undefined},

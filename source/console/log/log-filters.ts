@@ -8,14 +8,14 @@ import type {LogPaneState} from './log-state.ts';
 
 type Listed = LogPaneState['filters'][number] & {filter: LineFilter};
 
-/** What a person has chosen to see of a log: sources, a level, and a list of filters that can be switched. */
+/** The user's filters for a log: hidden sources, a minimum level, and a list of text filters that can be switched on and off. */
 export class LogFilters {
-  /** Entries that are less bad do not show. */
+  /** Entries below this level are hidden. */
   level: LogLevel | undefined;
-  /** Sources that do not show. */
+  /** The numbers of the hidden sources. */
   readonly hidden = new Set<number>();
   #listed: readonly Listed[] = [];
-  /** The filter that is typed for the list; `chosen` is the one in the list that enter switches. */
+  /** The filter that is being typed. `chosen` is the index of the listed filter that enter switches on or off. */
   #draft: (NonNullable<LogPaneState['draft']> & {filter: LineFilter | undefined}) | undefined;
 
   state(): Pick<LogPaneState, 'draft' | 'mistake' | 'filters' | 'level'> {
@@ -29,7 +29,7 @@ export class LogFilters {
     };
   }
 
-  /** Undefined: everything shows. A copy shows only where its original does not. */
+  /** Returns the test for visible entries; undefined when nothing is filtered. A duplicate is shown only if its original is hidden. */
   test(): EntryTest | undefined {
     const {hidden, level} = this;
     const filters = this.#active();
@@ -42,7 +42,7 @@ export class LogFilters {
     return (entry, original) => shows(entry) && (original === undefined || !shows(original));
   }
 
-  /** What all that shows has in it; undefined where nothing is known. */
+  /** A pattern that every visible entry contains, which speeds up filtering; undefined when there is none. */
   hint(): EntryHint | undefined {
     const filters = this.#active();
     const pattern = filters.find(({within}) => within !== undefined)?.within;
@@ -50,7 +50,7 @@ export class LogFilters {
     return pattern && {pattern, decides: isAlone};
   }
 
-  /** Where in a text something matches. */
+  /** The ranges of a text that the active filters match. */
   places(text: string): readonly (readonly [number, number])[] {
     return this.#active().flatMap(filter => filter.ranges(text));
   }
@@ -76,12 +76,12 @@ export class LogFilters {
     this.accept();
   }
 
-  /** Begins to type a filter for the list. */
+  /** Starts typing a new filter. */
   draft(hides: boolean): void {
     this.#draft = {hides, text: '', chosen: undefined, filter: undefined};
   }
 
-  /** Text that is no valid expression yet keeps the last one that was. */
+  /** Updates the filter that is being typed. While the text is an invalid expression, the last valid one stays in effect. */
   typeDraft(text: string): void {
     if (this.#draft === undefined) return;
     const parsed = parseFilter(written({...this.#draft, text}));
@@ -89,7 +89,7 @@ export class LogFilters {
     this.#draft = {...this.#draft, text, filter, chosen: undefined};
   }
 
-  /** Goes through the list; up from its first filter is back to typing. */
+  /** Moves the selection in the list of filters. Moving up from the first filter returns to the input line. */
   choose(step: 1 | -1): void {
     if (this.#draft === undefined || this.#listed.length === 0) return;
     const next = (this.#draft.chosen ?? -1) + step;
@@ -111,7 +111,7 @@ export class LogFilters {
     this.#draft = undefined;
   }
 
-  /** Takes the chosen filter from the list; false when none is chosen. */
+  /** Removes the selected filter from the list. Returns false when none is selected. */
   remove(): boolean {
     const chosen = this.#draft?.chosen;
     if (this.#draft === undefined || chosen === undefined) return false;
@@ -138,12 +138,12 @@ export class LogFilters {
   }
 }
 
-/** As `parseFilter` reads it. */
+/** The text of a filter in the syntax of `parseFilter`: a hiding filter begins with `!`. */
 function written({hides, text}: {hides: boolean; text: string}): string {
   return hides ? `!${text}` : text;
 }
 
-/** A person looks for what shows, or for what the log has. */
+/** Whether a log entry passes a filter. Both the original text and the shortened message on the screen are searched. */
 export function fits(entry: KeptEntry, {matches, inverted}: LineFilter): boolean {
   const isFound = matches(searchableText(entry));
   if (isFound !== inverted) return isFound;

@@ -11,8 +11,8 @@ import type {LogPane} from './log-pane.ts';
 const atOnce = 5000;
 
 /**
- * Reads the logs again from an earlier time, while the pane follows them. Then the pane shows both in one. It keeps entries that only it has, such as
- * the last lines of a lost host. Resolves with the number of older entries, or with undefined after an abort.
+ * Reads the logs again from an earlier time while the pane keeps following them, then merges both into the pane. Entries that only the pane has, such as
+ * the last lines of a lost host, are kept. Resolves with the number of older entries, or with undefined after an abort.
  */
 export async function readHistory(
   containers: readonly LogContainer[],
@@ -44,12 +44,12 @@ export async function readHistory(
   return signal.aborted ? undefined : 0;
 }
 
-/** The history with what only the pane has. The pane may get more until this resolves. */
+/** Adds the entries that only the pane has to the history. The pane may receive more entries until this resolves. */
 async function joined(history: LogContent, pane: LogPane, known: Known): Promise<LogContent> {
   pane.keepOrder();
   const {ring} = pane.content;
   let next = ring.first;
-  /** What came since the last reading. */
+  /** Returns the next entries of the pane that the history lacks. One call examines at most `most` entries. */
   const rest = (most: number) => {
     const found: KeptEntry[] = [];
     for (const end = Math.min(ring.end, next + most); next < end; next++) {
@@ -94,7 +94,7 @@ async function merged(history: LogContent, missing: readonly KeptEntry[]): Promi
   return both;
 }
 
-/** The time of the oldest entry of a log; events go further back. */
+/** The time of the oldest log line. Events are ignored, because they go further back. */
 export function oldestLine({ring}: LogContent): number {
   for (let sequence = ring.first; sequence < ring.end; sequence++) {
     const entry = ring.at(sequence);
@@ -103,7 +103,7 @@ export function oldestLine({ring}: LogContent): number {
   return Number.POSITIVE_INFINITY;
 }
 
-/** Knows entries again by their time, source and text. Only their hashes are kept, as there may be a million. */
+/** A set of log entries, identified by time, source and text. It stores only hashes, because there may be a million entries. */
 class Known {
   readonly #counts = new Map<number, number>();
 
@@ -112,7 +112,7 @@ class Known {
     this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1);
   }
 
-  /** Whether the entry was added; each counts once. */
+  /** Whether the set contains the entry. A match is removed, so each added entry matches only once. */
   take(entry: KeptEntry): boolean {
     const key = keyOf(entry, entry.source);
     const count = this.#counts.get(key) ?? 0;
@@ -121,7 +121,7 @@ class Known {
   }
 }
 
-/** 53 bits of a hash, as many as a number has. */
+/** A 53-bit hash of a log entry, the largest that a JavaScript number holds exactly. */
 function keyOf({order, text}: LogEntry, source: number): number {
   let [high, low] = [0x9e3779b9 ^ source, Math.trunc(order) | 0];
   for (let index = 0; index < text.length; index++) {

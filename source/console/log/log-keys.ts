@@ -24,13 +24,13 @@ export type LogKeys = {
   open(): void;
   /** Follows the logs of every container; `around` is a moment of the cluster's clock to go to. */
   openAll(around?: number): void;
-  /** Shows logs that are no cluster's. */
+  /** Shows saved logs: files, or a pipe. */
   openSaved(saved: SavedLogs): void;
-  /** Takes a key of the log screen; false when it is another one. */
+  /** Handles a key of the log screen. Returns false for any other key. */
   press(event: KeyEvent): boolean;
   commands(): readonly PromptCommand[];
   retryNow(): void;
-  /** What the state is without it. */
+  /** Closes the log. Returns the changes that remove it from the state. */
   close(): Partial<ConsoleState>;
 };
 
@@ -46,7 +46,7 @@ export function logKeys(context: LogContext): LogKeys {
   let feed: LogFeed | undefined;
   let shown: readonly LogTarget[] = [];
   let containers: readonly LogContainer[] = [];
-  /** Lines of each log that were asked for last. */
+  /** How many lines of each log were last requested. */
   let lines = 0;
   let isCorrected = true;
   let reading: AbortController | undefined;
@@ -100,7 +100,7 @@ export function logKeys(context: LogContext): LogKeys {
         ? {...{node: only.name, host: only.host, container: only.container}, sources: ownSources}
         : {node: 'Logs', host: '', container: `${targets.length} containers`, sources: names, monitor};
     const isAway = found.some(each => current(each.host.link()) === undefined);
-    // Before the look into what was left: the log that is open may be the same one.
+    // Close the open log before searching the closed logs, because it may be the one to reopen.
     leave();
     const before = isAway ? left.take(targets) : undefined;
     const opened: LogPane =
@@ -140,13 +140,13 @@ export function logKeys(context: LogContext): LogKeys {
     feed?.follow(container, name);
   }
 
-  /** A moment of the cluster's clock by this machine's. */
+  /** Converts a time from the cluster's clock to this machine's clock. */
   function ownTime(at: number): number {
     const now = clock.now();
     return now - (clusterClock(store.getState().snapshot, now) - at);
   }
 
-  /** Reads what is older than what shows. */
+  /** Reads lines that are older than those in the pane. */
   async function readFurther(begin: LogBegin): Promise<void> {
     if (pane === undefined || reading !== undefined) return;
     const own = new AbortController();
@@ -160,7 +160,7 @@ export function logKeys(context: LogContext): LogKeys {
     notify(older === 0 ? 'there are no older lines' : `${older} older lines were read`, 'info');
   }
 
-  /** A log that is shown again may begin later than the moment that somebody goes to. */
+  /** Reads older lines if a reopened log begins after the time that the user wants to see. */
   async function readAround(opened: LogPane, around: number): Promise<void> {
     if (oldestLine(opened.content) <= around) return;
     const place = opened.current()?.order;
@@ -168,7 +168,7 @@ export function logKeys(context: LogContext): LogKeys {
     if (pane === opened && opened.current()?.order === place) opened.goToTime(around);
   }
 
-  /** Ends what runs on the hosts; what was read is kept for when they cannot be asked. */
+  /** Stops reading the logs. Keeps the lines that were read, in case a host becomes unreachable. */
   function leave(): void {
     feed?.close();
     reading?.abort();
@@ -215,7 +215,7 @@ export function logKeys(context: LogContext): LogKeys {
   };
 }
 
-/** Of one container. */
+/** The names of the sources in the log of a single container. */
 const ownSources = ['pg_autoctl', 'PostgreSQL', 'Docker'];
 
 function clockText(host: string, offsetMs: number, isCorrected: boolean): string {

@@ -10,14 +10,14 @@ import {LogStyle} from './log-style.ts';
 import {type LogPiece, type LogSubject, LogTexts} from './log-texts.ts';
 
 /**
- * The entries of one or several logs, and which of them show. They never pass through the store: they stay in a bounded ring, and the pane is asked
- * for the window to draw.
+ * Holds the entries of one or several logs, and decides which are visible. The entries never pass through the store: they stay in a bounded ring buffer,
+ * and the screen asks the pane for the rows to draw.
  */
 export class LogPane {
   readonly texts: LogTexts;
   readonly search: LogSearch;
   readonly #look = new LogStyle();
-  /** Called when a person wants to see what is older than everything that was read. */
+  /** Called when the user scrolls past the oldest entry that was read. */
   onBegin: () => void = () => undefined;
   readonly #subject: LogSubject;
   #content: LogContent;
@@ -26,9 +26,9 @@ export class LogPane {
   #connection: string | undefined = 'connecting';
   #version = 0;
   readonly #further = new LogScan();
-  /** The person wants to be at the first entry that shows, of which older ones may still be found. */
+  /** The user jumped to the top. The cursor stays there while the filter still finds older entries. */
   #isAtTop: boolean = false;
-  /** A moment to go to as soon as the log has come to it. */
+  /** A time to jump to as soon as the log has been read that far. */
   #awaited: number | undefined;
   #isToTell: boolean = false;
   #isOrderKept: boolean = false;
@@ -59,7 +59,7 @@ export class LogPane {
     this.#changed(true);
   }
 
-  /** Up to `count` entries, oldest first, without passwords; `cursor` is the index of the one that the keys are about, when it is marked. */
+  /** Returns up to `count` entries, oldest first, without passwords. `cursor` is the index of the selected entry; undefined while following. */
   window(count: number): {
     entries: readonly KeptEntry[];
     cursor: number | undefined;
@@ -74,7 +74,7 @@ export class LogPane {
     return {entries, cursor: place.isFollowing ? undefined : place.cursor - from, bookmarks: new Set(bookmarks)};
   }
 
-  /** The time of the newest entry that a log had; -Infinity without one. */
+  /** The time of the newest log entry; -Infinity when there is none. */
   get newest(): number {
     return this.#content.newest;
   }
@@ -84,23 +84,23 @@ export class LogPane {
     return this.#content.ring.bytes;
   }
 
-  /** What was read until now. */
+  /** The entries that were read so far. */
   get content(): LogContent {
     return this.#content;
   }
 
-  /** Where in a text the search or a filter matches. */
+  /** The ranges of a text that the search or a filter matches. */
   places(text: string): readonly (readonly [number, number])[] {
     return [...this.search.places(text), ...this.#filters.places(text)];
   }
 
-  /** The entry that the keys are about: the marked one, or the newest. */
+  /** The entry at the cursor; the newest entry while following. */
   current(): KeptEntry | undefined {
     const [entry] = this.#content.view.window(this.#content.place.cursor, 1);
     return entry && this.texts.shown(entry);
   }
 
-  /** The lines that say the same as that entry, and do not show while it does. */
+  /** The duplicates of the entry at the cursor. They are hidden while that entry is visible. */
   copies(): readonly {log: string; entry: KeptEntry}[] {
     const {view, place, ring} = this.#content;
     const copies = ring.copies.copiesOf(view.sequenceAt(place.cursor) ?? -1).map(sequence => ring.at(sequence));
@@ -109,12 +109,12 @@ export class LogPane {
       .map(copy => ({log: this.texts.writerOf(copy), entry: this.texts.shown(copy)}));
   }
 
-  /** Everything that shows now, also outside the window, or everything that was read. */
+  /** The text of all entries that pass the filters, including those outside the window. With `isAll`, the filters are ignored. */
   pieces(isAll: boolean): Iterable<LogPiece> {
     return this.texts.pieces(this.#content, isAll ? undefined : this.#filters);
   }
 
-  /** The lines that show from the nearest mark to the entry that the keys are about; undefined without a mark. */
+  /** The visible lines from the nearest mark to the cursor; undefined when there is no mark. */
   range(): {text: string; count: number} | undefined {
     const {view, place} = this.#content;
     const here = view.sequenceAt(place.cursor) ?? 0;
@@ -163,7 +163,7 @@ export class LogPane {
     };
   }
 
-  /** Entries come by the thousand: what is around them is told of once for all that come together. */
+  /** Adds an entry. Entries arrive by the thousand, so the listener is notified only once for each batch. */
   add(entry: LogEntry, source: number, isLate: boolean): void {
     const isFirst = this.#content.ring.seen === 0;
     this.#content.add(entry, source, isLate);
@@ -176,7 +176,7 @@ export class LogPane {
     });
   }
 
-  /** Shows what was read again, from an earlier time on: the person stays at the same entry, and the marks at theirs. */
+  /** Replaces the content with entries that were read again or sorted. The cursor and the marks stay on the same entries. */
   show(content: LogContent): void {
     const before = this.#content;
     const numberOf = (sequence: number) => {
@@ -194,7 +194,7 @@ export class LogPane {
     this.#changed(true);
   }
 
-  /** Puts entries that came late where they belong. */
+  /** Sorts entries that arrived late into their place. */
   async sort(): Promise<void> {
     if (this.#isOrderKept) return;
     const before = this.#content;
@@ -202,12 +202,12 @@ export class LogPane {
     if (sorted !== undefined && this.#content === before && !this.#isOrderKept) this.show(sorted);
   }
 
-  /** Somebody goes through the entries step by step: from here on they stay where they are. */
+  /** Turns sorting off, because a caller is iterating over the entries and needs them to stay in place. */
   keepOrder(): void {
     this.#isOrderKept = true;
   }
 
-  /** Why nothing comes, or undefined when something may. */
+  /** Sets the reason why no entries arrive; undefined clears it. */
   setConnection(problem: string | undefined): void {
     if (problem === this.#connection) return;
     this.#connection = problem;
@@ -256,7 +256,7 @@ export class LogPane {
     this.#changed(true);
   }
 
-  /** Marks the entry that the keys are about, or takes the mark away. */
+  /** Sets or removes the mark on the entry at the cursor. */
   toggleMark(): void {
     const sequence = this.#content.view.sequenceAt(this.#content.place.cursor);
     if (sequence !== undefined) this.#marks.toggle(sequence);
@@ -271,7 +271,7 @@ export class LogPane {
     return next !== undefined;
   }
 
-  /** Changes what shows; the place stays. */
+  /** Changes the filters, and keeps the user's position. */
   choose<T>(change: (filters: LogFilters) => T): T {
     const changed = change(this.#filters);
     const {view, place} = this.#content;
@@ -291,7 +291,7 @@ export class LogPane {
     this.choose(filters => filters.showNextSource(this.#subject.sources.length));
   }
 
-  /** Goes to the first entry of a moment or later; false when there is none. */
+  /** Jumps to the first entry at or after a time. Returns false when there is none. */
   goToTime(at: number): boolean {
     const {ring, view, place} = this.#content;
     const sequence = ring.since(at);
@@ -303,7 +303,7 @@ export class LogPane {
     return true;
   }
 
-  /** Goes to a moment in a log that is still being read. */
+  /** Jumps to a time as soon as the log has been read that far. */
   goWhenRead(at: number): void {
     this.#awaited = at;
     this.#goToAwaited();
@@ -313,7 +313,7 @@ export class LogPane {
     if (this.#awaited !== undefined && this.#content.newest >= this.#awaited) this.goToTime(this.#awaited);
   }
 
-  /** The log is not looked at any more. */
+  /** Stops the background work of the pane, and releases its content. */
   close(): void {
     this.keepOrder();
     this.#further.stop();

@@ -1,11 +1,11 @@
 import type {LogView} from '../../logs/buffer/log-view.ts';
 
-/** The number of entries around the shown place that are filtered before a key is answered. A window has fewer. */
+/** How many entries around the cursor are filtered before a key press is answered. This is more than a window shows. */
 export const nearby = 1000;
 
 /**
- * Where a person is in a log: at its end, which moves, or at an entry, which stays. Places are sequence numbers, so that they hold while entries
- * come and drop out. The window ends at `bottom`; keys such as enter are about `cursor`.
+ * The user's position in a log: following its end, or held at an entry. Positions are sequence numbers, so they stay valid while entries arrive and are
+ * dropped. The window ends at `bottom`, and keys such as enter act on `cursor`.
  */
 export class LogPlace {
   readonly #view: LogView;
@@ -13,7 +13,7 @@ export class LogPlace {
   #held: {cursor: number; bottom: number} | undefined;
   #isPaused: boolean = false;
   #hasMoved: boolean = false;
-  /** Entries that the window has room for, as it was last drawn. */
+  /** How many entries fit in the window, as it was last drawn. */
   #rows = 20;
 
   constructor(view: LogView) {
@@ -28,17 +28,17 @@ export class LogPlace {
     return this.#isPaused;
   }
 
-  /** The position of the entry that the keys are about, the newest while following; -1 when there is none. */
+  /** The position of the selected entry, or of the newest entry while following; -1 when there is none. */
   get cursor(): number {
     return this.#held === undefined ? this.#last : this.#positionOf(this.#held.cursor);
   }
 
-  /** The sequence number of the entry that the person is at; undefined while following. */
+  /** The sequence number of the selected entry; undefined while following. */
   get held(): number | undefined {
     return this.#held?.cursor;
   }
 
-  /** Gives what leads back to where the person is now. */
+  /** Returns a function that restores the current position. */
   remember(): () => void {
     const [held, isPaused, hasMoved] = [this.#held, this.#isPaused, this.#hasMoved];
     return () => {
@@ -48,7 +48,7 @@ export class LogPlace {
     };
   }
 
-  /** Takes over from another place: the same part of the window, with the entry that has this number here; at the end without one. */
+  /** Copies another position: the entry `sequence` appears in the same row of the window. Without `sequence`, the log follows its end. */
   takeOver(other: LogPlace, sequence: number | undefined): void {
     this.#rows = other.#rows;
     if (sequence === undefined || this.#last < 0) return;
@@ -77,7 +77,7 @@ export class LogPlace {
     this.#stay(Math.max(0, Math.min(this.#last, target)), Math.abs(by) > 1 ? to + by : to);
   }
 
-  /** Goes to an entry; where it does not show yet, with what is around it. */
+  /** Moves the cursor to an entry. If the entry is outside the window, centers the window on it. */
   goTo(position: number): void {
     const {from, to} = this.#shown;
     const isShown = position >= from && position <= to;
@@ -89,7 +89,7 @@ export class LogPlace {
     this.#isPaused = false;
   }
 
-  /** Holds what shows, or continues. Whoever has moved is never taken to the end by it. */
+  /** Pauses or resumes following the log. If the user has moved the cursor, this never jumps to the end. */
   togglePause(): void {
     if (this.#held === undefined) {
       this.#stay(this.#last, this.#last);
@@ -99,7 +99,7 @@ export class LogPlace {
     else this.#isPaused = true;
   }
 
-  /** After another filter: the cursor's entry, or the next one that shows, is in the window. */
+  /** After a filter change, keeps the cursor's entry, or the next visible one, in the window. */
   keepInSight(): void {
     if (this.#held === undefined) return;
     if (this.#last < 0) return;

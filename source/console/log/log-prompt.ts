@@ -17,17 +17,17 @@ type LogPromptSurroundings = {
   nodes: readonly NodeAssessment[];
   /** The log that is on the screen. */
   pane: LogPane | undefined;
-  /** The clock of the cluster. */
+  /** The current time by the cluster's clock. */
   now: number;
-  /** When a finding was first seen, and of which node it is. */
+  /** When a finding was first seen, and which node it concerns. */
   findingOf(code: string): {at: number; node: string | null} | undefined;
   /** Shows the logs of the selected node. */
   open(): void;
-  /** `around`: a moment to go to. */
+  /** Shows the logs of these containers. `around` is a time to jump to. */
   show(targets: readonly LogTarget[], around?: number): void;
-  /** Reads the logs again from a moment on; absent where there is nothing more to read. */
+  /** Reads the logs again from a given time; absent when there is nothing more to read. */
   readSince?(at: number): void;
-  /** Corrects times by what the hosts' clocks differ, or does not; absent where nothing is known of clocks. */
+  /** Turns the correction for differing host clocks on or off; absent when the clocks are unknown. */
   correctClocks?(isOn: boolean): void;
   notify(text: string): void;
 };
@@ -116,7 +116,7 @@ export function logCommands(surroundings: LogPromptSurroundings): readonly Promp
   ];
 }
 
-/** Writes a log into a new file that only its owner can read; nothing is overwritten. `tell` hears how much of it is written, in per cent. */
+/** Writes a log into a new file that only its owner can read; nothing is overwritten. Calls `tell` with the progress in percent. */
 async function saveLog(
   path: string,
   pieces: Iterable<LogPiece>,

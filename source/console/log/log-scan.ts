@@ -1,16 +1,16 @@
 import type {LogView} from '../../logs/buffer/log-view.ts';
 
-/** Work on a long log is done in turns, between which keys are answered. Milliseconds. */
+/** Work on a long log runs in slices of this many milliseconds. Key presses are handled between the slices. */
 export const turnMs = 4;
 
-/** Entries that a turn looks at: the first one, the fewest and the most. */
+/** How many entries one time slice examines: at first, at least, and at most. */
 const width = {first: 1000, least: 250, most: 40_000};
 
-/** Filters what is further away from the person little by little, between keys. */
+/** Filters the entries far from the cursor in the background, between key presses. */
 export class LogScan {
   #next: NodeJS.Immediate | undefined;
 
-  /** `looked` is called after every turn. */
+  /** Starts the background filtering. Calls `looked` after every time slice. */
   begin(view: LogView, looked: () => void, entries = width.first): void {
     this.stop();
     if (!view.hasOlder && !view.hasNewer) return;
@@ -18,7 +18,7 @@ export class LogScan {
       const startedAt = performance.now();
       if (view.hasNewer) view.lookOn(entries);
       else view.lookBack(entries);
-      // Some expressions take a hundred times as long as others.
+      // Adapt the number of entries to the time taken, because some expressions are a hundred times slower than others.
       const share = Math.max(0.25, Math.min(2, turnMs / (performance.now() - startedAt)));
       this.begin(view, looked, Math.round(Math.max(width.least, Math.min(width.most, entries * share))));
       looked();

@@ -8,7 +8,7 @@ import type {SeekResult} from './log-seek.ts';
 
 export type LogScreenContext = Pick<ConsoleContext, 'notify' | 'showPage' | 'copy' | 'page'>;
 
-/** Takes a key of the log screen; false when it means the same on all screens. */
+/** Handles a key of the log screen. Returns false for keys that mean the same on all screens. */
 export function pressOnLog(pane: LogPane, event: KeyEvent, context: LogScreenContext): boolean {
   if (pane.state().editingFilter) {
     typeText(pane, event, context);
@@ -94,13 +94,13 @@ function run(pane: LogPane, command: string, key: string, {notify, showPage, cop
 
 type Notify = LogScreenContext['notify'];
 
-/** Says what came of a key that goes to the next or the previous one. */
+/** Returns a callback that shows a notice when the search for the next or previous match finds nothing. */
 function tellSeek(
   pane: LogPane,
   step: 1 | -1,
   notify: Notify,
 ): (found: SeekResult | 'nothing sought' | undefined) => void {
-  // From the end, all lines are searched.
+  // While the log is followed, the search starts at the end and covers all lines.
   const {following} = pane.state();
   return found => {
     const word = pane.search.soughtWord;
@@ -112,7 +112,7 @@ function tellSeek(
   };
 }
 
-/** Of a search, or of a filter for the list. */
+/** Handles a key while the user types a search or a filter. */
 function typeText(pane: LogPane, event: KeyEvent, {notify}: LogScreenContext): void {
   const {draft, search} = pane.state();
   const key = keyOf(event);

@@ -12,21 +12,21 @@ import type {LogPaneState} from './log-state.ts';
 
 type Search = {text: string; filter: LineFilter | undefined};
 
-/** While a search is typed: what was searched for before, and what leads back to the place of that time. */
+/** The state while a search is typed: the previous search, and a function that restores the previous position. */
 type Typing = {text: string; before: Search; goBack(): void};
 
 type SearchSurroundings = {
   content(): LogContent;
   filters: LogFilters;
-  /** `urgent`: the person has done something. */
+  /** Reports a change of the search. `urgent` is true when the user caused it. */
   changed(urgent: boolean): void;
 };
 
 const nothing: Search = {text: '', filter: undefined};
 
-/** The search of a log: it hides nothing. What matches is marked and counted, and keys lead from one match to the next. */
+/** The search in a log. It hides nothing: matches are highlighted and counted, and keys jump between them. */
 export class LogSearch {
-  /** What n and N look for, in a word. */
+  /** The word that notices use for what the keys n and N look for. */
   soughtWord: 'match' | 'error' | 'warning' = 'match';
   readonly #surroundings: SearchSurroundings;
   readonly #seek = new LogSeek();
@@ -35,7 +35,7 @@ export class LogSearch {
   #typing: Typing | undefined;
   /** What n and N look for. */
   #sought: Sought | undefined;
-  /** Every match among the entries that show. */
+  /** All matches among the visible entries. */
   #found: LogView | undefined;
 
   constructor(surroundings: SearchSurroundings) {
@@ -52,7 +52,7 @@ export class LogSearch {
     };
   }
 
-  /** Where in a text something matches. */
+  /** The ranges of a text that the search matches. */
   places(text: string): readonly (readonly [number, number])[] {
     return this.#search.filter?.ranges(text) ?? [];
   }
@@ -64,7 +64,7 @@ export class LogSearch {
     changed(true);
   }
 
-  /** Goes to the match that is nearest to where the person was. Text that is no valid expression yet keeps the last search that was. */
+  /** Updates the typed search, and jumps to the nearest match. While the text is an invalid expression, the last valid one stays in effect. */
   type(text: string): void {
     const typing = this.#typing;
     if (typing === undefined) return;
@@ -78,7 +78,7 @@ export class LogSearch {
     this.#surroundings.changed(true);
   }
 
-  /** Without a text, enter looks for the next match of the search before. An invalid expression stays in the input line. */
+  /** Handles enter. With an empty text, jumps to the next match of the previous search. An invalid expression stays in the input line. */
   accept(ended: (result: SeekResult) => void): SeekResult | 'nothing sought' | undefined {
     const {text = ''} = this.#typing ?? {};
     if (filterMistake(text) !== undefined) return undefined;
@@ -87,7 +87,7 @@ export class LogSearch {
     return text === '' ? this.next(1, ended) : undefined;
   }
 
-  /** Leaves what is typed: the person is where they were, with the search from before. */
+  /** Cancels the typed search, and restores the previous position and search. */
   leave(): void {
     const typing = this.#typing;
     if (typing === undefined) return;
@@ -112,21 +112,21 @@ export class LogSearch {
     return hadSearch;
   }
 
-  /** From here on n and N look for entries of these levels. */
+  /** Makes the keys n and N look for entries of these levels. */
   lookFor(levels: readonly LogLevel[]): void {
     const test = ({level, component}: KeptEntry) => component !== 'pgaf' && levels.includes(level);
     this.#sought = {test, hint: undefined};
     this.soughtWord = levels.includes('error') ? 'error' : 'warning';
   }
 
-  /** Goes to the next (1) or the previous (-1) entry of what is looked for; from the end, to the newest. `ended` hears of a search that took longer. */
+  /** Jumps to the next (1) or previous (-1) match; while following, to the newest. Calls `ended` if the search finishes in the background. */
   next(step: 1 | -1, ended: (result: SeekResult) => void = () => undefined): SeekResult | 'nothing sought' {
     if (this.#sought === undefined) return 'nothing sought';
     const {ring, place} = this.#surroundings.content();
     return place.held === undefined ? this.#go(ring.end, -1, ended) : this.#go(place.held, step, ended);
   }
 
-  /** After another filter, or when the log was read again: the matches are counted among what shows now. */
+  /** Counts the matches among the visible entries again, after a filter change or a reload of the log. */
   count(): void {
     this.#further.stop();
     this.#found = undefined;
@@ -148,14 +148,14 @@ export class LogSearch {
     this.#further.begin(found, () => changed(false));
   }
 
-  /** The log was read again. What is typed leads back to a place in it. */
+  /** Restarts the search after the log was read again. Cancelling a typed search then returns to the current position. */
   replace(): void {
     this.stop();
     if (this.#typing !== undefined) this.#typing.goBack = this.#surroundings.content().place.remember();
     this.count();
   }
 
-  /** The person goes somewhere else. */
+  /** Stops the background search for the next match, because the user has moved elsewhere. */
   stop(): void {
     this.#seek.stop();
   }
@@ -178,7 +178,7 @@ export class LogSearch {
     this.count();
   }
 
-  /** From an entry on downwards, then upwards; from the end, to the newest match. */
+  /** Jumps to the nearest match: first down from the cursor, then up. While following, jumps to the newest match. */
   #goToNearest(): void {
     const {ring, place} = this.#surroundings.content();
     const {held} = place;

@@ -15,7 +15,7 @@ const mostAtOnce = 1000;
 export class LogSeek {
   #next: NodeJS.Immediate | undefined;
 
-  /** From the entry with this sequence number on, towards the end (1) or the beginning (-1). */
+  /** Starts searching at the sequence number `from`, towards the end (1) or the beginning (-1). */
   begin(
     content: LogContent,
     {from, step, sought}: {from: number; step: 1 | -1; sought: Sought},

@@ -2,50 +2,50 @@ import type {ErrorCounts} from '../../logs/buffer/error-history.ts';
 import type {FilterMistake} from '../../logs/filter-mistake.ts';
 import type {LogLevel} from '../../logs/severity.ts';
 
-/** How times are shown: of this machine, UTC, or how long ago. */
+/** How log times are shown: in local time, in UTC, or as an age. */
 export type LogTime = 'local' | 'utc' | 'relative';
 
-/** What the log screen shows around the entries; `version` moves whenever what should be drawn has changed. */
+/** What the log screen shows besides the entries. `version` changes whenever the screen must be redrawn. */
 export type LogPaneState = {
-  /** Whose logs they are: a node, or a word for several. */
+  /** The name of the node whose logs are shown, or a label for several nodes. */
   node: string;
   /** Empty when the logs are of several containers. */
   host: string;
   container: string;
   /** The logs are files, or come through a pipe. */
   isSaved?: boolean;
-  /** In the order of their keys, 1 to 9. */
+  /** The sources of the log, in the order of their keys 1 to 9. */
   sources: readonly {name: string; isShown: boolean}[];
   following: boolean;
   wrap: boolean;
-  /** Held by the person: scrolling to the end does not follow. */
+  /** The user has paused the log, so scrolling to the end does not resume following. */
   paused: boolean;
-  /** What is searched for. */
+  /** The text of the search. */
   search: string;
-  /** How many of the entries that show match it; `isAll`: all of them were looked at. Undefined without a search. */
+  /** How many visible entries match the search; undefined without a search. `isAll`: the count is complete. */
   found: {count: number; isAll: boolean} | undefined;
-  /** The search, or a filter for the list, is typed. */
+  /** True while the user types a search or a filter. */
   editingFilter: boolean;
   draft: {text: string; hides: boolean; chosen: number | undefined} | undefined;
-  /** In what is typed. */
+  /** The syntax error in the typed search or filter. */
   mistake: FilterMistake | undefined;
   filters: readonly {text: string; hides: boolean; isOn: boolean}[];
-  /** Entries that are less bad do not show. */
+  /** Entries below this level are hidden. */
   level: LogLevel | undefined;
   time: LogTime;
   errors: ErrorCounts;
-  /** Entries in memory, entries that show, entries seen since the start, and those that had to make room. */
+  /** The next four fields count entries: in memory, passing the filters, read since the start, and dropped for lack of memory. */
   lines: number;
   matching: number;
   seen: number;
   dropped: number;
-  /** Entries that stand behind later ones, because their log was read later. */
+  /** The number of entries that are out of order, because they arrived late. */
   late: number;
-  /** Entries that are left out, because others say the same. */
+  /** The number of entries that are hidden as duplicates. */
   repeated: number;
   /** The log has entries, and the filters hide all of them. */
   hidesAll: boolean;
-  /** Why nothing comes at the moment. */
+  /** Why no entries arrive at the moment. */
   connection: string | undefined;
   version: number;
 };

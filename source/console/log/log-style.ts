@@ -1,11 +1,11 @@
 import type {LogTime} from './log-state.ts';
 
-/** How entries are drawn, as a person has chosen it. */
+/** The user's display settings for log entries. */
 export class LogStyle {
   time: LogTime = 'local';
   /** Long lines take several rows. */
   wrap: boolean = false;
-  /** The first column of the messages that shows when they are not wrapped. */
+  /** The horizontal scroll position of the messages when they are not wrapped. */
   column = 0;
 
   toggleWrap(): void {

@@ -8,7 +8,7 @@ import type {HostConfiguration} from '../../config/configuration.ts';
 import {compareClocks} from '../../logs/compare-clocks.ts';
 import {findContainer} from '../../session/find-container.ts';
 
-/** A container whose logs somebody wants to see; `name` is its node's where it is one. */
+/** A container whose logs are shown. `name` is the name of its node, or else of the container. */
 export type LogTarget = {name: string; host: string; container: string};
 
 /** Every container of the configuration. */
@@ -45,7 +45,7 @@ export function renamedContainers(
   });
 }
 
-/** The containers that words mean: nodes, containers, hosts, `monitor`; `all` for every one. */
+/** Resolves typed words into containers. A word is a node, a container, a host, `monitor`, or `all`. */
 export function namedTargets(
   words: readonly string[],
   hosts: readonly HostConfiguration[],
@@ -65,7 +65,7 @@ export function namedTargets(
 
 /** Which hosts' clocks differ from the others, and by how many milliseconds they are ahead. */
 export function differingClocks(snapshot: Snapshot): ReadonlyMap<string, number> {
-  // The clocks of an embedded cluster are one, and run too fast to be compared over a connection.
+  // A simulated cluster has only one clock, and it may run too fast to be compared over a connection.
   if (snapshot.time !== undefined) return new Map();
   const offsets = snapshot.hosts.map(({name, postgres, monitor}): [string, number] => {
     const sample: Sample<{serverTime: number}> | undefined =

@@ -8,20 +8,20 @@ import type {LogPaneState} from './log-state.ts';
 export type LogSubject = Pick<LogPaneState, 'node' | 'host' | 'container' | 'isSaved'> & {
   /** What the keys 1 to 9 show and hide. */
   sources: readonly string[];
-  /** Every entry says which source it is from. */
+  /** Whether each entry is labelled with the name of its source. */
   showsNames: boolean;
-  /** Passwords show, also in what is copied and saved. */
+  /** Whether passwords are shown, also in copied and saved text. */
   secrets?: boolean;
-  /** The sources with the monitor's events, and with its log, which says the same. */
+  /** The source numbers of the monitor's events and of its log, which repeats those events. */
   monitor?: MonitorSources | undefined;
 };
 
-/** A part of the texts to save, and how much of all that is with it: 0 to 1. */
+/** A chunk of log text to save. `done` is the progress after this chunk, from 0 to 1. */
 export type LogPiece = {text: string; done: number};
 
 /** The entries of a pane as texts: to show, to copy and to save, without passwords. */
 export class LogTexts {
-  /** What stands before an entry, by the number of its source; empty when nothing has to. */
+  /** The labels for the entries, indexed by source number; empty when entries need no label. */
   readonly names: readonly string[];
   readonly #subject: LogSubject;
 
@@ -58,7 +58,7 @@ export class LogTexts {
     }
   }
 
-  /** The lines that show between two entries, which are given by their sequence numbers. */
+  /** The text of the visible lines between two sequence numbers. */
   range({view}: LogContent, one: number, other: number): {text: string; count: number} {
     const [from, to] = [view.positionOf(Math.min(one, other)), view.positionOf(Math.max(one, other))];
     const entries = view.window(from, to - from + 1);

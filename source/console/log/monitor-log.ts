@@ -5,7 +5,7 @@ import {entryOfEvent, monitorEntry} from '../../logs/sources/monitor-entry.ts';
 import {withoutEvents} from '../../logs/sources/monitor-events.ts';
 import type {ConsoleStore} from '../store.ts';
 
-/** What the console hears from the monitor itself, as a log: its events, and what it says on its channel `log` and in no event. */
+/** Presents the monitor's events as a log, together with the messages on its `log` notification channel that have no event. */
 export function monitorLog(store: Pick<ConsoleStore, 'getState' | 'subscribe'>): LogInput {
   return {
     name: 'events',
@@ -17,7 +17,7 @@ export function monitorLog(store: Pick<ConsoleStore, 'getState' | 'subscribe'>):
         const {snapshot} = store.getState();
         const {events, monitorMessages} = snapshot;
         if (events !== seen.events) {
-          // A monitor that was recreated counts from the beginning.
+          // A recreated monitor restarts its event ids.
           if ((events.at(-1)?.id ?? 0) < lastId) lastId = 0;
           for (const event of events.filter(({id}) => id > lastId)) listener.entry(entryOfEvent(event));
           lastId = events.at(-1)?.id ?? lastId;

@@ -9,21 +9,21 @@ import type {LogFeed} from './log-feed.ts';
 import {LogPane} from './log-pane.ts';
 import type {LogSubject} from './log-texts.ts';
 
-/** Logs that are no cluster's: files, or what comes in through a pipe. */
+/** Logs from files or from a pipe, rather than from a cluster. */
 export type SavedLogs = {
   inputs: readonly LogInput[];
-  /** The last lines of a long log, which show until all of it is read. */
+  /** The last lines of a long log. They are shown until the whole log is read. */
   end: LogInput | undefined;
-  /** More may be written to them. */
+  /** Whether to wait for lines that are appended to the logs. */
   follow: boolean;
   secrets: boolean;
-  /** What was asked for on the command line. */
+  /** Whether an entry passes the filters from the command line. */
   passes(entry: LogEntry): boolean;
   level: LogLevel | undefined;
   filter: string | undefined;
 };
 
-/** The pane of saved logs, and what reads them into it. All of them stay, however long they are. */
+/** Creates the pane for saved logs, and the feed that fills it. No entry is dropped, however long the logs are. */
 export function openSavedLogs(
   saved: SavedLogs,
   clock: AdapterClock,

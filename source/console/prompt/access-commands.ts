@@ -26,7 +26,7 @@ export function accessCommands({store, environment, collector, observe}: Console
       help: 'allow changes again',
       ...(isReadOnly ? {} : {unavailable: 'changes are allowed already'}),
       run() {
-        // Whoever started it with --read-only wants it to stay so.
+        // `:write` cannot override the --read-only option of the command line.
         if (environment.readOnly)
           return bad('configuration', 'this console was started with --read-only', {
             remedy: 'to change the cluster, start pgaf without it',

@@ -7,7 +7,7 @@ import type {PromptCommand} from './prompt.ts';
 import {ownCommands} from './prompt-commands.ts';
 import {uriCommand} from './uri-command.ts';
 
-/** What can be typed after `:` now. `run` does what a key does; `typed` is the line until here, which may name the target of an action. */
+/** The commands that the `:` prompt offers now. `run` executes a key binding. `typed` is the text so far, which may name an action's node. */
 export function consoleCommands(
   context: ConsoleContext,
   parts: ConsoleParts,
@@ -24,7 +24,7 @@ export function consoleCommands(
   });
   if (savedLogs !== undefined) return [...own, ...logs.commands(), ...commands];
   const ofActions = actionCommands({...context, typed, start: actions.start});
-  // A word that an action has is the action's.
+  // An action replaces a built-in command with the same name.
   const isFree = ({name}: PromptCommand) => ofActions.every(action => action.name !== name);
   return [
     ...own.filter(isFree),

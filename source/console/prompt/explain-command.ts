@@ -17,7 +17,7 @@ export const explainCommand: PromptCommand = {
   },
 };
 
-/** The explanation of one code; `command` is what lists them all. */
+/** The explanation of one finding code. `command` is the command that lists all codes, for the error message. */
 export function explanationPage(typed: string, command: string): Outcome<{title: string; lines: readonly string[]}> {
   const code = codeNamed(typed);
   if (code !== undefined) return good({title: `${code.code}: ${code.name}`, lines: explanationLines(code)});
@@ -26,7 +26,7 @@ export function explanationPage(typed: string, command: string): Outcome<{title:
   return bad('configuration', `there is no code ${typed}`, {remedy});
 }
 
-/** Codes with the typed word in them, else the one that is spelled most alike. */
+/** Suggestions for an unknown code: the codes that contain the typed word, or else the closest spelling. */
 function nearCodes(typed: string): readonly string[] {
   const codes = explainedCodes.map(({code}) => code);
   const having = codes.filter(code => code.toLowerCase().includes(typed.toLowerCase()));

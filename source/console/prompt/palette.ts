@@ -1,6 +1,6 @@
 import type {PaletteEntry, PromptCommand} from './prompt.ts';
 
-/** The forms of the commands that a line may be on its way to, the likeliest first; every one while nothing is typed. */
+/** The palette entries that match the typed text, best match first. All entries match while nothing is typed. */
 export function paletteFor(typed: string, commands: readonly PromptCommand[]): readonly PaletteEntry[] {
   const entries = commands.flatMap(entriesOf);
   const words = typed
@@ -16,7 +16,7 @@ export function paletteFor(typed: string, commands: readonly PromptCommand[]): r
     .map(({entry}) => entry);
 }
 
-/** What an entry puts on the line; `selected` is its target unless one was typed. `whole` when nothing is left to be typed. */
+/** The prompt text for a palette entry. Its node is the typed one, or else `selected`. `whole` is true when the command is complete. */
 export function lineOf({usage, target}: PaletteEntry, selected: string | undefined): {line: string; whole: boolean} {
   const node = target ?? selected;
   const line: string[] = [];
@@ -35,7 +35,7 @@ function entriesOf({name, parameters, help, usages, unavailable}: PromptCommand)
   return [{usage: `${name} ${parameters}`.trim(), help, ...(unavailable === undefined ? {} : {unavailable})}];
 }
 
-/** 0: the line is the beginning of it; 1: every word is in it or in its help; 2: the letters are in it, in this order. */
+/** Ranks a match: 0 if the usage begins with the words, 1 if the usage or help contains them all, 2 if the usage has their letters in order. */
 function rankOf({usage, help}: PaletteEntry, words: readonly string[]): number | undefined {
   const parts = usage.replaceAll(/[[\]]/g, '').split(' ');
   if (words.every((word, index) => isOnTheWay(parts[index], word, index === words.length - 1))) return 0;
@@ -51,7 +51,7 @@ function isOnTheWay(part: string | undefined, word: string, isLast: boolean): bo
   return isLast ? choices.some(choice => choice.startsWith(word)) : choices.includes(word);
 }
 
-/** `NODE`, `WORDS...`, or one of several words. */
+/** Whether a part of a usage is a placeholder: `NODE`, `WORDS...`, or a choice such as `on|off`. */
 function isPlaceholder(part: string): boolean {
   return /^[A-Z]+(\.\.\.)?(\|[A-Z]+)*$/.test(part) || part.includes('|');
 }

@@ -4,7 +4,7 @@ import type {Screen} from '../screen.ts';
 import {explainCommand} from './explain-command.ts';
 import type {PromptCommand} from './prompt.ts';
 
-/** What the console's own commands need of it. */
+/** The parts of the console that its built-in prompt commands use. */
 type CommandSurroundings = {
   screen: Screen['name'];
   bindings: readonly Binding[];
@@ -14,7 +14,7 @@ type CommandSurroundings = {
   all(): readonly PromptCommand[];
 };
 
-/** Keys that have no use as words, as they move something or belong to the line itself, and those whose words say more than the key. */
+/** Key bindings that do not become prompt commands: they only navigate, or they have a prompt command of their own that can do more. */
 const wordless: readonly Binding['id'][] = [
   'open',
   'prompt',
@@ -27,7 +27,7 @@ const wordless: readonly Binding['id'][] = [
   'logs',
 ];
 
-/** `:q`, `:help`, and every key that has a name of its own, such as `:events`; on the screens where the key works. */
+/** The built-in prompt commands: `:q`, `:help`, and one for each named key of the current screen, such as `:events`. */
 export function ownCommands({
   screen,
   bindings,

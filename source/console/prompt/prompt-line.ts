@@ -5,18 +5,18 @@ import {keyOf, typeInto} from '../keys/typing.ts';
 import {lineOf, paletteFor} from './palette.ts';
 import {completeLine, type PromptCommand, type PromptState, readLine} from './prompt.ts';
 
-/** The prompt behind `:` while a console runs. */
+/** The `:` prompt of a console. */
 export type PromptLine = {
   open(): void;
-  /** Takes a key when the prompt is open; false when it is not. */
+  /** Handles a key while the prompt is open. Returns false when it is closed. */
   press(event: KeyEvent): boolean;
 };
 
 const mostRemembered = 100;
 
 /**
- * Up brings back earlier lines, and down chooses from the commands that the line may become. `selected` stands in for a node that is left out.
- * `commands` gets the line until here, which may name the target.
+ * Creates the `:` prompt. Up recalls earlier lines, and down selects from the matching commands. `selected` returns the default node. `commands`
+ * receives the text so far, which may name a node.
  */
 export function promptLine(
   {store, set, answered}: WindowContext,

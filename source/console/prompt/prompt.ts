@@ -4,23 +4,23 @@ import {closestWord} from '../../config/parsing/closest-word.ts';
 /** A word that can be typed after `:`. The prompt, its completion and its help come out of a table of these. */
 export type PromptCommand = {
   name: string;
-  /** Other words for the same. */
+  /** Other names for the command. */
   aliases?: readonly string[];
-  /** What follows it: `NAME`, `NAME [SECONDS]`, `WORDS...`; in brackets what may be left out. Empty: nothing. */
+  /** The usage after the command's name, such as `NAME [SECONDS]` or `WORDS...`. Brackets mark optional parts. Empty if there are no parameters. */
   parameters: string;
-  /** A short phrase. */
+  /** A short description for the help. */
   help: string;
   /** The forms of a command that has several. Each is a line of the help, and of the list above the prompt. */
   usages?: readonly PaletteEntry[];
-  /** Why it does nothing now. */
+  /** Why the command is unavailable at the moment. */
   unavailable?: string;
-  /** What the word after these may be. */
+  /** The completions for the next word, given the words before it. */
   complete?(before: readonly string[]): readonly string[];
   /** `text` is what follows the name, as it was typed. */
   run(words: readonly string[], text: string): PromptAnswer | Promise<PromptAnswer>;
 };
 
-/** A line for the bottom of the screen, or a page; neither when what was done shows by itself. */
+/** The result of a prompt command: a notice or a page. It has neither when the effect is visible anyway. */
 export type PromptAnswer = Outcome<{text?: string; page?: {title: string; lines: readonly string[]}}>;
 
 /** A form of a command as the list above the prompt shows it. */
@@ -41,7 +41,7 @@ export type PromptState = {
   chosen: number | undefined;
 };
 
-/** The command that a line means, with its words; the problem names the closest command, or says what is missing. */
+/** Parses a prompt line into a command and its words. The error suggests the closest command, or says what is missing. */
 export function readLine(
   line: string,
   commands: readonly PromptCommand[],
@@ -66,7 +66,7 @@ export function readLine(
   return good({command, words, text: line.trimStart().slice(name.length).trim()});
 }
 
-/** What tab makes of a line: as much as is certain is added, a space after a whole word; the candidates when there are several. */
+/** Completes a line on tab: adds the common prefix of the matches, and a space after a unique match. Returns the candidates if there are several. */
 export function completeLine(
   line: string,
   commands: readonly PromptCommand[],

@@ -44,7 +44,7 @@ function factsOf({cluster, situation, host}: UriContext): Promise<ConnectionFact
   return findConnection(cluster, situation().snapshot, host);
 }
 
-/** The one of the monitor's own database, which nodes connect to. */
+/** The line with the URI of the monitor's database, which the nodes connect to. */
 function monitorLines({monitorUri}: ConnectionFacts): readonly string[] {
   return monitorUri === undefined ? [] : [`Monitor  ${monitorUri}`];
 }

@@ -2,7 +2,7 @@ import type {Binding} from '../keys/binding.ts';
 
 const screens: Binding['screens'] = ['cluster', 'node', 'events', 'help', 'page'];
 
-/** The keys that only a recording has. */
+/** The keys that exist only while a recording is replayed. */
 export const replayBindings: readonly Binding[] = [
   {id: 'replay:back', keys: ['left', 'h'], title: 'go back in time', short: 'earlier', screens, group: 'move'},
   {id: 'replay:forward', keys: ['right'], title: 'go forward in time', short: 'later', screens, group: 'move'},

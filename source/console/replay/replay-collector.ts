@@ -44,7 +44,7 @@ export function replayCollector(player: Player, machineNow: () => number): Colle
   };
 }
 
-/** The configuration of a cluster as far as a recording has it. Nothing connects by it. */
+/** Builds a cluster configuration from a recorded snapshot. Its SSH settings are placeholders, because a replay never connects. */
 export function recordedConfiguration({cluster, hosts}: Snapshot): ClusterConfiguration {
   const {name, environment, formation} = cluster;
   return {
@@ -65,10 +65,10 @@ export function recordedConfiguration({cluster, hosts}: Snapshot): ClusterConfig
   };
 }
 
-/** A key moves by this part of the recording, and at least by some seconds. */
+/** One key press moves by this fraction of the recording, and by at least `leastMs`. */
 const step = {part: 1 / 200, leastMs: 1000};
 
-/** What the keys of a recording do. */
+/** The key handlers for replaying a recording. */
 export function playerKeys(player: Player, machineNow: () => number): NonNullable<ConsoleEnvironment['handlers']> {
   const {from, to} = player.range;
   const stepMs = Math.max(step.leastMs, (to - from) * step.part);

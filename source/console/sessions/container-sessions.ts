@@ -15,9 +15,9 @@ import type {PromptCommand} from '../prompt/prompt.ts';
 import type {ConsoleState, ConsoleStore} from '../store.ts';
 import type {TerminalHandover} from './terminal-handover.ts';
 
-/** Sessions in containers from the console: the terminal is theirs until they end, then a notice says how, and what happened in the meantime. */
+/** Opens programs in containers from the console. A program has the terminal until it ends; a notice then reports its end and any cluster change. */
 export type ContainerSessions = {
-  /** In the container of the selected node. */
+  /** Opens a program in the container of the selected node. */
   open(program: SessionProgram): void;
   commands: readonly PromptCommand[];
 };
@@ -69,7 +69,7 @@ export function containerSessions(context: ConsoleContext): ContainerSessions {
         state: stateOf(place),
         nodes: nodes().map(node => node.name),
       });
-      // Nobody could read what a program printed that needs no keys: the console would cover it at once.
+      // After a command that took no input, wait for a key. Otherwise the console would cover the output at once.
       if (program.kind !== 'exec' || ended.kind !== 'exited' || watched.isTyped()) return ended;
       await waitForKey(lent, ended.inLine);
       return {...ended, inLine: false};
@@ -109,7 +109,7 @@ export function containerSessions(context: ConsoleContext): ContainerSessions {
     );
   }
 
-  /** A container, or what is nearly one: then the answer says which there are. */
+  /** Whether a word is a container name, or close to one. For a near miss, the error message then lists the valid names. */
   const isName = (word: string) => {
     const isConfigured = cluster.hosts.some(({name, node, monitor}) =>
       [name, node?.container, monitor?.container].includes(word),
@@ -217,7 +217,7 @@ function endText(program: SessionProgram, {container}: SessionContainer, end: Se
   }
 }
 
-/** Follows the verdict. `in the meantime` says what became of the cluster since; undefined while its verdict has not moved. */
+/** Tracks the verdict. `meanwhile` describes how it has changed since the start; undefined when it has not changed. */
 function watchVerdict(store: ConsoleStore): {meanwhile(): string | undefined; unwatch(): void} {
   const levels: string[] = [store.getState().assessment.verdict.level];
   const unwatch = store.subscribe(({assessment}) => {
@@ -233,7 +233,7 @@ function watchVerdict(store: ConsoleStore): {meanwhile(): string | undefined; un
   };
 }
 
-/** Resolves with true when the monitor has been read after that time, with false when the notice that is there now has gone before. */
+/** Resolves with true when the monitor has been read after the given time, or with false if the current notice disappears first. */
 function isReadAgain(store: ConsoleStore, after: number): Promise<boolean> {
   const {notice} = store.getState();
   return new Promise(resolve => {

@@ -6,14 +6,14 @@ import {keyOf, typeInto} from '../keys/typing.ts';
 export type Question = {
   title: string;
   lines: readonly string[];
-  /** `secret` is typed unseen; `choice` is answered by typing yes. */
+  /** A `secret` is typed without echo; a `choice` is answered by typing yes. */
   kind: 'secret' | 'text' | 'choice';
   typed: string;
-  /** undefined: not answered. */
+  /** Delivers the answer; undefined means that the question was dismissed. */
   answer(value: string | undefined): void;
 };
 
-/** What a key does to an open question. `type` gets the question with what is typed into it. */
+/** Handles a key in an open question. Calls `type` with the question and its updated text. */
 export function answerByKey(question: Question, event: KeyEvent, type: (typed: Question) => void): void {
   const key = keyOf(event);
   if (key === 'escape') question.answer(undefined);
@@ -21,7 +21,7 @@ export function answerByKey(question: Question, event: KeyEvent, type: (typed: Q
   else type({...question, typed: typeInto(question.typed, event)});
 }
 
-/** Asks by showing a question; `show` gets undefined when it is answered. The SSH adapter asks one at a time. */
+/** Shows SSH prompts as questions in the console. Calls `show` with undefined after the answer. The SSH adapter asks one question at a time. */
 export function askThroughStore(show: (question: Question | undefined) => void): Ask {
   const ask = (question: Pick<Question, 'title' | 'lines' | 'kind'>): Promise<string | undefined> => {
     const {promise, resolve} = Promise.withResolvers<string | undefined>();

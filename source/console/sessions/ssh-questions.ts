@@ -2,8 +2,8 @@ import type {Ask} from '../../ssh/ask.ts';
 import {askThroughStore, type Question} from './question.ts';
 
 /**
- * Asks the questions of SSH while a person sees the console, and leaves them unanswered while nobody does: the questions of all clusters are asked
- * one after the other, so one that nobody sees would block the rest. `setAttended` returns whether there is something to ask again.
+ * Shows SSH prompts while the console is visible, and dismisses them while it is hidden. The prompts of all clusters share one queue, so a hidden prompt
+ * would block the others. `setAttended` returns whether a dismissed prompt should be repeated.
  */
 export function askingWhoIsThere(show: (question: Question | undefined) => void): {
   ask: Ask;

@@ -1,9 +1,9 @@
 import type {LentTerminal} from '../../terminal/lent-terminal.ts';
 
-/** The terminal that the console is on, for programs in containers. */
+/** Lends the console's terminal to programs in containers. */
 export type TerminalHandover = {
   lend<T>(use: (lent: LentTerminal) => Promise<T>): Promise<T>;
-  /** TERM in a container. */
+  /** The value of TERM for the program in the container. */
   type: string;
   newMark(): string;
 };

@@ -3,17 +3,17 @@ import type {Assessment} from '../../cluster/assessment.ts';
 import {latest} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 
-/** A snapshot, and what it means at a moment. */
+/** A snapshot, and its assessment at the time `now`. */
 export type Assessed = {snapshot: Snapshot; assessment: Assessment; now: number};
 
 type Assessing = {
   atOnce(urgent: boolean): void;
-  /** Keys are answered between the steps. Returns nothing if the cluster is small: it is then assessed at once. */
+  /** Assesses in steps, and handles key presses between them. A small cluster is assessed at once, and no promise is returned. */
   betweenKeys(urgent: boolean): Promise<void> | undefined;
   stop(): void;
 };
 
-/** The assessment of more nodes can take longer than a key may wait. */
+/** Clusters with more nodes than this are assessed in steps, because one assessment would delay key presses. */
 const fewNodes = 24;
 
 /** Assesses the newest snapshot and hands the result to `show`. An older result never follows a newer one. */
@@ -33,7 +33,7 @@ export function assessing(
     const own = ++started;
     const steps = assessInSteps(snapshot, now);
     let assessment: Assessment | undefined;
-    // Keys also come before the first step, which follows a large read, and between the last step and the frame.
+    // Also yield to key presses before the first step, which follows a large read, and after the last step, before drawing.
     for (;;) {
       await new Promise(resolve => setImmediate(resolve));
       if (isStopped || shown > own) return;

@@ -8,7 +8,7 @@ type Seen = Pick<ConsoleState, 'assessment' | 'snapshot' | 'now'>;
 /** A finding that appears this soon after the console opened probably began before that. */
 const openingMs = 15_000;
 
-/** When each finding that shows was first seen, by the cluster's clock: the logs around that moment say why. */
+/** Remembers when each current finding was first seen, by the cluster's clock. The logs around that time usually show the cause. */
 export class FindingTimes {
   #times: ReadonlyMap<string, number> = new Map();
   #last: ConsoleState['assessment'] | undefined;
@@ -27,14 +27,14 @@ export class FindingTimes {
     );
   }
 
-  /** Undefined: no such finding shows. */
+  /** When the finding with this code was first seen, and its node; undefined when there is no such finding now. */
   of(code: string): {at: number; node: string | null} | undefined {
     const finding = this.#last?.findings.find(each => each.code.toUpperCase() === code.toUpperCase());
     const at = finding && this.#times.get(`${finding.code} ${finding.node ?? ''}`);
     return finding && at !== undefined ? {at, node: finding.node} : undefined;
   }
 
-  /** When it began: of what held before the console was opened, the story tells. */
+  /** When a finding began. For a finding that is older than the console, the time comes from the story of past events. */
   beganAt({code, node}: Finding, {lines}: Story, now: number): number {
     const seenAt = this.#times.get(`${code} ${node ?? ''}`) ?? now;
     if (seenAt - (this.#openedAt ?? seenAt) > openingMs) return seenAt;

@@ -1,7 +1,7 @@
 import type {NodeAssessment} from '../../cluster/assessment.ts';
 import type {LagPoint} from '../store.ts';
 
-/** A mark of a chart stands for 10 s or more, so one point can hold the samples of this time. */
+/** One point of the lag history covers this time. That is fine enough, because one column of a chart covers at least 10 s. */
 const pointMs = 5000;
 /** The number of points in ten minutes. */
 const maximumPoints = 120;
@@ -20,7 +20,7 @@ export function addLag(
   return next;
 }
 
-/** Returns the same list if the sample adds nothing to it. */
+/** Adds a sample to the lag history, which keeps the highest lag of each point. Returns the same list if nothing changes. */
 function withSample(points: readonly LagPoint[], sample: LagPoint): readonly LagPoint[] {
   const last = points.at(-1);
   if (last === undefined || Math.floor(last.at / pointMs) !== Math.floor(sample.at / pointMs))

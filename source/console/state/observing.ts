@@ -14,7 +14,7 @@ const pastSecondMs = 2;
 /** The clock of a replay can stand still right before a full second. */
 const shortestTickMs = 100;
 
-/** Brings what the watchers see into the store: what is urgent at once, and the rest once a second. */
+/** Feeds the collector's snapshots into the store: urgent changes at once, and the rest once a second. */
 export function observing({
   collector,
   store,
@@ -35,15 +35,15 @@ export function observing({
     const assessment = isCreating ? asBeingCreated(found) : found;
     const changes = noteChanges(before.changes, before.assessment, assessment, at);
     const moved = before.assessment.verdict.level !== assessment.verdict.level;
-    // The first table is wanted whole as soon as it can be.
+    // Until every source has answered, draw each update at once, so that the first table fills quickly.
     const starting = !isSettled(before.snapshot);
     const selectedNode = stillThere(before.selectedNode, assessment.nodes);
-    // Whoever was among the findings is back at the nodes when there are none.
+    // When no findings are left, the focus returns to the nodes.
     const chosenFinding = assessment.findings.length === 0 ? undefined : before.chosenFinding;
     const timeline = collector.timeline?.();
     set({snapshot, assessment, now: at, changes, selectedNode, chosenFinding, timeline}, urgent || moved || starting);
     const run = store.getState().action;
-    // What a person reads before confirming is as fresh as the table behind it.
+    // Run the checks of an open confirmation again, so that they are as fresh as the table of nodes.
     if (run?.phase === 'confirm') set({action: {...run, checks: checksOf(run.action, run.plan, situation())}}, false);
   }
 
@@ -70,7 +70,7 @@ export function observing({
     const {snapshot, action} = store.getState();
     const inAction = action !== undefined && action.phase !== 'ended';
     isUrgent ||= urgent;
-    // The samples of the nodes wait for the next second, unless an action needs each of them.
+    // Routine samples wait for the next tick, except during an action and at startup.
     if (urgent || inAction || !isSettled(snapshot)) promptly.request();
   });
   return {

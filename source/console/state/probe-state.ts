@@ -2,19 +2,19 @@ import type {ProbeFailure} from '../../cluster/application/attempts.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {ProbeAnswer, ProbeOptions} from '../../postgres/write-probe.ts';
 
-/** Begins to commit in a container; see write-probe.ts. */
+/** Starts the write probe in a container; see write-probe.ts. */
 export type OpenProbe = (options: ProbeOptions, listener: (answer: ProbeAnswer) => void) => {close(): void};
 
-/** Whether commits get through, as the console has tried it. Times are of this machine's clock. */
+/** The results of the write probe, which tests commits on the primary. Times are by this machine's clock. */
 export type ProbeState = {
   startedAt: number;
-  /** The newest commit that got through. */
+  /** The newest successful commit. */
   last: {at: number; latencyMs: number; node: string} | undefined;
-  /** Why the newest one did not. */
+  /** Why the newest commit failed. */
   failure: string | undefined;
   /** Since when commits have failed on the node that is probed now. The verdict uses this. */
   failing?: ProbeFailure | undefined;
-  /** The longest time between two commits that got through. */
+  /** The longest time between two successful commits. */
   longestGapMs: number;
 };
 
@@ -22,12 +22,12 @@ export function newProbe(startedAt: number): ProbeState {
   return {startedAt, last: undefined, failure: undefined, longestGapMs: 0};
 }
 
-/** The snapshot with what the probe knows. */
+/** Adds a failure of the write probe to the snapshot. */
 export function withProbe(snapshot: Snapshot, probe: ProbeState | undefined): Snapshot {
   return probe?.failing === undefined ? snapshot : {...snapshot, probe: probe.failing};
 }
 
-/** For how long no commit has got through; undefined: they do. */
+/** How long no commit has succeeded; undefined while commits succeed at the usual pace. */
 export function stalledMs({last, startedAt}: ProbeState, now: number): number | undefined {
   const since = now - (last?.at ?? startedAt);
   return since > usualMs ? since : undefined;

@@ -8,14 +8,14 @@ import type {ConsoleState} from '../store.ts';
 import {newProbe, type OpenProbe} from './probe-state.ts';
 
 type ProbeContext = Pick<ConsoleContext, 'store' | 'set' | 'host' | 'docker' | 'clock' | 'notify'> & {
-  /** Without it, nothing is ever committed. */
+  /** Opens the write probe. Without it, the console never probes. */
   open: OpenProbe | undefined;
 };
 
-/** Other problems are those of SSH or Docker, and say nothing about commits. */
+/** The kinds of problem that come from PostgreSQL. Other kinds come from SSH or Docker, and say nothing about commits. */
 const ofServer: readonly ProblemKind[] = ['timeout', 'query', 'no-free-connection'];
 
-/** Commits on the primary while the person wants it, and while an action runs. It follows the role of primary from node to node. */
+/** Runs the write probe when the user turns it on, and during an action. The probe moves to the new primary after a failover. */
 export function probing(context: ProbeContext): {command: PromptCommand | undefined; stop(): void} {
   const {store, set, host, docker, clock, open, notify} = context;
   if (open === undefined) return {command: undefined, stop: () => undefined};
@@ -57,7 +57,7 @@ export function probing(context: ProbeContext): {command: PromptCommand | undefi
   }
 
   function follow(state: ConsoleState): void {
-    // Ending a session holds up no commit, and its server may have no free connection for a probe.
+    // Do not probe for actions that end sessions: they delay no commit, and the server may have no free connection.
     const isActing = state.action?.phase === 'running' && state.action.action.kind.readsSessions !== true;
     const hasEnded = wasActing && !isActing;
     const hasBegun = isActing && !wasActing;
@@ -74,7 +74,7 @@ export function probing(context: ProbeContext): {command: PromptCommand | undefi
     }
   }
 
-  /** While nobody is the primary, the old one is asked on: a switchover may be called off. */
+  /** Moves the probe to the primary. While there is no primary, it stays on the old one, because a switchover may be cancelled. */
   function moveTo(target: Target | undefined): void {
     const connection = target && host(target.host);
     if (target === undefined || connection === undefined) return;
@@ -115,7 +115,7 @@ export function probing(context: ProbeContext): {command: PromptCommand | undefi
 
 type Target = {name: string; host: string; container: string; port: number} & Pick<ProbeOptions, 'owner'>;
 
-/** The primary, where its container is known. */
+/** The node to probe: the primary, if its container is known. */
 function targetOf({assessment: {verdict, nodes}, snapshot}: ConsoleState): Target | undefined {
   const node = nodes.find(({name}) => name === verdict.primary);
   const host = snapshot.hosts.find(({name}) => name === node?.host);

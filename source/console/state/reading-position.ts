@@ -1,10 +1,10 @@
 /**
- * What a person is reading: the part of the screen that was drawn at a place, and how many rows into it. It counts as long as the person has not
- * moved since, so that whatever comes in above it does not push it away.
+ * The user's reading position: the key of an item on the screen, and a row offset into it. It is valid until the user scrolls. It keeps new content
+ * above the item from pushing the item away.
  */
 export type Anchor = {key: string; offset: number; scroll: number};
 
-/** How many newer items are below the marked one, in a list with the newest last. */
+/** The number of items below the selected one, in a list that has the newest item last. */
 export function itemsBelow(
   keys: readonly string[],
   {scroll, anchor}: {scroll: number; anchor?: Anchor | undefined},

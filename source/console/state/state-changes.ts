@@ -5,10 +5,10 @@ import type {WindowState} from '../window-state.ts';
 /** When something should be drawn: at once, because a person pressed a key; soon, because something happened; or later, with the next regular frame. */
 export type Urgency = 'key' | 'soon' | 'later';
 
-/** Changes of the state, on their way to whoever draws them. */
+/** Changes the state, and notifies the screens that draw it. */
 export type StateUpdates<State> = {
   set(more: Partial<State>, urgent: boolean): void;
-  /** Runs what a key does: all that it changes is drawn at once. */
+  /** Runs a key handler, and draws all its changes at once. */
   byKey(work: () => void): void;
   onDraw(listener: (urgency: Urgency) => void): () => void;
   /** Erases the window and draws it again. */
