@@ -21,12 +21,12 @@ export type {Scenario, ThreadRequest};
 
 /** A simulated cluster in a thread of its own. */
 export type EmbeddedThread = {
-  /** What the console needs to find it. */
+  /** The configuration with which the console connects to the simulated cluster. */
   configuration: ClusterConfiguration;
-  /** Where its keys are. Nobody else can read there, and the folder is removed with the cluster. */
+  /** The private temporary folder with the cluster's SSH keys. It is deleted when the cluster is closed. */
   folder: string;
   ask(request: ThreadRequest): Promise<Outcome<Reply>>;
-  /** Notices, and the end of a drill; the first listener also hears what was said before it. Returns the unsubscriber. */
+  /** Subscribes to notices and the end of a drill. The first listener also gets earlier messages. Returns a function that unsubscribes. */
   listen(listener: (message: FromThread) => void): () => void;
   /** The simulated time; undefined until the thread has reported it. */
   time(): ClusterTime | undefined;
@@ -41,10 +41,10 @@ const politeMs = 2000;
 /** The deadline for an answer of the thread. Skipping an hour with 300 nodes takes several seconds. */
 const patienceMs = 180_000;
 
-/** Room for new objects: V8 would take four times as much for the short-lived ones of many nodes, and never give it back. */
+/** The limit for V8's young generation. With many nodes, V8 would otherwise take four times as much, and never release it. */
 const youngMegabytes = 48;
 
-/** Starts it; rejects when that fails. `program` is the file that the thread runs: thread.ts, or its bundle. */
+/** Starts the simulator in a worker thread, and rejects when that fails. `program` is the thread's file: thread.ts, or its bundle. */
 export async function startEmbeddedThread(program: URL, setup: Setup): Promise<EmbeddedThread> {
   const worker = new Worker(program, {
     workerData: setup,

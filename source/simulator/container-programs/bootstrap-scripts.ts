@@ -11,7 +11,7 @@ import type {World} from '../model/world.ts';
 import {readAll} from '../shell/input.ts';
 import {outputOf} from '../shell/output.ts';
 
-/** The scripts that `pgaf bootstrap` runs in a container. undefined: it is another one. */
+/** Simulates the scripts that `pgaf bootstrap` runs in a container. Returns undefined for any other script. */
 export async function runBootstrapScript(
   process: SimulatedProcess,
   place: ContainerPlace,
@@ -37,7 +37,7 @@ export async function runBootstrapScript(
   return 0;
 }
 
-/** What psql prints when a bootstrap asks what a server has; undefined: these are other commands, or the server does not answer. */
+/** The output of psql for the bootstrap's survey of a server; undefined for other commands, or when the server does not answer. */
 export function serverSurvey(place: ContainerPlace, commands: readonly string[]): string | undefined {
   if (commands[0] !== serverSurveyQuery) return undefined;
   const {world, host, container} = place;
@@ -58,7 +58,7 @@ export function serverSurvey(place: ContainerPlace, commands: readonly string[])
   })}\n`;
 }
 
-/** What the one image of the simulated hosts has. */
+/** The user, software versions and locales of the simulated image. */
 export const softwareFacts = [
   ...['user 1000 docker', 'home /var/lib/postgres', 'postgres (PostgreSQL) 15.13', '"pgautofailover": "2.0"'],
   ...['glibc 2.36', 'locales C C.utf8 POSIX en_US.utf8', ''],

@@ -91,22 +91,22 @@ export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
       await takeLines(process, outputOf(process), () => undefined);
       return 0;
     }
-    // PostgreSQL has no log of its own here.
+    // The simulated PostgreSQL has no log file to search for errors.
     if (script === serverErrorsScript) return 0;
     if (script === containerStreamScript) return streamToServer(process, place);
     if (script === probeScript) return probeCommits(process, place, parameters);
     if (script === reachScript) return tryToReach(process, place, parameters.slice(1));
-    // Nothing outlives its session here.
+    // No simulated process outlives its session, so there is nothing to end.
     if (script === endScript) return 0;
     if (script.length <= 200) return undefined;
-    // Only who runs a bootstrap pays for loading what its scripts mean.
+    // Load the bootstrap scripts on demand, because only a bootstrap needs them.
     const {runBootstrapScript} = await import('./bootstrap-scripts.ts');
     return runBootstrapScript(process, place, script);
   };
   return run;
 }
 
-/** What the script of a report prints: the files with the settings of PostgreSQL and pg_autoctl. */
+/** The output of the report's script: the configuration files of PostgreSQL and pg_autoctl. */
 function settingsText(place: ContainerPlace): string {
   const isSetting = (path: string) =>
     path === autoctlFiles.config || /^[^/]+\.conf$/.test(path.slice(dataDirectory.length + 1));
@@ -116,10 +116,10 @@ function settingsText(place: ContainerPlace): string {
     .join('');
 }
 
-/** How often a commit that waits looks for its standby. Simulated milliseconds. */
+/** How often a waiting commit checks for its standby, in simulated milliseconds. */
 const lookMs = 20;
 
-/** What the script of the write probe prints: one commit for each line, which waits for a standby as the simulated application's do. */
+/** Simulates the write probe's script: one commit for each input line. A commit waits for a standby, like those of the simulated application. */
 async function probeCommits(
   process: SimulatedProcess,
   place: ContainerPlace,
@@ -149,7 +149,7 @@ async function commit({signal}: SimulatedProcess, place: ContainerPlace, deadlin
   }
 }
 
-/** Connects its input and output with the monitor's server in its own container, until one side ends. */
+/** Connects the input and output of a process to the monitor's PostgreSQL in the same container, until one side ends. */
 async function streamToServer(process: SimulatedProcess, {world, container}: ContainerPlace): Promise<number> {
   const {monitor} = world;
   if (container !== monitor.container || !(monitor.answers() || monitor.recovers())) {

@@ -8,7 +8,7 @@ import {containerPrompt} from './prompts.ts';
 import {psql} from './psql.ts';
 import {containerTools} from './tools.ts';
 
-/** The programs of the simulated image by name, with or without their path; undefined: the container has none of that name. */
+/** Finds a program of the simulated image by its name or path; undefined when the image has no such program. */
 export function containerProgram(name: string): ContainerProgram | undefined {
   const plain = name.replace(/^\/(usr\/(local\/)?)?bin\//, '').replace(/^\/usr\/lib\/postgresql\/15\/bin\//, '');
   return Object.hasOwn(programs, plain) ? programs[plain] : undefined;

@@ -2,8 +2,8 @@ import type {ServerCatalog} from '../model/simulation.ts';
 import {type Token, tokensOf} from '../sql/tokens.ts';
 
 /**
- * What `\\gexec` runs of a query such as `select 'create role …' where not exists (select from pg_roles where rolname = 'app')`, as a bootstrap
- * writes it. Other queries give nothing.
+ * The statements that `\\gexec` runs for a bootstrap query such as `select 'create role …' where not exists (select from pg_roles where rolname =
+ * 'app')`. Other queries yield no statements.
  */
 export function statementsOf(query: string, {roles, databases}: ServerCatalog): readonly string[] {
   const tokens = tokensOf(query);
@@ -15,7 +15,7 @@ export function statementsOf(query: string, {roles, databases}: ServerCatalog): 
   return [];
 }
 
-/** Carries out what creates or changes a role or a database; the tag of psql, or undefined: it is none of these. */
+/** Runs a statement that creates or alters a role or a database. Returns the command tag, or undefined for any other statement. */
 export function changeCatalog(tokens: readonly Token[], {roles, databases}: ServerCatalog): string | undefined {
   const [verb, kind, name] = tokens.map(token => token.text);
   const owner = tokens.at(-1)?.text ?? '';

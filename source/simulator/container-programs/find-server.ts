@@ -13,8 +13,8 @@ import {noAnswer, type SqlServer} from './sql-server.ts';
 const containerUser = 'postgres';
 
 /**
- * Connects psql with the server that its options name: the container's own over its socket, or one at an address. Else psql's error
- * text, or `noAnswer`.
+ * Connects psql to the server that its options name: the container's own over the socket, or one at an address. On failure, returns psql's error text or
+ * `noAnswer`.
  */
 export function openServer(
   place: ContainerPlace,
@@ -123,7 +123,7 @@ function notThere(host: string | undefined, port: number): string {
 const monitorRoles = ['autoctl', 'autoctl_node', containerUser];
 const monitorDatabases = ['pg_auto_failover', 'postgres', 'template0', 'template1'];
 
-/** What the psql of the sessions screen asks the monitor. Its clients are the pg_autoctl of the nodes, which connect only for a moment. */
+/** Answers the sessions screen's statements on the monitor. The monitor's only clients are the nodes' pg_autoctl, which connect briefly. */
 function watchedStatement(statement: string, world: World): StatementResult | undefined {
   if (statement.startsWith(`prepare ${statementName}`)) return {ok: true, tag: 'PREPARE', notices: []};
   if (statement.startsWith(`execute ${statementName}`))

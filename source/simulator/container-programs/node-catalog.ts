@@ -5,7 +5,7 @@ import type {CallArguments, FunctionResult} from '../sql/evaluate.ts';
 import {columnsOf, failure, type SqlTable, type SqlType, type SqlValue} from '../sql/table.ts';
 import {lsn} from './node-reading.ts';
 
-/** Functions of a data node's server that every server has in its own way; undefined: none of that name. */
+/** Evaluates an SQL function whose result depends on the data node's state; undefined for an unknown function. */
 export function nodeFunction(view: PostgresView, name: string, given: CallArguments): FunctionResult {
   switch (name) {
     case 'pg_is_in_recovery':
@@ -40,7 +40,7 @@ export function nodeFunction(view: PostgresView, name: string, given: CallArgume
   }
 }
 
-/** Views of a data node's server; undefined: none of that name. */
+/** Returns a system view of a data node; undefined for an unknown view. */
 export function nodeTable(view: PostgresView, name: string, given: CallArguments | undefined): SqlTable | undefined {
   if (given !== undefined) {
     if (name === 'pg_control_system') {
@@ -86,7 +86,7 @@ export function nodeTable(view: PostgresView, name: string, given: CallArguments
   }
 }
 
-/** Roles that pg_auto_failover makes on a data node: name, superuser, replication. */
+/** The roles that pg_auto_failover creates on a data node, as [name, superuser, replication]. */
 export const roles: readonly (readonly [string, boolean, boolean])[] = [
   ['postgres', true, true],
   ['pgautofailover_monitor', false, false],
@@ -124,7 +124,7 @@ function less(position: Lsn, bytes: number): Lsn | undefined {
   return parseLsn(lsnText(Math.max(0, Number(position) - bytes)));
 }
 
-/** `00:00:00.000512` */
+/** Formats seconds as a PostgreSQL interval, such as `00:00:00.000512`. */
 function interval(seconds: number | undefined): string | null {
   if (seconds === undefined) return null;
   const whole = Math.floor(seconds);

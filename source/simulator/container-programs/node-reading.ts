@@ -2,7 +2,7 @@ import {formatLsn, type Lsn} from '../../cluster/lsn.ts';
 import type {ReplicationRow} from '../../cluster/snapshot.ts';
 import type {PostgresView} from '../model/world.ts';
 
-/** The JSON that the console's reading query gives on a simulated server. */
+/** The JSON result of the console's status query on a simulated server. */
 export function nodeReading(view: PostgresView): Record<string, unknown> {
   return {
     in_recovery: view.inRecovery,
@@ -61,7 +61,7 @@ function replicationJson(row: ReplicationRow): Record<string, unknown> {
   };
 }
 
-/** A position as SQL prints it; null when it is not known. */
+/** Formats an LSN as PostgreSQL prints it; null when it is unknown. */
 export function lsn(position: Lsn | undefined): string | null {
   return position === undefined ? null : formatLsn(position);
 }

@@ -18,7 +18,7 @@ import {noAnswer, type SqlServer} from './sql-server.ts';
 
 const preparation = normalized(prepareStatement);
 
-/** Opens a session on a data node's PostgreSQL; the text of psql's error when it does not run or does not let in. */
+/** Opens a session on a data node's PostgreSQL. Returns psql's error text when the server is down or refuses the login. */
 export function openNodeSession(
   place: ContainerPlace,
   {user, database, settings}: {user: string; database: string; settings: ReadonlyMap<string, string>},
@@ -34,7 +34,7 @@ export function openNodeSession(
     roles.find(([name]) => name === user) ?? (catalog.roles.has(user) ? ([user, false] as const) : undefined);
   if (role === undefined) return `${socket}role "${user}" does not exist`;
   const databases = ['postgres', 'template1', ...catalog.databases.keys()];
-  // The sessions of the application are in this one.
+  // Also accept the database `shop`, which the simulated application's sessions use.
   if (!databases.includes(database) && database !== "dbname='shop'")
     return `${socket}database "${database}" does not exist`;
 
@@ -149,7 +149,7 @@ export function openNodeSession(
     return {ok: true, tag: 'SHOW', table: {columns: [{name, type: 'text'}], rows: [[value]]}, notices: []};
   };
 
-  /** Nothing is stored; but where nothing may be written, that is what the server says first. */
+  /** Answers a writing statement. The simulator stores no data, but a read-only server refuses the statement as PostgreSQL does. */
   const changes = (word: string, tokens: readonly Token[], view: PostgresView): StatementResult => {
     if (!writing.includes(word)) return notKnown();
     const object = ['create', 'drop', 'alter'].includes(word) ? ` ${tokens[1]?.text ?? ''}` : '';
@@ -181,14 +181,14 @@ export function openNodeSession(
     },
     lost() {
       const view = world.postgres(host, container);
-      // Restarted in between is another server as well.
+      // The session is also lost if the server has restarted since it began.
       return view.ok && view.value.startedAt === startedAt ? undefined : serverGone;
     },
     end: () => undefined,
   };
 }
 
-/** One column, with a row for each value. */
+/** A query result with one column, and a row for each value. */
 export function oneValue(...values: readonly string[]): StatementResult {
   return {
     ok: true,
@@ -245,7 +245,7 @@ const standardSettings = new Map(
   }),
 );
 
-/** Replication slots that are no node's, made and dropped by hand. */
+/** Simulates the SQL functions that create and drop replication slots by hand. These slots belong to no node. */
 function slotFunction(
   {world, container}: ContainerPlace,
   view: PostgresView,

@@ -6,7 +6,7 @@ import type {ShellPrompt} from '../shell/shell.ts';
 export const containerPrompt: ShellPrompt = (_process, place, directory) =>
   `postgres@${machineName(place)}:${directory}$ `;
 
-/** What a container's PostgreSQL is, as the files of its PGDATA tell. */
+/** The role of a container's PostgreSQL in one word: monitor, primary, standby or down. */
 export function roleWord({world, host, container}: ContainerPlace): string {
   const role = world.containers(host).find(each => each.name === container)?.role;
   if (role === 'monitor') return 'monitor';

@@ -2,7 +2,7 @@ import type {Output} from '../shell/output.ts';
 import {formatTable, type RowFormat} from './psql-format.ts';
 import type {SqlServer} from './sql-server.ts';
 
-/** What psql works with: a server, where it prints, and how. */
+/** A simulated psql session: its server, its output, and the output format. */
 export type PsqlSession = {
   server: SqlServer;
   output: Output;
@@ -12,7 +12,7 @@ export type PsqlSession = {
   answers(): Promise<boolean>;
 };
 
-/** Runs one of psql's backslash commands, of those that the embedded cluster has. */
+/** Runs a backslash command of psql. The simulator implements only some of them. */
 export async function metaCommand(session: PsqlSession, line: string): Promise<void> {
   const {server, output, format} = session;
   const [command = '', ...words] = line.replace(/;$/, '').split(/\s+/);

@@ -18,7 +18,7 @@ export type PsqlOptions = {
 
 const withValue = 'cdUhpvFfPRTLo';
 
-/** Parses psql's command line over libpq's environment; a mistake is psql's own words. */
+/** Parses psql's command line, with defaults from libpq's environment variables. `mistake` is the error text of the real psql. */
 export function parsePsqlOptions(
   argv: readonly string[],
   environment: Readonly<Record<string, string>>,
@@ -104,7 +104,7 @@ const longNames = new Map(
 
 type Connection = {database?: string; user?: string; host?: string; port?: string};
 
-/** A database's name, or a whole connection string. */
+/** Parses psql's database argument, which is a database name or a whole connection string. */
 function connectionOf(text: string | undefined): Connection {
   if (text === undefined) return {};
   const uri = /^postgres(?:ql)?:\/\/(?:([^@/:]*)(?::[^@/]*)?@)?([^/?:,]*)(?::(\d+))?[^/?]*(?:\/([^?]*))?/.exec(text);

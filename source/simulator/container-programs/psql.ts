@@ -14,12 +14,12 @@ import {metaCommand, type PsqlSession} from './psql-meta.ts';
 import {type PsqlOptions, parsePsqlOptions} from './psql-options.ts';
 import {noAnswer, type SqlServer} from './sql-server.ts';
 
-/** How long TCP tries where nothing answers. */
+/** How long TCP keeps trying to connect to a host that does not answer. */
 const tcpTriesMs = 130_000;
 /** How often psql looks whether its server answers again. */
 const lookMs = 200;
 
-/** psql: -c, statements from standard input, or a prompt on a terminal. Exit status as psql's: 1 of -c, 2 connection, 3 script. */
+/** Simulates psql with -c, piped statements, or an interactive prompt. Exit status: 1 failed -c, 2 connection error, 3 script error. */
 export async function psql(process: SimulatedProcess, place: ContainerPlace): Promise<number> {
   const output = outputOf(process);
   const options = parsePsqlOptions(process.argv, process.environment);
@@ -139,7 +139,7 @@ async function runInput(
       }
       const line = input.text;
       const isFresh = pending.trim() === '';
-      // A command of psql's own is heard in the middle of a statement as well, but not inside a quoted text.
+      // psql accepts a backslash command in the middle of a statement too, but not inside a quoted string.
       const isCommand = /^\s*\\/.test(line) && !insideQuote(pending);
       if (isCommand || (isFresh && /^\s*(quit|exit|help)\s*$/.test(line))) {
         if (/^\s*(\\q|quit|exit)\s*;?\s*$/.test(line)) return 0;
@@ -169,7 +169,7 @@ async function runInput(
   }
 }
 
-/** As PROMPT1 says, of whose substitutions a command is the role; the usual one for a statement that continues. */
+/** Builds psql's prompt from PROMPT1, in which a shell command expands to the server's role. A continued statement gets the default prompt. */
 function promptOf(server: SqlServer, pending: string, first: string | undefined, role: () => string): string {
   const mark = pending === '' ? '=' : insideQuote(pending) ? "'" : '-';
   const transaction = {I: '', T: '*', E: '!'}[server.transaction()];
@@ -185,7 +185,7 @@ function promptOf(server: SqlServer, pending: string, first: string | undefined,
   );
 }
 
-/** What libpq says when a server ends without a word. */
+/** The message of libpq when the server closes the connection without an error. */
 const crashed = `server closed the connection unexpectedly
 \tThis probably means the server terminated abnormally
 \tbefore or while processing the request.

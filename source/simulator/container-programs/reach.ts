@@ -8,7 +8,7 @@ import {noAnswer} from './sql-server.ts';
 /** How long the real script waits for an address that does not answer. */
 const triesMs = 3000;
 
-/** What the script prints that tries whether other servers answer: its arguments are the mode, the role and the targets. */
+/** Simulates the script that tests whether other servers are reachable. Its arguments are the mode, the role and the targets. */
 export async function tryToReach(
   process: SimulatedProcess,
   place: ContainerPlace,
@@ -19,7 +19,7 @@ export async function tryToReach(
     targets.map(async (target, number) => {
       const [host = '', port = ''] = (target === monitorTarget ? monitorAddress(place) : target).split(' ');
       const user = target === monitorTarget ? 'autoctl_node' : role;
-      // A server answers whatever database it has.
+      // Try `postgres`, then the monitor's database: the server counts as reachable if it has either.
       const open = (database: string) =>
         openServer(place, psqlOptions({host, port: Number(port), database, user}), new Map<string, string>());
       const first = open('postgres');

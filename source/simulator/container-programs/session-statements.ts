@@ -5,7 +5,7 @@ import {countersStatement} from '../../postgres/sessions/statement-times.ts';
 import type {PostgresView} from '../model/world.ts';
 
 const tableOid = 16_402;
-/** The statements of the application, with their milliseconds. */
+/** The statements of the simulated application, with their durations in milliseconds. */
 const statements = [
   ['insert into orders (customer, total) values ($1, $2)', 0.9],
   ['select * from orders where customer = $1 order by created_at desc limit $2', 2.4],
@@ -13,7 +13,7 @@ const statements = [
 
 type Server = Pick<PostgresView, 'sessions' | 'serverTime' | 'startedAt' | 'inRecovery'>;
 
-/** The lines that a statement of the sessions screen prints, known by its text; undefined for any other statement. */
+/** The output lines for a statement of the sessions screen, which is recognized by its text; undefined for any other statement. */
 export function answerOnSessions(
   text: string,
   server: Server,

@@ -1,6 +1,6 @@
 import type {StatementResult} from '../sql/table.ts';
 
-/** No answer comes back: psql waits until the kernel gives up. */
+/** Marks a server that never answers, so that psql waits until the TCP timeout. */
 export const noAnswer = 'no answer';
 
 /** A session that psql has with a server. */
@@ -16,7 +16,7 @@ export type SqlServer = {
   transaction(): 'I' | 'T' | 'E';
   /** Whether the server accepts a statement and never answers. */
   hangs?(): boolean;
-  /** The server went away since the session began: what psql says then. */
+  /** Returns psql's error message if the server has stopped or restarted since the session began. */
   lost(): string | undefined;
   end(): void;
 };

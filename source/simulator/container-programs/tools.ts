@@ -5,7 +5,7 @@ import {outputOf, print} from '../shell/output.ts';
 import {openServer} from './find-server.ts';
 import {parsePsqlOptions} from './psql-options.ts';
 
-/** The small programs that only a container has, or has in its own way. */
+/** The small programs that exist only in a container, or behave differently there. */
 export const containerTools: Readonly<Record<string, ContainerProgram>> = {
   whoami,
   id: print(idText),
@@ -15,7 +15,7 @@ export const containerTools: Readonly<Record<string, ContainerProgram>> = {
   pg_controldata: controlData,
 };
 
-/** Numbers with the names that the image's passwd and group have for them. */
+/** The output of `id`, with the user and group names of the simulated image. */
 function idText({argv, user}: SimulatedProcess): string {
   const id = user?.id ?? userId;
   if (argv.includes('-u'))
@@ -81,7 +81,7 @@ async function isReady(process: SimulatedProcess, place: ContainerPlace): Promis
     await output.error(`${options.mistake}\n`);
     return 3;
   }
-  // A server answers whatever database it has.
+  // Try `postgres`, then the monitor's database: the server counts as ready if it has either.
   const open = (database: string) => openServer(place, {...options, database}, new Map());
   const first = open('postgres');
   const server = typeof first === 'string' ? open('pg_auto_failover') : first;

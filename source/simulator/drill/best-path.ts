@@ -11,8 +11,8 @@ const reactionMs = 5000;
 const longestMs = 900_000;
 
 /**
- * How well a drill can go: the scenario's own way back, played in a world of its own, once at the times that it gives and once as soon
- * as the console has shown the cause; the better of the two. Undefined: there is no answer.
+ * The best possible score for a drill. The scenario's own repair is played in separate worlds: once at its given times, and once as soon as the console
+ * shows the cause. Returns the better score, or undefined when the scenario has no answer.
  */
 export function bestPath(makeWorld: () => World, scenario: Scenario): Score | undefined {
   if (scenario.answer === undefined) return undefined;
@@ -56,7 +56,7 @@ function play(world: World, scenario: Scenario, pace: 'authored' | 'prompt'): Sc
   return scoreOf(drill.record());
 }
 
-/** Health first, then lost writes, then time. */
+/** Compares two scores: first by wrong moves, then by recovery and diagnosis, then by lost writes, then by time. */
 function isBetter(one: Score, other: Score): boolean {
   const rank = (score: Score) => [
     score.wrongMoves.length,

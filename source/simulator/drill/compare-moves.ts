@@ -5,14 +5,14 @@ import type {DrillMove} from './score.ts';
 
 /** How long after a move its consequences are compared. A failover takes less. Simulated milliseconds. */
 const horizonMs = 150_000;
-/** A switchover costs some seconds; what costs more than doing nothing has made it worse. */
+/** A move counts as harmful if it costs this many seconds more than doing nothing. The margin allows for a switchover. */
 const toleratedSeconds = 15;
-/** Of a long drill only the first moves are compared: each takes a play of its own. */
+/** Only this many moves of a drill are evaluated, because each one needs its own simulation run. */
 const mostMoves = 20;
 
 /**
- * Moves after which it would have been better to do nothing more. Each is played in a world of its own, with all moves before it and none
- * after, beside one without it: a maintenance during an outage makes nothing worse that can be seen, it only keeps the end from coming.
+ * Finds the moves that were worse than doing nothing. The drill is replayed up to each move, once with it and once without it. This catches moves such
+ * as a maintenance during an outage, which causes no visible damage but prevents the recovery.
  */
 export function harmfulMoves(
   makeWorld: () => World,

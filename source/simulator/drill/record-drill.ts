@@ -6,7 +6,7 @@ import {playScenario} from '../scenarios/play-scenario.ts';
 import type {Scenario} from '../scenarios/scenario.ts';
 import {type DrillMove, type DrillRecord, namesCause, type TruthSample} from './score.ts';
 
-/** Hears of a change that the person has made: its words, why it was refused, and how it is done again in another world. */
+/** Receives a change that the user made: its description, why it was refused, and a function that repeats it in another world. */
 export type Moved = (words: string, refused: string | undefined, again: (world: World) => void) => void;
 
 /** A drill that runs in a world. */
@@ -14,7 +14,7 @@ export type RunningDrill = {
   diagnose(code: string): void;
   moved: Moved;
   record(): DrillRecord;
-  /** Ends the scenario's steps and the notes. */
+  /** Stops the scenario and the recording. */
   end(): void;
 };
 
@@ -69,7 +69,7 @@ export function recordDrill(world: World, scenario: Scenario, healthy: () => voi
   return {
     diagnose(code) {
       diagnoses.push({at: since(), code});
-      // Once somebody knows the cause, or repairs it, whoever keeps causing it is told to stop.
+      // Stop a repeating fault once the user has named its cause, or has repaired it.
       if (namesCause(causes, code) && isRepeating) stopScenario();
     },
     moved(words, refused, again) {
@@ -99,7 +99,7 @@ export function recordDrill(world: World, scenario: Scenario, healthy: () => voi
   }
 }
 
-/** When a step is done for the last time, milliseconds after the scenario begins; Infinity: it never ends by itself. */
+/** When a scenario step runs for the last time, in milliseconds from the start; Infinity when it repeats forever. */
 function lastTimeOf({at, every, times}: Scenario['steps'][number]): number {
   if (every === undefined) return at * 1000;
   return (at + every * ((times ?? Number.POSITIVE_INFINITY) - 1)) * 1000;
@@ -115,8 +115,8 @@ function totals({groups}: Truth): Omit<TruthSample, 'at'> {
 }
 
 /**
- * What keeps a cluster from being well, in words for the person in the drill; empty when it is well. A cluster is well when no fault is left,
- * each of these nodes is registered and where the monitor wants it, and the console's verdict is healthy.
+ * Lists what keeps the cluster from being healthy, for the user in the drill. The list is empty when no fault is left, each of these nodes is registered
+ * and in its assigned state, and the console's verdict is healthy.
  */
 function whatIsWrong(world: World, nodes: readonly string[]): readonly string[] {
   const {faults} = world.truth();
@@ -135,7 +135,7 @@ function whatIsWrong(world: World, nodes: readonly string[]): readonly string[] 
   return verdict.level === 'healthy' ? [] : [verdict.summary];
 }
 
-/** Changes whenever a container starts. */
+/** A key made of the start times of all containers. It changes whenever a container starts. */
 export function startsOf(world: World): string {
   const containers = world.hosts().flatMap(({name}) => world.containers(name));
   return containers.map(({name, startedAt}) => `${name} ${startedAt}`).join();

@@ -1,7 +1,7 @@
 import {duration} from '../../text/duration.ts';
 import type {Score} from './score.ts';
 
-/** The score of a drill beside the best that can be had, as lines of plain text. */
+/** Formats the score of a drill next to the best possible score, as lines of plain text. */
 export function scoreLines(
   drill: {name: string; title: string; causes: readonly string[]},
   score: Score,

@@ -1,27 +1,27 @@
 import type {World} from '../model/world.ts';
 
-/** What is noted while a drill runs; times are simulated milliseconds since the scenario began. */
+/** The recording of a drill. Times are simulated milliseconds since the scenario began. */
 export type DrillRecord = {
   /** Codes of findings that name the cause, the most telling one first. */
   causes: readonly string[];
-  /** When the scenario did something. */
+  /** The times at which the scenario injected a fault. */
   faults: readonly number[];
   diagnoses: readonly {at: number; code: string}[];
   moves: readonly DrillMove[];
-  /** One a simulated second, oldest first, from the begin of the scenario on. */
+  /** One sample for each simulated second since the scenario began, oldest first. */
   samples: readonly TruthSample[];
   /** Why steps of the scenario could not be done. */
   refusedSteps: readonly string[];
-  /** When the cluster was well again for good; undefined: it was not. */
+  /** When the cluster became healthy and stayed so; undefined if it never did. */
   healthyAt: number | undefined;
-  /** What keeps it from being well, in words. */
+  /** The reasons why the cluster is not healthy yet. */
   stillWrong: readonly string[];
 };
 
-/** Something that changes the cluster, done by the person; `refused` has the words of the one that refused it, `again` does it in another world. */
+/** A change that the user made to the cluster. `refused` is the error message if it was refused. `again` repeats it in another world. */
 export type DrillMove = {at: number; words: string; refused?: string; again?: (world: World) => void};
 
-/** The truth at a moment. Writes are counted since the scenario began. */
+/** The real state of the simulated cluster at one moment. Writes are counted from the start of the scenario. */
 export type TruthSample = {
   at: number;
   writesPossible: boolean;
@@ -35,14 +35,14 @@ export type Score = {
   /** Undefined: the cause was never named. */
   secondsToDiagnosis: number | undefined;
   wrongDiagnoses: readonly string[];
-  /** Undefined: it was not healthy in the end. */
+  /** Undefined when the cluster was not healthy at the end. */
   secondsToHealthy: number | undefined;
   writesLost: number;
   secondsWithoutWrites: number;
   wrongMoves: readonly {move: DrillMove; reason: string}[];
-  /** Why steps of the scenario could not be done: less broke than it says. */
+  /** Why some steps of the scenario failed. The drill then had fewer faults than intended. */
   refusedSteps: readonly string[];
-  /** What keeps the cluster from being well, in words. */
+  /** The reasons why the cluster is not healthy yet. */
   stillWrong: readonly string[];
 };
 
@@ -51,12 +51,12 @@ const blameMs = 30_000;
 /** A switchover stops writes for some seconds: only what stays worse for longer is held against a move. */
 const lastingMs = 15_000;
 
-/** Whether a finding's code, however it is written, is one of those that name the cause. */
+/** Whether a finding's code is one of the codes for the cause. The comparison ignores case. */
 export function namesCause(causes: readonly string[], code: string): boolean {
   return causes.some(cause => cause.toLowerCase() === code.toLowerCase());
 }
 
-/** Judges what was noted; pure. `harmful`: moves that were worse than doing nothing, with the reason. */
+/** Computes the score of a recorded drill, without side effects. `harmful` has the moves that were worse than doing nothing, with reasons. */
 export function scoreOf(record: DrillRecord, harmful: ReadonlyMap<DrillMove, string> = new Map()): Score {
   const begin = record.faults[0] ?? 0;
   const seconds = (at: number | undefined) => (at === undefined ? undefined : Math.max(0, at - begin) / 1000);
@@ -80,7 +80,7 @@ export function scoreOf(record: DrillRecord, harmful: ReadonlyMap<DrillMove, str
   };
 }
 
-/** Each time that it got worse and stayed so, the last move shortly before is to blame, unless the scenario did something in between. */
+/** Blames each lasting deterioration on the user's last move shortly before it, unless the scenario injected a fault in between. */
 function movesThatMadeItWorse({moves, faults, samples}: DrillRecord): ReadonlyMap<DrillMove, string> {
   const blamed = new Map<DrillMove, string>();
   for (const [index, sample] of samples.entries()) {

@@ -2,10 +2,10 @@ import type {DockerCommands, World} from '../model/world.ts';
 import type {MonitorCall} from '../monitor-functions/answer.ts';
 import type {Moved} from './record-drill.ts';
 
-/** Wraps a world, so that `moved` hears of every change that the person makes, and of the reason if it is refused. */
+/** Wraps a world, so that `moved` is called for every change that the user makes, with the reason if it is refused. */
 export function watchMoves(world: World, moved: Moved): World {
   const {monitor, docker} = world;
-  /** Does it with the docker of the world, and again with that of another one. */
+  /** Runs a Docker command in this world, and reports it with a function that repeats it in another world. */
   const told = (words: string, act: (commands: DockerCommands) => string | undefined) => {
     const refused = act(docker);
     moved(words, refused, again => void act(again.docker));
@@ -48,7 +48,7 @@ export function watchMoves(world: World, moved: Moved): World {
     },
     monitor: {
       ...monitor,
-      // A copy would hold what these were when it was made.
+      // These are getters, because the spread above would freeze their current values.
       get host() {
         return monitor.host;
       },
@@ -60,7 +60,7 @@ export function watchMoves(world: World, moved: Moved): World {
       },
       call(call, options) {
         const answer = monitor.call(call, options);
-        // What is rolled back is only asked, as a preflight does.
+        // A call that is rolled back is only a check, so it does not count as a move.
         if (options?.rollBack !== true) {
           moved(wordsOf(call), answer.ok ? undefined : answer.error.message, again => void again.monitor.call(call));
         }

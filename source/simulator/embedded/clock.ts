@@ -1,6 +1,6 @@
 import type {Timer} from '../../scheduling/timer.ts';
 
-/** Drives a world through time. */
+/** The clock that advances the simulated time of a world. */
 type Clock = {
   /** Simulated seconds a second. */
   speed(): number;
@@ -8,21 +8,21 @@ type Clock = {
   isPaused(): boolean;
   pause(): void;
   resume(): void;
-  /** Lets that much simulated time pass at once, also while paused. */
+  /** Advances the simulated time at once, even while the clock is paused. */
   step(milliseconds: number): void;
   close(): void;
 };
 
 /** The real time between two steps of the simulation. */
 const tickMs = 25;
-/** Simulated time passes in pieces of at most this length, so that what listens is never far behind. */
+/** Simulated time advances in steps of at most this length, so that listeners never fall far behind. */
 const pieceMs = 50;
 /** The longest time that one tick works. The next ticks do the rest. */
 const busyMs = 20;
-/** A machine that slept, or is too slow, does not catch up with more than this. Simulated milliseconds a unit of speed. */
+/** After a sleep or an overload, the clock catches up by at most this many simulated milliseconds, times the speed. */
 const mostOwedMs = 60_000;
 
-/** Starts it. `advance` lets simulated milliseconds pass. */
+/** Starts the clock. It calls `advance` with the simulated milliseconds that have passed. */
 export function startClock(
   advance: (milliseconds: number) => void,
   timer: Timer,
@@ -44,7 +44,7 @@ export function startClock(
     cancel = timer.after(tickMs, tick);
     settle();
     const begin = timer.now();
-    // Whole milliseconds: simulated time has no finer ones.
+    // Advance by whole milliseconds, the resolution of simulated time.
     while (owed >= 1 && timer.now() - begin <= busyMs) {
       const piece = Math.floor(Math.min(pieceMs, owed));
       owed -= piece;

@@ -4,7 +4,7 @@ import {containerMoves, isPaused} from '../host-shell/docker/daemon.ts';
 import type {World} from '../model/world.ts';
 import {serveMonitor} from '../monitor-server/serve-monitor.ts';
 
-/** Where the connections of a host of the world lead to: its monitor, under any of its machine's names; nobody listens anywhere else. */
+/** Routes the outgoing connections of a simulated host. Only the monitor accepts connections, under any name of its host. */
 export function connectFrom(world: World, host: string): ConnectFromHost {
   return (address, port) => {
     const target = hostAt(world, host, address);
@@ -17,13 +17,13 @@ export function connectFrom(world: World, host: string): ConnectFromHost {
   };
 }
 
-/** A connection to the monitor; it ends when there is no way between the two hosts any more. */
+/** Opens a connection to the simulated monitor. It ends when the network between the two hosts is cut. */
 function monitorStream(world: World, from: string, to: string): Duplex {
   const [near, outer] = duplexPair();
   const [inner, far] = duplexPair();
   const ended = new AbortController();
   for (const stream of [near, outer, inner, far]) stream.on('error', () => undefined);
-  // While its container is paused, nothing comes back.
+  // While the monitor's container is paused, no data passes.
   pipeline(outer, gate(world, ended.signal), inner, gate(world, ended.signal), outer, () => {
     for (const stream of [near, far]) stream.destroy();
   });

@@ -3,7 +3,7 @@ import type {KeyFolder} from '../../config/demo-folder.ts';
 import type {Scenario} from '../scenarios/scenario.ts';
 import type {ServedHost} from './serve-cluster.ts';
 
-/** What the console needs to find an embedded cluster; neither the ssh agent nor anything in ~/.ssh has a part in it. */
+/** The configuration with which the console reaches a simulated cluster. It uses neither the ssh agent nor any file in ~/.ssh. */
 export function demoConfiguration(
   hosts: readonly ServedHost[],
   files: Pick<KeyFolder, 'key' | 'knownHosts'>,
@@ -23,7 +23,7 @@ export function demoConfiguration(
   };
 }
 
-/** Of an application, so that a bootstrap has something to show for itself. */
+/** An application database, so that a bootstrap in the demo has a database and a user to create. */
 const database = {name: 'orders', user: 'orders', from: ['127.0.0.0/8']};
 
 function hostConfiguration(

@@ -13,13 +13,13 @@ export type Setup = {
   nodesPerGroup: number;
   groups: number;
   scenario: Scenario;
-  /** The scenario should be solved, and what is done about it is noted. */
+  /** Whether the scenario is a drill, in which the user's moves are recorded and scored. */
   drill: boolean;
 };
 
 const setupKind = 'pgaf embedded cluster';
 
-/** What the program asks of that thread. */
+/** A request from the main thread to the simulator's thread. */
 export type ThreadRequest =
   | {ask: 'scenario'; scenario: Scenario}
   /** A line such as `poweroff vm1`. */
@@ -31,7 +31,7 @@ export type ThreadRequest =
   | {ask: 'diagnose'; code: string}
   | {ask: 'score'};
 
-/** `text` is a line for a person, `lines` are for a page. */
+/** The answer to a request: `text` is shown as a notice, and `lines` as a page. */
 export type Reply = {text: string; lines: readonly string[]; truth?: Truth};
 
 export type ToThread = {id: number; request: ThreadRequest | {ask: 'close'}};
@@ -39,14 +39,14 @@ export type ToThread = {id: number; request: ThreadRequest | {ask: 'close'}};
 export type FromThread =
   | {say: 'ready'; hosts: readonly ServedHost[]; userKey: string}
   | {say: 'reply'; id: number; outcome: Outcome<Reply>}
-  /** Once a second, and at each turn of time: what its clocks say, and how fast they run; `turns` counts changes of pace and steps. */
+  /** The simulated time and its speed, sent once a second and after each speed change or step. `turns` counts those changes and steps. */
   | {say: 'time'; at: number; clock: number; pace: number; turns: number}
-  /** Something that the person should hear of. */
+  /** A notice to show to the user. */
   | {say: 'notice'; text: string; tone: 'info' | 'warning'}
   /** The drill is solved: healthy again, and the cause was named. */
   | {say: 'solved'};
 
-/** Whether a thread was started for this. Both ends are of the same program: what says it is one is one. */
+/** Whether a worker thread was started as a simulator. Checking `kind` is enough, because both threads run the same program. */
 export function isSetup(value: unknown): value is Setup {
   return typeof value === 'object' && value !== null && 'kind' in value && value.kind === setupKind;
 }

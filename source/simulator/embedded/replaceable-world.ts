@@ -1,17 +1,17 @@
 import type {Happening} from '../engine/happening.ts';
 import type {World} from '../model/world.ts';
 
-/** A world whose place another can take, while those who serve it continue. */
+/** A world that can be replaced by another one while its servers keep running. */
 type ReplaceableWorld = {
   world: World;
-  /** Every machine loses its power, and those of the next world are there in its place: no connection and no program outlives that. */
+  /** Switches to the next world. This acts like a power cut on every host, so no connection or program survives. */
   replace(next: World): void;
 };
 
 export function replaceableWorld(first: World): ReplaceableWorld {
   let current = first;
   const listeners = new Set<(happening: Happening) => void>();
-  // Hundreds listen, and seldom others than the moment before.
+  // Cache the list of listeners: there are hundreds, and they seldom change.
   let told: readonly ((happening: Happening) => void)[] | undefined;
   const tell = (happening: Happening) => {
     told ??= [...listeners];

@@ -7,7 +7,7 @@ import {connectFrom} from './connect-from.ts';
 /** A world's hosts as SSH servers on loopback. */
 type ServedCluster = {
   hosts: readonly ServedHost[];
-  /** The private key that is let in everywhere, in OpenSSH's format. */
+  /** The private key that all hosts accept, in OpenSSH's format. */
   userKey: string;
   /** Ends every connection and program. */
   close(): Promise<void>;
@@ -17,13 +17,13 @@ export type ServedHost = {
   name: string;
   address: string;
   port: number;
-  /** As a line of its .pub file. */
+  /** The public host key, as a line of a .pub file. */
   hostKey: string;
   node: {container: string; port: number} | undefined;
   monitor: {container: string; port: number} | undefined;
 };
 
-/** Starts them, each with a key of its own. `forbidsTunnels`: as AllowTcpForwarding no in sshd_config. */
+/** Starts an SSH server with its own host key for each host. `forbidsTunnels` acts like `AllowTcpForwarding no` in sshd_config. */
 export async function serveCluster(
   world: World,
   forbidsTunnels: (host: string) => boolean = () => false,
@@ -54,7 +54,7 @@ export async function serveCluster(
   };
 }
 
-/** The containers of a host; where there is none yet, those that a bootstrap is to create. */
+/** The containers of a host. In a world without containers, returns those that a bootstrap will create. */
 function placesOn(world: World, host: string, index: number): Pick<ServedHost, 'node' | 'monitor'> {
   const {monitor} = world;
   if (world.hosts().every(({name}) => world.containers(name).length === 0)) {

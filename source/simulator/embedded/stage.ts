@@ -17,21 +17,21 @@ import {startClock} from './clock.ts';
 import type {FromThread, Reply, Setup, ThreadRequest} from './message.ts';
 import {replaceableWorld} from './replaceable-world.ts';
 
-/** A world with its clock, its scenario and perhaps a drill, without the servers that lead to it. */
+/** A world with its clock, its scenario and an optional drill, but without the SSH servers. */
 type Stage = {
-  /** The world for those who serve it. */
+  /** The world that the SSH servers expose. */
   world: World;
   answer(request: ThreadRequest): Outcome<Reply>;
   close(): void;
 };
 
-/** A settled cluster has stood still for this long when it is first looked at. Simulated milliseconds. */
+/** A new world runs for this many simulated milliseconds before the console first sees it. */
 const restMs = 20_000;
 
 /** How often the thread reports the simulated time, in real milliseconds. */
 const tellMs = 1000;
 
-/** Sets the scene. `say` gets what the person should hear of. */
+/** Creates the world, and starts its clock and its scenario. `say` sends messages to the main thread. */
 export function setStage(setup: Setup, timer: Timer, say: (message: FromThread) => void): Stage {
   // The simulated sshds listen at these addresses for as long as the thread runs.
   const addresses = setup.scenario.begin === 'empty' ? 'loopback' : 'private';
@@ -45,7 +45,7 @@ export function setStage(setup: Setup, timer: Timer, say: (message: FromThread) 
   const clock = startClock(world.advance, timer, {speed: setup.speed, paused: setup.paused});
   let drill: RunningDrill | undefined;
   let endScenario = () => {};
-  /** What is scored does not change any more. */
+  /** Set when the drill has been scored, so that the score no longer changes. */
   let over = false;
 
   let turns = 0;
@@ -55,7 +55,7 @@ export function setStage(setup: Setup, timer: Timer, say: (message: FromThread) 
     stopTelling = timer.after(tellMs, tellTime);
     say({say: 'time', at: Date.now(), clock: world.now(), pace: clock.isPaused() ? 0 : clock.speed(), turns});
   };
-  /** After a change of pace, and after time that passed at once. */
+  /** Reports the time at once after a speed change or a step. */
   const turn = () => {
     turns += 1;
     tellTime();
@@ -93,7 +93,7 @@ export function setStage(setup: Setup, timer: Timer, say: (message: FromThread) 
         remedy: `leave this one and start \`pgaf demo --scenario ${scenario.name}\``,
       });
     endScenario();
-    // Whatever was done before, also what no repair brings back: a scenario is played on the cluster that it was written for.
+    // Start each scenario on a fresh cluster, because earlier changes may be beyond repair.
     replace(makeWorld(scenario, {startAt: world.now()}));
     play(scenario);
     return reply(`${scenario.title}: it begins on a new cluster`);

@@ -5,7 +5,7 @@ import {type FromThread, isSetup, isToThread} from './message.ts';
 import {serveCluster} from './serve-cluster.ts';
 import {setStage} from './stage.ts';
 
-// The thread of an embedded cluster: a program of its own, so that what it computes never delays a key of the console.
+// The entry point of the simulator's worker thread. The simulation has its own thread, so that it never delays key presses in the console.
 if (!isMainThread && parentPort !== null && isSetup(workerData)) {
   const port = parentPort;
   const say = (message: FromThread) => port.postMessage(message);

@@ -1,10 +1,10 @@
 import type {Happening} from './happening.ts';
 import {createRandom, type Random} from './random.ts';
 
-/** Something due at a moment of simulated time; cancelled ones are passed over. */
+/** A function call that is scheduled for a simulated time. Cancelled calls are skipped. */
 export type ScheduledCall = {readonly at: number; readonly order: number; cancelled: boolean; readonly run: () => void};
 
-/** Simulated time: what is due happens in order of time, and of arrival where the time is the same. */
+/** The scheduler of the simulation. Calls run in order of time; calls with the same time run in the order they were scheduled. */
 export type Engine = {
   now(): number;
   random: Random;
@@ -14,7 +14,7 @@ export type Engine = {
   advance(milliseconds: number): void;
 };
 
-/** `afterEach` is called after everything that happens. */
+/** Creates the scheduler. It calls `afterEach` after every scheduled call. */
 export function createEngine(options: {seed: number; startAt: number; afterEach: () => void}): Engine {
   let now = options.startAt;
   let order = 0;
@@ -50,7 +50,7 @@ export function createEngine(options: {seed: number; startAt: number; afterEach:
   };
 }
 
-/** A binary heap: the earliest first. */
+/** Adds a call to a binary heap that has the earliest call first. */
 function push(heap: ScheduledCall[], timer: ScheduledCall): void {
   let index = heap.length;
   heap.push(timer);

@@ -31,7 +31,7 @@ type HostEvent = {
   action: 'power-off' | 'power-on' | 'network' | 'freeze' | 'thaw';
 };
 
-/** The monitor's Postgres has crashed, and ends all of its sessions; its container runs on. */
+/** The monitor's PostgreSQL has crashed and ends all its sessions. Its container keeps running. */
 type MonitorCrash = {kind: 'monitor-crash'; at: number};
 
 /** Something that happened in the world; `at` is milliseconds since 1970 of simulated time. */

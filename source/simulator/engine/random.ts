@@ -1,6 +1,6 @@
-/** A repeatable source of chance. */
+/** A seeded, repeatable random number generator. */
 export type Random = {
-  /** From 0 up to, not including, 1. */
+  /** Returns a number from 0 up to, but not including, 1. */
   next(): number;
   between(low: number, high: number): number;
 };

@@ -3,7 +3,7 @@ import {outside, type World} from '../model/world.ts';
 /** `open`: bytes pass. `frozen`: sshd does not read them. `lost`: the network drops them, so they wait. `off`: the machine has no power. */
 type GateState = 'open' | 'frozen' | 'lost' | 'off';
 
-/** What stands between a console and the sshd of a host. */
+/** The simulated path between a console and the sshd of a host. It can delay or block the data. */
 export type Gate = {
   state(): GateState;
   /** How long a byte takes in one direction, milliseconds. */

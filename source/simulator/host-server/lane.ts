@@ -1,12 +1,12 @@
 /** The number of bytes that can be in transit in one direction before the sender waits. */
 const mostBytes = 256 * 1024;
 
-/** Delays shorter than this are none: timers are no finer. */
+/** Shorter delays are skipped, because timers are not more precise than this. */
 const shortestDelayMs = 1;
 
 type LaneOptions = {
   delayMs: () => number;
-  /** Takes what has arrived; null is the end. */
+  /** Receives the data that has arrived; null marks the end of the stream. */
   deliver: (chunk: Buffer | null) => void;
   /** Called when there is room for more data again. */
   drained: () => void;
@@ -25,7 +25,7 @@ export class Lane {
     this.#open = open;
   }
 
-  /** Sends a piece, or the end; false when the sender is to wait for `drained`. */
+  /** Sends a chunk, or null for the end. Returns false when the sender must wait for `drained`. */
   send(chunk: Buffer | null): boolean {
     const delay = this.#options.delayMs();
     if (this.#queue.length === 0 && this.#open && delay < shortestDelayMs) {
@@ -44,7 +44,7 @@ export class Lane {
     else this.#stop();
   }
 
-  /** Forgets what is on its way. */
+  /** Closes the lane, and discards the data in transit. */
   close(): void {
     this.#stop();
     this.#queue.length = 0;

@@ -4,8 +4,8 @@ import type {Gate} from './gate.ts';
 import {Lane} from './lane.ts';
 
 /**
- * A TCP connection as the sshd of a simulated host sees it: delayed by the network, and silent both ways while the gate does not let
- * bytes pass. Both ends learn of the other's end only then.
+ * A TCP connection as the sshd of a simulated host sees it. The network delays the data, and nothing passes in either direction while the gate is
+ * closed. One side learns that the other has closed only when the gate is open.
  */
 export class Link extends Duplex {
   readonly #socket: Socket;
@@ -39,7 +39,7 @@ export class Link extends Duplex {
     };
   }
 
-  /** The server's side is gone at once; returns the socket, on which the other side hears nothing. */
+  /** Drops the server's side at once, without telling the client. Returns the client's socket, which stays open and silent. */
   cut(): Socket {
     this.#isCut = true;
     this.destroy();
@@ -70,7 +70,7 @@ export class Link extends Duplex {
   }
 
   #receive(chunk: Buffer | null): void {
-    // The end comes twice: with the other side's, and with the close.
+    // The end of the stream is reported twice: when the client ends it, and when the socket closes.
     if (this.#inwardEnded || this.destroyed) return;
     this.#inwardEnded = chunk === null;
     if (!this.push(chunk) && chunk !== null) this.#socket.pause();

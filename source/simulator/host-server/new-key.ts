@@ -1,6 +1,6 @@
 import ssh2 from 'ssh2';
 
-/** A new ed25519 key, both halves as OpenSSH writes them. ssh2 writes about one in 256 so that it cannot read it again: those are thrown away. */
+/** Generates an ed25519 key pair in OpenSSH's format. ssh2 cannot parse about one in 256 of its own keys, so those are discarded. */
 export function newKey(): {private: string; public: string} {
   for (;;) {
     const pair = ssh2.utils.generateKeyPairSync('ed25519');

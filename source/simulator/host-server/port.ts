@@ -11,7 +11,7 @@ type Port = {
    * stays open either way.
    */
   setReachable(reachable: boolean): void;
-  /** Accepts nobody any more; resolves when nothing listens and the connections are closed, which is for the caller to do. */
+  /** Stops listening. Resolves when the listener and all connections are closed; the caller must close the connections. */
   close(): Promise<void>;
 };
 
@@ -22,7 +22,7 @@ const againMs = 50;
 /** The most connections that are opened to fill a listen queue of one. Every system needs far fewer. */
 const mostWaiting = 200;
 
-/** Opens a port that is free. `take` gets each connection. */
+/** Listens on a free port. Calls `take` with each connection. */
 export async function openPort(address: string, take: (socket: Socket) => void): Promise<Port> {
   let over = false;
   const accept = (socket: Socket) => void (over ? socket.destroy() : take(socket));
@@ -32,7 +32,7 @@ export async function openPort(address: string, take: (socket: Socket) => void):
   let reachable = true;
   let changing = Promise.resolve();
 
-  /** Brings the port to what is wanted by now: a machine may be switched off and on at once. */
+  /** Applies the latest requested state to the port, because a host may be switched off and on in quick succession. */
   const change = async () => {
     if (reachable && server === undefined) {
       await silence?.end();
@@ -64,14 +64,14 @@ type Place = {address: string; port: number};
 type Silence = {end(): Promise<void>};
 
 /**
- * The kernel drops who knocks at a port whose queue of connections is full. So a program that never accepts gets the port, and the queue is
- * filled. Node itself cannot be that program, as it always accepts. `cat` ends with this process, however that ends.
+ * Makes a port drop connection attempts. The kernel does that when the listen queue is full, so the socket goes to `cat`, which never accepts, and the
+ * queue is filled. Node.js cannot hold the socket, because it always accepts. `cat` exits with this process, however that ends.
  */
 async function keepSilent(accept: (socket: Socket) => void, place: Place): Promise<Silence> {
   const server = await listen(accept, place, 1);
   const descriptor: unknown = Reflect.get(Object(Reflect.get(server, '_handle')), 'fd');
   const holder = typeof descriptor === 'number' ? await holdOpen(descriptor) : undefined;
-  // Without it, connections are accepted and hear nothing. Those that are open stay so when the server closes.
+  // Fallback without `cat`: connections are accepted but get no answer. Open connections stay open when the server closes.
   if (holder === undefined) return {end: async () => void server.close()};
   server.close();
   const ended = new Promise(resolve => holder.once('exit', resolve));
@@ -116,14 +116,14 @@ async function listen(accept: (socket: Socket) => void, {address, port}: Place, 
       await once(server, 'listening');
       return server;
     } catch (error) {
-      // Between two listeners, a connection of another program may have got the port for a moment.
+      // Retry, because another program's connection may have taken the port briefly between two listeners.
       if (port === 0 || attempt === mostAttempts) throw withRemedy(error, address);
       await sleep(againMs);
     }
   }
 }
 
-/** Linux has all addresses of loopback; other systems have to be given them. */
+/** Adds a remedy to EADDRNOTAVAIL. Linux has all loopback addresses, but other systems need an alias for each. */
 function withRemedy(error: unknown, address: string): unknown {
   if (!(error instanceof Error && 'code' in error && error.code === 'EADDRNOTAVAIL')) return error;
   return new Error(`this machine has no address ${address}; on macOS: sudo ifconfig lo0 alias ${address}`);

@@ -1,11 +1,11 @@
 import {Writable} from 'node:stream';
 import type {ServerChannel} from 'ssh2';
 
-/** The two outputs of a program in a session, which take turns. */
+/** The standard output and standard error of a program in an SSH session. Only one of them writes at a time. */
 type ProcessOutput = {
   stdout: Writable;
   stderr: Writable;
-  /** Ends both; resolves when the channel has taken everything, or is over. */
+  /** Ends both streams. Resolves when the channel has accepted all data, or is closed. */
   end(): Promise<void>;
 };
 
@@ -13,8 +13,8 @@ type ProcessOutput = {
 const pieceBytes = 64 * 1024;
 
 /**
- * Writes to a channel, one piece at a time: ssh2 mixes up what waits for the reader's window when both outputs wait. With a terminal
- * there is one output.
+ * Writes to an SSH channel one chunk at a time, because ssh2 mixes up the data when both outputs wait for the channel's window. With a terminal there is
+ * only one output.
  */
 export function processOutput(channel: ServerChannel, terminal: boolean, over: AbortSignal): ProcessOutput {
   let turn = Promise.resolve();
@@ -59,7 +59,7 @@ function writeTo(channel: ServerChannel, target: Writable, chunk: Buffer, over: 
   });
 }
 
-/** ssh2 keeps what waited for the window after it was sent, and would send it again the next time that the other output waits. */
+/** Works around a bug in ssh2: it keeps a delayed chunk after sending it, and would send it again when the other output has to wait. */
 function forgetWaiting(channel: ServerChannel): void {
   for (const name of ['_chunk', '_chunkcb', '_chunkErr', '_chunkcbErr']) Reflect.set(channel, name, undefined);
 }

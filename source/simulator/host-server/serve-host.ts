@@ -15,7 +15,7 @@ export type HostServerOptions = {
   host: string;
   /** Private key in OpenSSH's format. */
   hostKey: string;
-  /** The key that is let in, whatever the user's name: a line of authorized_keys. */
+  /** The public key that the server accepts for any user name, as a line of authorized_keys. */
   userKey: string;
   /** Where the host's own connections go, for tunnels. */
   connect: ConnectFromHost;
@@ -24,7 +24,7 @@ export type HostServerOptions = {
 };
 
 type HostServer = {
-  /** Of this machine; the one that the host has in the world, where that is an address of loopback. */
+  /** The local address that the server listens on. It is the host's simulated address if that is a loopback address. */
   address: string;
   port: number;
   /** Ends every connection and program; resolves when they are gone. */
@@ -55,7 +55,7 @@ export async function serveHost(options: HostServerOptions): Promise<HostServer>
     // No keepalive: it would end a connection that a frozen host has to keep.
     {hostKeys: [options.hostKey], ident: 'OpenSSH_9.2p1 Debian-2+deb12u3', keepaliveInterval: aDayMs},
     connection => {
-      // Every session and tunnel listens for its end.
+      // Every session and tunnel adds a listener for the end of the connection, so lift the listener limit.
       connection.setMaxListeners(0);
       connection.on('error', ignoreConnectionError);
       let user = '';
@@ -144,25 +144,25 @@ function authenticate(context: AuthContext, key: ParsedKey): void {
     return;
   }
   const {blob, signature, hashAlgo} = context;
-  // Without a signature, the client asks whether the key would do.
+  // A request without a signature only asks whether the key would be accepted.
   const proved = signature === undefined || (blob !== undefined && key.verify(blob, signature, hashAlgo) === true);
   if (proved) context.accept();
   else context.reject(['publickey']);
 }
 
-/** A broken connection is told by its close. */
+/** Connection errors are ignored, because a close event follows each one. */
 function ignoreConnectionError(): void {}
 
 /** A connection that nobody answers yet. */
 type UnansweredSocket = {
-  /** Leaves it to who answers now, with all that was sent in the meantime. */
+  /** Hands the connection to the SSH server, with all data that was received so far. */
   answer(): void;
 };
 
-/** A client says little before it hears something. */
+/** The buffer limit for an unanswered connection. An SSH client sends little before the server answers. */
 const mostBytes = 64 * 1024;
 
-/** Reads a connection without a word, so that who hangs up is noticed. */
+/** Reads from a connection without answering, so that a client's disconnect is noticed. */
 function unanswered(socket: Socket): UnansweredSocket {
   const held: Buffer[] = [];
   let bytes = 0;

@@ -4,15 +4,13 @@ import type {HostRequest} from '../host-shell/host.ts';
 import type {SimulatedProcess, SimulatedTerminal} from '../model/machines/program.ts';
 import {processOutput} from './process-output.ts';
 
-/** Runs what a session asks for; gives the exit status. It ends soon after the process's signal. */
+/** Runs the command of an SSH session, and returns its exit status. It must end soon after the process's abort signal. */
 type RunSession = (request: HostRequest, process: SimulatedProcess) => Promise<number>;
 
 /** OpenSSH's MaxSessions. */
 const mostSessions = 10;
 
-/**
- * Serves the sessions of one connection. `track` is told of every program, until its end, so that a server can wait for all of them.
- */
+/** Serves the sessions of one SSH connection. `track` receives every running program, so that the server can wait for all of them. */
 export function serveSessions(
   connection: Connection,
   user: string,
@@ -41,7 +39,7 @@ export function serveSessions(
     let window: Window | undefined;
     session.on('pty', (acceptPty, _reject, info) => {
       window = new Window(info.cols, info.rows);
-      // The type leaves it out, though every client sends it.
+      // The type of ssh2 omits `term`, although every client sends it.
       const term: unknown = Reflect.get(info, 'term');
       environment.TERM = typeof term === 'string' && term !== '' ? term : 'xterm';
       answer(acceptPty);
@@ -99,7 +97,7 @@ async function runIn(
       signal: AbortSignal.any([over, killed]),
     });
   } catch (error) {
-    // A mistake in a simulated program costs that program, not the host.
+    // An exception in a simulated program ends only that program, not the host.
     output.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
     status = 70;
   }
@@ -149,10 +147,10 @@ class Window implements SimulatedTerminal {
   }
 }
 
-/** Some requests want no answer. */
+/** Accepts an SSH request. `accept` is undefined when the client wants no reply. */
 function answer(accept: (() => unknown) | undefined): void {
   accept?.();
 }
 
-/** An error of a channel is followed by its close. */
+/** Channel errors are ignored, because a close event follows each one. */
 function ignoreChannelError() {}

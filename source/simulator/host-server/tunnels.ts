@@ -1,7 +1,7 @@
 import type {Duplex} from 'node:stream';
 import type {Connection} from 'ssh2';
 
-/** What a host reaches at an address: a stream, nobody who listens there, or nobody at all. `forbidden`: its sshd allows no tunnels. */
+/** Connects from a host to an address. `refused`: nothing listens there. `silent`: no host answers. `forbidden`: sshd allows no tunnels. */
 export type ConnectFromHost = (address: string, port: number) => Duplex | 'refused' | 'silent' | 'forbidden';
 
 /** Serves the tunnels (direct-tcpip) of one connection; they end with it. */
@@ -10,7 +10,7 @@ export function serveTunnels(connection: Connection, connect: ConnectFromHost): 
   connection.on('tcpip', (accept, reject, info) => {
     const target = connect(info.destIP, info.destPort);
     if (target === 'refused' || target === 'forbidden') return refuse(target, reject);
-    // As with packets that are dropped: sshd keeps trying, for longer than anyone waits.
+    // Never answer, as when packets are dropped: the real sshd keeps trying for longer than any client waits.
     if (target === 'silent') return;
     const channel = accept();
     const end = () => {
@@ -28,13 +28,13 @@ export function serveTunnels(connection: Connection, connect: ConnectFromHost): 
   });
 }
 
-/** RFC 4254, 5.1, and the words of sshd. */
+/** The reason codes for a refused channel (RFC 4254, section 5.1), with the texts that sshd sends. */
 const refusals = {
   refused: {code: 2, text: 'Connection refused'},
   forbidden: {code: 1, text: 'open failed'},
 } as const;
 
-/** ssh2 refuses a channel without a word; sshd says why, and the console reads it. */
+/** Returns a function that refuses a channel with a reason. ssh2 sends none, but the real sshd does, and the console reads it. */
 function refuser(connection: Connection): (why: keyof typeof refusals, reject: () => void) => void {
   let refusal: {code: number; text: string} | undefined;
   const protocol: unknown = Reflect.get(connection, '_protocol');

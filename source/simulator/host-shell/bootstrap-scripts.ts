@@ -14,10 +14,10 @@ const writeScript = writeCommand('/', '', '022')[2];
 const nobody = {monitorPassword: '', replicationPassword: ''};
 const passwordsScript = mountedPasswordsCommand({settings: defaultBootstrap, image: ''}, '', nobody, [], '')[2];
 
-/** How the script begins by which `pgaf bootstrap --teardown` removes files, and their folder when it is empty. */
+/** The start of the script with which `pgaf bootstrap --teardown` removes files, and then their folder if it is empty. */
 const removeBegin = 'folder=$1 && shift && rm -f "$@"';
 
-/** The scripts by which `pgaf bootstrap` reads and writes files of a host. undefined: the command is another one. */
+/** Simulates the scripts with which `pgaf bootstrap` reads and writes files on a host. Returns undefined for any other command. */
 export async function runHostScript(process: SimulatedProcess, {world, host}: HostPlace): Promise<number | undefined> {
   const [, option, script, , folder = '', file = '', mask] = process.argv;
   if (script === folderScript) {

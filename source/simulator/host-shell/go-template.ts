@@ -1,7 +1,7 @@
 /** A template in the language of `docker … --format`; rendering throws TemplateMistake. */
 type GoTemplate = (data: unknown) => string;
 
-/** What docker says of a template that it cannot use. */
+/** Docker's error for an invalid template. */
 export class TemplateMistake extends Error {}
 
 type Part =
@@ -64,7 +64,7 @@ function render(parts: readonly Part[], data: unknown): string {
     .join('');
 }
 
-/** A pipeline: what a stage gives is the last argument of the next. */
+/** Evaluates a template pipeline. The result of each stage becomes the last argument of the next stage. */
 function evaluate(words: readonly string[], data: unknown): unknown {
   const depths = depthsOf(words);
   const end = words.findLastIndex((word, index) => word === '|' && depths[index] === 0);
@@ -83,7 +83,7 @@ function depthsOf(words: readonly string[]): readonly number[] {
   });
 }
 
-/** What stands after a function's name: what is in parentheses is computed first. */
+/** Evaluates the arguments of a template function. Expressions in parentheses are evaluated first. */
 function operands(words: readonly string[], data: unknown): readonly unknown[] {
   const [first, ...rest] = words;
   if (first === undefined) return [];
@@ -151,7 +151,7 @@ function present(value: unknown, name: string, path: string): unknown {
   );
 }
 
-/** Docker's own structure calls `Id` ID. */
+/** Reads a field for a template. Templates call the JSON field `Id` `ID`, as Docker's Go structure does. */
 function field(value: unknown, name: string): unknown {
   if (typeof value !== 'object' || value === null) return undefined;
   const own = Object.hasOwn(value, name) ? name : name === 'ID' ? 'Id' : name;
@@ -169,7 +169,7 @@ function isTrue(value: unknown): boolean {
   return typeof value !== 'object' || elements(value).length > 0;
 }
 
-/** As Go prints a value. */
+/** Formats a value as Go prints it. */
 function shown(value: unknown): string {
   if (value === undefined || value === null) return '<no value>';
   if (Array.isArray(value)) return `[${value.map(each => shown(each)).join(' ')}]`;

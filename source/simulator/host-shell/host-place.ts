@@ -5,6 +5,6 @@ import type {World} from '../model/world.ts';
 export type HostPlace = {
   world: World;
   host: string;
-  /** What runs inside containers. */
+  /** The programs that can run inside containers. */
   programs: ContainerPrograms;
 };

@@ -14,7 +14,7 @@ import {parseOptions} from './options.ts';
 export type HostRequest = {kind: 'exec'; command: string} | {kind: 'shell'};
 
 type SimulatedHost = {
-  /** Runs it as that user until its end, or soon after the process's signal; gives the exit status. */
+  /** Runs a request as that user, and returns the exit status. It ends soon after the process's abort signal. */
   run(user: string, request: HostRequest, process: SimulatedProcess): Promise<number>;
 };
 
@@ -68,14 +68,14 @@ export function createHost(place: HostPlace): SimulatedHost {
   };
 }
 
-/** Loads what the scripts of a bootstrap mean only when one may have come: they are called by these names. */
+/** Runs a script of `pgaf bootstrap`. Their simulation is loaded only when the script has one of their names. */
 async function bootstrapScript(process: SimulatedProcess, place: HostPlace): Promise<number | undefined> {
   if (!['folder', 'read', 'write', 'passwords', 'remove'].includes(process.argv[3] ?? '')) return undefined;
   const {runHostScript} = await import('./bootstrap-scripts.ts');
   return runHostScript(process, place);
 }
 
-/** Whoever is let in has a home. */
+/** Creates the home folder of a user who logs in, unless it exists. */
 function makeHome(files: Files | undefined, home: string, owner: string): void {
   if (files?.entry(home) === undefined) files?.makeDirectory(home, {owner, mode: 0o700});
 }
@@ -92,7 +92,7 @@ async function start(process: SimulatedProcess, programs: ContainerPrograms, whe
   return 127;
 }
 
-/** The small programs that a host has in its own way: its users are not those of a container. */
+/** The small programs that behave differently on a host, because a host has other users than a container. */
 const hostTools: Readonly<Record<string, ContainerProgram>> = {
   whoami: print(process => `${userOf(process)}\n`),
   id: print(process => {

@@ -9,8 +9,8 @@ import type {World} from '../model/world.ts';
 import {nowhere, outputOf} from '../shell/output.ts';
 
 /**
- * The console's own scripts that ask a container from outside which node it is, and that run a command only where that is proven. undefined:
- * the command is another one.
+ * Simulates the console's host scripts that read which node a container is, and that run a command only if the identity matches. Returns undefined for
+ * any other command.
  */
 export async function runIdentityScript(
   process: SimulatedProcess,
@@ -22,7 +22,7 @@ export async function runIdentityScript(
   // The simulator prints less than the limit, so it cuts nothing.
   if (script === partOfOutputScript) return run({...process, argv: parameters.slice(2)});
   if (script === dockerLogScript) {
-    // A power cut damages no file here.
+    // A simulated power cut never damages a log file, so plain `docker logs` is enough.
     const [container = '', tail = '', since = '', follow = '', ...docker] = parameters;
     const options = [follow, `--tail=${tail}`, since === '' ? '' : `--since=${since}`].filter(word => word !== '');
     return run({...process, argv: [...docker, 'logs', '--timestamps', ...options, container]});
@@ -50,7 +50,7 @@ export async function runIdentityScript(
   return refusedStatus;
 }
 
-/** The last line that a command prints of an identity. */
+/** Runs a command that prints a node's identity, and returns the last line of its output. */
 async function printed(
   process: SimulatedProcess,
   run: (process: SimulatedProcess) => Promise<number>,

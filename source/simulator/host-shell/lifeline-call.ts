@@ -2,7 +2,7 @@ import {PassThrough, Readable} from 'node:stream';
 import {type LifelineInput, withLifeline, withSession} from '../../ssh/channels/lifeline.ts';
 import type {SimulatedProcess} from '../model/machines/program.ts';
 
-/** A command that the console wrapped, so that it ends with its session; `session`: its input is its own affair. */
+/** A command that the console wrapped so that it ends with its SSH session. With the input kind `session`, it handles its own input. */
 type LifelineCall = {argv: readonly string[]; input: LifelineInput | {kind: 'session'}};
 
 /** Recognises the console's own wrappers: the script is the one that withLifeline or withSession makes. */
@@ -29,7 +29,7 @@ export function lifelineCall(argv: readonly string[]): LifelineCall | undefined 
 /** How long a command that reads a stream may continue after the end of it. */
 const graceMs = 5000;
 
-/** Runs what was wrapped as the script would: the end of the session's input ends it, at once or after its grace. */
+/** Runs a wrapped command as the real script would: when the session's input ends, the command is ended, at once or after a grace period. */
 export async function withinLifeline(
   process: SimulatedProcess,
   input: LifelineCall['input'],
@@ -58,7 +58,7 @@ export async function withinLifeline(
 function inputOf(stdin: Readable, input: LifelineInput): Readable {
   switch (input.kind) {
     case 'nothing':
-      // Read, so that its end is noticed.
+      // Consume standard input, so that its end is noticed.
       stdin.resume();
       return Readable.from([]);
     case 'stream': {

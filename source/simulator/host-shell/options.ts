@@ -14,11 +14,11 @@ export type OptionTable = {
   short?: Readonly<Record<string, string>>;
   /** The options whose value is a whole number. */
   numbers?: readonly string[];
-  /** What follows the first word belongs to it. */
+  /** Stop parsing options at the first word that is not an option. */
   stopAtWord?: boolean;
 };
 
-/** Reads options as docker does (`-it`, `--tail=5`, `-n 5`); the mistake in docker's words. */
+/** Parses options as Docker does (`-it`, `--tail=5`, `-n 5`). `mistake` is Docker's error message. */
 export function parseOptions(argv: readonly string[], table: OptionTable): ShellOptions | {mistake: string} {
   const given = new Map<string, string[]>();
   const words: string[] = [];

@@ -6,7 +6,7 @@ import {log} from './log-lines.ts';
 import {routeBetween} from './machines/network.ts';
 import type {DataNode, Simulation} from './simulation.ts';
 
-/** Writes what the monitor says into the logs of those who listen to it: its own listener, and the keepers of the same group. */
+/** Writes the monitor's notifications into the logs of their listeners: the monitor's own listener, and the keepers of the same group. */
 export function logAnnouncements(simulation: Simulation): void {
   const {engine, monitor} = simulation;
   engine.listen(happening => {
@@ -31,7 +31,7 @@ function change(row: Pick<MonitorRow, 'reportedstate' | 'goalstate'>): string {
   return `${row.reportedstate} ➜ ${row.goalstate}`;
 }
 
-/** How a keeper words the state of a node, its own or another. */
+/** The keeper's log line for a new state of its own node or of another node. */
 export function stateLine(row: MonitorRow, own: boolean): string {
   const {nodeid, nodename, nodehost, nodeport} = row;
   return own
@@ -44,7 +44,7 @@ function listens(simulation: Simulation, node: DataNode): boolean {
   return running && couldContact && routeBetween(simulation, node, simulation.monitor) === 'open';
 }
 
-/** The row that a notification is about, in the states that it tells: by now it may have others. */
+/** The monitor's row for a notification, with the states from the notification. The current row may have changed since. */
 function rowOf({monitor}: Simulation, {payload}: Notification): MonitorRow | undefined {
   const told = /"nodeId": (\d+),.*"reportedState": "(\w+)", "goalState": "(\w+)"/.exec(payload);
   const row = monitor.database.node(Number(told?.[1]));

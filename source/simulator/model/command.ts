@@ -3,16 +3,16 @@ import {closestWord} from '../../config/parsing/closest-word.ts';
 import type {MonitorCall} from '../monitor-functions/answer.ts';
 import type {World} from './world.ts';
 
-/** A word that a scenario or a person at the prompt can say to a world. */
+/** A command that a scenario, or the user at the prompt, can run on the simulated cluster. */
 type Command = {
   name: string;
-  /** What follows it; in brackets what may be left out. */
+  /** The usage of the command's arguments. Brackets mark optional ones. */
   parameters: string;
   effect: string;
   run: (world: World, ...words: string[]) => void;
 };
 
-/** All of them: the faults by the lab's names, and the calls an operator might make. */
+/** All simulator commands: the faults, named as in the lab, and the calls that an operator might make. */
 export const commands: readonly Command[] = [
   {
     name: 'poweroff',
@@ -202,7 +202,7 @@ export const commands: readonly Command[] = [
   },
 ];
 
-/** Runs one line such as `poweroff vm1`. A line that makes no sense, or that the monitor refuses, is a problem and changes nothing. */
+/** Runs one line such as `poweroff vm1`. An invalid line, or one that the monitor refuses, returns a problem and changes nothing. */
 export function runCommand(world: World, line: string): Outcome<undefined> {
   const [name = '', ...words] = line.trim().split(/\s+/);
   const command = commands.find(each => each.name === name);
@@ -240,7 +240,7 @@ function rejoin({docker, hosts, containers}: World, name: string): void {
   const withoutError = (complaint: string | undefined) => {
     if (complaint !== undefined) throw new Error(complaint);
   };
-  // While docker keeps restarting the container, its data belongs to that.
+  // Turn the restart policy off first: a container that Docker keeps restarting would still use its data directory.
   withoutError(docker.updateRestartPolicy(host, name, 'no'));
   withoutError(
     docker.createAgain(host, name, () => {
@@ -261,7 +261,7 @@ function daemonNamed(name: string): 'sshd' | 'dockerd' {
   return name;
 }
 
-/** `200`, `64kB`, `5MB`: a number from 0 up. */
+/** Parses a non-negative amount such as `200`, `64kB` or `5MB`. */
 function amount(text: string | undefined): number {
   const match = /^(\d+(?:\.\d+)?)(kB|MB|GB)?$/.exec(text ?? '');
   if (match === null) throw new Error(`"${text ?? ''}" is not a number of 0 or more`);

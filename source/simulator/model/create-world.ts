@@ -24,7 +24,7 @@ const monitorPort = 6000;
 /** The number of events that Docker keeps. */
 const mostRemembered = 256;
 
-/** Makes a world. */
+/** Creates a world: the simulated hosts, and by default a healthy cluster on them. */
 export function createWorld(options: WorldOptions): World {
   const simulation = createSimulation(options);
   if ((options.begin ?? 'settled') === 'settled') {

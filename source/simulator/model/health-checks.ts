@@ -7,7 +7,7 @@ import type {DataNode, Simulation} from './simulation.ts';
 /** The time until a connection to a dead machine in the same network fails with "no route to host". */
 const unreachableAfter = 3100;
 
-/** Begins a round of health checks: all nodes at once; the next one follows a pause after the last has its verdict. */
+/** Starts a round of health checks on all nodes at once. The next round starts after the last result and a pause. */
 export function beginRound(simulation: Simulation): void {
   const {monitor, engine} = simulation;
   if (!monitor.answers) return;
@@ -26,7 +26,7 @@ export function beginRound(simulation: Simulation): void {
   for (const row of rows) check(simulation, row, 1, judged);
 }
 
-/** One attempt to connect. The verdict comes at once when it succeeds; otherwise there are further ones, each after a pause. */
+/** One connection attempt of a health check. Success counts at once; a failure is retried after a pause. */
 function check(simulation: Simulation, row: MonitorRow, attempt: number, judged: () => void): void {
   const {monitor} = simulation;
   const {database} = monitor;
@@ -53,10 +53,10 @@ function check(simulation: Simulation, row: MonitorRow, attempt: number, judged:
   });
 }
 
-/** How often verdicts are given while they flap: several at once, as each would need a timer of its own. Milliseconds. */
+/** The interval of flapping health checks, in milliseconds. Each interval produces several results, which saves timers. */
 const flapEvery = 10;
 
-/** Lets the health checks of one node after the other fail and succeed in turn, this many verdicts a second, each a transaction; 0 ends it. */
+/** Makes the nodes' health checks fail and succeed in turn, at this many results a second. Each result is a transaction. 0 stops it. */
 export function flapHealth(simulation: Simulation, verdictsPerSecond: number): void {
   const {monitor, engine} = simulation;
   const {database} = monitor;

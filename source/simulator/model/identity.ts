@@ -2,7 +2,7 @@ import type {NodeIdentity} from '../../cluster/snapshot.ts';
 import {identityMark} from '../../docker/node-identity.ts';
 import type {World} from './world.ts';
 
-/** Which node a simulated container is, as the files in it tell. The monitor's has no keeper. */
+/** The node identity that the files of a simulated container contain. The monitor's container has no keeper state. */
 export function identityOf(world: World, host: string, container: string): NodeIdentity {
   const keeper = world.keeper(host, container);
   const postgres = world.postgres(host, container);
@@ -14,7 +14,7 @@ export function identityOf(world: World, host: string, container: string): NodeI
   };
 }
 
-/** The line that the console's scripts print for it. */
+/** The line that the console's scripts print for a node's identity. */
 export function identityLine({nodeId, systemIdentifier, role, name = ''}: NodeIdentity): string {
   return `${identityMark} node=${nodeId ?? ''} system=${systemIdentifier ?? ''} role=${role} name=${name}\n`;
 }

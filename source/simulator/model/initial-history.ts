@@ -22,8 +22,8 @@ const groupsWithPast = 5;
 const minute = 60_000;
 
 /**
- * What a settled cluster did before it is looked at, for its logs and events: everything started at `since`, and about an hour ago somebody
- * restarted the containers of the standbys, one after the other. Another seed is another past, and nothing else.
+ * Creates the past logs and events of a healthy cluster: everything started at `since`, and about an hour ago somebody restarted the standbys'
+ * containers one after the other. The seed affects only this history.
  */
 export function createInitialHistory(simulation: Simulation, {seed, since}: {seed: number; since: number}): void {
   const random = createRandom(seed ^ 0x5eed);
@@ -42,7 +42,7 @@ export function createInitialHistory(simulation: Simulation, {seed, since}: {see
   past.commit();
 }
 
-/** What is remembered, in any order; recorded in order of time. */
+/** Collects past log lines and events in any order, and records them in order of time. */
 class Past {
   readonly #simulation: Simulation;
   readonly #lines: {container: ContainerState; at: number; line: ServiceLine}[] = [];
@@ -56,7 +56,7 @@ class Past {
     for (const line of lines) this.#lines.push({container, at: Math.round(at), line});
   }
 
-  /** The monitor moves or hears of a node: an event, and what all who listen write of it. */
+  /** Adds a monitor event for a node's state change, and the log lines that the listeners write about it. */
   event(
     node: DataNode,
     at: number,

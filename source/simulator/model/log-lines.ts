@@ -1,6 +1,6 @@
 import type {ContainerState, Simulation} from './simulation.ts';
 
-/** The number of lines that are kept of a container. */
+/** The number of log lines that are kept for each container. */
 const keptLines = 2000;
 
 export type AutoctlLevel = 'TRACE' | 'DEBUG' | 'INFO' | 'WARN' | 'ERROR' | 'FATAL';
@@ -21,7 +21,7 @@ function lineText(at: number, {pid, level, message}: {pid: number; level: Autoct
   return `${new Date(at).toISOString().slice(11, 19)} ${pid} ${level.padEnd(5)} ${message}`;
 }
 
-/** Puts a line into the past of a container; nobody is there to hear of it. */
+/** Adds a past line to a container's log, without notifying the listeners. */
 export function recallLine(
   container: ContainerState,
   at: number,
@@ -30,7 +30,7 @@ export function recallLine(
   container.lines.push({at, stream: 'stderr', text: lineText(at, line)});
 }
 
-/** Writes a line of any form. */
+/** Writes a text to a container's log as it is, without pg_autoctl's prefix. */
 export function writeLine(simulation: Simulation, container: ContainerState, text: string): void {
   const at = simulation.engine.now();
   container.lines.push({at, stream: 'stderr', text});

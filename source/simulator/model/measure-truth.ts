@@ -17,12 +17,12 @@ export function writesPossible(simulation: Simulation, group: ReplicationGroup):
   );
 }
 
-/** Notes when writes became possible or ceased to be; called after everything that happens. */
+/** Records when writes become possible or impossible. The engine calls this after every scheduled call. */
 export function noteWrites(simulation: Simulation, group: ReplicationGroup): void {
   const now = simulation.engine.now();
   if (!group.writesPossible) group.millisecondsWithoutWrites += now - group.countedAt;
   group.countedAt = now;
-  // Of two promotions at once the last need not be the one that stays: the history that continues is that of the application.
+  // After two concurrent promotions, the later one may not survive. The main history is the one that the application writes to.
   if (group.writesTo !== undefined && acknowledges(group.writesTo)) group.main = group.writesTo.postgres.branch;
   const possible = writesPossible(simulation, group);
   if (possible === group.writesPossible) return;
@@ -30,7 +30,7 @@ export function noteWrites(simulation: Simulation, group: ReplicationGroup): voi
   group.since = now;
 }
 
-/** The truth about a group. */
+/** The real state of a group, including what the console cannot see. */
 export function truthOf(simulation: Simulation, group: ReplicationGroup): GroupTruth {
   settle(simulation, group);
   noteWrites(simulation, group);
@@ -51,7 +51,7 @@ export function truthOf(simulation: Simulation, group: ReplicationGroup): GroupT
   };
 }
 
-/** After the loss of any one node writes continue or come back: enough standbys stream, and an election would end. */
+/** Whether writes would continue or resume after the loss of any one node: enough standbys stream, and an election would succeed. */
 function isRedundant(simulation: Simulation, primary: DataNode): boolean {
   const {database, answers} = simulation.monitor;
   const rows = database.group(primary.formation, primary.group.number);
@@ -60,14 +60,14 @@ function isRedundant(simulation: Simulation, primary: DataNode): boolean {
   if (routeBetween(simulation, primary, simulation.monitor) !== 'open') return false;
   const synchronous = database.formation(primary.formation)?.number_sync_standbys ?? 0;
   const others = rows.filter(each => each !== row);
-  // Without a standby too many commits wait, unless the monitor lets the primary continue alone, which its keeper has to carry out.
+  // Without a spare standby, commits would block. The exception is a primary that may continue alone, which needs its keeper running.
   const spare = liveSynchronous(primary).length > Math.max(1, synchronous);
   return (
     (spare || (synchronous === 0 && primary.keeper.running)) && wouldElect(simulation, primary, others, synchronous)
   );
 }
 
-/** The monitor would find a new primary among these: each that it waits for can report its position, and one of them may win. */
+/** Whether the monitor could elect a primary among these nodes: all nodes that it waits for can report their LSN, and one is a candidate. */
 function wouldElect(
   simulation: Simulation,
   {group}: DataNode,
@@ -97,7 +97,7 @@ function wouldElect(
   );
 }
 
-/** An old primary that no election asks. */
+/** Whether a node is a former primary, which takes no part in an election. */
 function isGivenUp({goalstate}: MonitorRow): boolean {
   return ['draining', 'demote_timeout', 'demoted'].includes(goalstate);
 }

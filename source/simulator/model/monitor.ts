@@ -4,7 +4,7 @@ import {insidePids, listeningLines, servingLines, startLines} from './keeper/ser
 import {log} from './log-lines.ts';
 import type {Simulation} from './simulation.ts';
 
-/** The monitor's container runs: its Postgres takes connections a second or so later, its health checks begin then. */
+/** Starts the monitor in its container. PostgreSQL accepts connections about a second later, and the health checks begin then. */
 export function startMonitor(simulation: Simulation): void {
   const {monitor, engine} = simulation;
   const {container} = monitor;
@@ -31,7 +31,7 @@ export function startMonitor(simulation: Simulation): void {
   });
 }
 
-/** The monitor's Postgres is gone; what it was about to do is void. */
+/** Stops the monitor's PostgreSQL, and cancels its pending health checks. */
 export function stopMonitor(simulation: Simulation): void {
   const {monitor} = simulation;
   monitor.answers = false;
@@ -47,12 +47,12 @@ export function askStandbyNames(simulation: Simulation, formation: string, group
   return names;
 }
 
-/** The most numbers that a sequence loses when its server crashes (SEQ_LOG_VALS of PostgreSQL). */
+/** The most values that a sequence skips after a crash (SEQ_LOG_VALS in PostgreSQL). */
 const lostSequenceValues = 32;
 
 /**
- * A backend of the monitor's Postgres has ended by a signal: the server ends all others, recovers from its WAL, and takes connections again.
- * What was committed stays; the server itself has not started again (pg_postmaster_start_time).
+ * Simulates a backend crash on the monitor: PostgreSQL ends all other backends, replays its WAL, and accepts connections again. Committed data stays,
+ * and pg_postmaster_start_time does not change.
  */
 function crashMonitor(simulation: Simulation): void {
   const {monitor, engine} = simulation;

@@ -29,7 +29,7 @@ import {seldomReading} from './postgres/seldom-row.ts';
 import {setupText} from './setup-text.ts';
 import {type ContainerView, type HostView, outside, type World} from './world.ts';
 
-/** A console without wires: it looks at a world as the real one does through SSH, Docker, psql and the monitor's database. */
+/** Reads snapshots directly from a world. They match what the real console sees through SSH, Docker, psql and the monitor's database. */
 export type Observer = {look(): Snapshot; close(): void};
 
 /** `jumpHost`: every other host is reached through this one. */
@@ -38,13 +38,13 @@ export type ObserverOptions = {jumpHost?: string};
 /** How many of the newest events and messages are kept. */
 const kept = 500;
 
-/** psql is given up after this long without an answer. */
+/** A psql query times out after this long. */
 const answerMs = 4000;
 
-/** A disk is looked at less often than all else. */
+/** How often the disks are read. Everything else is read more often. */
 const diskMs = 10_000;
 
-/** What the console would see now, with no memory of before. */
+/** The snapshot that a newly started console would see now. */
 export function readingOf(world: World): Snapshot {
   const observer = createObserver(world);
   const snapshot = observer.look();
@@ -52,7 +52,7 @@ export function readingOf(world: World): Snapshot {
   return snapshot;
 }
 
-/** Watches a world from now on; `look` is one look at everything, and remembers what was last seen of what is gone. */
+/** Starts observing a world. `look` takes a snapshot, which keeps the last known values of unreachable sources. */
 export function createObserver(world: World, options: ObserverOptions = {}): Observer {
   const messages: MonitorMessage[] = [];
   const last = new Map<string, HostSnapshot>();
@@ -158,7 +158,7 @@ function lookAtHost(
   };
 }
 
-/** As the console reads it from the log of a container that has ended with an error. */
+/** Adds the last errors from the log of a failed or restarting container, as the console does. */
 function withLastWords(world: World, container: ContainerView): Container {
   const {state, exitCode = 0} = container;
   const hasFailed = state === 'exited' && exitCode > 0 && exitCode < 125;
@@ -198,7 +198,7 @@ function readPostgres(
   );
 }
 
-/** From the first forgotten transaction on, as a console reads them in which somebody looks at the sessions. */
+/** Reads a node's database sessions as if the sessions screen were open. This begins with the first forgotten transaction. */
 function readSessions(
   world: World,
   host: string,
@@ -213,7 +213,7 @@ function readSessions(
   return {nodeSessions: {value, at, source}, ...(seldom && {seldom: {value: seldom, at, source}})};
 }
 
-/** The setup changes only when PostgreSQL starts or stops. */
+/** Reads the setup of a server. It changes only when PostgreSQL starts or stops. */
 function readSetup(
   world: World,
   host: string,

@@ -12,7 +12,7 @@ import {setStandbyNames} from './postgres/postgres.ts';
 import {connectStream} from './postgres/streaming.ts';
 import type {ContainerState, DataNode, Host, Simulation} from './simulation.ts';
 
-/** A cluster that has run for more than a day, so that its first times of day are not those of now: the first node of every group is its primary. */
+/** How long a ready-made cluster has been running. It is more than a day, so that its first log times differ from the current time of day. */
 const ranFor = 100_000_000;
 
 type SettledOptions = {
@@ -24,7 +24,7 @@ type SettledOptions = {
   startsAsRoot: boolean;
 };
 
-/** Sets up hosts, containers, the monitor's rows and the nodes as they are when all is well. */
+/** Creates the hosts, containers, monitor rows and nodes of a healthy cluster. The first node of each group is its primary. */
 export function settleCluster(
   simulation: Simulation,
   {nodesPerGroup, groups, monitorPort, seed, nodeCommand, startsAsRoot}: SettledOptions,
@@ -128,7 +128,7 @@ function joinNodes(simulation: Simulation, nodes: readonly DataNode[], since: nu
   const {database} = monitor;
   if (first?.state === undefined) return;
   const {group} = first;
-  // Two promotions and a good deal of WAL lie behind it.
+  // Start on timeline 3 and at a high LSN, as after two promotions and many writes.
   const position = 0x3_0000_0000 + Math.floor(engine.random.between(0, 0x1000_0000)) * 8;
   Object.assign(group.main, {timeline: 3, fork: position, acknowledged: position});
   const names = standbyNamesOf(database, group.formation, group.number) ?? '';

@@ -10,7 +10,7 @@ const access = [
   },
 ];
 
-/** What the console's reading of the setup of a container prints. Every simulated server is set up alike, and correctly. */
+/** The output of the console's setup script in a container. All simulated servers have the same, correct setup. */
 export function setupText(world: World, host: string, container: string): string {
   const found = world.postgres(host, container);
   const server = found.ok && {

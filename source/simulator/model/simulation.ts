@@ -8,22 +8,22 @@ import type {Files} from './machines/files.ts';
 export type Simulation = {
   engine: Engine;
   hosts: Map<string, Host>;
-  /** `vm1` (all its packets) or `vm1 vm3` (those between the two). */
+  /** The network partitions: `vm1` drops all packets of that host, and `vm1 vm3` drops those between the two. */
   partitions: Set<string>;
   monitor: Monitor;
   groups: ReplicationGroup[];
   nodes: DataNode[];
   transactionsPerSecond: number;
-  /** Groups in which something may have changed since the last thing happened. */
+  /** The groups that may have changed since the last scheduled call. */
   touched: Set<ReplicationGroup>;
-  /** The next process number on any host. */
+  /** The last process id that was assigned on any host. */
   lastPid: number;
 };
 
 export type Host = {
   name: string;
   address: string;
-  /** The machine runs; false also while it boots. */
+  /** Whether the host is running. It is false during the boot too. */
   powered: boolean;
   bootedAt: number;
   booting: ScheduledCall | undefined;
@@ -33,7 +33,7 @@ export type Host = {
   disk: {totalBytes: number; usedBytes: number; growth: number; at: number};
   files: Files;
   containers: Map<string, ContainerState>;
-  /** What removed containers left on their volumes, by their name. */
+  /** The data that removed containers left on their volumes, by name. */
   volumes: Map<string, Pick<DataNode, 'state' | 'postgres'>>;
 };
 
@@ -57,16 +57,16 @@ export type ContainerState = {
   /** Stopped by a person: `unless-stopped` does not start it again. */
   stoppedByHand: boolean;
   pid: number;
-  /** Changes with every start and end; what belongs to an earlier life is void. */
+  /** Changes whenever the container starts or stops. Work that was scheduled under an earlier value is skipped. */
   life: number;
   backOff: number;
-  /** What it has to do as soon as it is not paused any more. */
+  /** The work that became due while the container was paused. */
   held: (() => void)[];
   lines: {at: number; stream: 'stdout' | 'stderr'; text: string}[];
   command: readonly string[];
   environment: readonly string[];
   labels: Readonly<Record<string, string>>;
-  /** The volume with its data. */
+  /** The name of the container's data volume. */
   volume: string;
   startsAsRoot: boolean;
 };
@@ -80,11 +80,11 @@ export type Monitor = {
   answers: boolean;
   /** PostgreSQL has crashed, and accepts no sessions until it has replayed its WAL. */
   recovers: boolean;
-  /** Changes whenever its Postgres starts or crashes: sessions and health checks of an earlier life are over. */
+  /** Changes whenever the monitor's PostgreSQL starts or crashes. That ends all earlier sessions and health checks. */
   life: number;
-  /** When the host or the container was last seen to end: what it had begun is void. */
+  /** The scheduled next round of health checks. */
   round: ScheduledCall | undefined;
-  /** The health checks of this node fail and succeed in turn. */
+  /** Set while a fault makes the health checks fail and succeed in turn. */
   flapping: {verdictsPerSecond: number; next: ScheduledCall} | undefined;
 };
 
@@ -108,7 +108,7 @@ export type KeeperFile = {
   role: ReplicationState;
   assigned: ReplicationState;
   lastMonitorContact: number;
-  /** Only noted while the monitor is away; 0: never. */
+  /** When the keeper last saw a standby connected; 0 means never. The keeper notes this only while the monitor is unreachable. */
   lastSecondaryContact: number;
 };
 
@@ -117,7 +117,7 @@ type Keeper = {
   pid: number;
   /** The next round of its loop. */
   next: ScheduledCall | undefined;
-  /** In the middle of a transition it does not report. */
+  /** True during a transition, in which the keeper does not report to the monitor. */
   busy: boolean;
   firstRound: boolean;
   couldContact: boolean;
@@ -127,16 +127,16 @@ type Keeper = {
   complaint: string;
 };
 
-/** A line of WAL history: PostgreSQL's timeline, and where it left its parent. */
+/** A branch of the WAL history: a PostgreSQL timeline, and the point where it forked from its parent. */
 export type Branch = {
   id: number;
   timeline: number;
   parent: Branch | undefined;
-  /** Position at which it left its parent. */
+  /** The LSN at which this branch forked from its parent. */
   fork: number;
   /** Transactions in the history up to the fork. */
   forkTransactions: number;
-  /** WAL that is not transactions (checkpoints, the end of recovery): the position after it, its bytes, and those of all so far. */
+  /** WAL without transactions (checkpoints, the end of recovery). Each gap has its end LSN, its size, and the total size of all gaps so far. */
   gaps: {end: number; bytes: number; total: number}[];
   /** The furthest position whose commits were acknowledged. */
   acknowledged: number;
@@ -147,35 +147,35 @@ export type Postgres = {
   /** The processes of PostgreSQL stand still: it accepts connections, and answers nothing. */
   hangs: boolean;
   startedAt: number;
-  /** standby.signal exists. */
+  /** Whether the file standby.signal exists. */
   standby: boolean;
-  /** default_transaction_read_only. */
+  /** The setting default_transaction_read_only. */
   readOnly: boolean;
-  /** synchronous_standby_names, and what it asks for. */
+  /** The setting synchronous_standby_names. The next two fields are the number of standbys and the node ids that it names. */
   standbyNames: string;
   required: number;
   synchronous: ReadonlySet<number>;
   branch: Branch;
-  /** Written (primary) or received (standby) up to here. */
+  /** The LSN up to which a primary has written WAL, or a standby has received it. */
   lsn: number;
   replayed: number;
-  /** primary_conninfo: the node id it follows. */
+  /** The id of the node that this standby follows (primary_conninfo). */
   upstream: number | undefined;
   stream: Stream | undefined;
-  /** A connection whose standby is gone, which its upstream still shows. */
+  /** A dead replication connection that the upstream still lists in pg_stat_replication. */
   ghost: Stream | undefined;
   retry: ScheduledCall | undefined;
-  /** When it last lost its connection. */
+  /** When this standby last lost its replication connection. */
   lostStreamAt: number;
-  /** Ended without a shutdown checkpoint. */
+  /** Whether the server stopped without a shutdown checkpoint. */
   crashed: boolean;
   /** Commits that wait for a synchronous standby. */
   waiting: number;
   systemIdentifier: string;
-  /** Time of the last commit that it has replayed or written. */
+  /** The time of the last commit that the server has written or replayed. */
   lastCommitAt: number;
   hasData: boolean;
-  /** Replication slots that are no node's, by name, with the position from which on WAL is kept. They stay where they are at a failover. */
+  /** Replication slots that belong to no node, by name, with the LSN from which they keep WAL. They do not move in a failover. */
   otherSlots: Map<string, number>;
   /** When a client began a transaction that it has forgotten. */
   forgottenAt: number | undefined;
@@ -186,14 +186,14 @@ export type Postgres = {
 type Stream = {
   from: DataNode;
   since: number;
-  /** No packet gets through since then. */
+  /** Since when no packet has got through; undefined while the stream works. */
   stalledAt: number | undefined;
-  /** The upstream has given it up (wal_sender_timeout); the standby does not know yet. */
+  /** The upstream has closed the connection (wal_sender_timeout), but the standby does not know that yet. */
   dropped: boolean;
   catchingUp: boolean;
 };
 
-/** What SQL has created in the PostgreSQL of a group, beside what is always there. */
+/** The roles and databases that SQL statements have created in a group, in addition to the built-in ones. */
 export type ServerCatalog = {
   roles: Set<string>;
   /** The owner of each database. */
@@ -206,7 +206,7 @@ export type ReplicationGroup = {
   nodes: DataNode[];
   settledAt: number;
   branches: Branch[];
-  /** The history that continues: that of the latest promotion. */
+  /** The surviving WAL history, which is that of the latest promotion. */
   main: Branch;
   /** The node that the application is connected to. */
   writesTo: DataNode | undefined;
@@ -219,13 +219,13 @@ export type ReplicationGroup = {
   countedAt: number;
 };
 
-/** A process number that was not given before. */
+/** Returns a process id that was not used before. */
 export function nextPid(simulation: Simulation): number {
   simulation.lastPid += 1;
   return simulation.lastPid;
 }
 
-/** Bytes in use on a host's disk now: what was put there, and what grows. */
+/** The bytes in use on a host's disk now, including the growth since the last change. */
 export function diskUsed(simulation: Simulation, host: Host): number {
   const {usedBytes, growth, at, totalBytes} = host.disk;
   return Math.min(totalBytes, usedBytes + ((simulation.engine.now() - at) / 1000) * growth);

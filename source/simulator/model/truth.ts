@@ -1,8 +1,8 @@
-/** What is really so, for scoring and for tests: no console can see all of it. */
+/** The real state of the simulated cluster, for scoring and for tests. The console cannot see all of it. */
 export type Truth = {
   at: number;
   groups: readonly GroupTruth[];
-  /** The faults in place, in words that follow the fault methods: `poweroff vm2`, `partition vm1 vm3`. */
+  /** The active faults, named like their commands: `poweroff vm2`, `partition vm1 vm3`. */
   faults: readonly string[];
 };
 
@@ -17,12 +17,12 @@ export type GroupTruth = {
   writesPossible: boolean;
   /** Since when writesPossible has its value. */
   since: number;
-  /** A node is open, but commits wait for a synchronous standby. */
+  /** A node accepts writes, but its commits wait for a synchronous standby. */
   blocked: boolean;
   /** Writes are possible, and would be again after the loss of any one node. */
   redundant: boolean;
   acknowledgedWrites: number;
-  /** Acknowledged writes that are not in the history that continues. */
+  /** The number of acknowledged writes that are missing from the surviving history. */
   lostWrites: number;
   /** Seconds without possible writes since the world began. */
   secondsWithoutWrites: number;

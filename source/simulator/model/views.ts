@@ -6,7 +6,7 @@ import {askStandbyNames} from './monitor.ts';
 import {type ContainerState, type DataNode, diskUsed, type Host, type Monitor, type Simulation} from './simulation.ts';
 import type {ContainerView, HostView, KeeperView, World} from './world.ts';
 
-/** The version that the simulated monitor is. */
+/** The pg_auto_failover version of the simulated monitor. */
 const version = '2.0';
 
 export function hostView(simulation: Simulation, host: Host): HostView {

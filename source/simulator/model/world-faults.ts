@@ -17,7 +17,7 @@ import type {Faults} from './world.ts';
 /** The part of a disk that is in use when nothing is wrong. */
 const usual = 0.35;
 
-/** The faults of a simulation, and what is in place of them in words. */
+/** Creates the functions that inject faults. `inPlace` lists the active faults as text. */
 export function createFaults(simulation: Simulation): {faults: Faults; inPlace: () => readonly string[]} {
   const {hosts, partitions} = simulation;
   const network = (change: () => void, touched: readonly Host[]) => {
@@ -145,7 +145,7 @@ export function createFaults(simulation: Simulation): {faults: Faults; inPlace: 
   return {faults, inPlace: () => inPlace(simulation)};
 }
 
-/** The host of that name; a name that does not exist is a mistake of the caller. */
+/** Finds a host by name, and throws when there is none. */
 export function hostNamed(simulation: Simulation, name: string): Host {
   const host = simulation.hosts.get(name);
   if (host === undefined) throw new Error(`"${name}" is no host: ${[...simulation.hosts.keys()].join(', ')}`);

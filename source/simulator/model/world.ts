@@ -8,10 +8,10 @@ import type {Files} from './machines/files.ts';
 import type {ServerCatalog} from './simulation.ts';
 import type {Truth} from './truth.ts';
 
-/** How a world is made. The same options give the same world, to the millisecond. */
+/** The options for creating a world. The same options always produce the same simulation, to the millisecond. */
 export type WorldOptions = {
   seed: number;
-  /** Data nodes a group; 3 unless given. */
+  /** The number of data nodes in each group; 3 by default. */
   nodesPerGroup?: number;
   /** Groups of the formation; 1 unless given. Each group beyond the first has hosts of its own. */
   groups?: number;
@@ -19,13 +19,13 @@ export type WorldOptions = {
   startAt: number;
   /** Transactions a second that the application writes; 25 unless given. */
   transactionsPerSecond?: number;
-  /** `pgautofailover.*`, as names without the prefix; milliseconds and bytes. */
+  /** The monitor's `pgautofailover.*` settings, by name without the prefix. Values are in milliseconds or bytes. */
   settings?: Readonly<Record<string, number>>;
   /** 'settled': the cluster has run for a day (the default). 'empty': hosts without containers, for a bootstrap. */
   begin?: 'settled' | 'empty';
-  /** 'loopback': the hosts have addresses by which this machine reaches them as well, which a bootstrap needs. 'private' unless given. */
+  /** 'loopback' gives the hosts addresses that this machine can reach too, which a bootstrap needs. The default is 'private'. */
   addresses?: 'private' | 'loopback';
-  /** What the data nodes' containers of a settled cluster do: `pg_autoctl run` (unless given), or `pg_autoctl create postgres … --run`. */
+  /** The command of the data node containers in a settled cluster: `pg_autoctl run` (the default), or `pg_autoctl create postgres … --run`. */
   nodeCommand?: 'create' | 'run';
   /** The containers of a settled cluster start as root, and have PGDATA only in their command. */
   startAsRoot?: boolean;
@@ -36,27 +36,27 @@ export type World = {
   now(): number;
   /** Lets simulated time pass; everything due happens in order of time. */
   advance(milliseconds: number): void;
-  /** Does something after that much simulated time, in order with all that happens. Returns what cancels it. */
+  /** Schedules a function after a simulated delay, in order with all other events. Returns a function that cancels it. */
   schedule(milliseconds: number, run: () => void): () => void;
-  /** Every happening, in order, from now on. Returns the unsubscriber. */
+  /** Calls the listener for every event from now on, in order. Returns a function that unsubscribes. */
   listen(listener: (happening: Happening) => void): () => void;
   hosts(): readonly HostView[];
-  /** The disk of a host beside what its containers have on it. */
+  /** The filesystem of a host, without the files inside its containers. */
   files(host: string): Files;
-  /** One of them; undefined when there is none of that name. */
+  /** The host with this name; undefined when there is none. */
   host(name: string): HostView | undefined;
   /** Whether packets get from one place to the other and back; places are host names and `outside` (the console and the application). */
   path(from: string, to: string): Path;
   /** Containers of a host, sorted by name; none while it is off. */
   containers(host: string): readonly ContainerView[];
-  /** What Docker on a host remembers of its containers since it started, oldest first (the last 256 events of all hosts). */
+  /** The container events that Docker on a host has kept since it started, oldest first. The limit is 256 events across all hosts. */
   dockerEvents(host: string): readonly DockerEvent[];
   /** The lines a container has written, oldest first (the last 2,000). */
   lines(host: string, container: string): readonly {at: number; stream: 'stdout' | 'stderr'; text: string}[];
   monitor: MonitorView;
-  /** What psql inside the container sees; the text of psql's error otherwise. */
+  /** The state of PostgreSQL as psql inside the container sees it, or psql's error text. */
   postgres(host: string, container: string): {ok: true; value: PostgresView} | {ok: false; error: string};
-  /** pg_autoctl of a data node, as its own files and `status` tell; undefined when the container is no data node's. */
+  /** The state of a data node's pg_autoctl, from its files and `pg_autoctl status`; undefined when the container is not a data node. */
   keeper(host: string, container: string): KeeperView | undefined;
   docker: DockerCommands;
   supervisor: Supervisor;
@@ -64,7 +64,7 @@ export type World = {
   truth(): Truth;
 };
 
-/** The place of the console and of the application. */
+/** The name of the network location of the console and the application. */
 export const outside = 'outside';
 
 export type HostView = {
@@ -73,7 +73,7 @@ export type HostView = {
   powered: boolean;
   bootedAt: number;
   frozen: {sshd: boolean; dockerd: boolean};
-  /** Added by `slow`, milliseconds a round trip. */
+  /** The extra round-trip time in milliseconds from the fault `slow`. */
   delay: number;
   clockSkew: number;
   disk: {totalBytes: number; usedBytes: number};
@@ -85,7 +85,7 @@ type Path = {state: 'open' | 'unreachable' | 'lost'; roundTripMs: number};
 export type ContainerView = Container & {
   host: string;
   role: 'node' | 'monitor';
-  /** The port it listens on, at the host's address. */
+  /** The port on which the container's PostgreSQL listens, at the host's address. */
   port: number;
   restartPolicy: 'no' | 'always' | 'unless-stopped';
   /** The process ID on the host; 0 while the container does not run. */
@@ -93,7 +93,7 @@ export type ContainerView = Container & {
   command: readonly string[];
   environment: readonly string[];
   labels: Readonly<Record<string, string>>;
-  /** The volume with its data. */
+  /** The name of the container's data volume. */
   volume: string;
   startsAsRoot: boolean;
   /** /tmp is in memory. */
@@ -115,15 +115,15 @@ type MonitorView = {
   /** Events with an id above `after`, oldest first. */
   events(after: number): readonly EventRow[];
   lastEventId(): number;
-  /** Another number than before: its Postgres has started or crashed in the meantime, and the sessions with it are over. */
+  /** A counter that changes whenever the monitor's PostgreSQL starts or crashes. All earlier sessions have then ended. */
   life(): number;
   /** Calls `pgautofailover.synchronous_standby_names()`. undefined: the call has crashed the monitor's Postgres. */
   synchronousStandbyNames(formation: string, group: number): string | undefined;
   /** `pgautofailover.*` settings, milliseconds and bytes, by name without the prefix. */
   settings(): Readonly<Record<string, number>>;
-  /** ALTER SYSTEM SET and reload. */
+  /** Changes a `pgautofailover.*` setting, like ALTER SYSTEM SET followed by a reload. */
   set(name: string, value: number): void;
-  /** Calls one of the functions. `rollBack`: as in begin … rollback: no effect, but event ids are used up. */
+  /** Calls a function of the monitor. With `rollBack` the call has no effect, except that it uses up event ids. */
   call(call: MonitorCall, options?: {rollBack?: boolean}): Answer;
 };
 
@@ -132,16 +132,16 @@ export type PostgresView = PostgresReading & {
   hangs: boolean;
   port: number;
   dataDirectory: string;
-  /** Those of clients. */
+  /** The sessions of the server's clients. */
   sessions: readonly ServerSession[];
-  /** SQL that creates something writes it here. */
+  /** The roles and databases that SQL statements have created. */
   catalog: ServerCatalog;
   replicationSlots: readonly (ReplicationSlot & {restartLsn: number; walStatus: string})[];
 };
 
 export type KeeperView = {
   nodeId: number | undefined;
-  /** Of the data in the container; undefined: it is empty. */
+  /** The system identifier of the container's data; undefined when the data directory is empty. */
   systemIdentifier: string | undefined;
   nodeName: string;
   formation: string;
@@ -158,9 +158,9 @@ export type KeeperView = {
 
 /** pg_autoctl's supervisor in a data node's container. */
 export type Supervisor = {
-  /** Ends the service that runs Postgres and starts another, whose pid `restarted` gets; the old one's pid, or undefined: it does not run. */
+  /** Restarts the service that runs PostgreSQL, and calls `restarted` with the new pid. Returns the old pid; undefined if it is not running. */
   restartPostgres(host: string, container: string, restarted: (pid: number) => void): number | undefined;
-  /** Has its services and Postgres read their configuration again. */
+  /** Makes pg_autoctl's services and PostgreSQL reload their configuration. */
   reload(host: string, container: string): void;
 };
 
@@ -176,11 +176,11 @@ export type DockerCommands = {
   updateRestartPolicy(host: string, container: string, policy: ContainerView['restartPolicy']): string | undefined;
   /** Creates and starts a container, as `compose up -d` does. An existing one is started. */
   create(host: string, container: NewContainer): string | undefined;
-  /** What `find $PGDATA -mindepth 1 -delete` does to a container that does not run. */
+  /** Empties the data directory of a stopped container, like `find $PGDATA -mindepth 1 -delete`. */
   emptyData(host: string, container: string): string | undefined;
   /** `pg_autoctl create postgres` on the files of a container that does not run; `ended` gets its exit status, now or later. */
   createAgain(host: string, container: string, ended: (status: number) => void): string | undefined;
-  /** `rm --force`; with `volumes` its data as well. */
+  /** Removes a container like `docker rm --force`. With `volumes`, also deletes its data. */
   remove(host: string, container: string, volumes: boolean): string | undefined;
 };
 
@@ -196,21 +196,21 @@ export type NewContainer = {
   environment?: readonly string[];
   /** The container's process starts as root, and only its command names PGDATA. */
   startsAsRoot?: boolean;
-  /** What it starts with, where that is not pg_autoctl itself. */
+  /** The container's entrypoint, if that is not pg_autoctl itself. */
   entrypoint?: readonly string[];
-  /** `create`: registers when it has no state yet (pg_autoctl create … --run); `run`: needs its state. */
+  /** A node's `command`: `create` registers the node if it has no state file (pg_autoctl create … --run), and `run` needs that file. */
   role:
     | {kind: 'monitor'}
     | {kind: 'node'; nodeName: string; formation?: string; group?: number; command: 'create' | 'run'};
 };
 
-/** Faults by the names that the lab uses, and those only a simulation can do. Unknown names throw: they are a mistake of the caller. */
+/** The faults of the lab under the same names, plus those that only a simulation can do. An unknown host or container name throws. */
 export type Faults = {
   powerOff(host: string): void;
   powerOn(host: string): void;
   /** Drops all packets of a host, or those between two. */
   partition(host: string, other?: string): void;
-  /** Ends every partition, or that one. */
+  /** Ends the given network partition, or all partitions when no host is given. */
   heal(host?: string, other?: string): void;
   freeze(host: string, daemon: 'sshd' | 'dockerd'): void;
   thaw(host?: string): void;
@@ -218,30 +218,30 @@ export type Faults = {
   kill(container: string): void;
   stop(container: string): void;
   start(container: string): void;
-  /** pg_autoctl dies inside a container that continues (Postgres runs); `start` of the container repairs it. */
+  /** Kills pg_autoctl while its container and PostgreSQL keep running. `start` on the container repairs this. */
   killKeeper(container: string): void;
-  /** Makes a container again of the same settings, on its old volume: `docker compose up -d --force-recreate`. */
+  /** Recreates a container with the same settings and its old volume, like `docker compose up -d --force-recreate`. */
   recreate(container: string): void;
   /** PostgreSQL of a node takes connections and answers nothing, until it is ended or restarted. */
   hang(node: string, hangs: boolean): void;
-  /** A replication slot that nobody reads is made there, or dropped; it belongs to no node. */
+  /** Creates or drops an unused replication slot in a container. The slot belongs to no node. */
   slot(container: string, name: string, exists: boolean): void;
-  /** A client forgets a transaction there, and writes queue behind its lock; or that client ends it. */
+  /** Makes a client leave a transaction open, so that writes queue behind its lock. With `isOpen` false, the client ends it. */
   forget(container: string, isOpen: boolean): void;
-  /** What pg_terminate_backend() does. */
+  /** Terminates a session, like pg_terminate_backend(). */
   endSession(container: string, pid: number): void;
   /** Puts /tmp of a container on the disk, as a Compose file without `tmpfs` does. A pidfile then survives a power cut. */
   withoutTmpfs(container: string): void;
   slow(host: string, milliseconds: number): void;
   /** Transactions a second that the application writes; 0 ends it. */
   load(transactionsPerSecond: number): void;
-  /** The standby receives (or with `replay` only replays) at most that many bytes a second; undefined ends it. */
+  /** Limits the bytes a second that a standby receives, or with `replay` that it replays. undefined removes the limit. */
   lag(node: string, bytesPerSecond: number | undefined, what?: 'receive' | 'replay'): void;
   /** Fills the host's disk to this part (0..1), or lets it grow by bytes a second until full. */
   fillDisk(host: string, part: number): void;
   growDisk(host: string, bytesPerSecond: number): void;
   skewClock(host: string, milliseconds: number): void;
-  /** The monitor's health checks fail and succeed in turn, one node after the other, this many verdicts a second; 0 ends it. */
+  /** Makes the monitor's health checks fail and succeed in turn, node after node, at this many results a second. 0 stops it. */
   flapHealth(verdictsPerSecond: number): void;
   /** Ends every fault: machines on, containers started, disks emptied. */
   repair(): void;

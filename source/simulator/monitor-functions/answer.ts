@@ -1,4 +1,4 @@
-/** What PostgreSQL says beside an answer. The console shows it: some warnings stand nowhere else. */
+/** A NOTICE or WARNING that PostgreSQL sends with a result. The console shows it, because some warnings appear nowhere else. */
 export type ServerNotice = {severity: 'NOTICE' | 'WARNING'; message: string; detail?: string; hint?: string};
 
 /** An error as PostgreSQL sends it; `code` is its SQLSTATE. */
@@ -29,13 +29,13 @@ export const sqlState = {
   internal: 'XX000',
 } as const;
 
-/** What a function came to: its value, or an error that undoes all of it. Notices are sent as they arise. */
+/** The result of a monitor function: its value, or an error that rolls the whole call back. Notices are sent separately, as they arise. */
 export type Result = {value: boolean | null} | {error: DatabaseError};
 
-/** Says a NOTICE or WARNING to the caller. */
+/** Sends a NOTICE or WARNING to the caller. */
 export type Notify = (notice: ServerNotice) => void;
 
-/** An error with the SQLSTATE of a bare `ereport(ERROR)` unless given. */
+/** Builds the error result of a monitor function. The default SQLSTATE is that of a plain `ereport(ERROR)`. */
 export function refusal(message: string, more: {code?: string; detail?: string; hint?: string} = {}): Result {
   return {error: {code: more.code ?? sqlState.internal, message, ...without(more)}};
 }

@@ -2,7 +2,7 @@ import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {Engine} from '../engine/engine.ts';
 import type {EventRow, FormationRow, MonitorRow} from './tables.ts';
 
-/** `pgautofailover.*` by name without the prefix: milliseconds and bytes (pg_auto_failover.c). */
+/** The defaults of the `pgautofailover.*` settings, by name without the prefix, in milliseconds or bytes (pg_auto_failover.c). */
 const defaultSettings: Readonly<Record<string, number>> = {
   health_check_period: 5000,
   health_check_timeout: 5000,
@@ -18,7 +18,7 @@ const defaultSettings: Readonly<Record<string, number>> = {
 /** How many events are kept; the real monitor keeps all. */
 const keptEvents = 20_000;
 
-/** The monitor's tables and what it says. Everything between two commits is one transaction. */
+/** The monitor's tables and notifications. Everything between two commits is one transaction. */
 export type Database = {
   settings: Record<string, number>;
   formations: FormationRow[];
@@ -26,7 +26,7 @@ export type Database = {
   events: EventRow[];
   lastEventId: number;
   lastNodeId: number;
-  /** When its Postgres started. */
+  /** When the monitor's PostgreSQL started. */
   startedAt: number;
   now(): number;
   setting(name: string): number;
@@ -34,21 +34,21 @@ export type Database = {
   node(id: number): MonitorRow | undefined;
   /** The nodes of a group that are not being dropped, by id (AutoFailoverNodeGroup). */
   group(formation: string, group: number): readonly MonitorRow[];
-  /** The rows stay in the order of their ids: the first of equals wins an election. */
+  /** Adds a node's row. The rows stay sorted by id, because the first of equal candidates wins an election. */
   add(row: MonitorRow): void;
   remove(row: MonitorRow): void;
-  /** NOTIFY log. */
+  /** Sends a notification on the channel `log`. */
   say(message: string): void;
-  /** The event row and NOTIFY state (NotifyStateChange). */
+  /** Inserts an event row, and sends a notification on the channel `state` (NotifyStateChange). */
   record(row: MonitorRow, description: string): void;
-  /** An event row of the past, which nobody hears of. */
+  /** Inserts an event row with a past time, without a notification. */
   recall(row: MonitorRow, at: number, description: string): void;
   /** Deletes the monitor's data, as when a new monitor replaces it. */
   clear(): void;
   /** Assigns a state, with its event (SetNodeGoalState). */
   assign(row: MonitorRow, state: ReplicationState, description: string): void;
   commit(): void;
-  /** Undoes everything since `savepoint` was taken, except that event ids are used up. */
+  /** Returns a function that undoes all changes from now on. Event ids stay used up. */
   savepoint(): () => void;
 };
 
@@ -116,7 +116,7 @@ export function createDatabase(
       groups.clear();
     },
     assign(row, state, description) {
-      // A maintenance overtakes a drop that nobody has carried out: the node belongs to its group again.
+      // A drop changes the group's members. So does a maintenance that overrides a pending drop, which returns the node to its group.
       if (state === 'dropped' || row.goalstate === 'dropped') groups.clear();
       row.goalstate = state;
       row.statechangetime = engine.now();
@@ -128,7 +128,7 @@ export function createDatabase(
       touched = new Set();
       const seen = new Set<string>();
       for (const {channel, payload} of said) {
-        // PostgreSQL delivers what is said twice in one transaction once.
+        // PostgreSQL delivers identical notifications of one transaction only once.
         if (seen.has(channel + payload)) continue;
         seen.add(channel + payload);
         engine.emit({kind: 'notification', at: engine.now(), channel, payload});
@@ -176,7 +176,7 @@ function eventOf(row: MonitorRow, eventid: number, eventtime: number, descriptio
   };
 }
 
-/** The payload of NOTIFY state; the missing blank is the monitor's own (notifications.c). */
+/** The payload of a `state` notification. The real monitor also omits the space after "health": (notifications.c). */
 function statePayload(row: MonitorRow): string {
   const health = row.health === 1 ? 'good' : row.health === 0 ? 'bad' : 'unknown';
   return (

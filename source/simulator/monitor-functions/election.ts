@@ -12,15 +12,15 @@ import {
 } from './node-predicates.ts';
 import {lsnText, type MonitorRow, nodeText} from './tables.ts';
 
-/** What perform_failover and perform_promotion take from or add to a candidate priority while they choose. */
+/** The amount by which perform_failover and perform_promotion temporarily lower or raise a candidate priority during an election. */
 export const priorityIncrement = 101;
 
 /** The highest candidate priority that a person can set. */
 export const highestPriority = 100;
 
 /**
- * ProceedGroupStateForMSFailover (group_state_machine.c): the election among more than one standby, driven by the report of `active`.
- * True when it took a step.
+ * Advances an election among several standbys after a report of the node `active`. Returns true when it made progress. Mirrors
+ * ProceedGroupStateForMSFailover in group_state_machine.c.
  */
 export function proceedElection(database: Database, active: MonitorRow, primary: MonitorRow | undefined): boolean {
   const rows = database.group(active.formationid, active.groupid);
@@ -31,7 +31,7 @@ export function proceedElection(database: Database, active: MonitorRow, primary:
       `Active ${nodeText(active)} found failover candidate ${nodeText(promoted)} being promoted ` +
         `(currently "${promoted.reportedstate}"/"${promoted.goalstate}")`,
     );
-    // In these states its Postgres may not run, and it is nevertheless the one.
+    // In these states the candidate's PostgreSQL may be down, and the node still remains the candidate.
     const expectedDown = promoted.reportedstate === 'report_lsn' || promoted.reportedstate === 'prepare_promotion';
     if (expectedDown || isHealthy(database, promoted)) return followCandidate(database, active, promoted);
   }
@@ -85,7 +85,7 @@ function choose(
 
 type Candidates = {candidates: readonly MonitorRow[]; inQuorum: number; missing: number};
 
-/** BuildCandidateList: who has reported its position, who is still to be asked, who is missing. */
+/** Finds the nodes that have reported their LSN, asks the others to report, and counts the missing ones (BuildCandidateList). */
 function gatherCandidates(database: Database, rows: readonly MonitorRow[], synchronous: number): Candidates {
   const candidates: MonitorRow[] = [];
   let inQuorum = 0;
@@ -122,14 +122,14 @@ function isToReport({reportedstate, goalstate}: MonitorRow): boolean {
   return reportedstate === 'demoted' && (goalstate === 'demoted' || goalstate === 'catchingup');
 }
 
-/** ListMostAdvancedStandbyNodes. */
+/** The standbys with the highest reported LSN (ListMostAdvancedStandbyNodes). */
 function mostAdvancedOf(rows: readonly MonitorRow[]): readonly MonitorRow[] {
   const standbys = rows.filter(row => !belongsToPrimary(row.reportedstate));
   const highest = Math.max(...standbys.map(row => row.reportedlsn));
   return standbys.filter(row => row.reportedlsn === highest);
 }
 
-/** SelectFailoverCandidateNode: the highest priority, then the most advanced, if what it lacks can be fetched. */
+/** Selects the next primary by highest priority, then by highest LSN, if the WAL that it lacks can be fetched (SelectFailoverCandidateNode). */
 function selectCandidate(
   database: Database,
   candidates: readonly MonitorRow[],
@@ -167,7 +167,7 @@ function selectCandidate(
   return undefined;
 }
 
-/** PromoteSelectedNode, after the priorities that the call had changed are put back. */
+/** Restores the temporarily changed candidate priorities, and promotes the selected node (PromoteSelectedNode). */
 function promote(
   database: Database,
   selected: MonitorRow,
@@ -209,13 +209,13 @@ function followCandidate(database: Database, active: MonitorRow, candidate: Moni
   return true;
 }
 
-/** WalDifferenceWithin: false while one of them has reported no position. */
+/** Whether the LSNs of two nodes differ by at most `bytes`; false while one of them has reported no LSN (WalDifferenceWithin). */
 export function isWithin(row: MonitorRow, other: MonitorRow, bytes: number): boolean {
   if (row.reportedlsn === 0 || other.reportedlsn === 0) return false;
   return Math.abs(other.reportedlsn - row.reportedlsn) <= bytes;
 }
 
-/** NOTIFY log with this text, which then also stands in the event. */
+/** Sends a message on the channel `log`, and returns it for use as an event's description. */
 export function said(database: Database, message: string): string {
   database.say(message);
   return message;

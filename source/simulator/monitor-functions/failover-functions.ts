@@ -6,7 +6,7 @@ import {canInitiateFailover, isCurrent} from './node-predicates.ts';
 import {proceedGroup} from './rules.ts';
 import {lsnText, type MonitorRow, nodeText} from './tables.ts';
 
-/** `perform_failover`: with three nodes or more it checks nothing but that there is a primary. */
+/** Simulates the monitor's `perform_failover`. With three or more nodes, it only checks that there is a primary. */
 export function failOver(database: Database, formation: string, group: number): Result {
   const rows = database.group(formation, group);
   if (rows.length < 2) {
@@ -33,7 +33,7 @@ export function failOver(database: Database, formation: string, group: number): 
   return error === undefined ? {value: null} : {error};
 }
 
-/** `perform_promotion`: false when the node already is the primary. */
+/** Simulates the monitor's `perform_promotion`, which returns false when the node is the primary already. */
 export function promoteNode(database: Database, formation: string, node: string, notify: Notify): Result {
   const row = database.nodes.find(each => each.formationid === formation && each.nodename === node);
   if (row === undefined) {

@@ -4,12 +4,12 @@ import type {Database} from './database.ts';
 import {belongsToPrimary, isBeingDemoted, isDemoted, isParticipatingInPromotion} from './node-predicates.ts';
 import type {MonitorRow} from './tables.ts';
 
-/** GetPrimaryNodeInGroup: the first that is assigned a state that accepts writes. */
+/** The first node whose assigned state accepts writes (GetPrimaryNodeInGroup). */
 export function primaryOf(rows: readonly MonitorRow[]): MonitorRow | undefined {
   return rows.find(row => canTakeWrites(row.goalstate));
 }
 
-/** GetPrimaryOrDemotedNodeInGroup. */
+/** The primary of a group, or else the node that is being demoted (GetPrimaryOrDemotedNodeInGroup). */
 export function primaryOrDemotedOf(rows: readonly MonitorRow[]): MonitorRow | undefined {
   const writable = primaryOf(rows);
   if (writable !== undefined) return writable;
@@ -20,24 +20,24 @@ export function primaryOrDemotedOf(rows: readonly MonitorRow[]): MonitorRow | un
   return found;
 }
 
-/** AutoFailoverOtherNodesList. */
+/** All nodes of a group except the given one (AutoFailoverOtherNodesList). */
 export function othersOf(rows: readonly MonitorRow[], row: MonitorRow | undefined): readonly MonitorRow[] {
   return row === undefined ? [] : rows.filter(other => other.nodeid !== row.nodeid);
 }
 
-/** IsFailoverInProgress. */
+/** Whether any node of a group takes part in a promotion (IsFailoverInProgress). */
 export function isFailoverInProgress(rows: readonly MonitorRow[]): boolean {
   return rows.some(isParticipatingInPromotion);
 }
 
-/** Highest candidate priority first; the order of ids where it is the same. */
+/** Sorts nodes by candidate priority, highest first. Nodes with equal priority stay in the order of their ids. */
 export function byPriority(rows: readonly MonitorRow[]): readonly MonitorRow[] {
   return [...rows].sort((a, b) => b.candidatepriority - a.candidatepriority);
 }
 
 /**
- * What `pgautofailover.synchronous_standby_names()` returns. undefined: the call ends the server, because it takes the head of an empty list
- * when a group of two has no writable node (node_active_protocol.c).
+ * The result of `pgautofailover.synchronous_standby_names()`; undefined when the call crashes the server. The real function takes the head of an empty
+ * list when a group of two has no writable node (node_active_protocol.c).
  */
 export function standbyNamesOf(database: Database, formation: string, group: number): string | undefined {
   const rows = database.group(formation, group);

@@ -2,7 +2,7 @@ import type {Database} from './database.ts';
 import {isCurrent} from './node-predicates.ts';
 import type {MonitorRow} from './tables.ts';
 
-/** IsHealthy (node_metadata.c), to the letter: a bad check is overridden by a report that came after it. */
+/** An exact copy of the monitor's IsHealthy (node_metadata.c). A keeper's later report overrides a failed health check. */
 export function isHealthy(database: Database, row: MonitorRow | undefined): boolean {
   if (row === undefined) return false;
   const now = database.now();
@@ -12,7 +12,7 @@ export function isHealthy(database: Database, row: MonitorRow | undefined): bool
   return row.health === 1 && row.reportedpgisrunning;
 }
 
-/** IsUnhealthy: silent for long and its check failed since the monitor started, or its keeper says that Postgres is down. */
+/** The monitor's IsUnhealthy: the node has long been silent and failed a check since the monitor started, or reports PostgreSQL as down. */
 export function isUnhealthy(database: Database, row: MonitorRow | undefined): boolean {
   if (row === undefined) return true;
   const now = database.now();
@@ -22,18 +22,18 @@ export function isUnhealthy(database: Database, row: MonitorRow | undefined): bo
   return (silent && checked && started) || !row.reportedpgisrunning;
 }
 
-/** IsReporting. */
+/** Whether a node's keeper has reported recently (IsReporting). */
 export function isReporting(database: Database, row: MonitorRow): boolean {
   return database.now() - row.reporttime < database.setting('node_considered_unhealthy_timeout');
 }
 
-/** CountHealthyCandidates. */
+/** Counts the healthy secondaries with a candidate priority above 0 (CountHealthyCandidates). */
 export function countHealthyCandidates(database: Database, rows: readonly MonitorRow[]): number {
   return rows.filter(row => row.candidatepriority > 0 && isCurrent(row, 'secondary') && isHealthy(database, row))
     .length;
 }
 
-/** IsHealthySyncStandby. */
+/** Whether a node is a healthy secondary in the replication quorum (IsHealthySyncStandby). */
 export function isHealthySyncStandby(database: Database, row: MonitorRow): boolean {
   return row.replicationquorum && isCurrent(row, 'secondary') && isHealthy(database, row);
 }

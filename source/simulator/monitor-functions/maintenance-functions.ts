@@ -10,7 +10,7 @@ import {type MonitorRow, nodeText} from './tables.ts';
 const code = sqlState.objectNotInPrerequisiteState;
 const byPerson = 'after a user-initiated start_maintenance call.';
 
-/** `start_maintenance`: that writes will be blocked is only a WARNING. */
+/** Simulates the monitor's `start_maintenance`. If the maintenance will block writes, the monitor only sends a WARNING. */
 export function startMaintenance(database: Database, nodeId: number, notify: Notify): Result {
   const row = database.node(nodeId);
   if (row === undefined) return {value: false};
@@ -57,7 +57,7 @@ export function startMaintenance(database: Database, nodeId: number, notify: Not
   return {value: true};
 }
 
-/** `stop_maintenance`. */
+/** Simulates the monitor's `stop_maintenance`. */
 export function stopMaintenance(database: Database, nodeId: number): Result {
   const row = database.node(nodeId);
   if (row === undefined) return {value: false};
@@ -80,7 +80,7 @@ export function stopMaintenance(database: Database, nodeId: number): Result {
     database.assign(row, 'report_lsn', said(database, message));
     return {value: true};
   }
-  // The text says catchingup in either case.
+  // The real monitor's message says catchingup even when it assigns report_lsn.
   const state = isFailoverInProgress(rows) ? 'report_lsn' : 'catchingup';
   database.assign(row, state, said(database, `Setting goal state of ${nodeText(row)} to catchingup  ${call}`));
   return {value: true};

@@ -6,7 +6,7 @@ import {said} from './election.ts';
 import {proceedGroup} from './rules.ts';
 import {lsnText, nodeText} from './tables.ts';
 
-/** What a keeper says of its node. `lsn` and `timeline` are 0 while Postgres does not run. */
+/** A keeper's report to the monitor. `lsn` and `timeline` are 0 while PostgreSQL is not running. */
 type Report = {
   nodeId: number;
   state: ReplicationState;
@@ -26,7 +26,7 @@ export function nodeActive(
     const message = `couldn't find node with nodeid ${report.nodeId}`;
     return {ok: false, error: {code: sqlState.undefinedObject, message}};
   }
-  // The rules judge the reporting node by what was stored before, except for its state.
+  // The rules see the reporting node's row as it was before this report, except for the new reported state.
   const active = {...row};
   const before = {...row};
   const now = database.now();

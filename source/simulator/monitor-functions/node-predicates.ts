@@ -3,29 +3,29 @@ import type {MonitorRow} from './tables.ts';
 
 type States = Pick<MonitorRow, 'reportedstate' | 'goalstate'>;
 
-/** The node has reported the state it is assigned, and it is this one (IsCurrentState). */
+/** Whether a node has reached its assigned state, and that is one of the given states (IsCurrentState). */
 export function isCurrent(row: States | undefined, ...states: readonly ReplicationState[]): boolean {
   return row !== undefined && row.goalstate === row.reportedstate && states.includes(row.goalstate);
 }
 
-/** StateBelongsToPrimary. */
+/** Whether only a primary, or a primary that is stepping down, can be in this state (StateBelongsToPrimary). */
 export function belongsToPrimary(state: ReplicationState): boolean {
   return canTakeWrites(state) || state === 'draining' || state === 'demote_timeout' || state === 'prepare_maintenance';
 }
 
-/** CanInitiateFailover. */
+/** Whether a failover can start from a primary in this state (CanInitiateFailover). */
 export function canInitiateFailover(state: ReplicationState): boolean {
   return state === 'single' || state === 'primary' || state === 'join_primary';
 }
 
-/** IsInPrimaryState. */
+/** Whether a node is in a stable writable state, or between `primary` and `apply_settings` (IsInPrimaryState). */
 export function isInPrimaryState(row: States | undefined): boolean {
   if (row === undefined) return false;
   if (row.goalstate === row.reportedstate) return canTakeWrites(row.goalstate);
   return isPrimaryOrApplying(row.goalstate) && isPrimaryOrApplying(row.reportedstate);
 }
 
-/** IsBeingDemotedPrimary. */
+/** Whether a node is a primary that has been told to step down (IsBeingDemotedPrimary). */
 export function isBeingDemoted(row: States | undefined): boolean {
   return (
     row !== undefined &&
@@ -34,7 +34,7 @@ export function isBeingDemoted(row: States | undefined): boolean {
   );
 }
 
-/** IsDemotedPrimary. */
+/** Whether a node is a former primary that is assigned `demoted` (IsDemotedPrimary). */
 export function isDemoted(row: States | undefined): boolean {
   return row?.goalstate === 'demoted' && (belongsToPrimary(row.reportedstate) || row.reportedstate === 'demoted');
 }
@@ -46,7 +46,7 @@ const promotionSteps: Partial<Record<ReplicationState, readonly ReplicationState
   stop_replication: ['stop_replication', 'wait_primary'],
 };
 
-/** IsBeingPromoted. */
+/** Whether a node is in one of the steps of its promotion (IsBeingPromoted). */
 export function isBeingPromoted(row: States): boolean {
   return promotionSteps[row.reportedstate]?.includes(row.goalstate) === true;
 }
@@ -58,18 +58,18 @@ const streamingSteps: Partial<Record<ReplicationState, readonly ReplicationState
   primary: ['primary'],
 };
 
-/** CandidateNodeIsReadyToStreamWAL. */
+/** Whether a promotion has come far enough for other standbys to stream from the node (CandidateNodeIsReadyToStreamWAL). */
 export function isReadyToStream(row: States): boolean {
   return streamingSteps[row.reportedstate]?.includes(row.goalstate) === true;
 }
 
-/** IsParticipatingInPromotion. */
+/** Whether a node is being promoted, or takes part in an election (IsParticipatingInPromotion). */
 export function isParticipatingInPromotion(row: States): boolean {
   const electing = (state: ReplicationState) => state === 'report_lsn' || state === 'join_secondary';
   return isBeingPromoted(row) || electing(row.reportedstate) || electing(row.goalstate);
 }
 
-/** IsInMaintenance. */
+/** Whether a node is assigned one of the maintenance states (IsInMaintenance). */
 export function isInMaintenance(row: States): boolean {
   return ['prepare_maintenance', 'wait_maintenance', 'maintenance'].includes(row.goalstate);
 }

@@ -6,7 +6,7 @@ import {isUnhealthy} from './healthy.ts';
 import {isCurrent} from './node-predicates.ts';
 import {type MonitorRow, nodeText} from './tables.ts';
 
-/** ProceedGroupStateForPrimaryNode (group_state_machine.c): what the report of a node in a primary state leads to. */
+/** Applies the monitor's rules after a report of a primary (ProceedGroupStateForPrimaryNode in group_state_machine.c). */
 export function proceedPrimary(database: Database, primary: MonitorRow): void {
   const others = othersOf(database.group(primary.formationid, primary.groupid), primary);
   const to = (state: ReplicationState, reason: string) => {

@@ -13,11 +13,11 @@ type Joining = {
   host: string;
   port: number;
   systemIdentifier: string;
-  /** What it was before it was dropped; it gets the same again. */
+  /** The id that the node had before it was dropped. It gets the same id again. */
   nodeId?: number;
 };
 
-/** `pgautofailover.register_node`: the new row, or why not. The first node of a group becomes its primary. */
+/** Simulates `pgautofailover.register_node`: returns the new row or an error. The first node of a group becomes its primary. */
 export function registerNode(
   database: Database,
   joining: Joining,

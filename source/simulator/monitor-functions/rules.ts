@@ -10,8 +10,8 @@ import {proceedPrimary} from './primary-rules.ts';
 import {type MonitorRow, nodeText} from './tables.ts';
 
 /**
- * ProceedGroupState (group_state_machine.c): what a node's report leads to. `active` is its row as it was read before the report was
- * stored, with the new reported state, as the monitor has it. An error undoes the report.
+ * Applies the monitor's rules after a node's report (ProceedGroupState in group_state_machine.c). As in the real monitor, `active` is the node's row
+ * from before the report, with only the reported state updated. An error rolls the report back.
  */
 export function proceedGroup(database: Database, active: MonitorRow): DatabaseError | undefined {
   const rows = database.group(active.formationid, active.groupid);
@@ -38,7 +38,7 @@ export function proceedGroup(database: Database, active: MonitorRow): DatabaseEr
   return undefined;
 }
 
-/** RemoveAutoFailoverNode; only said on the log channel. */
+/** Removes a node's row (RemoveAutoFailoverNode). This is announced only on the channel `log`, without an event. */
 export function removeRow(database: Database, row: MonitorRow): void {
   database.remove(row);
   database.say(`Removing ${nodeText(row)} from formation "${row.formationid}" and group ${row.groupid}`);
@@ -66,7 +66,7 @@ function proceedAlone(database: Database, active: MonitorRow): void {
   }
 }
 
-/** The primary is unhealthy and there are several standbys: drain it, and elect. */
+/** Handles an unhealthy primary with several standbys: drains the primary, and starts an election. */
 function proceedFailover(
   database: Database,
   active: MonitorRow,
@@ -84,7 +84,7 @@ function proceedFailover(
   return proceedElection(database, active, primary);
 }
 
-/** What a standby's report leads to; the order is that of the source. */
+/** Applies the monitor's rules after a report of a standby. The rules are in the same order as in pg_auto_failover's source. */
 function proceedStandby(
   database: Database,
   active: MonitorRow,

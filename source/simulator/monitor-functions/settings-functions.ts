@@ -5,7 +5,7 @@ import {othersOf, primaryOf} from './find-nodes.ts';
 import {isCurrent} from './node-predicates.ts';
 import {type MonitorRow, nodeText} from './tables.ts';
 
-/** `set_node_candidate_priority`: also without a primary, where it helps a stuck election. */
+/** Simulates `set_node_candidate_priority`. It also works without a primary, so it can unblock an election. */
 export function setPriority(
   database: Database,
   formation: string,
@@ -39,7 +39,7 @@ export function setPriority(
   return applySettings(database, row, `candidate priority to ${priority}`, 'candidate priority');
 }
 
-/** `set_node_replication_quorum`. */
+/** Simulates the monitor's `set_node_replication_quorum`. */
 export function setQuorum(database: Database, formation: string, node: string, quorum: boolean): Result {
   const row = find(database, formation, node);
   if (row === undefined) return unknownNode(formation, node);
@@ -66,7 +66,7 @@ export function setQuorum(database: Database, formation: string, node: string, q
   return applySettings(database, row, `replication quorum to ${quorum}`, 'replication quorum');
 }
 
-/** `set_formation_number_sync_standbys`: dead standbys count as well. */
+/** Simulates `set_formation_number_sync_standbys`. Its check for enough standbys also counts unhealthy ones. */
 export function setNumberSyncStandbys(database: Database, formation: string, standbys: number): Result {
   const settings = database.formation(formation);
   const invalid = `invalid value for number_sync_standbys: "${standbys}"`;

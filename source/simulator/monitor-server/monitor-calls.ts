@@ -3,7 +3,7 @@ import type {MonitorCall} from '../monitor-functions/answer.ts';
 import {type CallArguments, truth} from '../sql/evaluate.ts';
 import {type Failure, failure, type SqlValue} from '../sql/table.ts';
 
-/** Makes the call of a function that changes something out of its SQL name and arguments; undefined: no such function, or other arguments. */
+/** Parses the SQL call of a monitor function that changes something; undefined for an unknown function or wrong arguments. */
 export function monitorCall(world: World, name: string, given: CallArguments): MonitorCall | Failure | undefined {
   const read = argumentsOf(name, given);
   if (read === undefined) return undefined;
@@ -48,7 +48,7 @@ function removeNode(world: World, read: Arguments): MonitorCall | Failure {
   return {call: 'remove_node', nodeId: row.nodeid, force};
 }
 
-/** Parameters in their order, with what stands in where none is given (pgautofailover.sql). */
+/** The parameters of the monitor's functions in order, with their default values (pgautofailover.sql). */
 const signatures = new Map<string, readonly (readonly [name: string, standard?: SqlValue])[][]>(
   Object.entries({
     perform_failover: [

@@ -5,7 +5,7 @@ import {type EventRow, lsnText, type MonitorRow} from '../monitor-functions/tabl
 /** How many events a first reading gets. */
 const firstEvents = 200;
 
-/** The JSON that `readingQuery` gives on the simulated monitor: formation and the event id to continue from are its parameters. */
+/** The JSON result of `readingQuery` on the simulated monitor. The query's parameters are the formation and the last known event id. */
 export function monitorReading(world: World, formation: string, afterEvent: number): unknown {
   const {monitor} = world;
   const now = world.now();
@@ -68,7 +68,7 @@ function eventJson(row: EventRow): Record<string, unknown> {
   return {...row, eventtime: isoText(row.eventtime), reportedlsn: lsnText(row.reportedlsn), at: row.eventtime};
 }
 
-/** A time as JSON has it: `2026-11-24T14:39:43.279+00:00`. */
+/** Formats a time as PostgreSQL's JSON does: `2026-11-24T14:39:43.279+00:00`. */
 export function isoText(at: number): string {
   return `${new Date(at).toISOString().slice(0, -1)}+00:00`;
 }

@@ -19,11 +19,11 @@ type SessionOptions = {user: string; database: string; pid: number; settings: Re
 export type MonitorSession = {
   /** Runs one statement; parameters stand for $1 and so on. An empty statement gives the tag ''. */
   run(statement: string, parameters?: readonly (string | null)[]): StatementResult;
-  /** As ReadyForQuery says it: idle, in a transaction, in a failed one. */
+  /** The transaction status of the ReadyForQuery message: idle, in a transaction, or in a failed transaction. */
   transaction(): 'I' | 'T' | 'E';
-  /** Channels it listens to. */
+  /** The channels that the session listens to. */
   readonly channels: ReadonlySet<string>;
-  /** Gives back its locks. */
+  /** Ends the session, and releases its advisory locks. */
   end(): void;
 };
 
@@ -39,7 +39,7 @@ export function openMonitorSession(world: World, options: SessionOptions): Monit
   const owner: LockOwner = {applicationName: () => settings.get('application_name') ?? '', startedAt: world.now()};
   const channels = new Set<string>();
   let state: 'I' | 'T' | 'E' = 'I';
-  /** What the transaction has called, to be done at its end. */
+  /** The monitor calls of the open transaction. They are applied at commit. */
   let pending: MonitorCall[] = [];
   let transactionReadOnly: boolean | undefined;
 
@@ -74,7 +74,7 @@ export function openMonitorSession(world: World, options: SessionOptions): Monit
       case 'show':
         return show(tokens);
       case 'lock':
-        // The simulated monitor does one thing after the other.
+        // LOCK has nothing to do, because the simulated monitor runs one statement at a time.
         return done('LOCK TABLE');
       case 'discard':
         channels.clear();
@@ -180,7 +180,7 @@ export function openMonitorSession(world: World, options: SessionOptions): Monit
 
   const select = (text: string, tokens: readonly Token[], parameters: readonly (string | null)[]): StatementResult => {
     if (normalized(text) === reading) {
-      // Its answer is made as a whole; a call that ends the server ends it here as well.
+      // The console's reading query is answered as a whole, but its call of synchronous_standby_names can still crash the server.
       const calls = tokens.some(({kind, text: name}) => kind === 'word' && name === 'synchronous_standby_names');
       if (calls && world.monitor.synchronousStandbyNames(parameters[0] ?? '', 0) === undefined) return crashed;
       const json = JSON.stringify(monitorReading(world, parameters[0] ?? '', Number(parameters[1] ?? -1)));
@@ -260,7 +260,7 @@ export function openMonitorSession(world: World, options: SessionOptions): Monit
   };
 }
 
-/** Nobody hears of it: the session has ended with its server. */
+/** The result of a statement that crashed the server. The client never receives it, because its session has ended. */
 const crashed = failure('57P02', 'the server process was terminated by signal 11: Segmentation fault');
 
 /** Roles of the monitor's database that may change its configuration. */

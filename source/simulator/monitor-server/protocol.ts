@@ -6,7 +6,7 @@ import {BodyReader, dataRows, errorMessage, int16, int32, message, noticeMessage
 /** The part of PostgreSQL's protocol that comes after the startup: simple and extended queries, notifications. */
 export type Protocol = {
   receive(type: string, body: Buffer): void;
-  /** Says that the next statement may come. */
+  /** Sends ReadyForQuery, which tells the client that it may send the next statement. */
   ready(): void;
   /** Sends a notification: at once when no transaction is open, at its end otherwise. */
   notify(channel: string, payload: string): void;
@@ -14,12 +14,12 @@ export type Protocol = {
 
 type Portal = {statement: string; parameters: readonly (string | null)[]; result?: StatementResult};
 
-/** Speaks for a session; `write` sends bytes to the client. Malformed messages throw RangeError. */
+/** Implements the wire protocol for one session. `write` sends bytes to the client. Malformed messages throw RangeError. */
 export function createProtocol(session: MonitorSession, write: (bytes: Buffer) => void): Protocol {
   const statements = new Map<string, string>();
   const portals = new Map<string, Portal>();
   let notifications: Buffer[] = [];
-  /** After an error the rest is skipped until Sync. */
+  /** After an error, all messages are skipped until the next Sync. */
   let skipping = false;
 
   const ready = () => {
@@ -94,7 +94,7 @@ export function createProtocol(session: MonitorSession, write: (bytes: Buffer) =
   const describe = (reader: BodyReader) => {
     const kind = reader.byte();
     const name = reader.text();
-    // Of a statement nothing is known before it runs.
+    // The simulator does not know a statement's parameters or columns before it runs, so it describes none.
     if (kind === 'S') write(Buffer.concat([message('t', int16(0)), message('n')]));
     else withPortal(name, ({table}) => write(table === undefined ? message('n') : rowDescription(table)));
   };

@@ -28,8 +28,8 @@ const crashOfAnother: ServerNotice = {
 };
 
 /**
- * Serves one connection to the monitor's Postgres, in PostgreSQL's wire protocol, until either side ends it. Ends it as the server does
- * when its container stops or dies; while its host is off it says nothing, and then the connection is gone.
+ * Serves one connection to the monitor in PostgreSQL's wire protocol, until either side ends it. When the container stops or dies, the connection ends
+ * as with a real server. While the host is off the connection is silent, and afterwards it is gone.
  */
 export function serveMonitor(world: World, stream: Duplex): void {
   const reader = new ClientReader();
@@ -40,7 +40,7 @@ export function serveMonitor(world: World, stream: Duplex): void {
   /** The session is about to answer a message. */
   let working = false;
 
-  // As PostgreSQL does: what is said in one go is sent in one piece.
+  // Like PostgreSQL, buffer the messages of one answer and send them together.
   let unsent: Buffer[] = [];
   const write = (bytes: Buffer) => {
     if (gone) return;
@@ -133,7 +133,7 @@ export function serveMonitor(world: World, stream: Duplex): void {
       return;
     }
     if (happening.kind === 'monitor-crash') {
-      // The backend that crashed says nothing; the others are told to end.
+      // The crashed backend sends nothing. The other sessions get PostgreSQL's warning about the crash.
       if (!working) write(noticeMessage(crashOfAnother));
       hangUp();
       return;
@@ -154,7 +154,7 @@ export function serveMonitor(world: World, stream: Duplex): void {
   });
   stream.on('end', hangUp);
   stream.on('close', leave);
-  // A reset by the other side: 'close' follows.
+  // An error here is a connection reset by the client, and 'close' follows.
   stream.on('error', leave);
 }
 
@@ -167,7 +167,7 @@ function startupSettings(body: Buffer): Map<string, string> {
   return settings;
 }
 
-/** pg_hba.conf of the monitor lets in one role to one database, without a password. */
+/** The error for a refused connection, if any. The monitor's pg_hba.conf admits one role to one database, without a password. */
 function whyRefused(world: World, settings: ReadonlyMap<string, string>): Failure | undefined {
   if (world.monitor.recovers()) return failure('57P03', 'the database system is in recovery mode');
   if (!world.monitor.answers()) return failure('57P03', 'the database system is starting up');

@@ -12,7 +12,7 @@ export class ClientReader {
   #buffer: Buffer = Buffer.alloc(0);
   #started: boolean = false;
 
-  /** The messages that are complete now; undefined: this is not the protocol. */
+  /** Adds received bytes, and returns the complete messages; undefined when the bytes are not PostgreSQL's protocol. */
   push(chunk: Buffer): ClientMessage[] | undefined {
     this.#buffer = this.#buffer.length === 0 ? chunk : Buffer.concat([this.#buffer, chunk]);
     const messages: ClientMessage[] = [];
@@ -25,14 +25,14 @@ export class ClientReader {
       const type = this.#started ? String.fromCharCode(this.#buffer[0] ?? 0) : '';
       const body = this.#buffer.subarray(header + 4, header + length);
       this.#buffer = this.#buffer.subarray(header + length);
-      // What asks for TLS or GSS, or cancels, comes before the real startup packet.
+      // A request for TLS, GSS or cancellation looks like a startup packet, so wait for the one with protocol version 3.
       if (!this.#started && body.length >= 4 && body.readInt32BE(0) >>> 16 === 3) this.#started = true;
       messages.push({type, body});
     }
   }
 }
 
-/** Reads the parts of a body in their order. Throws RangeError at its end. */
+/** Reads the fields of a message body in order. Throws RangeError when reading past the end. */
 export class BodyReader {
   readonly #body: Buffer;
   #at: number = 0;
@@ -91,7 +91,7 @@ export function int32(value: number): Buffer {
   return buffer;
 }
 
-/** ErrorResponse. `FATAL` is followed by the end of the connection. */
+/** Builds an ErrorResponse message. After `FATAL` the connection ends. */
 export function errorMessage({error}: Failure, severity: 'ERROR' | 'FATAL' = 'ERROR'): Buffer {
   return message(
     'E',
@@ -99,13 +99,13 @@ export function errorMessage({error}: Failure, severity: 'ERROR' | 'FATAL' = 'ER
   );
 }
 
-/** NoticeResponse. */
+/** Builds a NoticeResponse message of PostgreSQL's wire protocol. */
 export function noticeMessage({severity, message: text, detail, hint}: ServerNotice): Buffer {
   const code = severity === 'WARNING' ? '01000' : '00000';
   return message('N', fields({S: severity, V: severity, C: code, M: text, D: detail, H: hint}));
 }
 
-/** RowDescription. */
+/** Builds the RowDescription message for a result table. */
 export function rowDescription(table: SqlTable): Buffer {
   const columns = table.columns.flatMap(({name, type}) => [
     Buffer.from(`${name}\0`),
@@ -119,7 +119,7 @@ export function rowDescription(table: SqlTable): Buffer {
   return message('T', int16(table.columns.length), ...columns);
 }
 
-/** DataRow for every row, all values as text. */
+/** Builds a DataRow message for every row, with all values in text format. */
 export function dataRows(table: SqlTable): Buffer[] {
   return table.rows.map(row => {
     const values = table.columns.map(({type}, index) => {
@@ -137,7 +137,7 @@ function fields(values: Readonly<Record<string, string | undefined>>): Buffer {
   return Buffer.from(`${parts.join('')}\0`);
 }
 
-/** pg_type.oid */
+/** The OIDs of the types in pg_type. */
 const typeIds: Record<SqlType, number> = {
   bool: 16,
   int8: 20,

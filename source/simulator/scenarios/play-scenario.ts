@@ -3,7 +3,7 @@ import {runCommand} from '../model/command.ts';
 import type {World} from '../model/world.ts';
 import type {Scenario} from './scenario.ts';
 
-/** Sets a scenario going in a world. `played` hears of each step when it is its turn: done, or why it could not be. Returns what ends it. */
+/** Starts a scenario in a world. Calls `played` with the outcome of each step. Returns a function that stops the scenario. */
 export function playScenario(world: World, scenario: Scenario, played: (step: Outcome<undefined>) => void): () => void {
   if (scenario.load !== undefined) world.faults.load(scenario.load);
   const cancels = new Map<Scenario['steps'][number], () => void>();

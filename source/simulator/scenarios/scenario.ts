@@ -16,22 +16,22 @@ const line = z
 const schema = z.strictObject({
   name: z.string().regex(/^[a-z0-9-]+$/, 'lower case letters, digits and dashes'),
   title: z.string(),
-  /** What one should know before; nothing that gives the answer away. */
+  /** The introduction for the user. It must not give the answer away. */
   story: z.string().optional(),
   /** `settled`: the cluster has run for a day (the default). `empty`: the machines have Docker and nothing else. */
   begin: z.enum(['settled', 'empty']).optional(),
-  /** Transactions a second of the application. */
+  /** The application's transactions a second. */
   load: z.number().min(0).optional(),
   steps: z.array(
     z.strictObject({
       at: seconds,
       do: line,
-      /** Again and again, so often. */
+      /** Repeats the step at this interval in seconds. `times` limits the number of runs. */
       every: seconds.optional(),
       times: z.number().int().min(1).optional(),
     }),
   ),
-  /** For a drill: the codes of findings that name the cause, and the best way back, in order. */
+  /** For a drill: the codes of the findings that name the cause, and the steps of the best repair, in order. */
   answer: z
     .strictObject({
       findings: z.array(z.string()),
@@ -40,7 +40,7 @@ const schema = z.strictObject({
     .optional(),
 });
 
-/** A list of timed steps over a world. Times are seconds after its begin. */
+/** A list of timed steps to run on the simulated cluster. Times are seconds from the start of the scenario. */
 export type Scenario = z.infer<typeof schema>;
 
 const remedies = {

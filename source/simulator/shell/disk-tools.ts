@@ -4,7 +4,7 @@ import {homeDirectory as volume} from '../model/machines/places.ts';
 import type {ContainerPlace, SimulatedProcess} from '../model/machines/program.ts';
 import {outputOf} from './output.ts';
 
-/** `df` with -h, -k and -P: of all filesystems, or of those that the paths are on. */
+/** Simulates `df` with -h, -k and -P, for all filesystems or for those that contain the given paths. */
 export async function df(process: SimulatedProcess, place: ContainerPlace): Promise<number> {
   const words = process.argv.slice(1);
   const flags = words.filter(word => word.startsWith('-')).join('');
@@ -14,7 +14,7 @@ export async function df(process: SimulatedProcess, place: ContainerPlace): Prom
   for (const path of missing) await outputOf(process).error(`df: ${path}: No such file or directory\n`);
   const paths = asked.filter(path => !missing.includes(path));
   if (missing.length > 0 && paths.length === 0) return 1;
-  // A host has its disk at the root.
+  // On a host the disk is mounted at /. A container also has its volume.
   const inside = place.container !== place.host;
   const mounts = paths.map(path => (inside && isBelow(path) ? volume : '/'));
   const shown = paths.length === 0 ? ['/', ...(inside ? [volume] : [])] : mounts;
@@ -39,7 +39,7 @@ export async function df(process: SimulatedProcess, place: ContainerPlace): Prom
   return missing.length > 0 ? 1 : 0;
 }
 
-/** `du -s` with -k and -h, of the folders whose sizes are known. */
+/** Simulates `du -s` with -k and -h, for the folders whose sizes the simulator knows. */
 export async function du(process: SimulatedProcess, {world, host, container}: ContainerPlace): Promise<number> {
   const output = outputOf(process);
   const words = process.argv.slice(1);
@@ -69,7 +69,7 @@ function isBelow(path: string): boolean {
   return path === '.' || path === volume || path.startsWith(`${volume}/`);
 }
 
-/** As df aligns them: the first to the left, the numbers to the right. */
+/** Aligns columns as df does: the first one to the left, and the numbers to the right. */
 function columns(rows: readonly (readonly string[])[]): string {
   const least = rows[0]?.[1] === 'Size' ? [14, 5, 5, 5, 4, 0] : [14, 9, 4, 9, 4, 0];
   const widths = least.map((width, column) => Math.max(width, ...rows.map(cells => cells[column]?.length ?? 0)));

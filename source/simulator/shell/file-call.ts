@@ -9,14 +9,14 @@ export function fileTool(run: (call: FileCall) => Promise<number>): ContainerPro
   return (process, place) => run(newCall(process, filesOf(place)));
 }
 
-/** A program with its words, on the disk it runs on. */
+/** One invocation of a file tool: its parsed arguments, and the filesystem that it works on. */
 export type FileCall = {
   process: SimulatedProcess;
   files: Files;
   /** The arguments, without the name of the program. */
   words: readonly string[];
   flags: string;
-  /** Words that are no options. */
+  /** The arguments that are not options. */
   paths: readonly string[];
   owner: string;
   at(path: string): string;

@@ -103,7 +103,7 @@ async function chmod({paths, words, files, at, fail}: FileCall): Promise<number>
   });
 }
 
-/** `600` or `u+x,go-w`. */
+/** Parses a chmod mode, such as `600` or `u+x,go-w`, into a function that changes the mode bits. */
 function modeChange(text: string): ((mode: number) => number) | undefined {
   if (/^[0-7]{1,4}$/.test(text)) return () => Number.parseInt(text, 8);
   const parts = text.split(',').map(part => /^([ugoa]*)([-+=])([rwx]*)$/.exec(part));

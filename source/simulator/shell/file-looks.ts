@@ -29,7 +29,7 @@ async function cat(call: FileCall): Promise<number> {
   return copyInput(process);
 }
 
-/** Passes the input on as it comes, every byte; on a terminal line by line, as that gives them. */
+/** Copies standard input to standard output, as `cat` does: byte for byte, or line by line on a terminal. */
 async function copyInput(process: SimulatedProcess): Promise<number> {
   const {stdin, stdout, signal, terminal} = process;
   if (signal.aborted) return 130;

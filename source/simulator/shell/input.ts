@@ -11,7 +11,7 @@ type Input = {kind: 'line'; text: string} | {kind: 'interrupt'} | {kind: 'end'};
 type LineReader = {
   /** The next line; a terminal shows the prompt, echoes and edits. */
   read(prompt: string): Promise<Input>;
-  /** Leaves the input to another program, until the next read. */
+  /** Releases standard input for another program, until the next `read`. */
   release(): void;
 };
 
@@ -20,7 +20,7 @@ export function createLineReader(process: SimulatedProcess, output: Output): Lin
   return process.terminal === undefined ? plainReader(process) : terminalReader(process, output);
 }
 
-/** Takes the lines of a program's input until its end or the signal; false: Ctrl-C came. Then the input is another program's. */
+/** Passes each input line to `take` until the input ends or the signal aborts, then releases the input. Returns false after Ctrl-C. */
 export async function takeLines(
   process: SimulatedProcess,
   output: Output,
@@ -38,7 +38,7 @@ export async function takeLines(
   }
 }
 
-/** What is left of an input when a script has taken its first line. */
+/** Returns a stream with everything after the first line of the input. */
 export function afterFirstLine(stdin: Readable): Readable {
   let isTaken = false;
   return stdin.pipe(
@@ -90,9 +90,9 @@ function terminalReader(process: SimulatedProcess, output: Output): LineReader {
   const {stdin, signal} = process;
   const history: string[] = [];
   const wake = new WakeUp();
-  /** Keys that were pressed before anything asked for them. */
+  /** The keys that were typed ahead, before the program read them. */
   let waiting = '';
-  /** The beginning of a character whose end is still on its way. */
+  /** The first bytes of a UTF-8 character whose remaining bytes have not arrived yet. */
   let torn: Buffer<ArrayBufferLike> = Buffer.of();
   let ended = false;
   const ear = createEar(
@@ -143,7 +143,7 @@ function terminalReader(process: SimulatedProcess, output: Output): LineReader {
   };
 }
 
-/** Listens to a program's input from `listen` until `leave`; `onEnd`: nothing more comes, or the program is to end. May be called twice. */
+/** Listens to a program's input between `listen` and `leave`. Calls `onEnd` when the input ends or the signal aborts, possibly twice. */
 function createEar({stdin, signal}: SimulatedProcess, onData: (chunk: Buffer) => void, onEnd: () => void) {
   let listening = false;
   return {
@@ -166,12 +166,12 @@ function createEar({stdin, signal}: SimulatedProcess, onData: (chunk: Buffer) =>
   };
 }
 
-/** Puts back keys that were read ahead: they are for whoever reads next. */
+/** Returns keys that were read ahead to the input stream, for the next reader. */
 export function giveBack(stdin: Readable, keys: Uint8Array): void {
   if (keys.length > 0 && !stdin.readableEnded && !stdin.destroyed) stdin.unshift(keys);
 }
 
-/** How many of these bytes of UTF-8 come before a last character that is not whole. */
+/** The length of these UTF-8 bytes without an incomplete character at their end. */
 function wholeCharacters(bytes: Uint8Array): number {
   for (let back = 1; back <= Math.min(3, bytes.length); back += 1) {
     const byte = bytes[bytes.length - back] ?? 0;

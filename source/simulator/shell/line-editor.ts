@@ -3,7 +3,7 @@ export type LineState = {text: string; cursor: number; history: readonly string[
 
 type Keys = {
   state: LineState;
-  /** Keys that come after the end of this line, or the beginning of one that has not arrived whole (`partial`). */
+  /** The unprocessed keys: those after the end of the line, or with `partial` the start of an incomplete key sequence. */
   rest: string;
   partial: boolean;
   done?: 'line' | 'interrupt' | 'end';
@@ -29,7 +29,7 @@ export function applyKeys(before: LineState, keys: string): Keys {
   return {state, rest, partial: false};
 }
 
-/** What redraws the line on the terminal's current row: the prompt, the text, and the cursor in its place. */
+/** The terminal output that redraws the current row: the prompt, the text, and the cursor position. */
 export function shownLine(prompt: string, {text, cursor}: LineState): string {
   const behind = [...text.slice(cursor)].length;
   return `\r\x1b[K${prompt}${text}${behind === 0 ? '' : `\x1b[${behind}D`}`;

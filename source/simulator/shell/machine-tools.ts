@@ -5,7 +5,7 @@ import type {ContainerPlace, ContainerProgram, SimulatedProcess} from '../model/
 import {outputOf, print} from './output.ts';
 import {waitFor} from './wait.ts';
 
-/** Programs that tell where they run, and a few that only end. */
+/** Programs that print facts about their machine, and trivial ones such as `true` and `sleep`. */
 export const machineTools: Readonly<Record<string, ContainerProgram>> = {
   true: async () => 0,
   false: async () => 1,

@@ -4,7 +4,7 @@ import type {ContainerPlace, ContainerProgram, SimulatedProcess} from '../model/
 /** Prints text of a program; with a terminal every line feed goes with a carriage return, as the terminal driver does it. */
 export type Output = {out(text: string): Promise<void>; error(text: string): Promise<void>};
 
-/** Printing waits while the reader holds back. */
+/** Returns the print functions of a program. They wait while the reader is not ready for more data. */
 export function outputOf(process: SimulatedProcess): Output {
   const translate = process.terminal === undefined ? (text: string) => text : withCarriageReturns;
   return {
@@ -21,7 +21,7 @@ export function print(text: (process: SimulatedProcess, place: ContainerPlace) =
   };
 }
 
-/** Text as a terminal wants it. */
+/** Converts line feeds into CR LF for a terminal. */
 function withCarriageReturns(text: string): string {
   return text.replaceAll(/\r?\n/g, '\r\n');
 }
@@ -31,7 +31,7 @@ export function terminalBytes(chunk: Buffer): Buffer {
   return Buffer.from(withCarriageReturns(chunk.toString('latin1')), 'latin1');
 }
 
-/** What is written there is lost. */
+/** A stream that discards its data, like /dev/null. */
 export function nowhere(): Writable {
   return new Writable({write: (_chunk, _encoding, done) => done()});
 }

@@ -7,7 +7,7 @@ import type {Redirection, ShellCommand} from './shell-words.ts';
 
 type Streams = Pick<SimulatedProcess, 'stdin' | 'stdout' | 'stderr'>;
 
-/** The streams of a command behind its redirections. `close` puts into the files what was written; a complaint is the shell's own. */
+/** Applies a command's redirections to its streams. `close` stores the written data in the files. Errors are worded as the shell does. */
 export function redirected(
   process: SimulatedProcess,
   place: ContainerPlace,
@@ -49,7 +49,7 @@ export function redirected(
   };
 }
 
-/** What was written is there when the command ends, also when it was ended in the middle. */
+/** Collects output for a file. The data is stored when the command ends, even if the command was interrupted. */
 function intoFile(files: Files, path: string, before: string, by: {owner: string; mode: number}) {
   const chunks: Buffer[] = [];
   const stream = new Writable({
@@ -61,7 +61,7 @@ function intoFile(files: Files, path: string, before: string, by: {owner: string
   return {stream, close: () => void files.write(path, before + Buffer.concat(chunks).toString('utf8'), by)};
 }
 
-/** dash's words for it. */
+/** Rewords a file error as dash does for a redirection. */
 function inShell(complaint: FileComplaint): string {
   return complaint === 'No such file or directory' ? 'Directory nonexistent' : complaint;
 }

@@ -1,10 +1,10 @@
 /** One command of a line: its words, where its streams go, and what joins it to the next. */
 export type ShellCommand = {
-  /** The words with the variables as they are when the command runs. */
+  /** Returns the command's words, with variables expanded at the time of the call. */
   words(variable: Variable): string[];
-  /** Files that its streams come from and go to, in order. */
+  /** Returns the command's file redirections, in order. */
   redirections(variable: Variable): Redirection[];
-  /** Errors go where the output goes, or the output where errors go. */
+  /** Set when standard error is redirected to standard output (`2>&1`), or the reverse (`>&2`). */
   merge: 'stderr' | 'stdout' | undefined;
   next: ';' | '&&' | '||' | '|';
 };
@@ -14,12 +14,12 @@ export type Redirection = {stream: 'stdin' | 'stdout' | 'stderr'; path: string; 
 /** The value of a variable; `?` is the last status, `@` all parameters with a NUL between two. */
 type Variable = (name: string) => string | undefined;
 
-/** Parses a line of sh as far as the embedded cluster goes: quotes, variables, `;`, `&&`, `||`, `|`, and redirections. */
+/** Parses the subset of sh that the simulator supports: quotes, variables, `;`, `&&`, `||`, `|`, and redirections. */
 export function parseShell(line: string): ShellCommand[] | {mistake: string} {
   const commands: ShellCommand[] = [];
   let current = newCommand();
   let word: Piece[] | undefined;
-  /** A stream whose file is the next word. */
+  /** The redirection whose file name is the next word. */
   let pending: Omit<Redirection, 'path'> | undefined;
   const endWord = () => {
     if (word !== undefined && pending !== undefined) current.files.push({...pending, path: word});
@@ -84,7 +84,7 @@ export function parseShell(line: string): ShellCommand[] | {mistake: string} {
 /** A part of a word; `expands`: variables in it stand for their values. */
 type Piece = {text: string; expands: boolean; length: number};
 
-/** One word, but for the parameters: each of them is one. */
+/** Expands a word. The result is one word, except for `$@`, which gives one word for each parameter. */
 function wordsOf(pieces: readonly Piece[], variable: Variable): string[] {
   const [first, ...others] = pieces;
   if (others.length > 0 || first === undefined || !first.expands || first.text !== '$@')
@@ -97,7 +97,7 @@ function joined(pieces: readonly Piece[], variable: Variable): string {
   return pieces.map(({text, expands}) => (expands ? expand(text, variable) : text)).join('');
 }
 
-/** A command while its words are read. */
+/** A command that is still being parsed. */
 type Draft = {
   pieces: Piece[][];
   files: (Omit<Redirection, 'path'> & {path: Piece[]})[];

@@ -11,12 +11,12 @@ import {parseShell, type ShellCommand} from './shell-words.ts';
 /** The prompt of bash. */
 export type ShellPrompt = (process: SimulatedProcess, place: ContainerPlace, directory: string) => string;
 
-/** Runs a whole script that it knows. undefined: it is another one. */
+/** Simulates a whole script that it recognizes. Returns undefined for any other script. */
 export type ScriptRunner = (
   process: SimulatedProcess,
   place: ContainerPlace,
   script: string,
-  /** $0 and what follows it. */
+  /** The script's positional parameters, starting with $0. */
   parameters: readonly string[],
 ) => Promise<number | undefined>;
 
@@ -39,11 +39,11 @@ type ShellState = {
   status: number;
   directory: string;
   exit: boolean;
-  /** $0 and what follows it. */
+  /** The shell's positional parameters, starting with $0. */
   parameters: readonly string[];
-  /** Bits that a new file does not get. */
+  /** The permission bits that new files do not get. */
   umask: number;
-  /** `set -e`. */
+  /** Whether `set -e` is on. */
   stopOnError: boolean;
 };
 
@@ -143,14 +143,14 @@ async function runPipeline(
     };
     const status = await runCommand(piped, place, programs, stage, state);
     after?.end();
-    // What nobody reads any more must not hold its writer.
+    // Drain the pipe when its reader has ended, so that the writer does not block.
     before?.resume();
     return status;
   });
   return (await Promise.all(runs)).at(-1) ?? 0;
 }
 
-/** A pipeline's programs know of no terminal; their last output goes to one. */
+/** Adds carriage returns to a pipeline's output. Its programs have no terminal, but the last one writes to a terminal. */
 function withReturns(stream: Writable): Writable {
   return new Writable({
     write(chunk: Buffer, _encoding, done) {
@@ -211,7 +211,7 @@ function assignment(word: string | undefined): RegExpExecArray | null {
   return /^([A-Za-z_]\w*)=(.*)$/s.exec(word ?? '');
 }
 
-/** The shell's own commands; undefined: it is none. */
+/** Runs a built-in command of the shell. Returns undefined when the command is not built in. */
 async function builtIn(
   process: SimulatedProcess,
   place: ContainerPlace,

@@ -24,7 +24,7 @@ async function someLines(
   return typeof lines === 'number' ? lines : printed(call, textOf(choose(lines, count)));
 }
 
-/** Lines, words and bytes, or those that -l, -w and -c ask for. */
+/** Simulates `wc`: counts lines, words and bytes, or only what -l, -w and -c select. */
 async function wc(call: FileCall): Promise<number> {
   const {flags, paths} = call;
   const [path] = paths;
@@ -43,7 +43,7 @@ async function grep(call: FileCall): Promise<number> {
   const lines = await linesOf(call, path, 2);
   if (typeof lines === 'number') return lines;
   const fold = (text: string) => (flags.includes('i') ? text.toLowerCase() : text);
-  // Plain text only: a pattern from outside could take for ever.
+  // Match plain text only, because a regular expression from the user could take forever.
   const found = lines.filter(line => fold(line).includes(fold(pattern)) !== flags.includes('v'));
   await printed(call, textOf(found));
   return found.length > 0 ? 0 : 1;
@@ -53,7 +53,7 @@ function textOf(lines: readonly string[]): string {
   return lines.map(line => `${line}\n`).join('');
 }
 
-/** The lines of a file or of standard input; else the exit status: `missing`, or that of an interrupt. */
+/** Reads the lines of a file or of standard input. On failure returns an exit status: `missing` for a file error, or that of Ctrl-C. */
 async function linesOf(
   {process, files, at, fail}: FileCall,
   path: string | undefined,

@@ -8,7 +8,7 @@ import {machineTools} from './machine-tools.ts';
 import {print} from './output.ts';
 import {textTools} from './text-tools.ts';
 
-/** The small programs that hosts and containers share, by name: enough not to feel lost there. */
+/** The basic shell tools that both hosts and containers have, by name. */
 export const tools: Readonly<Record<string, ContainerProgram>> = {
   ...interruptibleTools({
     ...machineTools,
@@ -17,7 +17,7 @@ export const tools: Readonly<Record<string, ContainerProgram>> = {
     basename: print(({argv: [, path = '']}) => `${baseName(path)}\n`),
     dirname: print(({argv: [, path = '']}) => `${path.includes('/') ? parentOf(path) : '.'}\n`),
   }),
-  // They read lines, and with them Ctrl-C, themselves.
+  // These tools read standard input, so they handle Ctrl-C themselves.
   ...fileLooks,
   ...textTools,
 };

@@ -1,6 +1,6 @@
 import type {World} from '../model/world.ts';
 
-/** Waits for so much simulated time; false when the process was ended before. */
+/** Waits for a number of simulated milliseconds. Returns false when the signal aborts first. */
 export async function waitFor(world: World, milliseconds: number, signal: AbortSignal): Promise<boolean> {
   if (signal.aborted) return false;
   const {promise, resolve} = Promise.withResolvers<boolean>();

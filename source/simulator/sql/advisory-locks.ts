@@ -1,11 +1,11 @@
-/** A session as others see the locks that it holds: its name now, and since when it is there. */
+/** The session that holds an advisory lock, as other sessions see it: its current application name and its start time. */
 export type LockOwner = {applicationName(): string; readonly startedAt: number};
 
 /** Advisory locks of a database. A key is the text of pg_advisory_lock's arguments; a session that has a lock may take it again. */
 export class AdvisoryLocks {
   readonly #held = new Map<string, {owner: LockOwner; count: number}>();
 
-  /** Whether the owner has it now. */
+  /** Takes the lock unless another session holds it. Returns whether the owner holds it now. */
   tryLock(owner: LockOwner, key: string): boolean {
     const held = this.#held.get(key);
     if (held !== undefined && held.owner !== owner) return false;
@@ -17,7 +17,7 @@ export class AdvisoryLocks {
     return this.#held.get(key)?.owner;
   }
 
-  /** Whether the owner had it. */
+  /** Releases the lock once. Returns false when the owner did not hold it. */
   unlock(owner: LockOwner, key: string): boolean {
     const held = this.#held.get(key);
     if (held === undefined || held.owner !== owner) return false;

@@ -55,7 +55,7 @@ function evaluate(expression: Expression, catalog: Catalog): Evaluated {
       return {ok: true, value: expression.value, type: typeOf(expression.value), name: '?column?', notices: []};
     case 'column': {
       const result = catalog.call(expression.name, {positional: [], named: new Map()});
-      // current_user and its like are functions without parentheses.
+      // current_user and similar functions are called without parentheses.
       if (result?.ok === true && /^(current_|session_user|user$)/.test(expression.name))
         return {...result, name: expression.name, notices: []};
       return failure('42703', `column "${expression.name}" does not exist`);
@@ -98,7 +98,7 @@ function evaluateTable(select: Select, from: NonNullable<Select['from']>, catalo
   return 'ok' in chosen ? chosen : project(chosen, select);
 }
 
-/** A function that returns one value can stand in from as well. */
+/** Evaluates a scalar function in a FROM clause, as a table with one value. */
 function functionTable(
   name: string,
   given: CallArguments | undefined,
@@ -192,7 +192,7 @@ function holds(value: SqlValue, operator: Condition['operator'], wanted: SqlValu
   }
 }
 
-/** In steps of at most length times length: a regular expression of many `%` could take for ever. */
+/** Matches a LIKE pattern in at most text length times pattern length steps. A regular expression for many `%` could take forever. */
 function isLike(text: string, pattern: string): boolean {
   let at = 0;
   let from = 0;
@@ -208,7 +208,7 @@ function isLike(text: string, pattern: string): boolean {
       index += 1;
     } else {
       if (lastAny < 0) return false;
-      // The last `%` stands for one character more.
+      // Backtrack: let the last `%` match one more character.
       from += 1;
       index = from;
       at = lastAny + 1;
@@ -224,7 +224,7 @@ function compare(a: SqlValue, b: SqlValue): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** A boolean as a statement may give it; undefined for anything else. */
+/** Parses an SQL boolean, such as `t`, `on` or `0`; undefined for anything else. */
 export function truth(value: SqlValue): boolean | undefined {
   if (typeof value === 'boolean') return value;
   const text = String(value).toLowerCase();

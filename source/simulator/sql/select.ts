@@ -10,7 +10,7 @@ export type Argument = {name: string | undefined; value: Expression};
 
 export type Condition = {column: string; operator: string; value: Expression};
 
-/** What the embedded cluster understands of `select`: a list, one source, comparisons joined by `and`, an order and a limit. */
+/** The subset of SELECT that the simulator supports: a select list, one source, comparisons joined by `and`, an order and a limit. */
 export type Select = {
   items: readonly {expression: Expression | '*'; as: string | undefined}[];
   from: {name: string; arguments: readonly Argument[] | undefined} | undefined;
@@ -19,7 +19,7 @@ export type Select = {
   limit: number | undefined;
 };
 
-/** Parses the tokens of a select statement; `parameters` are put in for $1 and so on. undefined: not of this form. */
+/** Parses the tokens of a SELECT, with `parameters` in place of $1, $2 and so on. Returns undefined for unsupported syntax. */
 export function parseSelect(tokens: readonly Token[], parameters: readonly (string | null)[]): Select | undefined {
   const reader = createReader(tokens, parameters);
   try {
@@ -55,7 +55,7 @@ function createReader(tokens: readonly Token[], parameters: readonly (string | n
     at += 1;
     return token.text;
   };
-  /** `a`, `pg_catalog.a`, `n.a`: the schema is kept only for pgautofailover, where names need it. */
+  /** Reads a name such as `a`, `pg_catalog.a` or `n.a`. The qualifier is dropped, except for the schema pgautofailover. */
   const name = () => {
     let text = word();
     while (take('.')) {

@@ -18,7 +18,7 @@ type FunctionPlace = {
   owner: LockOwner;
 };
 
-/** What every PostgreSQL server has, primary or standby; undefined: not known here. */
+/** Evaluates an SQL function that both primaries and standbys have; undefined for an unknown function. */
 export function serverFunction(name: string, given: CallArguments, place: FunctionPlace): FunctionResult {
   const [first = null] = given.positional;
   const key = given.positional.join(',');
@@ -75,7 +75,7 @@ export function serverFunction(name: string, given: CallArguments, place: Functi
   }
 }
 
-/** hashtext; not PostgreSQL's own: only equal texts give equal numbers. */
+/** A stand-in for hashtext(). Equal texts give equal numbers, but not the numbers that PostgreSQL gives. */
 export function hash(text: string): number {
   let value = 7;
   for (const character of text) value = (Math.imul(value, 31) + (character.codePointAt(0) ?? 0)) | 0;

@@ -1,8 +1,8 @@
-/** The PostgreSQL of the embedded cluster, as `show server_version` has it, and as a number. */
+/** The version of the simulated PostgreSQL, as `show server_version` prints it and as a number. */
 export const serverVersion = '15.10 (Debian 15.10-1.pgdg110+1)';
 export const serverVersionNumber = 150_010;
 
-/** Settings out of libpq's `options`: `-c name=value …`. */
+/** Parses the settings in libpq's `options` parameter: `-c name=value …`. */
 export function startupOptions(text = ''): Map<string, string> {
   return new Map([...text.matchAll(/-c\s*([\w.]+)=(\S+)/g)].map(([, name = '', value = '']) => [name, value]));
 }

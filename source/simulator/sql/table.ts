@@ -11,7 +11,7 @@ export type SqlColumn = {name: string; type: SqlType};
 
 export type SqlTable = {columns: readonly SqlColumn[]; rows: readonly (readonly SqlValue[])[]};
 
-/** Columns by their names and types: `reportedtli int4, reportedlsn pg_lsn`. */
+/** Parses a list of column names and types, such as `reportedtli int4, reportedlsn pg_lsn`. */
 export function columnsOf(text: string): SqlColumn[] {
   return text.split(', ').map(each => {
     const [name = '', type = ''] = each.split(' ');
@@ -19,7 +19,7 @@ export function columnsOf(text: string): SqlColumn[] {
   });
 }
 
-/** The answer to one statement. `tag` is the command's, such as `SELECT 3`; no table: the command returns none. */
+/** The result of one statement. `tag` is the command tag, such as `SELECT 3`. `table` is absent when the command returns no rows. */
 export type StatementResult = {ok: true; tag: string; table?: SqlTable; notices: readonly ServerNotice[]} | Failure;
 
 export type Failure = {ok: false; error: DatabaseError; notices: readonly ServerNotice[]};
@@ -32,7 +32,7 @@ export function printed(value: SqlValue, type: SqlType): string | null {
   return String(value);
 }
 
-/** `2026-01-15 00:00:20.123+00` */
+/** Formats a time as PostgreSQL prints a timestamptz: `2026-01-15 00:00:20.123+00`. */
 export function timestampText(at: number): string {
   return `${new Date(at)
     .toISOString()

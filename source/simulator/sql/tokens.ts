@@ -1,4 +1,4 @@
-/** A piece of SQL. Words are lower case unless they were quoted; the text of a string is what it stands for. */
+/** An SQL token. Words are lower case unless they were quoted. The text of a string is its value, without the quotes. */
 export type Token = {kind: 'word' | 'string' | 'number' | 'parameter' | 'symbol'; text: string};
 
 const pattern =
@@ -18,7 +18,7 @@ export function tokensOf(text: string): Token[] {
   });
 }
 
-/** The statements of a text that end with a semicolon, without it, and what is left after the last one. */
+/** Splits a text at its semicolons. Returns the complete statements without semicolons, and the text after the last one. */
 export function splitStatements(text: string): {statements: string[]; rest: string} {
   const statements: string[] = [];
   let begin = 0;
@@ -35,7 +35,7 @@ export function insideQuote(text: string): boolean {
   return tokensOf(text).some(token => token.kind === 'symbol' && (token.text === "'" || token.text === '"'));
 }
 
-/** One statement for comparison: its blanks made single. */
+/** Normalizes a statement for comparison: collapses white space, and removes the final semicolon. */
 export function normalized(text: string): string {
   return text.trim().replace(/;\s*$/, '').replaceAll(/\s+/g, ' ').trim();
 }

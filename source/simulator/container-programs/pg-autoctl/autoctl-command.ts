@@ -5,19 +5,19 @@ import type {MonitorRow} from '../../monitor-functions/tables.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {AutoctlLine} from './autoctl-options.ts';
 
-/** What a command of pg_autoctl works with. */
+/** The context of a simulated pg_autoctl command. */
 export type AutoctlCommand = {
   place: ContainerPlace;
   container: ContainerView;
   line: AutoctlLine;
-  /** What follows the command's own words. */
+  /** The argument after the command's name. */
   argument: string | undefined;
   signal: AbortSignal;
   formation: string;
   json: boolean;
-  /** Data, on standard output. */
+  /** Prints data to standard output. */
   print(text: string): Promise<void>;
-  /** A line of the log, on standard error: `HH:MM:SS pid LEVEL message`. */
+  /** Prints a log line to standard error: `HH:MM:SS pid LEVEL message`. */
   log(level: 'INFO' | 'WARN' | 'ERROR' | 'FATAL', message: string): Promise<void>;
 };
 
@@ -32,7 +32,7 @@ export const exitCode = {
   internal: 12,
 } as const;
 
-/** How long a command waits when it is not told. */
+/** How long a command waits without the --wait option. */
 const standardWaitSeconds = 60;
 
 let lastPid = 100;
@@ -67,17 +67,17 @@ export function createCommand(
   };
 }
 
-/** JSON as pg_autoctl makes it. */
+/** Prints JSON in the format of pg_autoctl. */
 export function printJson(command: AutoctlCommand, value: unknown): Promise<void> {
   return command.print(`${JSON.stringify(value, null, 4).replaceAll('/', '\\/')}\n`);
 }
 
-/** JSON as the monitor makes it: jsonb_pretty, with the names of an object in the order of jsonb. */
+/** Prints JSON in the format of the monitor's jsonb_pretty, with the keys in jsonb's order. */
 export function printMonitorJson(command: AutoctlCommand, value: unknown): Promise<void> {
   return command.print(`${JSON.stringify(inJsonbOrder(value), null, 4).replaceAll('[]', '[\n]')}\n`);
 }
 
-/** Shorter names first, then by the alphabet. */
+/** Sorts object keys as jsonb does: by length, then alphabetically. */
 function inJsonbOrder(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(inJsonbOrder);
   if (typeof value !== 'object' || value === null) return value;
@@ -85,19 +85,19 @@ function inJsonbOrder(value: unknown): unknown {
   return Object.fromEntries(entries.map(([name, each]) => [name, inJsonbOrder(each)]));
 }
 
-/** --wait, in milliseconds. */
+/** The value of --wait, in milliseconds. */
 export function waitOf({line}: AutoctlCommand): number {
   const seconds = Number(line.options.get('wait') ?? standardWaitSeconds);
   return (Number.isFinite(seconds) && seconds >= 0 ? seconds : standardWaitSeconds) * 1000;
 }
 
-/** --group; undefined when it is not given. */
+/** The value of --group; undefined when it is not given. */
 export function groupOf({line}: AutoctlCommand): number | undefined {
   const group = line.options.get('group');
   return group === undefined ? undefined : Number(group);
 }
 
-/** The node that a command is about: --name, or the one of this container. */
+/** The node that a command acts on: the one that --name gives, or else the node of this container. */
 export function targetNode({place, line, formation}: AutoctlCommand): MonitorRow | undefined {
   const {world, host, container} = place;
   const name = line.options.get('name');

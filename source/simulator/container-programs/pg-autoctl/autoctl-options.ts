@@ -1,6 +1,6 @@
 /**
- * A command line of pg_autoctl: its words, such as `show`, `state`, its options by their long names (flags have ''), and what getopt finds
- * wrong with them.
+ * A parsed pg_autoctl command line: its words (such as `show`, `state`), its options by long name (a flag has the value ''), and getopt's error message,
+ * if any.
  */
 export type AutoctlLine = {
   words: readonly string[];

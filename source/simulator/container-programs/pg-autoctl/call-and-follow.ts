@@ -10,16 +10,16 @@ export type FollowedCall = {
   /** What is logged when the monitor refuses, and the exit status then. */
   refused: readonly (readonly ['ERROR' | 'FATAL', string])[];
   refusedStatus: number;
-  /** Logged before anything is waited for. */
+  /** The message that is logged before the wait begins. */
   waiting?: string;
   reached: (change: StateChange) => boolean;
-  /** Simulated time. */
+  /** How long to wait, in simulated milliseconds. */
   waitMs: number;
-  /** What is logged when it was not reached in time, or the monitor was lost. */
+  /** The error that is logged when the state is not reached in time, or the monitor is lost. */
   missed: string;
 };
 
-/** Calls a function of the monitor and prints the changes of states until what it is for is reached; the exit status. */
+/** Calls a function of the monitor, and prints the state changes until the goal is reached. Returns the exit status. */
 export async function callAndFollow(command: AutoctlCommand, followed: FollowedCall): Promise<number> {
   const {group, call, print, refused, refusedStatus, waiting, reached, waitMs, missed} = followed;
   const follower = followStates(command, group, print);

@@ -1,7 +1,7 @@
-/** How the last column is printed: on the right like the others, on the left with a rule of that length, or filled up to its longest text. */
+/** The layout of the last column: right-aligned like the others, left-aligned with a rule of the given length, or padded to its longest text. */
 type LastColumn = 'right' | {rule: number} | 'filled';
 
-/** A table as pg_autoctl prints it; columns have a width at least. */
+/** Formats a table as pg_autoctl does. `head` gives each column's title and minimum width. */
 export function columnsText(
   head: readonly (readonly [title: string, width: number])[],
   rows: readonly string[][],

@@ -3,7 +3,7 @@ import {type AutoctlCommand, exitCode, targetNode, waitOf} from './autoctl-comma
 import {followStates} from './follow-states.ts';
 import {callMonitor, monitorReached} from './monitor-link.ts';
 
-/** `drop node`: this node, or from the monitor another one by --name or by --hostname and --pgport. */
+/** `pg_autoctl drop node`: drops this node. On the monitor, drops the node given by --name, or by --hostname and --pgport. */
 export async function dropNode(command: AutoctlCommand): Promise<number> {
   const {options} = command.line;
   const byName = options.has('name');

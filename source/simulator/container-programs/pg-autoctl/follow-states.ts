@@ -17,17 +17,17 @@ export type StateChange = {
 };
 
 /**
- * `table`: each change is a row on standard output; `log`: each message of the monitor is a line of the log; `of` a node: each change is
- * a line of the log.
+ * How state changes are printed. `table`: as rows on standard output. `log`: the monitor's messages as log lines. `{of: nodeId}`: the changes as log
+ * lines.
  */
 export type Print = 'table' | 'table with groups' | 'log' | {of: number};
 
 type FollowEnd = 'reached' | 'timeout' | 'lost' | 'aborted';
 
 type StateFollower = {
-  /** Prints what has come and comes, until `reached` is true of a change, so much simulated time is over, or the monitor is gone. */
+  /** Prints the state changes until one satisfies `reached`, the simulated timeout expires, or the monitor is lost. */
   until(reached: (change: StateChange) => boolean, milliseconds: number): Promise<FollowEnd>;
-  /** Ends listening; has to be called. */
+  /** Stops listening. The caller must call this. */
   close(): void;
 };
 
@@ -139,7 +139,7 @@ async function printSaid(command: AutoctlCommand, {change, text}: Said, print: P
   await command.print(row([time, change.name, node, where, change.reported, change.assigned]));
 }
 
-/** Wide enough for anything: pg_autoctl does not know the nodes. */
+/** The column widths. They are fixed and generous, because pg_autoctl does not know the nodes in advance. */
 const widths = [8, 25, 5, 25, 19, 19];
 
 function row(cells: readonly string[]): string {

@@ -7,7 +7,7 @@ import {columnsText} from './columns.ts';
 /** pg_control_version of PostgreSQL 13 to 16. */
 const controlVersion = 1300;
 
-/** `status`: of this container's own services; the monitor is not asked. */
+/** `pg_autoctl status`: reports on this container's own services, without asking the monitor. */
 export async function status(command: AutoctlCommand): Promise<number> {
   const {place, container} = command;
   const {world, host} = place;
@@ -62,7 +62,7 @@ export async function status(command: AutoctlCommand): Promise<number> {
   return exitCode.ok;
 }
 
-/** `show file`: the paths, or with --contents one of the files. */
+/** `pg_autoctl show file`: prints the paths of its files, or with --contents one of the files. */
 export async function showFile(command: AutoctlCommand): Promise<number> {
   const {options} = command.line;
   const wanted = (['config', 'state', 'init', 'pid'] as const).filter(name => options.has(name));
@@ -139,13 +139,13 @@ async function showStateFile(command: AutoctlCommand): Promise<number> {
   return exitCode.ok;
 }
 
-/** `config check`. */
+/** Simulates `pg_autoctl config check`, which always succeeds. */
 export async function configCheck(command: AutoctlCommand): Promise<number> {
   await command.log('INFO', 'Postgres setup for PGDATA is ok');
   return exitCode.ok;
 }
 
-/** `config get [section.name]`. */
+/** Simulates `pg_autoctl config get [section.name]`. */
 export async function configGet(command: AutoctlCommand): Promise<number> {
   const path = command.argument;
   const sections = configuration(command.place);
@@ -163,7 +163,7 @@ export async function configGet(command: AutoctlCommand): Promise<number> {
   return exitCode.ok;
 }
 
-/** `version`. */
+/** Simulates `pg_autoctl version`. */
 export async function version(command: AutoctlCommand): Promise<number> {
   const {version: number} = command.place.world.monitor;
   if (command.json) {
@@ -184,7 +184,7 @@ export async function version(command: AutoctlCommand): Promise<number> {
   return exitCode.ok;
 }
 
-/** `Sat Nov 28 05:37:33 2026` */
+/** Formats a time as C's ctime does: `Sat Nov 28 05:37:33 2026`. */
 function ctime(at: number): string {
   const [day = '', date = '', month = '', year = '', time = ''] = new Date(at)
     .toUTCString()

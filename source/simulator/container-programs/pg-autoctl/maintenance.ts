@@ -3,10 +3,10 @@ import {type AutoctlCommand, exitCode} from './autoctl-command.ts';
 import {callAndFollow, type FollowedCall} from './call-and-follow.ts';
 import {monitorReached} from './monitor-link.ts';
 
-/** How long pg_autoctl waits for a maintenance. This command has no --wait. */
+/** How long pg_autoctl waits for a node to enter or leave maintenance. These commands have no --wait option. */
 const waitMs = 60_000;
 
-/** `enable maintenance`, on the node itself. */
+/** Simulates `pg_autoctl enable maintenance`, which acts on the local node. */
 export async function enableMaintenance(command: AutoctlCommand): Promise<number> {
   const row = await ownRow(command, 'enable');
   if (typeof row === 'number') return row;
@@ -30,7 +30,7 @@ export async function enableMaintenance(command: AutoctlCommand): Promise<number
   });
 }
 
-/** `disable maintenance`, on the node itself. */
+/** Simulates `pg_autoctl disable maintenance`, which acts on the local node. */
 export async function disableMaintenance(command: AutoctlCommand): Promise<number> {
   const row = await ownRow(command, 'disable');
   if (typeof row === 'number') return row;

@@ -3,13 +3,13 @@ import {type Answer, type MonitorCall, sqlState} from '../../monitor-functions/a
 import {waitFor} from '../../shell/wait.ts';
 import type {AutoctlCommand} from './autoctl-command.ts';
 
-/** How long and how often pg_autoctl tries to connect: where it is refused, and where nothing answers. */
+/** How long and how often pg_autoctl tries to reach the monitor: when the connection is refused, and when nothing answers. */
 const tries = {refused: {milliseconds: 3700, attempts: 8}, silent: {milliseconds: 10_000, attempts: 3}};
 
-/** Errors that stand for themselves: the statement that led to them is not logged (pgsql.c). */
+/** For these SQL errors, pg_autoctl does not log the statement that caused them (pgsql.c). */
 const plainErrors: readonly string[] = [sqlState.undefinedObject, sqlState.objectNotInPrerequisiteState];
 
-/** Whether the monitor can be reached from the command's container; says so when it cannot. */
+/** Whether the command's container can reach the monitor. Logs pg_autoctl's error when it cannot. */
 export async function monitorReached(command: AutoctlCommand): Promise<boolean> {
   const {place, line, signal} = command;
   const {world, host} = place;
@@ -45,7 +45,7 @@ async function monitorRecovered({place, log, signal}: AutoctlCommand, uri: strin
   return true;
 }
 
-/** Asks the monitor for the synchronous_standby_names of a group; says so when that has crashed it. */
+/** Asks the monitor for the synchronous_standby_names of a group. Logs an error when the query crashes the monitor. */
 export async function askStandbyNames(
   {place, formation, log}: AutoctlCommand,
   group: number,
@@ -61,7 +61,7 @@ export async function askStandbyNames(
   return undefined;
 }
 
-/** What pg_autoctl says after that; the two blanks are its own. */
+/** The error of pg_autoctl when it cannot get synchronous_standby_names. The real message has the double space too. */
 export const noStandbyNames =
   'Failed to get the synchronous_standby_names setting value  from the monitor, see above for details';
 
@@ -86,10 +86,7 @@ export async function callMonitor(command: AutoctlCommand, call: MonitorCall): P
   return answer;
 }
 
-/**
- * pg_autoctl 2.0 to 2.2 asks for the nodes of a group that it does not name (pull request 1133 of pg_auto_failover), says that it failed,
- * and continues.
- */
+/** Reproduces a bug of pg_autoctl 2.0 to 2.2: it calls get_nodes with an empty group, logs the failure, and continues. */
 export async function failToGetNodes(command: AutoctlCommand, group: number): Promise<void> {
   const query = 'SELECT * FROM pgautofailover.get_nodes($1, $2) ORDER BY node_id';
   const {formation} = command;

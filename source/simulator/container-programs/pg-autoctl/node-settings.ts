@@ -5,7 +5,7 @@ import {askStandbyNames, callMonitor, failToGetNodes, monitorReached} from './mo
 
 const waitMs = 60_000;
 
-/** `get node candidate-priority`, `get node replication-quorum`. */
+/** Simulates `pg_autoctl get node candidate-priority` and `pg_autoctl get node replication-quorum`. */
 export async function getNodeSetting(command: AutoctlCommand, setting: NodeSetting): Promise<number> {
   if (!(await monitorReached(command))) return exitCode.monitor;
   const row = targetNode(command);
@@ -20,7 +20,7 @@ export async function getNodeSetting(command: AutoctlCommand, setting: NodeSetti
   return exitCode.ok;
 }
 
-/** `get formation number-sync-standbys`. */
+/** Simulates `pg_autoctl get formation number-sync-standbys`. */
 export async function getNumberSyncStandbys(command: AutoctlCommand): Promise<number> {
   if (!(await monitorReached(command))) return exitCode.monitor;
   const formation = command.place.world.monitor.formations().find(row => row.formationid === command.formation);
@@ -28,7 +28,7 @@ export async function getNumberSyncStandbys(command: AutoctlCommand): Promise<nu
   return exitCode.ok;
 }
 
-/** `set node candidate-priority N`. */
+/** Simulates `pg_autoctl set node candidate-priority N`. */
 export async function setCandidatePriority(command: AutoctlCommand): Promise<number> {
   const text = command.argument ?? '';
   const priority = Number(text);
@@ -48,7 +48,7 @@ export async function setCandidatePriority(command: AutoctlCommand): Promise<num
   }));
 }
 
-/** `set node replication-quorum true|false`. */
+/** Simulates `pg_autoctl set node replication-quorum true|false`. */
 export async function setReplicationQuorum(command: AutoctlCommand): Promise<number> {
   const text = command.argument ?? '';
   if (text !== 'true' && text !== 'false') {
@@ -65,7 +65,7 @@ export async function setReplicationQuorum(command: AutoctlCommand): Promise<num
   }));
 }
 
-/** `set formation number-sync-standbys N`. */
+/** Simulates `pg_autoctl set formation number-sync-standbys N`. */
 export async function setNumberSyncStandbys(command: AutoctlCommand): Promise<number> {
   const text = command.argument ?? '';
   const {formation, place} = command;
@@ -87,7 +87,7 @@ export async function setNumberSyncStandbys(command: AutoctlCommand): Promise<nu
     await command.log('ERROR', `Failed to set "number-sync-standbys" to "${standbys}".`);
     return exitCode.monitor;
   }
-  // The real command knows no node here, so it waits for none.
+  // The real command has no node to watch at this point, so it does not wait for a state change.
   const names = await askStandbyNames(command, 0);
   if (names !== undefined) await command.log('INFO', `primary node has now set synchronous_standby_names = '${names}'`);
   if (command.json) {
@@ -99,7 +99,7 @@ export async function setNumberSyncStandbys(command: AutoctlCommand): Promise<nu
 
 type NodeSetting = 'candidate-priority' | 'replication-quorum';
 
-/** pg_autoctl 2.0 on the monitor looks at an error that came before, and takes every number for a bad one (cli_get_set_properties.c). */
+/** Reproduces a bug: on the monitor, pg_autoctl 2.0 checks a stale error and rejects every number (cli_get_set_properties.c). */
 function misreadsNumbers({container, line}: AutoctlCommand): boolean {
   return container.role === 'monitor' && !line.options.has('monitor');
 }

@@ -27,7 +27,7 @@ export async function performFailover(command: AutoctlCommand): Promise<number> 
   });
 }
 
-/** `perform promotion`: of the node named, or of this one. pg_autoctl 2.0 ends well even when the monitor refuses. */
+/** `pg_autoctl perform promotion`: promotes the named node, or this one. Version 2.0 exits with 0 even when the monitor refuses. */
 export async function performPromotion(command: AutoctlCommand): Promise<number> {
   const name = command.line.options.get('name') ?? targetNode(command)?.nodename;
   if (name === undefined) {
@@ -56,11 +56,11 @@ function perform(
     ...about,
     ...(wait === 0 ? {} : {waiting: `Waiting ${until}`}),
     reached: change => change.reported === 'primary' && change.assigned === 'primary',
-    // A real one, too, waits twice as long as it says, and for ever with 0.
+    // Like the real command, wait twice as long as --wait says, and forever with --wait 0.
     waitMs: wait === 0 ? forEver : 2 * wait,
     missed: 'Failed to wait until a new primary has been notified',
   });
 }
 
-/** A year. */
+/** One year in milliseconds, which stands in for "no timeout". */
 const forEver = 365 * 86_400_000;

@@ -18,7 +18,7 @@ import {reload, restartService} from './service.ts';
 import {showEvents, showSettings, showStandbyNames, showState, showUri} from './show.ts';
 import {commandsText, helpText, knownWords} from './usage.ts';
 
-/** pg_autoctl 2.0 as an operator uses it; what waits, waits in simulated time and follows the monitor's notifications. */
+/** Simulates the operator commands of pg_autoctl 2.0. Commands that wait use simulated time, and follow the monitor's notifications. */
 export async function pgAutoctl(process: SimulatedProcess, place: ContainerPlace): Promise<number> {
   const output = outputOf(process);
   const line = parseAutoctl(process.argv);
@@ -106,7 +106,7 @@ const commands = new Map<string, (command: AutoctlCommand) => Promise<number>>(
   }),
 );
 
-/** Commands that pg_autoctl has and the embedded cluster has not. */
+/** Commands of the real pg_autoctl that the simulator does not implement. */
 const elsewhere = [
   'create',
   'run',

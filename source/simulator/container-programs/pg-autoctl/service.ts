@@ -26,7 +26,7 @@ export async function restartService(command: AutoctlCommand): Promise<number> {
   return exitCode.ok;
 }
 
-/** `reload`: a signal to the services; it waits for nothing and prints nothing. */
+/** `pg_autoctl reload`: signals the services. It does not wait, and prints nothing. */
 export async function reload({place, log}: AutoctlCommand): Promise<number> {
   if (place.world.keeper(place.host, place.container)?.running === false) {
     await log('FATAL', 'Failed to signal pg_autoctl: it is not running');

@@ -8,7 +8,7 @@ import {type AutoctlCommand, exitCode, groupOf, printJson, printMonitorJson} fro
 import {columnsText} from './columns.ts';
 import {askStandbyNames, monitorReached, noStandbyNames} from './monitor-link.ts';
 
-/** `show state`: the monitor's view. */
+/** `pg_autoctl show state`: prints the nodes as the monitor sees them. */
 export async function showState(command: AutoctlCommand): Promise<number> {
   if (command.line.options.has('local')) return showLocalState(command);
   if (!(await monitorReached(command))) {
@@ -103,7 +103,7 @@ function position(timeline: number, lsn: string): string {
   return `${String(timeline).padStart(3)}: ${lsn}`;
 }
 
-/** What a node in that state offers (nodestate_utils.c). */
+/** The "Connection" column of `show state` for a node in this state (nodestate_utils.c). */
 function connection(state: ReplicationState): string {
   if (['single', 'wait_primary', 'primary', 'join_primary', 'apply_settings', 'prepare_maintenance'].includes(state)) {
     return 'read-write';
@@ -171,7 +171,7 @@ export async function showEvents(command: AutoctlCommand): Promise<number> {
   return exitCode.ok;
 }
 
-/** `show settings`, `get formation settings`. */
+/** Simulates `pg_autoctl show settings` and `pg_autoctl get formation settings`. */
 export async function showSettings(command: AutoctlCommand): Promise<number> {
   if (!(await monitorReached(command))) return exitCode.monitor;
   const {world} = command.place;
@@ -194,7 +194,7 @@ export async function showSettings(command: AutoctlCommand): Promise<number> {
         ['Setting', 0],
         ['Value', 0],
       ],
-      // The last kind of setting comes first.
+      // The rows are in this order: the formation's settings, the primary's, then those of the nodes.
       [
         ...of('formation'),
         ...of('primary'),
@@ -206,7 +206,7 @@ export async function showSettings(command: AutoctlCommand): Promise<number> {
   return exitCode.ok;
 }
 
-/** `show uri`. On the monitor its own comes from its files: it need not run. */
+/** `pg_autoctl show uri`. On the monitor, the monitor's own URI comes from its files, so PostgreSQL need not be running. */
 export async function showUri(command: AutoctlCommand): Promise<number> {
   const {world} = command.place;
   const wanted = command.line.options.get('formation');
@@ -249,7 +249,7 @@ export async function showUri(command: AutoctlCommand): Promise<number> {
   return exitCode.ok;
 }
 
-/** `show standby-names`. */
+/** Simulates `pg_autoctl show standby-names`. */
 export async function showStandbyNames(command: AutoctlCommand): Promise<number> {
   if (!(await monitorReached(command))) return exitCode.monitor;
   const group = groupOf(command) ?? 0;

@@ -1,4 +1,4 @@
-/** A command of pg_autoctl 2.0: its words, what it does, and what may follow. A group of commands has nothing that follows. */
+/** A command of pg_autoctl 2.0: its words, its help text, and the usage of its arguments. A group of commands has no arguments. */
 type Described = readonly [words: string, help: string, follows?: string];
 
 const described: readonly Described[] = [
@@ -99,7 +99,7 @@ const described: readonly Described[] = [
   ['version', 'print pg_autoctl version', ''],
 ];
 
-/** The longest beginning of the words that is a command or a group of commands; none: pg_autoctl itself. */
+/** The longest prefix of the words that names a command or a group of commands. An empty prefix means pg_autoctl itself. */
 export function knownWords(words: readonly string[]): readonly string[] {
   const count = words.findIndex((_, index) => find(words.slice(0, index + 1)) === undefined);
   return count === -1 ? words : words.slice(0, count);
@@ -113,7 +113,7 @@ export function helpText(words: readonly string[]): string {
   return `${head}${name === undefined ? 'usage: pg_autoctl [ --debug|verbose|quiet ]\n\n' : ''}${commandsText(words)}`;
 }
 
-/** The commands of a group, as they are printed after a word that is none of them. */
+/** The list of a group's subcommands, which pg_autoctl prints after an unknown subcommand. */
 export function commandsText(words: readonly string[]): string {
   const members = described.filter(([name]) => {
     const parts = name.split(' ');

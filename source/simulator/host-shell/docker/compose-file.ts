@@ -2,7 +2,7 @@ import {text as textOf} from '../../../text/json.ts';
 import type {NewContainer} from '../../model/world.ts';
 import {DockerFailure} from './daemon.ts';
 
-/** What a Compose file describes: containers of pg_auto_failover, told apart by their command and environment. */
+/** Parses a Compose file into pg_auto_failover containers. Their commands and environments tell monitors from data nodes. */
 export async function readComposeFile(
   text: string,
   file: string,
@@ -62,7 +62,7 @@ function checkService(file: string, service: string, settings: Record<string, un
   throw new DockerFailure(`validating ${file}: services.${service} additional properties '${strange}' not allowed`, 15);
 }
 
-/** The file as Compose understands it: long forms, sorted by their names. */
+/** The output of `docker compose config`: the file in its long form, sorted by name. */
 export async function configText(project: {name: string; content: unknown}, asJson: boolean): Promise<string> {
   const {writeYaml} = await import('./yaml.ts');
   const content = record(project.content);
@@ -112,7 +112,7 @@ function containerOf(
     return at < 0 ? words.find(word => word.startsWith(`${name}=`))?.slice(name.length + 1) : words[at + 1];
   };
   const name = textOf(settings.container_name) ?? service;
-  // The containers of a bootstrap start with a script that reads what they are from the environment.
+  // A container from `pgaf bootstrap` starts with a script that reads its role from the environment.
   const gated = environment.get('PGAF_ROLE');
   const monitor = gated === 'monitor' || (words.includes('monitor') && words.includes('create'));
   const given = after('--pgport') ?? environment.get('PGPORT') ?? environment.get('PGAF_PORT');
@@ -139,7 +139,7 @@ function containerOf(
   };
 }
 
-/** What a later bootstrap looks at, to see of what a container was made. */
+/** The settings of a container from `pgaf bootstrap` that a later bootstrap inspects, to learn how the container was created. */
 function gatedContainer(
   settings: Record<string, unknown>,
   environment: ReadonlyMap<string, string>,

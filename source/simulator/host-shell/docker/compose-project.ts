@@ -15,10 +15,10 @@ export const projectOptions: OptionTable = {
   stopAtWord: true,
 };
 
-/** What Compose works on: a file's services, or with a name alone those whose containers there are. */
+/** A Compose project: the services of a file, or the existing containers when only a project name is given. */
 export type ComposeProject = {
   name: string;
-  /** Where the file is; undefined: it came by standard input, or there is none. */
+  /** The path of the Compose file; undefined when it came from standard input, or there is none. */
   file?: string;
   services: readonly {service: string; container: NewContainer}[];
   /** The content of its file. */
@@ -27,7 +27,7 @@ export type ComposeProject = {
 
 const usualNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 
-/** Finds the project as Compose does: the file that was named, one in the folder, or containers by the project's name. `undefined`: ended. */
+/** Finds the project as Compose does: by the named file, by a file in the folder, or by the project name. Returns undefined after an abort. */
 export async function findProject(
   process: SimulatedProcess,
   place: HostPlace,
@@ -75,7 +75,7 @@ function containersOf({world, host}: HostPlace, name: string): ComposeProject['s
   }));
 }
 
-/** All that comes by standard input; undefined when the program was ended before. */
+/** Reads all of standard input; undefined when the program is aborted first. */
 async function readAll(process: SimulatedProcess): Promise<string | undefined> {
   let text = '';
   const whole = await takeLines(process, outputOf(process), line => {

@@ -96,7 +96,7 @@ export function composeReadsInput(argv: readonly string[]): boolean {
   return !('mistake' in options) && options.value('file') === '-';
 }
 
-/** `docker compose`, as far as files with containers of the cluster go. */
+/** Simulates `docker compose`, but only for files that describe the containers of a cluster. */
 export async function dockerCompose(
   argv: readonly string[],
   process: SimulatedProcess,
@@ -126,7 +126,7 @@ export async function dockerCompose(
   return command.run({process, place, project, options});
 }
 
-/** The services that are meant: those that were named, or all. */
+/** The services that the command names, or all services when it names none. */
 function meant({project, options}: Call): ComposeProject['services'] {
   return project.services.filter(({service}) => options.words.length === 0 || options.words.includes(service));
 }
@@ -163,7 +163,7 @@ async function up(call: Call): Promise<number> {
   return 130;
 }
 
-/** With the labels by which Compose finds its containers again. */
+/** Adds the labels by which Compose finds its containers again. */
 function labelled({name, file = ''}: ComposeProject, {name: service, labels}: NewContainer): Partial<NewContainer> {
   if (labels === undefined) return {};
   const own = {project: name, 'project.config_files': file, 'project.working_dir': parentOf(file), service};

@@ -30,7 +30,7 @@ export async function dockerCopy(process: SimulatedProcess, place: HostPlace, op
 
 type Inside = {container: string; path: string};
 
-/** `CONTAINER:PATH`; undefined for a path of the host. */
+/** Parses `CONTAINER:PATH`. Returns undefined for a path on the host. */
 function inContainer(word: string): Inside | undefined {
   const [, container, path] = /^([^:/]+):(.*)$/s.exec(word) ?? [];
   return container === undefined || path === undefined ? undefined : {container, path: absolutePath(path, '/')};
@@ -86,7 +86,7 @@ function copyIn(process: SimulatedProcess, place: HostPlace, from: string, {cont
   return 0;
 }
 
-/** Files as `docker cp CONTAINER:PATH -` sends them. */
+/** Packs files into a tar archive, as `docker cp CONTAINER:PATH -` does. */
 export function tarArchive(files: readonly (readonly [name: string, content: string])[]): string {
   return tar(files.map(([path, content]) => ({path, isProgram: false, content: Buffer.from(content)}))).toString();
 }

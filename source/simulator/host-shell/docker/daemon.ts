@@ -3,7 +3,7 @@ import type {ContainerView, World} from '../../model/world.ts';
 /** A docker command's failure: what it prints, and its exit status. */
 export class DockerFailure extends Error {
   readonly status: number;
-  /** What runs in a container is told where its output goes. */
+  /** The stream that gets the message. Docker prints some errors of `docker exec` on standard output. */
   readonly where: 'stdout' | 'stderr';
 
   constructor(message: string, status = 1, where: 'stdout' | 'stderr' = 'stderr') {
@@ -13,12 +13,12 @@ export class DockerFailure extends Error {
   }
 }
 
-/** Resolves when the daemon of the host answers, or the signal came. */
+/** Resolves when the host's Docker daemon is not frozen, or when the signal aborts. */
 export async function daemonAnswers(world: World, host: string, signal: AbortSignal): Promise<void> {
   await reached(world, () => world.host(host)?.frozen.dockerd !== true, signal);
 }
 
-/** Resolves when the container is not paused, or the signal came: what runs in a paused one stands still. */
+/** Resolves when the container is not paused, or when the signal aborts. Programs in a paused container do not run. */
 export async function containerMoves(world: World, host: string, name: string, signal: AbortSignal): Promise<void> {
   await reached(world, () => !isPaused(world, host, name), signal);
 }
@@ -27,7 +27,7 @@ export function isPaused(world: World, host: string, name: string): boolean {
   return world.containers(host).find(each => each.name === name)?.state === 'paused';
 }
 
-/** Resolves as soon as it is so, or the signal came. */
+/** Resolves as soon as `isSo` returns true, or when the signal aborts. */
 async function reached(world: World, isSo: () => boolean, signal: AbortSignal): Promise<void> {
   if (signal.aborted || isSo()) return;
   const end = Promise.withResolvers<void>();
@@ -43,7 +43,7 @@ async function reached(world: World, isSo: () => boolean, signal: AbortSignal): 
   unlisten();
 }
 
-/** The container of that name or with an id that begins so; undefined: docker does not know it. */
+/** Finds a container by its name or by a prefix of its id; undefined when there is none. */
 export function findContainer(world: World, host: string, name: string): ContainerView | undefined {
   const all = world.containers(host);
   const plain = name.replace(/^\//, '');
@@ -53,19 +53,19 @@ export function findContainer(world: World, host: string, name: string): Contain
   );
 }
 
-/** Finds a container for a command that cannot continue without it. */
+/** Finds a container, or throws Docker's "No such container" error. */
 export function containerOf(world: World, host: string, name: string): ContainerView {
   const container = findContainer(world, host, name);
   if (container === undefined) throw new DockerFailure(`Error response from daemon: No such container: ${name}`);
   return container;
 }
 
-/** As docker writes times: nine digits behind the point. */
+/** Formats a time as Docker does, with nine decimal places. */
 export function dockerTime(at: number | undefined): string {
   return at === undefined ? '0001-01-01T00:00:00Z' : new Date(at).toISOString().replace(/(\.\d{3})Z$/, '$1000000Z');
 }
 
-/** A time that a person gave: a duration back from now (`15m`), seconds since 1970, or a date; undefined: neither. */
+/** Parses a time option: a duration before now (`15m`), seconds since 1970, or a date. Returns undefined for anything else. */
 export function parseTime(text: string, now: number): number | undefined {
   if (/^(\d+(\.\d+)?(ms|h|m|s))+$/.test(text)) {
     const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(ms|h|m|s)/g)];

@@ -6,14 +6,14 @@ import {DockerFailure} from './daemon.ts';
 /** One of docker's commands: the options that it takes, how it is used, and what it does. */
 export type DockerCommand = {
   table: OptionTable;
-  /** What stands behind the name in its usage. */
+  /** The usage text after the command's name. */
   usage: string;
-  /** How many words it takes at least and at most; any number unless given. */
+  /** The minimum and maximum number of arguments; unlimited by default. */
   words?: {least?: number; most?: number};
   run: (process: SimulatedProcess, place: HostPlace, options: ShellOptions) => Promise<number>;
 };
 
-/** The options of `docker <name>`; a mistake is a DockerFailure in docker's words. */
+/** Parses the options of `docker <name>`. Throws a DockerFailure with Docker's own message when they are invalid. */
 export function commandOptions(
   name: string,
   argv: readonly string[],

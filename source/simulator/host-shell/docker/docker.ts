@@ -53,7 +53,7 @@ const commands: Readonly<Record<string, DockerCommand>> = {
   ...lifecycle,
 };
 
-/** Commands that stand behind the word for what they are about; the others are those above. */
+/** The commands that are grouped under an object, such as `docker container ls`. */
 const grouped: Readonly<Record<string, Readonly<Record<string, DockerCommand | undefined>>>> = {
   container: {
     ...commands,
@@ -94,10 +94,10 @@ const grouped: Readonly<Record<string, Readonly<Record<string, DockerCommand | u
   network: {ls: {table: volumeListOptions, usage: '[OPTIONS]', words: {most: 0}, run: listNetworks}},
 };
 
-/** `docker` on a host, as its daemon answers: while it is frozen, not at all. */
+/** Simulates the `docker` command on a host. It hangs while the daemon is frozen. */
 export function docker(process: SimulatedProcess, place: HostPlace): Promise<number> {
   const here = {world: place.world, host: place.host, container: ''};
-  // A program inside a container gets the keys itself, and so does who reads a file from them.
+  // Commands that read standard input (a program in a container, Compose reading its file) handle ctrl-C themselves.
   return readsKeys(process.argv) ? run(process, place) : interruptible(each => run(each, place))(process, here);
 }
 

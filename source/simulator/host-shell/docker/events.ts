@@ -10,10 +10,10 @@ import {DockerFailure, daemonAnswers, dockerTime, parseTime} from './daemon.ts';
 
 export const eventsOptions = {flags: [], valued: ['filter', 'format', 'since', 'until'], short: {f: 'filter'}};
 
-/** The daemon keeps this many events for a slow reader, and drops those that come then. */
+/** The daemon buffers this many events for a slow reader, and drops further ones. */
 const mostWaiting = 1024;
 
-/** `docker events`: what happened to containers since --since, and what happens from now on, for ever; with --until, which is in the past here, no more. */
+/** `docker events`: prints container events since --since, then follows new ones. With --until, which is always in the past here, it does not follow. */
 export async function dockerEvents(
   process: SimulatedProcess,
   place: HostPlace,
@@ -59,7 +59,7 @@ export async function dockerEvents(
   }
 }
 
-/** Filters of one key are alternatives; all keys have to be met. */
+/** Builds the test for `--filter`. An event must match every key, and at least one value of each key. */
 function eventFilter(filters: readonly string[]): (event: DockerEvent) => boolean {
   const byKey = new Map<string, string[]>();
   for (const filter of filters) {
@@ -100,7 +100,7 @@ function eventData(event: DockerEvent, at: number) {
     time,
     timeNano,
   };
-  // A template knows them by other names than JSON does.
+  // Go templates use other field names than the JSON output does.
   const {status: Status, id: ID, from: From, scope: Scope} = shown;
   const names = {Status, ID, From, Scope, Time: time, TimeNano: timeNano};
   return Object.defineProperties(

@@ -52,7 +52,7 @@ export async function dockerExec(process: SimulatedProcess, place: HostPlace, op
   }
   const signal = AbortSignal.any([process.signal, died.signal]);
   const window = process.terminal;
-  // A program that knows of no terminal may still print to one.
+  // If the SSH session has a terminal but the program does not, translate the program's output for that terminal.
   const translate = window !== undefined && !terminal;
   const stdout = throughDaemon(where, process.stdout, signal, translate);
   const stderr = terminal ? stdout : throughDaemon(where, process.stderr, signal, translate);
@@ -75,7 +75,7 @@ export async function dockerExec(process: SimulatedProcess, place: HostPlace, op
     unlisten();
     stdin.leave();
     for (const stream of [stdout, stderr]) {
-      // What a destroyed stream still holds would be passed on to outputs that are closed by then.
+      // Unpipe first, or the stream's buffered data would go to outputs that are already closed.
       stream.unpipe();
       stream.destroy();
     }
@@ -87,14 +87,14 @@ function cannotStart(why: string): DockerFailure {
   return new DockerFailure(`OCI runtime exec failed: exec failed: ${why}: unknown`, 126, 'stdout');
 }
 
-/** The passwd of the image. */
+/** The users in the /etc/passwd of the simulated image. */
 const users: readonly ContainerUser[] = [
   {id: 0, group: 0, name: 'root'},
   {id: userId, group: userId, name: 'postgres'},
   {id: 65_534, group: 65_534, name: 'nobody'},
 ];
 
-/** NAME, NUMBER or either with `:GROUP`; undefined: the image's own. */
+/** Parses the value of --user: a name or a number, with an optional `:GROUP`. Returns undefined for the image's default user. */
 function userOf(text: string | undefined): ContainerUser | undefined {
   if (text === undefined || text === '') return undefined;
   const [name = '', group] = text.split(':');
@@ -149,7 +149,7 @@ function environmentOf(
   };
 }
 
-/** A program's output goes through the daemon: while that is frozen, nothing comes. */
+/** Passes a program's output through the Docker daemon, which holds it back while frozen. */
 function throughDaemon(where: ContainerPlace, target: Writable, signal: AbortSignal, translate: boolean): Transform {
   const stream = gate(where, signal, translate ? terminalBytes : chunk => chunk);
   stream.pipe(target, {end: false});

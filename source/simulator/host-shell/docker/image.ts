@@ -24,7 +24,7 @@ function isThere({world, host}: HostPlace): boolean {
   return world.files(host).entry(imageFolder) !== undefined;
 }
 
-/** The id of an image, made of nothing but its name. */
+/** The id of an image, derived only from its name. */
 export function imageId(image: string): string {
   return `sha256:${createHash('sha256').update(image).digest('hex')}`;
 }
@@ -35,7 +35,7 @@ export const imagesOptions: OptionTable = {
   short: {a: 'all', q: 'quiet', f: 'filter'},
 };
 
-/** `docker images [REPOSITORY[:TAG]]` */
+/** Simulates `docker images [REPOSITORY[:TAG]]`. */
 export async function dockerImages(
   process: SimulatedProcess,
   place: HostPlace,
@@ -77,7 +77,7 @@ export async function dockerImages(
 
 export const inspectImageOptions: OptionTable = {flags: [], valued: ['format'], short: {f: 'format'}};
 
-/** `docker image inspect` */
+/** Simulates `docker image inspect`. */
 export async function inspectImages(
   process: SimulatedProcess,
   place: HostPlace,
@@ -139,7 +139,7 @@ export const pullOptions: OptionTable = {
   short: {q: 'quiet', a: 'all-tags'},
 };
 
-/** `docker pull` of the one image that there is. */
+/** Simulates `docker pull`. Only one image exists. */
 export async function dockerPull(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   const [name = ''] = options.words;
   const {registry, repository, tag} = partsOf(name);
@@ -174,7 +174,7 @@ export async function dockerPull(process: SimulatedProcess, place: HostPlace, op
 
 export const inspectManifestOptions: OptionTable = {flags: ['insecure', 'verbose'], valued: [], short: {v: 'verbose'}};
 
-/** `docker manifest inspect`: what the registry has of an image, without pulling it. */
+/** Simulates `docker manifest inspect`, which asks the registry about an image without pulling it. */
 export async function inspectManifest(
   process: SimulatedProcess,
   _place: HostPlace,
@@ -222,7 +222,7 @@ function partsOf(name: string): {registry: string; repository: string; tag: stri
   return {registry, repository, tag};
 }
 
-/** The simulated hosts know Docker's own registry and no other. */
+/** The error for an unreachable registry. The simulated hosts can reach only Docker Hub. */
 function unreachable(registry: string): string {
   const [name = ''] = registry.split(':');
   const isNumber = /^[\d.]+$/.test(name) || name === 'localhost';

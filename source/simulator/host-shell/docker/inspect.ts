@@ -16,7 +16,7 @@ export function dockerInspect(process: SimulatedProcess, place: HostPlace, optio
   return inspect(process, place, options, 'Error: No such object: ');
 }
 
-/** `docker container inspect` words its complaint in another way. */
+/** Simulates `docker container inspect`. It differs from `docker inspect` only in its error message. */
 export function inspectContainers(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   return inspect(process, place, options, 'Error response from daemon: No such container: ');
 }
@@ -49,7 +49,7 @@ async function inspect(
   return missing.length > 0 ? 1 : 0;
 }
 
-/** A container as docker describes it; what docker's templates see as nil is null. */
+/** The JSON of `docker inspect` for a container. Values that Go templates see as nil are null. */
 function inspection(container: ContainerView, {world, host}: HostPlace) {
   const {id, name, image, state, command, environment, restartPolicy, port, labels, volume, startsAsRoot} = container;
   const [path = '', ...args] = command;

@@ -19,7 +19,7 @@ type Step = {
     container: ContainerView,
     options: ShellOptions,
   ) => string | undefined;
-  /** What is said of a container that is not there. */
+  /** The error message for a container that does not exist. */
   missing?: (name: string) => string;
   /** What the command waits for. */
   until?: (now: ContainerView | undefined, before: ContainerView) => boolean;
@@ -102,7 +102,7 @@ const steps: Readonly<Record<string, Step>> = {
   },
 };
 
-/** `docker start`, `stop` and the like, by name: the containers one after the other, as docker prints them. */
+/** `docker start`, `stop` and similar commands, by name. Each handles its containers one after the other, with Docker's output. */
 export const lifecycle: Readonly<Record<string, DockerCommand>> = Object.fromEntries(
   Object.entries(steps).map(([name, step]) => [
     name,
@@ -147,7 +147,7 @@ async function each(
   return 1;
 }
 
-/** One of these for one container, until it is done; docker's complaint otherwise. */
+/** Starts, stops, restarts or kills one container, and waits until that is done. Returns Docker's error message on failure. */
 export async function carryOut(
   command: 'start' | 'stop' | 'restart' | 'kill',
   process: SimulatedProcess,

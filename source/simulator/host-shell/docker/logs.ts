@@ -18,8 +18,8 @@ type Line = {at: number; stream: 'stdout' | 'stderr'; text: string};
 const batch = 200;
 
 /**
- * `docker logs`: the lines of a container from where it is told, and with --follow those that come, until the container ends. A slow reader
- * holds it back, and misses only what the world itself no longer keeps.
+ * `docker logs`: prints a container's lines from the requested start, and with --follow also new lines until the container ends. The command waits for a
+ * slow reader, which misses only the lines that the simulator no longer keeps.
  */
 export async function dockerLogs(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   const {world, host} = place;
@@ -76,7 +76,7 @@ function beginning(lines: readonly Line[], tail: string | undefined, since: numb
   return Math.max(from < 0 ? lines.length : from, lines.length - count);
 }
 
-/** Behind the line that was printed last; the oldest when that one is kept no longer. */
+/** The index after the last printed line; 0 when that line is no longer kept. */
 function after(lines: readonly Line[], last: Line | undefined): number {
   return last === undefined ? 0 : lines.lastIndexOf(last) + 1;
 }

@@ -52,7 +52,7 @@ function text(rows: readonly Row[], options: ShellOptions): string {
   ]);
 }
 
-/** What a template sees, in the order of the alphabet; `{{json .}}` shows all but Label, which is a function. */
+/** The fields for a `docker ps` template, in alphabetical order. `{{json .}}` prints all except Label, which is a function. */
 function templateData(row: Row) {
   const {Command, CreatedAt, ID, Image, labels, volume, ...rest} = row;
   const {Names, Ports, RunningFor, State, Status} = rest;
@@ -73,7 +73,7 @@ function templateData(row: Row) {
   return Object.defineProperty({Command, CreatedAt, ID, Image, ...more}, 'Label', {value: labels});
 }
 
-/** What docker says of a container in a list. */
+/** The row of `docker ps` for a container. */
 export function containerRow(container: ContainerView, {world, host}: HostPlace, whole: boolean): Row {
   return row(container, hostTime(world, host), whole);
 }
@@ -125,7 +125,7 @@ function filters(given: readonly string[]): (container: ContainerView) => boolea
   return container =>
     known.every(key => {
       const values = tests.filter(test => test.key === key).map(test => test.value);
-      // Docker wants all labels, and of everything else one.
+      // A container must match all label filters, but only one value of any other filter.
       if (key === 'label') return values.every(value => matches(container, key, value));
       return values.length === 0 || values.some(value => matches(container, key, value));
     });
@@ -134,7 +134,7 @@ function filters(given: readonly string[]): (container: ContainerView) => boolea
 function matches(container: ContainerView, key: string, value: string): boolean {
   switch (key) {
     case 'name': {
-      // Docker takes a regular expression; names and anchors are what people write.
+      // Docker accepts a regular expression here. The simulator supports only plain names and anchors.
       const plain = value.replace(/^\^?\/?/, '').replace(/\$$/, '');
       if (value.startsWith('^') && value.endsWith('$')) return container.name === plain;
       return value.startsWith('^') ? container.name.startsWith(plain) : container.name.includes(plain);

@@ -15,8 +15,8 @@ export const runOptions = {
 };
 
 /**
- * `docker run --rm --volumes-from CONTAINER IMAGE …` on the files of a container that does not run. What can be run so on a simulated host:
- * `find PGDATA -mindepth 1 -delete`, the script that moves PGDATA aside, and one whose end is `pg_autoctl create postgres`.
+ * Simulates `docker run --rm --volumes-from CONTAINER IMAGE …` on the files of a stopped container. The supported commands are `find PGDATA -mindepth 1
+ * -delete`, the script that moves PGDATA aside, and a script that ends with `pg_autoctl create postgres`.
  */
 export async function dockerRun(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   const [image = '', ...argv] = options.words;

@@ -15,7 +15,7 @@ export const statsOptions: OptionTable = {
 
 const memory = 7.764;
 
-/** `docker stats`: what containers use, once with --no-stream, else every second. */
+/** `docker stats`: prints the resource usage of containers every second, or once with --no-stream. */
 export async function dockerStats(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   const {world, host} = place;
   for (const name of options.words) containerOf(world, host, name);

@@ -9,7 +9,7 @@ export const dockerVersion = '28.2.2';
 
 export const formatOption: OptionTable = {flags: [], valued: ['format'], short: {f: 'format'}};
 
-/** `docker version` */
+/** Simulates `docker version`. */
 export async function printVersion(
   process: SimulatedProcess,
   _place: HostPlace,
@@ -40,7 +40,7 @@ Server: Docker Engine - Community
   return 0;
 }
 
-/** `docker info` */
+/** Simulates `docker info`. */
 export async function printInfo(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   const format = options.value('format');
   const info = infoOf(place);

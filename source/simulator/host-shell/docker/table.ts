@@ -1,6 +1,6 @@
 import {parseTemplate} from '../go-template.ts';
 
-/** Columns of a table of docker: the head, and the field. */
+/** The columns of a Docker table, each as its heading and its field. */
 type Columns<R> = readonly (readonly [head: string, field: keyof R & string])[];
 
 /** Rows as docker prints them: its own table, JSON, a template, or a table of a template. */
@@ -28,7 +28,7 @@ export function formatted<R extends Record<string, unknown>>(
   return aligned([head, ...lines].map(line => line.split('\t')));
 }
 
-/** Columns three spaces apart and ten wide at least, as docker sets them. */
+/** Aligns columns as Docker does: three spaces apart, and at least ten characters wide. */
 function aligned(rows: readonly (readonly string[])[]): string {
   const widths = (rows[0] ?? []).map((_cell, column) =>
     Math.max(7, ...rows.map(cells => (cells[column] ?? '').length)),

@@ -9,7 +9,7 @@ import {formatted} from './table.ts';
 const folder = '/var/lib/docker/volumes';
 const by = {owner: 'root', mode: 0o700};
 
-/** What Compose does before it creates a container: the volume of its data, unless that is there. */
+/** Creates a container's data volume unless it exists, as Compose does before it creates the container. */
 export function makeVolume(files: Files, name: string, project: string): void {
   makeFolders(files, `${folder}/${name}`, by);
   files.write(`${folder}/${name}/project`, project, by);
@@ -17,7 +17,7 @@ export function makeVolume(files: Files, name: string, project: string): void {
 
 export const volumeListOptions = {flags: ['quiet'], valued: ['filter', 'format'], short: {q: 'quiet', f: 'filter'}};
 
-/** `docker volume ls`, also by the Compose project. */
+/** Simulates `docker volume ls`, including the filter by Compose project. */
 export async function listVolumes(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   const files = place.world.files(place.host);
   const projects = options.values('filter').flatMap(filter => /^label=.*\.project=(.*)$/.exec(filter)?.[1] ?? []);
@@ -35,7 +35,7 @@ export async function listVolumes(process: SimulatedProcess, place: HostPlace, o
   return 0;
 }
 
-/** `docker volume inspect` */
+/** Simulates `docker volume inspect`. */
 export async function inspectVolumes(
   process: SimulatedProcess,
   place: HostPlace,
@@ -49,7 +49,7 @@ export async function inspectVolumes(
   return 0;
 }
 
-/** `docker volume rm` */
+/** Simulates `docker volume rm`. */
 export async function removeVolumes(
   process: SimulatedProcess,
   place: HostPlace,

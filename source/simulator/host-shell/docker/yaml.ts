@@ -1,6 +1,6 @@
 import {parse, stringify} from 'yaml';
 
-/** YAML, in a file of its own: only who starts containers pays for loading it. */
+/** Parses YAML. This is a separate module, so that the YAML library is loaded only when Compose needs it. */
 export function readYaml(text: string): unknown {
   return parse(text);
 }

@@ -22,7 +22,7 @@ export type KeeperAction =
   | 'stopReplicating'
   | 'drop';
 
-/** An edge of the keeper's state machine: what pg_autoctl says of it, what it does, and how long that takes (ms). */
+/** A transition of the keeper's state machine: pg_autoctl's description, the action, and the range of its duration in ms. */
 export type KeeperEdge = {comment: string; action: KeeperAction; shortest: number; longest: number};
 
 const removed = 'Other node was forcibly removed, now single';
@@ -42,7 +42,7 @@ const waitForPrimary = 'Waiting for the primary to disable sync replication befo
 const follow = 'Start following a primary';
 const joinSecondary = 'A failover candidate has been selected, stop replication';
 
-/** From, to, comment, action, and the time it takes as recorded on a small database. */
+/** A transition as [from, to, comment, action, shortest ms, longest ms]. The durations were measured on a small database. */
 type Line = readonly [ReplicationState, ReplicationState, string, KeeperAction, number, number];
 
 const lines: readonly Line[] = [

@@ -2,7 +2,7 @@ import {type AutoctlLevel, log} from '../log-lines.ts';
 import type {DataNode, Simulation} from '../simulation.ts';
 import type {ServiceLine} from './service-lines.ts';
 
-/** What comes again every second is said once a minute. */
+/** Logs a keeper message at most once a minute, even if it recurs every second. */
 export function complain(simulation: Simulation, node: DataNode, level: AutoctlLevel, message: string): void {
   const minute = Math.floor(simulation.engine.now() / 60_000);
   const complaint = `${minute} ${message}`;

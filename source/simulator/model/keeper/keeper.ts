@@ -13,20 +13,20 @@ import {beginAction, finishAction} from './transition.ts';
 /** PG_AUTOCTL_KEEPER_SLEEP_TIME, and network_partition_timeout. */
 const sleepTime = 1000;
 const partitionTimeout = 20_000;
-/** Each round asks Postgres two or three things, and waits 2 s for an answer to each. */
+/** The extra time of a keeper round while PostgreSQL hangs: the keeper sends two or three queries, and waits 2 s for each. */
 const unanswered: readonly [number, number] = [4000, 6000];
 /** How often PostgreSQL has to fail to start before the keeper reports that it does not run. */
 const startRetries = 3;
 /** The range of milliseconds that PostgreSQL takes for its first start in a container. */
 const firstStart: readonly [number, number] = [1100, 1900];
 const restart: readonly [number, number] = [250, 700];
-/** Asked for its position some seconds (not at once, not long) after it lost its upstream, a standby takes this much longer. */
+/** The extra milliseconds that a standby needs to report its LSN when it lost its upstream a few seconds earlier. */
 const afterLoss: readonly [number, number] = [1000, 1900];
-/** A node that joins with the data of an earlier time only starts it. */
+/** The milliseconds that a node needs to join when it reuses its old data, and only has to start PostgreSQL. */
 const withoutBaseBackup: readonly [number, number] = [900, 1900];
 const lostBetween: readonly [number, number] = [600, 10_000];
 
-/** The keeper's loop begins: from now on it reports once a second. `ended` is called when it is through for good (dropped). */
+/** Starts the keeper's loop, which reports to the monitor once a second. Calls `ended` when the node has been dropped. */
 export function beginLoop(simulation: Simulation, node: DataNode, ended: () => void): void {
   resumeLoop(simulation, node, ended);
   node.keeper.firstRound = true;
@@ -45,7 +45,7 @@ export function resumeLoop(simulation: Simulation, node: DataNode, ended: () => 
   schedule(simulation, node, 10, ended);
 }
 
-/** The loop ends with its container. */
+/** Stops the keeper's loop, because its container has stopped. */
 export function endLoop(node: DataNode): void {
   node.keeper.running = false;
   node.keeper.busy = false;
@@ -53,7 +53,7 @@ export function endLoop(node: DataNode): void {
   node.keeper.next = undefined;
 }
 
-/** The monitor has said that something changed in the node's group: a keeper that sleeps looks at once. */
+/** Wakes a sleeping keeper after the monitor has announced a change in its group. */
 export function wakeKeeper(simulation: Simulation, node: DataNode): void {
   const {keeper} = node;
   if (!keeper.running || keeper.busy || keeper.next === undefined || !keeper.couldContact) return;
@@ -117,7 +117,7 @@ function round(simulation: Simulation, node: DataNode, ended: () => void): void 
   if (!reached || !ensureState(simulation, node, state, first, next)) next();
 }
 
-/** Reports to the monitor. True when this very report made it assign another state. */
+/** Reports the node's state to the monitor. Returns true when this report made the monitor assign another state. */
 function report(simulation: Simulation, node: DataNode, state: KeeperFile): boolean {
   const {keeper, postgres} = node;
   const {database} = simulation.monitor;
@@ -147,15 +147,15 @@ function report(simulation: Simulation, node: DataNode, state: KeeperFile): bool
   return before !== answer.assigned;
 }
 
-/** The first report after a start says that Postgres does not run; later a primary's keeper first tries to start it again. */
+/** Whether the keeper reports PostgreSQL as running. After its first round, a primary's keeper says yes while it still tries to restart it. */
 function saysRunning({keeper, postgres}: DataNode, role: ReplicationState): boolean {
   if (postgres.running) return true;
   return canTakeWrites(role) && !keeper.firstRound && keeper.failedStarts < startRetries;
 }
 
 /**
- * No monitor: a primary that has been without any standby for too long stops its PostgreSQL. It notes the time of its last standby only while the
- * monitor is away, so one that has lost its standbys before, and the monitor for the first time, continues (in_network_partition in service_keeper.c).
+ * Without the monitor, a primary stops PostgreSQL when it has had no standby for too long. The keeper notes standby contact only while the monitor is
+ * away. So a primary that lost its standbys before it first loses the monitor keeps running (in_network_partition in service_keeper.c).
  */
 function withoutMonitor(simulation: Simulation, node: DataNode, state: KeeperFile, now: number): void {
   const {keeper, postgres} = node;
@@ -247,7 +247,7 @@ const running: readonly ReplicationState[] = [
 ];
 const stopped: readonly ReplicationState[] = ['draining', 'demote_timeout', 'demoted'];
 
-/** keeper_ensure_current_state: starts or stops Postgres as the state wants it. True when that takes a while; `then` follows. */
+/** Starts or stops PostgreSQL as the state requires (keeper_ensure_current_state). Returns true if that takes time, and then calls `then`. */
 function ensureState(
   simulation: Simulation,
   node: DataNode,
@@ -274,13 +274,13 @@ function ensureState(
       complain(simulation, node, 'ERROR', problem);
       complain(simulation, node, 'ERROR', 'Failed to restart PostgreSQL, see PostgreSQL logs for instance');
     }
-    // What the monitor said in the meantime is looked at without sleep.
+    // If the monitor has assigned another state in the meantime, the keeper continues without sleeping.
     then(simulation.monitor.database.node(state.nodeId)?.goalstate !== state.assigned);
   });
   return true;
 }
 
-/** keeper_should_ensure_current_state_before_transition; what it adds to the time of the transition. */
+/** Starts PostgreSQL before a transition if needed (keeper_should_ensure_current_state_before_transition). Returns the extra milliseconds. */
 function ensureBefore(simulation: Simulation, node: DataNode, state: KeeperFile): number {
   const {postgres} = node;
   const exempt = stopped.includes(state.assigned) || stopped.includes(state.role) || state.role === 'secondary';

@@ -7,7 +7,7 @@ import {beginLoop, endLoop} from './keeper.ts';
 import {say} from './keeper-log.ts';
 import {insidePids, startLines} from './service-lines.ts';
 
-/** How often pg_autoctl starts its keeper before it gives up (supervisor.c), and with what it then ends. */
+/** How often pg_autoctl starts its keeper before it gives up (supervisor.c), and its exit status in that case. */
 const attempts = 5;
 const gaveUp = 12;
 
@@ -30,7 +30,7 @@ export function startNode(simulation: Simulation, node: DataNode, exit: (code: n
   askMonitor(simulation, node, exit, 1);
 }
 
-/** `pg_autoctl create postgres` without `--run`: registers the node and makes its data; `ended` gets the exit status. */
+/** `pg_autoctl create postgres` without `--run`: registers the node and creates its data directory. `ended` gets the exit status. */
 export function createNode(simulation: Simulation, node: DataNode, ended: (status: number) => void): void {
   const {engine, monitor} = simulation;
   if (node.state !== undefined && monitor.database.node(node.state.nodeId) !== undefined) {

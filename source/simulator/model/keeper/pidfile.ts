@@ -4,26 +4,26 @@ import type {ContainerState} from '../simulation.ts';
 import {insidePids} from './service-lines.ts';
 
 /**
- * pg_autoctl's pidfile in a container whose /tmp is no tmpfs: it outlives the process when that is killed, and the next one has the same
- * number. With a tmpfs there is nothing to keep.
+ * Takes pg_autoctl's pidfile, or returns false if a stale one blocks the start. Unless /tmp is a tmpfs, the file survives a kill, and the next
+ * pg_autoctl in the container has the same pid.
  */
 export function takePidfile(container: ContainerState): boolean {
   if (container.tmpfs) return true;
   const {files} = container.host;
   const path = pidfileOf(container);
-  // A process that does not exist holds nothing: then the file is removed, as pg_autoctl does (pidfile.c).
+  // A pidfile with the pid of a process that does not exist is replaced, as pg_autoctl does (pidfile.c).
   if (files.entry(path)?.content.trim() === String(insidePids.autoctl)) return false;
   makeFolders(files, parentOf(path), {owner: 'root', mode: 0o755});
   files.write(path, `${insidePids.autoctl}\n`, {owner: 'root', mode: 0o644});
   return true;
 }
 
-/** pg_autoctl ends in good order. */
+/** Removes the pidfile, as pg_autoctl does on a clean exit. */
 export function removePidfile(container: ContainerState): void {
   container.host.files.remove(pidfileOf(container), false);
 }
 
-/** What it says when another one seems to run, and the status with which it ends (cli_create_node.c, supervisor.c). */
+/** The error and the exit status of pg_autoctl when the pidfile suggests that another instance runs (cli_create_node.c, supervisor.c). */
 export function pidfileRefusal(create: boolean): {message: string; status: number} {
   const pid = insidePids.autoctl;
   return create

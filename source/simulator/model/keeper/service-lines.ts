@@ -3,13 +3,13 @@ import type {AutoctlLevel} from '../log-lines.ts';
 import {autoctlFiles} from '../machines/container-files.ts';
 import {dataDirectory} from '../machines/places.ts';
 
-/** Process numbers inside a container: pg_autoctl, and the two services that it starts first. */
+/** The process ids inside a container: pg_autoctl, and the two services that it starts first. */
 export const insidePids = {autoctl: 1, postgres: 20, service: 21} as const;
 
-/** A line of pg_autoctl before it is written: whose it is, and what it says. */
+/** A log line of pg_autoctl, before it is formatted. */
 export type ServiceLine = {pid: number; level: AutoctlLevel; message: string};
 
-/** What pg_autoctl says when it starts its services. */
+/** The log lines of pg_autoctl when it starts its services. */
 export function startLines(service: 'node-active' | 'listener'): readonly ServiceLine[] {
   const program = (name: string) => ` /usr/bin/pg_autoctl do service ${name} --pgdata ${dataDirectory} -v`;
   return [
@@ -20,7 +20,7 @@ export function startLines(service: 'node-active' | 'listener'): readonly Servic
   ];
 }
 
-/** What its controller of Postgres says when Postgres runs. */
+/** The log lines of pg_autoctl's Postgres controller when PostgreSQL has started. */
 export function servingLines(port: number, pid: number): readonly ServiceLine[] {
   return [
     info(pid, ` /usr/lib/postgresql/15/bin/postgres -D ${dataDirectory} -p ${port} -h *`),
@@ -28,7 +28,7 @@ export function servingLines(port: number, pid: number): readonly ServiceLine[] 
   ];
 }
 
-/** What its controller of Postgres says when it is told to end. */
+/** The log lines of pg_autoctl and its Postgres controller on SIGTERM. */
 export const terminationLines: readonly ServiceLine[] = [
   info(insidePids.autoctl, 'pg_autoctl received signal SIGTERM, terminating'),
   info(insidePids.postgres, 'Postgres controller service received signal SIGTERM, terminating'),
@@ -36,7 +36,7 @@ export const terminationLines: readonly ServiceLine[] = [
   info(insidePids.postgres, `/usr/lib/postgresql/15/bin/pg_ctl --pgdata ${dataDirectory} --wait stop --mode fast`),
 ];
 
-/** What the monitor's listener says when it listens. */
+/** The log lines of the monitor's listener service when it starts. */
 export function listeningLines(address: string, port: number): readonly ServiceLine[] {
   return [
     info(insidePids.service, `Managing the monitor at postgres://autoctl_node@${address}:${port}/pg_auto_failover`),
@@ -46,7 +46,7 @@ export function listeningLines(address: string, port: number): readonly ServiceL
   ];
 }
 
-/** What a keeper says when its loop begins. */
+/** The log lines of a keeper when its loop starts. */
 export function runningLines(pid: number, state: string): readonly ServiceLine[] {
   return [
     info(pid, `Reloaded the new configuration from "${autoctlFiles.config}"`),
@@ -54,7 +54,7 @@ export function runningLines(pid: number, state: string): readonly ServiceLine[]
   ];
 }
 
-/** What a keeper says of the nodes beside it when it has first asked for them. */
+/** The log lines of a keeper after it has first fetched the list of the other nodes. */
 export function otherNodesLines(
   pid: number,
   others: readonly Parameters<typeof nodeText>[0][],

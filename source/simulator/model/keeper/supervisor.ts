@@ -5,7 +5,7 @@ import {type DataNode, nextPid, type Simulation} from '../simulation.ts';
 import type {Supervisor} from '../world.ts';
 import {hostNamed} from '../world-faults.ts';
 
-/** What Postgres takes to end in good order, and its service to be there again (ms). */
+/** The ranges of milliseconds that PostgreSQL needs for a clean shutdown, and that its service needs to start again. */
 const stopping: readonly [number, number] = [300, 700];
 const starting: readonly [number, number] = [50, 250];
 

@@ -10,13 +10,13 @@ import {liveSynchronous, settle, writeGap} from '../postgres/wal.ts';
 import type {DataNode, Simulation} from '../simulation.ts';
 import type {KeeperAction} from './keeper-edges.ts';
 
-/** A timeline fork: starting fails only after Postgres has been waited for. */
+/** How long pg_autoctl waits for PostgreSQL before a start fails because of a timeline fork. */
 const startTimeout = 10_000;
 
-/** A database that is copied again: bytes a second of a base backup. */
+/** How long pg_rewind takes. */
 const rewindMilliseconds = 900;
 
-/** Does what comes first on an edge, and says how much longer the whole takes than usual (ms). */
+/** Performs the first part of a keeper transition. Returns how many milliseconds longer than usual the transition takes. */
 export function beginAction(simulation: Simulation, node: DataNode, action: KeeperAction): number {
   const {postgres} = node;
   settle(simulation, node.group);
@@ -44,7 +44,7 @@ export function beginAction(simulation: Simulation, node: DataNode, action: Keep
   }
 }
 
-/** Does what an edge is about. Undefined: done; otherwise why not, as pg_autoctl says it. */
+/** Completes a keeper transition. Returns undefined on success, or else the error message of pg_autoctl. */
 export function finishAction(simulation: Simulation, node: DataNode, action: KeeperAction): string | undefined {
   const {postgres} = node;
   settle(simulation, node.group);
@@ -102,7 +102,7 @@ function startAsPrimary(simulation: Simulation, node: DataNode, alone: boolean):
   return startPostgres(simulation, node);
 }
 
-// fsm_enable_sync_rep: without a synchronous standby that streams it fails, and is tried again for ever.
+// fsm_enable_sync_rep: this fails while no synchronous standby is streaming, and the keeper retries it forever.
 function enableSync(simulation: Simulation, node: DataNode): string | undefined {
   const {postgres, group} = node;
   if (!postgres.running) return 'Failed to connect to the local Postgres instance';
@@ -125,7 +125,7 @@ function promote(simulation: Simulation, node: DataNode, readOnly: boolean): str
   return undefined;
 }
 
-/** standby_init_database: data that is there is used as it is, without a rewind. */
+/** standby_init_database: reuses an existing data directory without pg_rewind, or else takes a base backup. */
 function initStandby(simulation: Simulation, node: DataNode): string | undefined {
   return node.postgres.hasData
     ? follow(simulation, node, primaryToFollow(simulation, node))
@@ -193,7 +193,7 @@ function fastForward(simulation: Simulation, node: DataNode): string | undefined
   return undefined;
 }
 
-/** The node that a base backup is being copied from into this one. */
+/** The node from which this node is taking a base backup; undefined when it takes none. */
 export function copiesFrom(simulation: Simulation, node: DataNode): DataNode | undefined {
   const {state, keeper, postgres} = node;
   const begins = state?.role === 'wait_standby' && state.assigned === 'catchingup';
@@ -201,7 +201,7 @@ export function copiesFrom(simulation: Simulation, node: DataNode): DataNode | u
   return nodeById(node, primaryToFollow(simulation, node));
 }
 
-/** The node id that a standby is to follow: the primary, or the one that is being promoted. */
+/** The id of the node that a standby should follow: the primary, or the node that is being promoted. */
 function primaryToFollow(simulation: Simulation, node: DataNode): number | undefined {
   const rows = simulation.monitor.database.group(node.formation, node.group.number);
   const row = primaryOf(rows) ?? rows.find(isBeingPromoted) ?? primaryOrDemotedOf(rows);

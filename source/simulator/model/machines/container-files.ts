@@ -2,7 +2,7 @@ import {createFiles, type FileComplaint, type Files, parentOf} from './files.ts'
 import {dataDirectory, homeDirectory as home, monitorUri} from './places.ts';
 import type {ContainerPlace} from './program.ts';
 
-/** Where pg_autoctl keeps its files of a container. */
+/** The paths of pg_autoctl's files in a container. */
 export const autoctlFiles = {
   config: `${home}/.config/pg_autoctl${dataDirectory}/pg_autoctl.cfg`,
   state: `${home}/.local/share/pg_autoctl${dataDirectory}/pg_autoctl.state`,
@@ -10,12 +10,12 @@ export const autoctlFiles = {
   pid: `/tmp/pg_autoctl${dataDirectory}/pg_autoctl.pid`,
 };
 
-/** Where a host keeps what was copied into a container. */
+/** The path on the host of a file that was copied into a container. */
 export function overlayPath(container: string, path: string): string {
   return `/var/lib/docker/overlay2/${container}${path}`;
 }
 
-/** What a container calls itself, and what a host does: its own name. */
+/** The hostname of a place: the short id in a container, or the host's name on a host. */
 export function machineName({world, host, container}: ContainerPlace): string {
   const id = world.containers(host).find(each => each.name === container)?.id;
   return id?.slice(0, 12) ?? container;
@@ -53,13 +53,13 @@ export function containerFiles(place: ContainerPlace): Map<string, string> {
   return files;
 }
 
-/** Folders of the image and of PGDATA that are there although no file in them can be read. */
+/** The folders of the image and of PGDATA that exist, although the simulator has no files in them. */
 const otherFolders = [
   ...['/bin', '/home', '/opt', '/root', '/run', '/srv', '/tmp', '/usr/bin', '/var/log'],
   ...['base', 'log', 'pg_wal'].map(name => `${dataDirectory}/${name}`),
 ];
 
-/** The disk as the programs of a host or of a container see it. That of a container is put together when it is read: nothing can be written. */
+/** The filesystem that the programs of a host or a container see. A container's filesystem is built on demand, and is read-only. */
 export function filesOf(place: ContainerPlace): Files {
   if (place.files !== undefined) return place.files;
   const {world, host, container} = place;

@@ -11,12 +11,12 @@ import {type ContainerState, type DataNode, nextPid, type Simulation} from '../s
 /** Docker's first delay before it restarts a container that has exited. The delay doubles, up to a minute. */
 const firstBackOff = 100;
 const longestBackOff = 60_000;
-/** A container that ran for this long begins at the first back-off again. */
+/** After a container has run this long, Docker resets its restart delay. */
 const settledAfter = 10_000;
 /** How long `docker stop` waits before it kills. */
 const stopTimeout = 10_000;
 
-/** Starts a container; what is in it begins a moment later. Docker counts only its own restarts, and begins again at a start by hand. */
+/** Starts a container; its processes start a moment later. `restarts` counts only Docker's automatic restarts, and a manual start resets it. */
 export function startContainer(simulation: Simulation, container: ContainerState, restarts = 0): void {
   if (container.state === 'running') return;
   const {engine} = simulation;
@@ -44,7 +44,7 @@ export function startContainer(simulation: Simulation, container: ContainerState
   });
 }
 
-/** `docker stop`: Postgres ends in good order. It is over after half a second. */
+/** `docker stop`: PostgreSQL shuts down cleanly, which takes about half a second. */
 export function stopContainer(
   simulation: Simulation,
   container: ContainerState,
@@ -60,7 +60,7 @@ export function stopContainer(
     return;
   }
   if (container.state === 'paused') {
-    // Frozen, it hears of nothing: it is killed when its time to stop is over.
+    // A paused container cannot handle SIGTERM, so Docker kills it after the stop timeout.
     engine.after(stopTimeout, () => {
       if (container.state !== 'paused') return;
       killContainer(simulation, container);
@@ -98,14 +98,14 @@ export function killContainer(simulation: Simulation, container: ContainerState)
   end(simulation, container, 137);
 }
 
-/** The machine lost its power: nothing says good-bye. */
+/** Ends a container's processes on a power cut, without log lines or Docker events. */
 export function losePower(simulation: Simulation, container: ContainerState): void {
   container.life += 1;
   container.held = [];
   endInside(simulation, container, crashPostgres);
 }
 
-/** The machine is back: Docker starts what ran, as its restart policy says. */
+/** After a reboot, Docker starts the container again if its restart policy says so. */
 export function afterBoot(simulation: Simulation, container: ContainerState): void {
   const ran = ['running', 'restarting', 'paused'].includes(container.state);
   const wanted =
@@ -137,7 +137,7 @@ export function emit(simulation: Simulation, container: ContainerState, action: 
   });
 }
 
-/** What is in the container ended by itself; the restart policy decides what follows. */
+/** Handles the exit of a container's main process. The restart policy decides whether the container starts again. */
 export function exitContainer(simulation: Simulation, container: ContainerState, code: number): void {
   if (container.state !== 'running') return;
   const {engine} = simulation;

@@ -3,11 +3,11 @@ import type {DiskReading} from '../../../cluster/snapshot.ts';
 import type {World} from '../world.ts';
 import {dataDirectory, homeDirectory} from './places.ts';
 
-/** The WAL that PostgreSQL keeps for standbys that come back (wal_keep_size of pg_auto_failover), and the segment that it writes. */
+/** The bytes of WAL that PostgreSQL keeps for returning standbys (wal_keep_size of pg_auto_failover), and the size of a WAL segment. */
 const walKept = 8 * 1024 ** 3;
 const walSegment = 16 * 1024 ** 2;
 
-/** Kilobytes that the folders of a container have, by their paths. */
+/** The sizes of a container's folders in kilobytes, by path. */
 export function folderKilobytes(world: World, host: string, container: string): ReadonlyMap<string, number> {
   const keeper = world.keeper(host, container);
   const wal =
@@ -18,7 +18,7 @@ export function folderKilobytes(world: World, host: string, container: string): 
   ]);
 }
 
-/** The disk of a host as `df -Pk` prints it in kilobytes: in a container below its volume. */
+/** The disk usage of a host in kilobytes, as `df -Pk` prints it. A container's volume is on this disk. */
 export function diskKilobytes(world: World, host: string) {
   const disk = world.host(host)?.disk ?? {totalBytes: 0, usedBytes: 0};
   const [total, used] = [Math.floor(disk.totalBytes / 1024), Math.floor(disk.usedBytes / 1024)];
@@ -29,7 +29,7 @@ export function diskKilobytes(world: World, host: string) {
 /** Each simulated machine has 8 GB of memory, and uses less than half of it. */
 const memory = {totalBytes: 8 * 1024 ** 3, availableBytes: 5 * 1024 ** 3, killed: 0};
 
-/** What the console's look into a container tells beside its disks. */
+/** The results of the console's container checks, other than the disks. */
 function containerChecks(world: World, host: string, container: string): ContainerChecks {
   const view = world.containers(host).find(each => each.name === container);
   return {memory, keepsState: true, ...(view === undefined ? {} : {keepsPidfile: !view.tmpfs})};
@@ -48,7 +48,7 @@ export function checksText(world: World, host: string, container: string): strin
   ].join('\n');
 }
 
-/** How much room psql's shell says that there is. */
+/** The free disk space, as the console's shell command inside psql prints it. */
 export function spaceText(world: World, host: string): string {
   const {total, free} = diskKilobytes(world, host);
   return ['', '/pg_wal/']
@@ -56,7 +56,7 @@ export function spaceText(world: World, host: string): string {
     .join('');
 }
 
-/** What the console's reading of the disk of a container gives. */
+/** The result of the console's disk reading for a container. */
 export function diskReading(world: World, host: string, container: string): DiskReading {
   const {device, total, used, free} = diskKilobytes(world, host);
   const folders = folderKilobytes(world, host, container);

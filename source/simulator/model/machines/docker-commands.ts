@@ -117,7 +117,7 @@ export function createDocker(simulation: Simulation): DockerCommands {
           if (!volumes) container.host.volumes.set(name, {state: node.state, postgres: node.postgres});
           simulation.nodes = simulation.nodes.filter(other => other !== node);
           node.group.nodes = node.group.nodes.filter(other => other !== node);
-          // A cluster that is created after this one has nothing of it.
+          // Forget the group when its last node and volume are gone, so that a new cluster inherits nothing from it.
           const isKept = [...simulation.hosts.values()].some(host => host.volumes.size > 0);
           if (volumes && node.group.nodes.length === 0 && !isKept)
             simulation.groups = simulation.groups.filter(other => other !== node.group);

@@ -1,14 +1,14 @@
 /** A file or a folder of a simulated disk. */
 export type FileEntry = {
   kind: 'file' | 'directory';
-  /** Of a file, as UTF-8. */
+  /** The text of a file, as UTF-8. */
   content: string;
   mode: number;
   owner: string;
   modifiedAt: number;
 };
 
-/** What a call says when it cannot be done, in the words of the C library. */
+/** The error of a file operation, worded as in the C library. */
 export type FileComplaint =
   | 'No such file or directory'
   | 'Is a directory'
@@ -18,12 +18,12 @@ export type FileComplaint =
   | 'Device or resource busy'
   | 'Read-only file system';
 
-/** Bytes of a file; a folder takes a block. */
+/** The size of a file in bytes. A folder takes one block. */
 export function sizeOf({kind, content}: FileEntry): number {
   return kind === 'directory' ? 4096 : Buffer.byteLength(content);
 }
 
-/** A small disk: absolute paths without a slash at the end. Each change gives undefined, or why it cannot be. */
+/** A small in-memory filesystem. Paths are absolute, without a trailing slash. Each change returns undefined, or an error. */
 export type Files = {
   entry(path: string): FileEntry | undefined;
   /** The paths of all files below a folder. */
@@ -37,7 +37,7 @@ export type Files = {
   change(path: string, how: Partial<Pick<FileEntry, 'mode' | 'owner'>>): FileComplaint | undefined;
 };
 
-/** An empty disk with these folders and files; `now` is the clock of its machine. */
+/** Creates a filesystem with these folders and files. `now` is the clock of its host. */
 export function createFiles(now: () => number, content: ReadonlyMap<string, string | undefined>): Files {
   const entries = new Map<string, FileEntry>();
   const put = (path: string, text: string | undefined, owner: string, mode: number) =>
@@ -117,7 +117,7 @@ export function makeFolders(files: Files, path: string, by: {owner: string; mode
   files.makeDirectory(path, by);
 }
 
-/** An absolute path without `.`, `..` and slashes that say nothing. */
+/** Resolves a path into an absolute one without `.`, `..` and redundant slashes. */
 export function absolutePath(path: string, directory: string): string {
   const parts: string[] = [];
   for (const part of `${path.startsWith('/') ? '' : `${directory}/`}${path}`.split('/')) {

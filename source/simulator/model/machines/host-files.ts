@@ -3,7 +3,7 @@ import type {Host} from '../simulation.ts';
 /** This folder exists once Docker has the image of pg_auto_failover. */
 export const imageFolder = '/var/lib/docker/image';
 
-/** What the disk of a host has on it from its installation; without a text it is a folder. */
+/** The files of a freshly installed host, by path. An entry without text is a folder. */
 export function hostFiles(
   name: string,
   hosts: readonly {name: string; address: string}[],
@@ -35,7 +35,7 @@ export function hostFiles(
   ]);
 }
 
-/** The Compose file of a host, as whoever set the cluster up left it there. */
+/** Writes the Compose file that describes the containers of a host. */
 export function writeComposeFile(host: Host): void {
   const containers = [...host.containers.values()];
   const services = containers.map(

@@ -16,7 +16,7 @@ export function powerOff(simulation: Simulation, host: Host): void {
   announce(simulation, host, 'power-off');
 }
 
-/** Switches it on: after some seconds its daemons run, and docker starts the containers that ran. */
+/** Powers a host on. After a few seconds its daemons run, and Docker starts the containers that were running before. */
 export function powerOn(simulation: Simulation, host: Host): void {
   if (host.powered || host.booting !== undefined) return;
   const {engine} = simulation;
@@ -31,12 +31,12 @@ export function powerOn(simulation: Simulation, host: Host): void {
   });
 }
 
-/** Settles what flows in every group, before something changes for all. */
+/** Brings the WAL of every group up to the present. Call this before a change that affects all groups. */
 export function settleAll(simulation: Simulation): void {
   for (const group of simulation.groups) settle(simulation, group);
 }
 
-/** Says that a host changed. */
+/** Emits the event for a change of a host's power, network or daemons. */
 export function announce(
   simulation: Simulation,
   host: Host,

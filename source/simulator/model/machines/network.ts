@@ -1,15 +1,15 @@
 import type {ContainerState, Host, Simulation} from '../simulation.ts';
 
-/** `unreachable`: the machine is off, and its neighbours say so after 3 s; `lost`: packets vanish. */
+/** `unreachable`: the host is off, so a connection fails after 3 s. `lost`: packets are dropped without an error. */
 type Route = 'open' | 'unreachable' | 'lost';
 
 /** An end of a connection: a machine, or what runs in a container on it. */
 type End = Host | {host: Host; container: ContainerState | undefined};
 
-/** Whether packets get from one end to the other and back; undefined is the outside, where console and application are. */
+/** Whether packets get from one end to the other and back. An undefined end is the outside, where the console and the application are. */
 export function routeBetween(simulation: Simulation, one: End | undefined, other: End | undefined): Route {
   const route = routeOfHosts(simulation, hostOf(one), hostOf(other));
-  // What is frozen takes what comes, and says nothing.
+  // A frozen process never answers, which looks like lost packets.
   return route === 'open' && (isFrozen(one) || isFrozen(other)) ? 'lost' : route;
 }
 
@@ -31,7 +31,7 @@ function routeOfHosts(simulation: Simulation, from: Host | undefined, to: Host |
   return from !== undefined && to !== undefined && partitions.has(pairOf(from.name, to.name)) ? 'lost' : 'open';
 }
 
-/** Milliseconds a round trip. */
+/** The round-trip time between two hosts, in milliseconds. */
 export function roundTrip(from: Host | undefined, to: Host | undefined): number {
   if (from === to) return 0.05;
   return 0.4 + (from?.delay ?? 0) + (to?.delay ?? 0);

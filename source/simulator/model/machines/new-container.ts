@@ -7,7 +7,7 @@ import type {NewContainer} from '../world.ts';
 /** The image that the simulated hosts have. */
 const defaultImage = 'citusdata/pg_auto_failover:15';
 
-/** The words that tell pg_autoctl PGDATA where the environment does not. */
+/** The arguments that pass PGDATA to pg_autoctl when the environment does not have it. */
 const pgdataWords = ['--pgdata', '/var/lib/postgres/pgaf'];
 
 /** A container that was created and has not run. */
@@ -55,7 +55,7 @@ export function newContainer(host: Host, settings: NewContainer): ContainerState
   };
 }
 
-/** What `pgaf bootstrap` and Compose leave on the containers of a settled cluster; the configuration has changed since. */
+/** The labels of `pgaf bootstrap` and Compose on the containers of a ready-made cluster. They describe an outdated configuration. */
 function usualLabels(name: string): Readonly<Record<string, string>> {
   return {
     'com.docker.compose.project': 'pgaf',
@@ -66,7 +66,7 @@ function usualLabels(name: string): Readonly<Record<string, string>> {
   };
 }
 
-/** The data node in a container; its group is made when it is the first. */
+/** Creates the data node for a container, and also its group if this is the group's first node. */
 export function newNode(
   simulation: Simulation,
   container: ContainerState,
@@ -135,7 +135,7 @@ function systemIdentifierOf({formation, number}: ReplicationGroup): string {
   return String(7_277_694_203_142_172_000n + BigInt(place * 1_000_003 + number * 7919 + 922));
 }
 
-/** 64 hexadecimal digits that depend on nothing but the name. */
+/** A container id of 64 hexadecimal digits, derived only from the name. */
 function idOf(name: string): string {
   let hash = 0x811c9dc5;
   let id = '';

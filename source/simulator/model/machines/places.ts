@@ -9,7 +9,7 @@ export const dataDirectory = `${homeDirectory}/pgaf`;
 /** The user `postgres` of the image, who owns PGDATA. */
 export const userId = 999;
 
-/** The address at which the monitor is registered with its nodes. */
+/** The URI with which the nodes connect to the monitor. */
 export function monitorUri(world: World): string {
   const address = world.host(world.monitor.host)?.address ?? world.monitor.host;
   return `postgres://autoctl_node@${address}:${world.monitor.port}/pg_auto_failover?sslmode=prefer`;

@@ -3,18 +3,18 @@ import type {World} from '../world.ts';
 import type {Files} from './files.ts';
 
 /**
- * What a program of the embedded cluster gets to see of its surroundings: it reads and writes its streams and returns its exit status. It ends soon
- * after `signal` aborts (the session was closed, or the container died), and leaves no listener on the world behind.
+ * The environment of a simulated program. The program uses these streams and returns its exit status. It must end soon after `signal` aborts (the
+ * session was closed, or the container died), and must remove its listeners from the world.
  */
 export type SimulatedProcess = {
-  /** The name it was called by, then its arguments. */
+  /** The program's name, followed by its arguments. */
   argv: readonly string[];
-  /** Where it runs; its home unless given. */
+  /** The working directory; the user's home by default. */
   directory?: string;
-  /** Whom `docker exec -u` named; the image's own user unless given. */
+  /** The user from `docker exec -u`; the image's user by default. */
   user?: ContainerUser;
   environment: Readonly<Record<string, string>>;
-  /** Ends when the other side closes it. With a terminal: the keys, raw; the program echoes. */
+  /** Standard input, which ends when the other side closes it. With a terminal it delivers raw keys, and the program echoes them. */
   stdin: Readable;
   /** Honours backpressure: `write` returns false, and 'drain' follows. */
   stdout: Writable;
@@ -24,7 +24,7 @@ export type SimulatedProcess = {
   signal: AbortSignal;
 };
 
-/** A user of a container, by number; without a name when its passwd has none. */
+/** A user in a container. `name` is undefined when /etc/passwd has no entry for the id. */
 export type ContainerUser = {id: number; group: number; name: string | undefined};
 
 /** The window of a program that was started with a terminal. The values change with the window. */
@@ -35,14 +35,14 @@ export type SimulatedTerminal = {
   onResize(listener: () => void): () => void;
 };
 
-/** A program inside a container: it also knows where it runs. */
+/** A simulated program in a container. `place` tells it which host and container it runs in. */
 export type ContainerProgram = (process: SimulatedProcess, place: ContainerPlace) => Promise<number>;
 
 export type ContainerPlace = {
   world: World;
   host: string;
   container: string;
-  /** The disk of a host, for what runs on the host itself. `filesOf` gives also that of a container. */
+  /** The host's filesystem; set only for programs that run on the host itself. `filesOf` also works for a container. */
   readonly files?: Files;
 };
 

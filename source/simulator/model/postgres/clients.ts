@@ -11,13 +11,13 @@ export function isLockedUp({forgottenAt, endedSessions}: Postgres, now: number):
   return forgottenAt !== undefined && now >= forgottenAt + migrationMs && !endedSessions.has(migrationPid);
 }
 
-/** Ends a session. Its locks go with it. */
+/** Terminates a client session, which releases its locks. */
 export function endSession(postgres: Postgres, pid: number): void {
   if (pid === forgottenPid) postgres.forgottenAt = undefined;
   else postgres.endedSessions.add(pid);
 }
 
-/** The idle pool of the application, and what a forgotten transaction causes. */
+/** The client sessions of a server: the application's idle pool, a forgotten transaction, and the sessions that it blocks. */
 export function clientSessions(postgres: Postgres, poolSize: number, now: number): readonly ServerSession[] {
   const session = (pid: number, since: number, more: Partial<ServerSession>): ServerSession => ({
     ...{
@@ -69,7 +69,7 @@ export function clientSessions(postgres: Postgres, poolSize: number, now: number
   return all.filter(({pid}) => !postgres.endedSessions.has(pid));
 }
 
-/** What the console's readings count of these sessions. */
+/** The activity figures that the console's status query computes from these sessions. */
 export function activityOf(sessions: readonly ServerSession[]) {
   const ages = (some: readonly ServerSession[]) => some.flatMap(({transactionSeconds}) => transactionSeconds ?? []);
   const waiting = sessions.filter(({blocker, stateSeconds}) => blocker !== null && (stateSeconds ?? 0) > 5);

@@ -1,7 +1,7 @@
 import type {Branch, DataNode, Postgres, ReplicationGroup} from '../simulation.ts';
 import {transactionsAt} from './wal.ts';
 
-/** The number of histories that are kept. Older ones that no server uses are summed up. */
+/** The number of WAL branches that are kept. Older ones that no server uses are reduced to their count of lost writes. */
 const keptBranches = 40;
 
 /** Where WAL begins in a new cluster. */
@@ -20,7 +20,7 @@ export function firstBranch(lsn = firstLsn): Branch {
   };
 }
 
-/** A new database cluster, as initdb makes one: where the group had written one before, nothing of that is in it. */
+/** Starts the WAL history of a new database, as initdb does. It shares nothing with an earlier history of the group. */
 export function beginHistory(group: ReplicationGroup, {postgres}: DataNode): void {
   const {main} = group;
   const [oldest] = group.branches;
@@ -34,7 +34,7 @@ export function beginHistory(group: ReplicationGroup, {postgres}: DataNode): voi
   Object.assign(postgres, {branch: begun, lsn: begun.fork, replayed: begun.fork});
 }
 
-/** Starts a new timeline where the node stands, as a promotion does. */
+/** Starts a new timeline at the node's current LSN, as a promotion does. */
 export function forkHistory(group: ReplicationGroup, node: DataNode): void {
   const {postgres} = node;
   const parent = ownBranch(postgres);
@@ -54,8 +54,8 @@ export function forkHistory(group: ReplicationGroup, node: DataNode): void {
 }
 
 /**
- * Whether a standby can follow: its WAL is a beginning of the upstream's. `behind`: it only has to wait until the upstream has come
- * that far. `forked`: never, without pg_rewind.
+ * Whether a standby can follow an upstream, which requires its WAL to be a prefix of the upstream's. `behind`: the standby must wait until the upstream
+ * has reached its LSN. `forked`: it cannot follow without pg_rewind.
  */
 export function canFollow(standby: Postgres, upstream: Postgres): 'yes' | 'behind' | 'forked' {
   const own = ownBranch(standby);
@@ -65,7 +65,7 @@ export function canFollow(standby: Postgres, upstream: Postgres): 'yes' | 'behin
   return standby.lsn <= left ? 'yes' : 'forked';
 }
 
-/** How far the standby's WAL is the same as the upstream's: where pg_rewind goes back to. */
+/** The last LSN that a standby and its upstream have in common. pg_rewind goes back to this point. */
 export function commonPosition(standby: Postgres, upstream: Postgres): number {
   for (
     let branch: Branch | undefined = standby.branch, limit = standby.lsn;
@@ -80,7 +80,7 @@ export function commonPosition(standby: Postgres, upstream: Postgres): number {
   return 0;
 }
 
-/** Acknowledged writes that are not in the history that continues. */
+/** The number of acknowledged writes that are missing from the surviving history. */
 export function lostWrites(group: ReplicationGroup): number {
   let lost = group.lostSettled;
   for (const branch of group.branches) lost += lostOn(group, branch);
@@ -93,7 +93,7 @@ function lostOn(group: ReplicationGroup, branch: Branch): number {
   return Math.max(0, transactionsAt(branch, branch.acknowledged) - transactionsAt(branch, Math.max(left, branch.fork)));
 }
 
-/** Where `branch`'s line of descent left `ancestor`; undefined when that is none of its ancestors. */
+/** The LSN at which the history of `branch` forked from `ancestor`; undefined when that is not an ancestor. */
 function leavingPoint(branch: Branch, ancestor: Branch): number | undefined {
   let limit = Number.POSITIVE_INFINITY;
   for (let each: Branch | undefined = branch; each !== undefined; each = each.parent) {
@@ -103,7 +103,7 @@ function leavingPoint(branch: Branch, ancestor: Branch): number | undefined {
   return undefined;
 }
 
-/** A standby that follows a new timeline but has nothing of it yet stands, in truth, on the old one. */
+/** The branch that a server's WAL really ends on. A standby that has received nothing from a new timeline is still on the old one. */
 function ownBranch(postgres: Postgres): Branch {
   let {branch} = postgres;
   while (branch.parent !== undefined && postgres.lsn <= branch.fork) branch = branch.parent;
@@ -116,7 +116,7 @@ function forgetOldBranches(group: ReplicationGroup): void {
   for (const node of group.nodes) used.add(node.postgres.branch).add(ownBranch(node.postgres));
   const firstUsed = group.branches.findIndex(branch => used.has(branch));
   const surplus = group.branches.length - keptBranches / 2;
-  // A node that was away for very long is cut off from the histories of the others: it will be copied again.
+  // With too many branches, drop even those still in use. A node that was away that long then needs a new base backup.
   const cut = group.branches.length > keptBranches * 10 ? surplus : Math.min(firstUsed, surplus);
   const old = group.branches.slice(0, Math.max(0, cut));
   for (const branch of old) group.lostSettled += lostOn(group, branch);

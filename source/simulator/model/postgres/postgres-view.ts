@@ -8,7 +8,7 @@ import type {PostgresView} from '../world.ts';
 import {activityOf, clientSessions} from './clients.ts';
 import {bytesPerTransaction, settle, streamsOf} from './wal.ts';
 
-/** What a look of psql inside the node's container shows. */
+/** The state of a node's PostgreSQL, as psql inside its container would see it. */
 export function postgresView(simulation: Simulation, node: DataNode): PostgresView {
   settle(simulation, node.group);
   const {postgres, host} = node;
@@ -49,7 +49,7 @@ export function postgresView(simulation: Simulation, node: DataNode): PostgresVi
   };
 }
 
-/** Why psql finds no server. */
+/** The error of psql when the node's PostgreSQL is not running. */
 export function psqlError(node: DataNode): string {
   return (
     `psql: error: connection to server on socket "/var/run/postgresql/.s.PGSQL.${node.port}" failed: No such file or directory\n` +
@@ -64,7 +64,7 @@ function replicationRow(simulation: Simulation, node: DataNode, standby: DataNod
   const lag = (position: number) => Math.max(0, Math.floor(postgres.lsn) - Math.floor(position));
   const rate = simulation.transactionsPerSecond * bytesPerTransaction;
   const wire = stream?.stalledAt === undefined ? (simulation.engine.now() % 7) / 10_000 + 0.0004 : undefined;
-  // Measured as PostgreSQL does: not known while the connection is idle.
+  // As in PostgreSQL, the lag in seconds is unknown while the connection is idle.
   const seconds = (bytes: number) =>
     rate === 0 || wire === undefined ? undefined : wire + host(standby) / 1000 + bytes / rate;
   return {

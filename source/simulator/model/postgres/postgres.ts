@@ -38,7 +38,7 @@ export function newPostgres(branch: Branch, systemIdentifier: string): Postgres 
   };
 }
 
-/** Starts Postgres as its files say; the first line of its complaint when it does not start. */
+/** Starts a node's PostgreSQL from its data directory. Returns the first line of the error when it does not start. */
 export function startPostgres(simulation: Simulation, node: DataNode): string | undefined {
   const {postgres} = node;
   if (postgres.running) return undefined;
@@ -61,7 +61,7 @@ export function startPostgres(simulation: Simulation, node: DataNode): string | 
   return undefined;
 }
 
-/** Stops Postgres in good order: its shutdown checkpoint still reaches the standbys that stream. */
+/** Stops PostgreSQL cleanly. The streaming standbys still receive its shutdown checkpoint. */
 export function stopPostgres(simulation: Simulation, node: DataNode): void {
   const {postgres} = node;
   if (!postgres.running) return;
@@ -81,7 +81,7 @@ export function stopPostgres(simulation: Simulation, node: DataNode): void {
   end(simulation, node);
 }
 
-/** Postgres ends without a word: kill, power cut, a full disk. */
+/** Ends PostgreSQL without a shutdown checkpoint, as after a kill, a power cut or a full disk. */
 export function crashPostgres(simulation: Simulation, node: DataNode): void {
   if (!node.postgres.running) return;
   settle(simulation, node.group);
@@ -89,7 +89,7 @@ export function crashPostgres(simulation: Simulation, node: DataNode): void {
   end(simulation, node);
 }
 
-/** Ends recovery: a new timeline begins here. */
+/** Promotes a standby: ends its recovery, and starts a new timeline. */
 export function promotePostgres(simulation: Simulation, node: DataNode): void {
   const {postgres} = node;
   settle(simulation, node.group);
@@ -104,7 +104,7 @@ export function promotePostgres(simulation: Simulation, node: DataNode): void {
   endDownstream(simulation, node);
 }
 
-/** Sets synchronous_standby_names; commits that wait are freed when nothing is asked any more. */
+/** Sets synchronous_standby_names. Waiting commits are released when no standby is required any more. */
 export function setStandbyNames(postgres: Postgres, names: string): void {
   const parsed = parseSynchronousStandbyNames(names);
   postgres.standbyNames = names;
@@ -113,20 +113,20 @@ export function setStandbyNames(postgres: Postgres, names: string): void {
   postgres.synchronous = new Set(parsed?.names.map(id) ?? []);
 }
 
-/** `pg_stat_replication.sync_state` of the best standby as the keeper reports it; `unknown` without any. */
+/** The best `pg_stat_replication.sync_state` among a node's standbys, as the keeper reports it; `unknown` when there is no standby. */
 export function bestSyncState(node: DataNode): string {
   if (!node.postgres.running || node.postgres.hangs || node.postgres.standby) return 'unknown';
   if (liveSynchronous(node).length > 0) return 'quorum';
   return streamsOf(node).length > 0 ? syncStateOfRest(node) : 'unknown';
 }
 
-/** The node it follows, if that is in its group. */
+/** The node that this standby follows, if that node is in the same group. */
 export function upstreamOf(node: DataNode): DataNode | undefined {
   const id = node.postgres.upstream;
   return id === undefined ? undefined : node.group.nodes.find(other => other.state?.nodeId === id);
 }
 
-// Cut-off standbys are shown with their last state until the sender gives them up.
+// A disconnected standby keeps its last sync_state until the WAL sender times out.
 function syncStateOfRest(node: DataNode): string {
   const listed = streamsOf(node).some(standby => node.postgres.synchronous.has(standby.state?.nodeId ?? -1));
   return listed ? 'quorum' : 'async';

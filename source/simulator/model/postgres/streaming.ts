@@ -3,13 +3,13 @@ import type {DataNode, Simulation} from '../simulation.ts';
 import {canFollow} from './history.ts';
 import {streamsOf} from './wal.ts';
 
-/** wal_retrieve_retry_interval. */
+/** PostgreSQL's wal_retrieve_retry_interval, in milliseconds. */
 const retryInterval = 5000;
 /** wal_sender_timeout as pg_auto_failover sets it, and wal_receiver_timeout. */
 const senderTimeout = 30_000;
 const receiverTimeout = 60_000;
 
-/** Connects a standby to its upstream if that is possible now; otherwise it is tried again. True when it streams. */
+/** Connects a standby to its upstream, or schedules a retry if that fails. Returns true when the standby is streaming. */
 export function connectStream(simulation: Simulation, node: DataNode): boolean {
   const {postgres} = node;
   if (postgres.retry !== undefined) postgres.retry.cancelled = true;
@@ -48,7 +48,7 @@ function endStream(simulation: Simulation, node: DataNode, after: number): void 
   });
 }
 
-/** The standby's Postgres ends. If no packet gets through, its upstream keeps showing it for a while. */
+/** Closes the stream of a standby whose PostgreSQL stops. If the network is cut, the upstream still lists the standby for a while. */
 export function leaveStream(simulation: Simulation, node: DataNode): void {
   const {stream} = node.postgres;
   node.postgres.stream = undefined;
@@ -62,7 +62,7 @@ export function leaveStream(simulation: Simulation, node: DataNode): void {
   });
 }
 
-/** A Postgres that stops waits for its standbys to have everything: for one that is cut off until its sender gives it up. Milliseconds. */
+/** How many milliseconds a stopping PostgreSQL waits for its standbys. It waits for a disconnected one until the WAL sender times out. */
 export function untilSilentLeave({engine}: Simulation, upstream: DataNode): number {
   const silences = upstream.group.nodes.map(({postgres}) => {
     const stream = postgres.stream ?? postgres.ghost;
@@ -72,7 +72,7 @@ export function untilSilentLeave({engine}: Simulation, upstream: DataNode): numb
   return upstream.postgres.running ? Math.max(0, ...silences) : 0;
 }
 
-/** Ends the connections of all standbys of a node whose Postgres, or whose timeline, ends. */
+/** Ends the streams of all standbys of a node, when its PostgreSQL stops or its timeline changes. */
 export function endDownstream(simulation: Simulation, upstream: DataNode): void {
   for (const node of upstream.group.nodes) {
     if (node.postgres.ghost?.from === upstream) node.postgres.ghost = undefined;
@@ -84,16 +84,16 @@ export function endDownstream(simulation: Simulation, upstream: DataNode): void 
   }
 }
 
-/** Packets get through, and both servers read them. */
+/** Whether a standby and its upstream can talk: the network is open, and neither server hangs. */
 function isOpenWay(simulation: Simulation, node: DataNode, upstream: DataNode): boolean {
   return !node.postgres.hangs && !upstream.postgres.hangs && routeBetween(simulation, node, upstream) === 'open';
 }
 
-/** Looks at every connection after the network or a server at its end changed. */
+/** Stalls or resumes every replication stream after the network or a server has changed. */
 export function reviewStreams(simulation: Simulation): void {
   for (const node of simulation.nodes) {
     const {stream, ghost} = node.postgres;
-    // A machine that is back answers for connections that it does not know any more.
+    // A host that is reachable again resets the old connection, so the upstream drops its stale entry.
     if (ghost !== undefined && isOpenWay(simulation, node, ghost.from)) node.postgres.ghost = undefined;
     if (stream === undefined) continue;
     const open = isOpenWay(simulation, node, stream.from);

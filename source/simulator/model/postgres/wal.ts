@@ -1,7 +1,7 @@
 import {routeBetween} from '../machines/network.ts';
 import type {Branch, DataNode, Postgres, ReplicationGroup, Simulation} from '../simulation.ts';
 
-/** WAL of one transaction of the application. */
+/** The bytes of WAL that one transaction of the application writes. */
 export const bytesPerTransaction = 200;
 
 /** The number of connections of the application, and so of commits that can wait at once. */
@@ -10,7 +10,7 @@ const connections = 8;
 /** The bytes a second that a standby can receive, unless a fault slows it. */
 const unhindered = 200_000_000;
 
-/** Lets WAL flow in a group up to now: conditions have not changed since it was last settled. Call before anything changes. */
+/** Brings a group's WAL up to the present, assuming that nothing has changed since the last call. Call this before every change. */
 export function settle(simulation: Simulation, group: ReplicationGroup): void {
   const now = simulation.engine.now();
   simulation.touched.add(group);
@@ -21,7 +21,7 @@ export function settle(simulation: Simulation, group: ReplicationGroup): void {
   for (const node of group.nodes) {
     if (isOpen(node.postgres)) settleOpen(simulation, node, seconds);
   }
-  // After their upstreams, so that what these wrote is there to be had.
+  // Process the standbys after the primaries, so that the new WAL is available to them.
   for (const node of group.nodes) {
     const {postgres} = node;
     if (!postgres.running || postgres.hangs || !postgres.standby) continue;
@@ -31,7 +31,7 @@ export function settle(simulation: Simulation, group: ReplicationGroup): void {
   }
 }
 
-/** Whether it accepts writes: it runs, is not in recovery and is not read-only. */
+/** Whether a server accepts writes: it runs, is not in recovery and is not read-only. */
 export function isOpen(postgres: Postgres): boolean {
   return postgres.running && !postgres.hangs && !postgres.standby && !postgres.readOnly;
 }
@@ -54,13 +54,13 @@ export function streamsOf(node: DataNode): readonly DataNode[] {
   });
 }
 
-/** A commit would be acknowledged now. */
+/** Whether a commit on this node would be acknowledged now. */
 export function acknowledges(node: DataNode): boolean {
   const {postgres} = node;
   return isOpen(postgres) && (postgres.required === 0 || liveSynchronous(node).length >= postgres.required);
 }
 
-/** Transactions in the history up to a position of a branch. */
+/** The number of transactions in a branch's history up to an LSN. */
 export function transactionsAt(branch: Branch, lsn: number): number {
   const {gaps, fork, forkTransactions} = branch;
   for (let index = gaps.length - 1; index >= 0; index -= 1) {
@@ -69,13 +69,13 @@ export function transactionsAt(branch: Branch, lsn: number): number {
     const begin = gap.end - gap.bytes;
     const before = gap.total - gap.bytes;
     if (lsn >= gap.end) return forkTransactions + (lsn - fork - gap.total) / bytesPerTransaction;
-    // In the middle of it there is no more than at its beginning.
+    // A gap contains no transactions, so a position inside it counts like its start.
     if (lsn > begin) return forkTransactions + (begin - fork - before) / bytesPerTransaction;
   }
   return forkTransactions + Math.max(0, lsn - fork) / bytesPerTransaction;
 }
 
-/** Writes WAL that is no transaction. */
+/** Writes WAL that contains no transaction, such as a checkpoint. */
 export function writeGap(postgres: Postgres, bytes: number): void {
   const {branch} = postgres;
   postgres.lsn += bytes;
@@ -84,7 +84,7 @@ export function writeGap(postgres: Postgres, bytes: number): void {
   if (branch.gaps.length > 500) branch.gaps.splice(0, 250);
 }
 
-/** The application stays with its node while that answers, and looks for another one then. */
+/** The node that the application writes to. It stays with its node while that accepts writes, and otherwise picks another. */
 function writerTarget(simulation: Simulation, group: ReplicationGroup): DataNode | undefined {
   const usable = (node: DataNode) => isOpen(node.postgres) && routeBetween(simulation, undefined, node) === 'open';
   if (group.writesTo !== undefined && usable(group.writesTo)) return group.writesTo;
@@ -94,7 +94,7 @@ function writerTarget(simulation: Simulation, group: ReplicationGroup): DataNode
 function settleOpen(simulation: Simulation, node: DataNode, seconds: number): void {
   const {postgres, group} = node;
   const rate = group.writesTo === node ? simulation.transactionsPerSecond : 0;
-  // Counted from one moment, so that it does not matter how often one looks.
+  // Compute the count from absolute time, so that it does not depend on how often this function runs.
   const now = simulation.engine.now();
   const written = (at: number) => Math.floor((at * rate) / 1000);
   const due = written(now) - written(now - seconds * 1000);
@@ -148,7 +148,7 @@ function replay(simulation: Simulation, node: DataNode, seconds: number): void {
   const before = postgres.replayed;
   postgres.replayed = Math.min(postgres.lsn, postgres.replayed + limit);
   if (postgres.replayed <= before) return;
-  // What is replayed now was committed as long ago as the rest of the way is.
+  // Estimate the age of the last replayed commit from the remaining lag and the write rate.
   const rate = simulation.transactionsPerSecond * bytesPerTransaction;
   const behind =
     rate === 0 ? 0 : ((postgres.stream?.from.postgres.lsn ?? postgres.replayed) - postgres.replayed) / rate;
