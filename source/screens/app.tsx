@@ -20,17 +20,17 @@ import {PageScreen} from './page/page-screen.tsx';
 import {SessionsScreen} from './sessions/sessions-screen.tsx';
 import {TriageScreen} from './triage/triage-screen.tsx';
 
-/** A smaller window has room for the verdict only. */
+/** A window that is smaller than this shows only the verdict. */
 const smallest = {columns: 40, rows: 8};
-/** From this height on the header has room for every summary, and a blank row stands above the footer. */
+/** A window with at least this many rows gets a header with room for any summary, and a blank row above the footer. */
 const airyRows = 20;
 
-/** The whole window: of a console, a replay, saved logs, or the list of clusters. It fills the `Area` above it. */
+/** The root component for a console, a replay, saved logs, or the list of clusters. It fills the enclosing `Area`. */
 export function App(): ReactNode {
   const [columns, rows] = [useColumns(), useRows()];
   const isAsked = useWindow(state => state.question !== undefined);
   const isTiny = useShown(state => !('clusters' in state)) && (columns < smallest.columns || rows < smallest.rows);
-  // A screen reader would read the whole screen before the question that covers it.
+  // Hide the screen behind a question from screen readers, which would otherwise read all of it first.
   const isCovered = useIsScreenReaderEnabled() && isAsked;
   return (
     <>

@@ -1,7 +1,7 @@
 import {maskArgv} from '../cluster/secrets/mask-passwords.ts';
 import {quoteWord} from '../text/quoting.ts';
 
-/** A command as a person would type it in a shell, without passwords. For reading: what runs is quoted where it is sent. */
+/** Formats a command as a shell line without passwords. This is only for display; commands are quoted separately when they are sent. */
 export function shellLine(argv: readonly string[]): string {
   return maskArgv(argv).map(quoteWord).join(' ');
 }

@@ -1,12 +1,12 @@
 import {createThrottle} from '../scheduling/throttle.ts';
 
-/** When to draw. */
+/** Schedules redraws by urgency. */
 type DrawPace = {
-  /** A key was pressed: before anything else is read that has come meanwhile. */
+  /** After a key press: draws before any other pending input is read. */
   key(): void;
-  /** The monitor spoke: also before anything else is read, but at most 50 times a second. */
+  /** After a message from the monitor: draws before other input is read, but at most 50 times a second. */
   soon(): void;
-  /** Something was sampled: at once after quiet, else once a second; five times while log lines flood. */
+  /** After a routine sample: draws at once if idle, otherwise once a second, or five times a second while log lines stream in. */
   later(): void;
   stop(): void;
 };
@@ -25,7 +25,7 @@ export function paceDrawing(
   const later = createThrottle(() => draw(false), {intervalMs: laterMs, busy});
   const flood = createThrottle(() => draw(false), {intervalMs: floodMs, busy});
   let stopped = false;
-  /** One drawing for all that the current work changes, such as the keys of a paste. */
+  /** Merges all requests of the current task, such as the keys of a paste, into one redraw. */
   const afterWork = (run: () => void) => {
     let isAsked = false;
     return () => {

@@ -1,7 +1,7 @@
 import type {TypedFilter} from '../console/filters/line-filter.ts';
 import {safeLine} from '../text/safe-line.ts';
 
-/** What a list is limited to, after the number or the name of what it has, and how to see all of it again. */
+/** The end of a sentence such as "2 of 9 nodes fit vm7, esc shows all", which describes the active filter of a list. */
 export function fitWords({text, editing}: TypedFilter): string {
   return `fit ${safeLine(text)}${editing ? '' : ', esc shows all'}`;
 }

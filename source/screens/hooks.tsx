@@ -15,19 +15,19 @@ type ShownConsole = ConsoleState & {logLines?: LogLines | undefined};
 /** What the window shows: one cluster, or the list of all. */
 export type ShownState = ShownConsole | OverviewState;
 
-/** What the screens know only after they are laid out, on its way back to the keys and the mouse. */
+/** The callbacks by which the screens report layout results to the key and mouse handlers. */
 export type Reports = {
-  /** The screen on top shows this place. */
+  /** Reports the scroll position of the current screen. */
   scrolled(place: ScrollPosition): void;
   /** Which node or cluster is in a row of the window; null when no table shows. */
   setRowLookup(keyAt: KeyAtRow | null): void;
 };
 
-/** How a person reads a moment. */
+/** Formats times for display. */
 export type Clock = {
   /** `03:12:47` for milliseconds since 1970. */
   timeOfDay(at: number): string;
-  /** `01-15`, month and day of the same. */
+  /** Formats the same kind of time as month and day: `01-15`. */
   day(at: number): string;
 };
 
@@ -48,7 +48,7 @@ export function StoreProvider({store, reports = noReports, children}: ProviderPr
   );
 }
 
-/** Selects from whatever shows. The component is drawn again when the value or one of its fields changes. */
+/** Selects a value from the shown state, of a console or of the list of clusters. A change of the value or its fields causes a render. */
 export function useShown<Selected>(select: (state: ShownState) => Selected): Selected {
   const store = use(StoreContext);
   if (store === undefined) throw new Error('a screen needs a StoreProvider above it');

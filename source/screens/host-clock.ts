@@ -2,8 +2,8 @@ import {latest} from '../cluster/sample.ts';
 import type {HostSnapshot} from '../cluster/snapshot.ts';
 
 /**
- * What a host's own clock says now, in milliseconds since 1970: read from the PostgreSQL that runs there, and carried forward by this
- * machine's clock. undefined when no clock of that host has been read; ages are never taken across two clocks.
+ * The current time on a host, in milliseconds since 1970: the last time read from its PostgreSQL, plus the time since then on this machine. Returns
+ * undefined when the host's clock was never read, so that an age is never computed from two different clocks.
  */
 export function hostClock(host: HostSnapshot | undefined, now: number): number | undefined {
   const reading = latest(host?.postgres);

@@ -1,7 +1,7 @@
 import type {Level} from '../cluster/assessment.ts';
 import type {Tone} from '../terminal/style.ts';
 
-/** How a level looks beside its word. */
+/** The colour of each verdict level. */
 export const levelTones: Readonly<Record<Level, Tone>> = {
   healthy: 'ok',
   degraded: 'warning',
@@ -11,7 +11,7 @@ export const levelTones: Readonly<Record<Level, Tone>> = {
   unknown: 'warning',
 };
 
-/** The word and the tone of a verdict. Bare hosts are not an outage. */
+/** The label and the colour of a verdict. Hosts without a cluster show as NEW, not as an outage. */
 export function levelSpan({level, isCreated}: {level: Level; isCreated?: boolean | undefined}): {
   text: string;
   tone: Tone;

@@ -13,7 +13,7 @@ export function bytesCell(bytes: number | null): string {
   return text.endsWith(' B') ? `${text} ` : text;
 }
 
-/** The same for a sentence: `12 kB`. */
+/** Formats bytes for a sentence, without padding: `12 kB`. */
 export function bytesText(bytes: number | null): string {
   return bytesCell(bytes).trim();
 }
@@ -44,12 +44,12 @@ export function stopwatchText(milliseconds: number): string {
   return seconds < 60 ? `${seconds.toFixed(1)} s` : durationText(seconds);
 }
 
-/** `1 node`, `3 nodes`. */
+/** Formats a count with its noun: `1 node`, `3 nodes`. */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** A count with thin groups, so that 100000 can be read: `100 000`. */
+/** Formats a number with spaces between the thousands: `100 000`. */
 export function grouped(count: number): string {
   return String(count).replace(/\B(?=(\d{3})+$)/g, ' ');
 }

@@ -1,16 +1,16 @@
 import type {NodeAssessment} from '../cluster/assessment.ts';
 
-/** `→ prepare_maintenance`, and the two states that are longest beside each other: `prepare_promotion → stop_replication`. */
+/** The minimum and maximum width of the states column: `→ prepare_maintenance`, and `prepare_promotion → stop_replication`. */
 export const narrowestStates = 21;
 export const widestStates = 36;
 
-/** Where a node is going matters more than where it comes from: half a word says neither. */
+/** A node's states for a given width. If both do not fit, shows only the assigned state, instead of cutting a word. */
 export function fittingStates(node: Pick<NodeAssessment, 'reportedState' | 'assignedState'>, width: number): string {
   const text = statesText(node);
   return isMoving(node) && text.length > width ? `→ ${node.assignedState ?? '?'}` : text;
 }
 
-/** `secondary`, or `secondary → catchingup` while the monitor wants something else. */
+/** Formats a node's states: `secondary`, or `secondary → catchingup` while the monitor has assigned another state. */
 export function statesText(node: Pick<NodeAssessment, 'reportedState' | 'assignedState'>): string {
   if (node.reportedState === null) return '?';
   return node.reportedState === node.assignedState

@@ -2,7 +2,7 @@ import {type ProbeState, stalledMs} from '../console/state/probe-state.ts';
 import type {Span} from '../terminal/span.ts';
 import {exactDuration} from '../text/duration.ts';
 
-/** For the header: how long a commit takes, or since when none gets through. */
+/** The write probe's status for the header: how long a commit takes, or how long none has succeeded. */
 export function probeSpan(probe: ProbeState, now: number): Span {
   const stalled = stalledMs(probe, now);
   if (stalled !== undefined)
@@ -10,7 +10,7 @@ export function probeSpan(probe: ProbeState, now: number): Span {
   return {text: `commit ${(probe.last === undefined ? '...' : latencyText(probe.last.latencyMs)).padStart(6)}`};
 }
 
-/** For an action under way: the same in a sentence, with the reason. */
+/** The write probe's status as a sentence for the screen of a running action, with the reason for a failure. */
 export function probeSentence(probe: ProbeState, now: number): Span | undefined {
   const stalled = stalledMs(probe, now);
   const {last, failure} = probe;

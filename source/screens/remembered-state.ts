@@ -4,18 +4,18 @@ import type {MonitorReading} from '../cluster/snapshot.ts';
 import type {ConsoleState} from '../console/store.ts';
 
 /**
- * What is drawn until the monitor has answered: what it said when a console was last open, which the header calls old. Only the screen has it, so
- * that no key, hook or alarm goes by it.
+ * Until the monitor answers, shows its last reading from the previous console, marked as old in the header. Only the screens get this state, so that no
+ * key, hook or alarm acts on it.
  */
 export function withRemembered(state: ConsoleState, monitor: Sample<MonitorReading> | undefined): ConsoleState {
   if (monitor === undefined || state.snapshot.monitor !== undefined) return state;
-  // A console that was closed a moment ago has seen nothing of the present either.
+  // Make the reading count as old, even if the previous console was closed only a moment ago.
   const at = Math.min(monitor.at, state.now - oldMs);
   const snapshot = {...state.snapshot, monitor: {...monitor, at}};
-  // What is missing so far is no finding.
+  // Keep the live findings, so that data that has not arrived yet does not become a finding.
   const {findings} = state.assessment;
   return {...state, snapshot, assessment: {...assess(snapshot, state.now), findings}};
 }
 
-/** From then on no rule takes a reading for the present. */
+/** No rule treats a reading of this age as current. */
 const oldMs = 6000;

@@ -1,7 +1,7 @@
 import {displayWidth, truncate, truncateStart} from '../terminal/width.ts';
 import {safeLine} from '../text/safe-line.ts';
 
-/** A name in at most `columns`. A long one loses its middle: what tells names apart mostly stands at the end. */
+/** Shortens a name to `columns` by cutting out its middle, because similar names usually differ at the end. */
 export function shortName(name: string, columns: number): string {
   const clean = safeLine(name);
   if (displayWidth(clean) <= columns) return clean;

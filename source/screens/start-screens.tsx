@@ -25,8 +25,8 @@ type Subject = Pick<RunningConsole, Shared | 'logPane' | 'setVisibilityCheck'> |
 type Output = Pick<Terminal, 'screen' | 'style' | 'capabilities'>;
 
 /**
- * Shows the subject on the terminal until `stop`. The components get a copy of its store, which follows at the pace of `paceDrawing`.
- * `remembered` is what the monitor said when a console was last open. It shows until the monitor answers.
+ * Draws a console or the list of clusters until `stop`. The components get a copy of the store, which `paceDrawing` updates. `remembered` is the
+ * monitor's last reading from the previous console, which is shown until the monitor answers.
  */
 export function startScreens(subject: Subject, terminal: Output, remembered?: Sample<MonitorReading>): {stop(): void} {
   const {screen} = terminal;
@@ -78,7 +78,7 @@ function Root({store, reports, appearance, onResize}: RootProps): ReactNode {
 
 type Window = {screen: {columns: number; rows: number}; capabilities: {unicode: boolean}};
 
-/** What the window shows, as plain lines, without the prompt that asks for them and without a notice. */
+/** The content of the window as plain text lines, without the prompt and without a notice. */
 export function windowLines(
   subject: Subject,
   {screen: {columns, rows}, capabilities: {unicode}}: Window,

@@ -3,8 +3,8 @@ import type {ConsoleState, ConsoleStore} from '../console/store.ts';
 import type {TerminalScreen} from '../terminal/screen.ts';
 
 /**
- * Shows the verdict to a person who looks elsewhere: the title of the window has it, and the bell rings when its level changes. Returns what
- * ends it.
+ * Signals the verdict to a user who is in another window: puts it in the window's title, and rings the bell when its level changes. Returns a function
+ * that stops the signals.
  */
 export function signalVerdict(
   store: ConsoleStore,
@@ -15,7 +15,7 @@ export function signalVerdict(
   const look = (state: ConsoleState) => {
     const {level} = state.assessment.verdict;
     if (windowTitle) screen.setTitle(titleOf(state));
-    // The first thing that is known is no change.
+    // The first known level does not count as a change.
     if (bell && known !== undefined && known !== level) screen.ring();
     if (known !== undefined || level !== 'unknown') known = level;
   };
@@ -25,12 +25,12 @@ export function signalVerdict(
   });
   return () => {
     unsubscribe();
-    // A verdict that nobody follows any more would soon be wrong.
+    // Remove the verdict from the title, because it would no longer be updated.
     if (windowTitle) screen.setTitle('pgaf');
   };
 }
 
-/** The level first: a tab shows no more than the beginning. */
+/** The window's title. The level comes first, because a tab shows only the beginning. */
 function titleOf({assessment, snapshot}: ConsoleState): string {
   const {level, isCreated} = assessment.verdict;
   const {name, formation} = snapshot.cluster;

@@ -9,7 +9,7 @@ import {Confirmation} from './confirmation.tsx';
 import {fittingConfirmation, smallestWindow} from './confirmation-layout.ts';
 import {Progress} from './progress.tsx';
 
-/** One action from the question to its outcome. */
+/** The screen of one action: its confirmation, its progress and its outcome. */
 export function ActionScreen({windowRows}: {windowRows: number}): ReactNode {
   const [columns, rows] = [useColumns(), useRows()];
   const run = useConsole(state => state.action);
@@ -35,14 +35,14 @@ export function ActionScreen({windowRows}: {windowRows: number}): ReactNode {
 /** The size of a screen, and the height of the window around it. */
 export type ScreenRoom = {columns: number; rows: number; windowRows: number};
 
-/** Whether everything shows that has to be read before confirming. If not, the screen says so, and no key may reach the confirmation. */
+/** Whether the whole confirmation fits in the window. If not, the screen says so, and the action cannot be confirmed. */
 export function actionFits(run: ActionRun, {columns, rows, windowRows}: ScreenRoom): boolean {
   if (columns < smallestWindow.columns || windowRows < smallestWindow.rows) return false;
   return fittingConfirmation(run, columns, rows).height <= rows;
 }
 
 function tooSmallWords({action: {kind, request, title}, forced}: ActionRun, rows: number): string {
-  // The command that a finding names is no command of pgaf.
+  // Suggest no pgaf command for a host command from a finding, because the command line has no equivalent.
   const elsewhere =
     kind.id === 'host-command'
       ? ''

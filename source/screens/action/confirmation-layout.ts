@@ -5,7 +5,7 @@ import {paragraph} from '../../terminal/paragraph.ts';
 import {textWidth} from '../../terminal/span.ts';
 import {shellLine} from '../command-line.ts';
 
-/** How much of a confirmation shows. What will run, what is wrong and how to answer always show. */
+/** The level of detail of a confirmation. The commands, the problems and the input field are always shown. */
 type Detail = {
   hasGaps: boolean;
   meaning: number;
@@ -15,12 +15,12 @@ type Detail = {
   isDense?: true;
 };
 
-/** From the richest to the leanest. */
+/** The levels of detail for a confirmation, from the most detailed to the most compact. */
 const details: readonly Detail[] = [
   {hasGaps: true, meaning: 4, passed: 'evidence', remedyRows: 3},
   {hasGaps: true, meaning: 3, passed: 'titles', remedyRows: 3},
   {hasGaps: true, meaning: 3, passed: 'sentence', remedyRows: 3},
-  // Parts that can be told apart at a glance are worth more than the names of checks that passed.
+  // Drop the names of passed checks before the blank rows, because the gaps make the dialog easier to scan.
   {hasGaps: true, meaning: 3, passed: 'count', remedyRows: 3},
   {hasGaps: true, meaning: 2, passed: 'count', remedyRows: 2},
   {hasGaps: false, meaning: 3, passed: 'count', remedyRows: 3},
@@ -30,10 +30,10 @@ const details: readonly Detail[] = [
   {hasGaps: false, meaning: 1, passed: 'count', remedyRows: 0, isDense: true},
 ];
 
-/** A command as it will run, never shortened. `first` stands beside the host, `rest` below it. */
+/** The layout of a command, which is never shortened. `first` is the part beside the host, and `rest` are the lines below. */
 export type CommandLayout = {host: string; first: string; note: string; rest: readonly string[]; indent: number};
 
-/** A check that is wrong, one that passed, or the count of those that passed. */
+/** The layout of one check, or of the line that counts the passed checks. */
 export type CheckLayout = {
   result: Check['result'];
   isCount: boolean;
@@ -48,7 +48,7 @@ export type ConfirmationLayout = {
   meaning: readonly (readonly string[])[];
   commands: readonly CommandLayout[];
   checks: readonly CheckLayout[];
-  /** Stands in place of the question. */
+  /** The reason why the action is refused. It is shown instead of the input field. */
   refusal: readonly string[] | undefined;
   height: number;
 };
@@ -56,7 +56,7 @@ export type ConfirmationLayout = {
 /** In a smaller window nothing can be confirmed, because the dialog could not be read. */
 export const smallestWindow = {columns: 60, rows: 16};
 
-/** The richest form that fits `height` rows; the leanest when none does. */
+/** The most detailed layout of a confirmation that fits in `height` rows; the smallest one when none fits. */
 export function fittingConfirmation(run: ActionRun, columns: number, height: number): ConfirmationLayout {
   const forms = details.map(detail => layOut(run, columns, detail));
   return (
@@ -84,7 +84,7 @@ function layOut(run: ActionRun, columns: number, detail: Detail): ConfirmationLa
   return {gap, meaning, commands, checks, refusal, height};
 }
 
-/** What a step is for stands behind it, where there is room. */
+/** Lays out the command of a step. The step's title follows as a shell comment if there is room. */
 function layOutCommand(step: Step, columns: number, {isDense}: Detail): CommandLayout {
   const [host, command] = [`on ${step.host}:`, shellLine(step.argv)];
   const fits = (text: string) => 1 + textWidth(`${host} ${text}`) <= columns;

@@ -12,7 +12,7 @@ import type {CheckLayout, CommandLayout, ConfirmationLayout} from './confirmatio
 
 type ConfirmationProps = {run: ActionRun; layout: ConfirmationLayout; expected: string};
 
-/** What an action means, what will run, its checks, and the place to confirm it. */
+/** The confirmation of an action: its effect, its commands, its checks, and the input field. */
 export function Confirmation({
   run,
   layout: {gap, meaning, commands, checks, refusal},
@@ -104,7 +104,7 @@ function CheckItem({result, isCount, lines, evidence, remedy}: CheckLayout): Rea
   );
 }
 
-/** Where the name is typed that starts an action or a bootstrap. `idle` stands behind the cursor until the first key. */
+/** The field in which the user types the name that confirms an action or a bootstrap. The hint `idle` is shown until the first key. */
 export function ConfirmField({expected, typed, idle}: {expected: string; typed: string; idle: string}): ReactNode {
   const isWrong = !expected.startsWith(typed);
   const prompt = [{text: 'Type '}, {text: expected, tone: 'bold'} as const, {text: ' and press enter to start it: '}];

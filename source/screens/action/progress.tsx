@@ -20,13 +20,13 @@ const outcomeSpans: Readonly<Record<ActionOutcome['kind'], Span>> = {
   unknown: {text: '! outcome not known yet', tone: ['bold', 'warning']},
 };
 
-/** An action that runs or has ended: its stopwatch, what it waits for, each node's states, its commands, and the newest of their output. */
+/** Shows a running or finished action: the elapsed time, what it waits for, each node's states, the commands, and their latest output. */
 export function Progress({run}: {run: ActionRun}): ReactNode {
   const rows = useRows();
   const {snapshot, now, probe} = useConsole(state => ({snapshot: state.snapshot, now: state.now, probe: state.probe}));
   const commit = probe === undefined || run.phase !== 'running' ? undefined : probeSentence(probe, now);
   const gap = rows >= 15 + run.steps.length ? 1 : 0;
-  // Errors that pg_autoctl always prints would look like the cause of a problem.
+  // Hide the harmless errors that pg_autoctl always prints, because they would look like the cause of a problem.
   const output = run.steps.flatMap(step => step.output.filter(line => line.trim() !== '' && !isHarmless(line)));
   return (
     <>
@@ -86,7 +86,7 @@ function Situation({run: {outcome, waitingFor, phase}}: {run: ActionRun}): React
   );
 }
 
-/** Writes may be back while the action continues, and it may end without them. */
+/** Shows how long writes were blocked. Writes may resume before the action ends, or still be blocked after it. */
 function Writes({
   run: {withoutWritesSeconds: lost, lacksWrites, phase, action},
   pace,
@@ -101,7 +101,7 @@ function Writes({
   const words = lacksWrites
     ? `no writes for ${time} ${ended ? 'when this ended' : 'so far'}`
     : `since this began, writes were blocked for ${time}`;
-  // Each node is asked once a second, so the length of the gap is known to the second.
+  // pgaf polls each node once a second, so the time without writes is accurate to one second.
   return (
     <Line>
       <Label tone={lacksWrites && 'danger'}>{words}</Label>

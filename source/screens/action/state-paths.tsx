@@ -5,7 +5,7 @@ import {useColumns} from '../../widgets/area.tsx';
 import {Line} from '../../widgets/label.tsx';
 import {Hanging} from '../../widgets/paragraph.tsx';
 
-/** One row for each node: the states that it went through, and the one that it is assigned. If not all fit, those that move come first. */
+/** Shows one row for each node, with the states that it went through and its assigned state. If not all fit, changing nodes come first. */
 export function StatePaths({run, height}: {run: ActionRun; height: number}): ReactNode {
   const columns = useColumns();
   const paths = [...Map.groupBy(run.transitions, ({node}) => node)];
@@ -32,7 +32,7 @@ export function StatePaths({run, height}: {run: ActionRun; height: number}): Rea
   );
 }
 
-/** With the seconds since the start beside each state if there is room, else without them, else only the newest states. */
+/** A node's sequence of states. It drops the times beside the states, and then the oldest states, until it fits. */
 function pathSpans(
   transitions: readonly Transition[],
   columns: number,

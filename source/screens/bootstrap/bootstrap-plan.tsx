@@ -11,12 +11,12 @@ import {useConsole} from '../hooks.tsx';
 
 const leastColumns = 60;
 
-/** From the richest to the leanest. What would happen, what is wrong and how to answer always show. */
+/** The layouts of a bootstrap plan, from the most detailed to the most compact. All show the steps, the problems and the input field. */
 const forms = [
   {gap: 1, matrix: 'full'},
   {gap: 1, matrix: 'short'},
   {gap: 0, matrix: 'short'},
-  // The steps as one paragraph, below what is wrong.
+  // The most compact layout has no table of checks, and joins the steps into one paragraph.
   {gap: 0, matrix: undefined},
 ] as const;
 
@@ -25,16 +25,16 @@ type PlanLayout = {
   matrix: readonly string[];
   wrong: readonly {left: number; tone: Tones; lines: readonly string[]}[];
   steps: readonly {mark: string; lines: readonly string[]}[];
-  /** With the gap above the answer. */
+  /** The height in rows, including the gap above the input field. */
   height: number;
 };
 
-/** Whether everything shows that has to be read before confirming. */
+/** Whether the whole bootstrap plan fits in the window. The user can confirm it only then. */
 export function bootstrapFits(page: BootstrapPage, {columns, rows}: {columns: number; rows: number}): boolean {
   return columns >= leastColumns && forms.some(form => layOut(page, columns, form).height + 1 <= rows);
 }
 
-/** The checks of the hosts, the steps, and the place to confirm them, or why they cannot start. */
+/** Shows the host checks, the steps of a bootstrap, and the confirmation field or the reason why it cannot start. */
 export function BootstrapPlan({question}: {question: BootstrapQuestion}): ReactNode {
   const [columns, rows] = [useColumns(), useRows()];
   const refusal = useConsole(state => refusalOf(question, state.snapshot));
@@ -87,7 +87,7 @@ function Plan({gap, matrix, wrong, steps}: PlanLayout): ReactNode {
 function layOut(page: BootstrapPage, columns: number, form: (typeof forms)[number]): PlanLayout {
   const step = (mark: string, sentence: string) => ({mark, lines: paragraph(sentence, columns - mark.length - 1)});
   const matrix = form.matrix === undefined ? [] : page.matrix[form.matrix];
-  // What is wrong has the colour of its mark. What to do about it is indented.
+  // A problem line gets the colour of its mark. Its remedy is indented below it.
   const wrong = page.wrong.map(line => {
     const left = line.startsWith(' ') ? 3 : 1;
     const tone: Tones = line.startsWith('✖') ? 'danger' : line.startsWith('!') && 'warning';

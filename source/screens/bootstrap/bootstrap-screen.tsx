@@ -9,7 +9,7 @@ import {useConsole} from '../hooks.tsx';
 import {stopwatchText} from '../measures.ts';
 import {BootstrapPlan} from './bootstrap-plan.tsx';
 
-/** Creating a cluster: the checks of its hosts, the plan with its question, then the progress. */
+/** The bootstrap screen: first the inspection of the hosts, then the plan with its confirmation, then the progress. */
 export function BootstrapScreen(): ReactNode {
   const bootstrap = useConsole(state => state.bootstrap);
   if (bootstrap === undefined) return null;
@@ -22,7 +22,7 @@ export function BootstrapScreen(): ReactNode {
   );
 }
 
-/** The nodes as they appear, then the newest lines. */
+/** The progress of a bootstrap: the table of the nodes that exist so far, and the newest output lines. */
 function Progress({progress: {startedAt, endedAt, lines, outcome}}: {progress: BootstrapProgress}): ReactNode {
   const rows = useRows();
   const elapsed = stopwatchText(useConsole(state => endedAt ?? state.now) - startedAt);

@@ -15,7 +15,7 @@ import {remedyOffer} from '../../triage/remedy-action.ts';
 import type {KeyHint} from '../../widgets/key-bar.tsx';
 import type {ShownState} from '../hooks.tsx';
 
-/** The keys that work on the screen that shows, each with its weight in the present state. */
+/** The key hints for the current screen, each with a weight that depends on the current state. */
 export function footerHints(state: ShownState): readonly KeyHint[] {
   const typing = typingHints(state);
   if (typing !== undefined) return typing;
@@ -23,7 +23,7 @@ export function footerHints(state: ShownState): readonly KeyHint[] {
   return dialogHints(state) ?? bindingHints(state, binding => consoleHint(binding, state));
 }
 
-/** A key as it stands in the footer and the help. */
+/** The name of a key as the footer and the help show it. */
 export function keyLabel(key: string): string {
   return {escape: 'esc', pagedown: 'pgdn', pageup: 'pgup', f1: 'F1'}[key] ?? key;
 }
@@ -32,7 +32,7 @@ function hint(key: string, label: string): KeyHint {
   return {key, label};
 }
 
-/** While something is typed, letters are letters: only these keys do something. */
+/** The key hints while the user types text. Letter keys then have no binding. */
 function typingHints(state: WindowState): readonly KeyHint[] | undefined {
   if (state.question !== undefined)
     return [hint('enter', 'answer'), hint('esc', 'do not answer'), hint('ctrl-c ctrl-c', 'quit')];
@@ -51,7 +51,7 @@ function itemsOf({name}: Screen): string {
   return name === 'cluster' ? 'nodes' : name === 'clusters' ? 'clusters' : name === 'sessions' ? 'rows' : 'lines';
 }
 
-/** Screens that have all keys to themselves. */
+/** The key hints for dialogs and the log's input line, which consume all keys. */
 function dialogHints(state: ConsoleState): readonly KeyHint[] | undefined {
   const {name} = topScreen(state);
   if (name === 'action') return actionHints(state.action);
@@ -91,13 +91,13 @@ function bootstrapHints(bootstrap: BootstrapState | undefined): readonly KeyHint
   }
 }
 
-/** What stays when the footer is too narrow for all keys. */
+/** The priorities of key hints. When the footer is too narrow, the hints with the lowest weight are dropped first. */
 const weights = {wayOut: 3, incident: 2, selection: 1, usual: 0, unavailable: -1} as const;
 
-/** An empty label leaves the key out. */
+/** The label and weight of a key hint. An empty label hides the hint. */
 type Offer = Omit<KeyHint, 'key'>;
 
-/** The help and the way out always stay. Where `q` and `esc` do the same, they share a label. */
+/** The hints for the bindings of the current screen. Help and quit are never dropped. `q` and `esc` share a label when they do the same. */
 function bindingHints(state: WindowState, offer: (binding: Binding) => Offer): readonly KeyHint[] {
   const screen = topScreen(state);
   const isFirst = state.screens.length <= 1;
@@ -125,7 +125,7 @@ function bindingHints(state: WindowState, offer: (binding: Binding) => Offer): r
   ];
 }
 
-/** The keys of the first screen while there is no cluster yet, and while a finding is chosen. */
+/** Special key labels for the cluster screen: while there is no cluster yet, and while a finding is selected. */
 const newLabels: Partial<Record<Command, string>> = {bootstrap: 'create the cluster'};
 const findingLabels: Partial<Record<Command, string>> = {
   ...{open: 'explain', remedy: 'start its action', findings: 'nodes'},
@@ -153,21 +153,21 @@ function consoleHint(binding: Binding, state: ConsoleState): Offer {
     return {label: short, disabled: state.snapshot.cluster.readOnly, weight: weights.selection};
   if (id === 'remedy') return when(hasRemedy(state, name), weights.incident);
   if (id === 'findings') return when(findings.length > 0, weights.selection);
-  // Everything is read once a second anyway.
+  // Offer the retry key only while something is unreachable, because everything else is read once a second anyway.
   if (id === 'retry') return when(isCutOff(state), weights.usual);
   if (short === '') return {label: ''};
   if (unavailable(binding, state) !== undefined) return {label: short, disabled: true, weight: weights.unavailable};
   return {label: short, weight: suitsSelection(binding, state) ? weights.selection : weights.usual};
 }
 
-/** The usual work on the primary is a switchover, and on a standby its maintenance. */
+/** Whether a key starts the most common action for the selected node: a switchover on the primary, or maintenance on a standby. */
 function suitsSelection({id}: Binding, {kinds, assessment: {nodes}, selectedNode}: ConsoleState): boolean {
   const node = nodes.find(({name}) => name === selectedNode) ?? nodes[0];
   const wanted = node?.name === node?.primary ? 'switchover' : 'maintenance-on';
   return kinds.some(kind => kind.id === wanted && id === `action:${kind.key}`);
 }
 
-/** Whether `!` starts something worth a place here. On the first screen that is what the worst finding says. */
+/** Whether the footer should offer the remedy key `!`. On the cluster screen, only the remedy of the worst finding counts. */
 function hasRemedy(state: ConsoleState, screen: Screen['name']): boolean {
   if (screen === 'finding' || screen === 'triage') return remedyHere(state).finding !== undefined;
   const [worst] = state.assessment.findings;

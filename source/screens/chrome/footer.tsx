@@ -4,7 +4,7 @@ import {KeyBar} from '../../widgets/key-bar.tsx';
 import {useShown} from '../hooks.tsx';
 import {footerHints} from './footer-hints.ts';
 
-/** The last row: the keys that matter now. The help has those that do not fit. */
+/** The last row of the window, with the most useful keys. The help screen lists those that do not fit. */
 export const Footer = memo((): ReactNode => {
   const state = useShown(all => all);
   return (

@@ -9,10 +9,10 @@ import {type Span, spansWidth, widestOf} from '../../terminal/span.ts';
 import {counted, durationText, stopwatchText} from '../measures.ts';
 import {probeSpan} from '../probe-words.ts';
 
-/** Something that is known behind the level, in a field as wide as it can become, so that the next one stays where it is. */
+/** A fact in the header, after the verdict's level. `width` is its maximum width, so that the next fact never moves. */
 export type Fact = {spans: readonly Span[]; width: number};
 
-/** The most important one first: a narrow window leaves out the last ones. */
+/** The facts for the header, most important first. A narrow window drops the last ones. */
 export function factsOf(assessment: Assessment, snapshot: Snapshot): readonly Fact[] {
   const {verdict, nodes} = assessment;
   const {groups} = verdict;
@@ -46,7 +46,7 @@ function primarySpans({primary, level, groups}: Pick<Verdict, 'primary' | 'level
 }
 
 function synchronousSpan({nodes, verdict}: Assessment, snapshot: Snapshot): Span {
-  // The names that the monitor computes are those of group 0; that there are some is the same for all.
+  // The monitor's synchronous_standby_names are those of group 0, but either all groups are synchronous or none is.
   const names = latest(snapshot.monitor)?.value.synchronousStandbyNames;
   const group = verdict.groups?.worst;
   if (names === undefined) return {text: '? sync standbys'};
@@ -71,7 +71,7 @@ function toleranceSpan({toleratesFailures: tolerates}: Verdict): Span {
 
 export type Activity = Pick<ConsoleState, 'snapshot' | 'action' | 'bootstrap' | 'probe' | 'now'>;
 
-/** What runs, whether the console is read-only, and last how old the facts are. `actionWords` names an action that runs. */
+/** The end of the header row: what is running, the read-only mark, and the age of the data. `actionWords` names a running action. */
 export function activitySpans(
   {snapshot, action, bootstrap, probe, now}: Activity,
   actionWords: string,
@@ -84,7 +84,7 @@ export function activitySpans(
   return [
     ...(running === undefined ? [] : [timed(actionWords, clusterClock(snapshot, now) - running)]),
     ...(bootstrap?.phase === 'running' ? [timed('bootstrap running', now - bootstrap.startedAt)] : []),
-    // The screen of an action shows the probe itself.
+    // Leave the write probe out while an action runs, because the action's screen shows it.
     ...(probe === undefined || running !== undefined ? [] : [probeSpan(probe, now)]),
     ...(snapshot.cluster.readOnly ? [{text: 'READ-ONLY', tone: 'bold'} as const] : []),
     ageSpan(snapshot, now),
@@ -108,7 +108,7 @@ function ageSpan({monitor, hosts}: Snapshot, now: number): Span {
   return {text: `monitor: ${problem}`, tone: 'danger'};
 }
 
-/** Nothing is worse than two nodes that accept writes: this takes the place of the summary on every screen. */
+/** The alarm for two nodes that accept writes. It is the worst case, so it replaces the summary on every screen. */
 export function alarmOf({findings, verdict}: Assessment): {text: string; remedy: string} | undefined {
   const split = findings.find(({code}) => code === 'R29');
   const stray = findings.find(({code, severity}) => code === 'not-fenced' && severity === 'critical');
@@ -118,7 +118,7 @@ export function alarmOf({findings, verdict}: Assessment): {text: string; remedy:
   return {text: `TWO NODES ACCEPT WRITES: ${stray.node} and ${verdict.primary}`, remedy: stopWords(stray)};
 }
 
-/** The header has room for the commands only. The finding has the rest. */
+/** The short remedy for the alarm. The header has room only for the commands; the finding has the full text. */
 function stopWords({remedy, moves = []}: Finding): string {
   const commands = moves.filter(({kind}) => kind === 'command').map(moveText);
   return commands.length === 0 ? remedy : `Stop the one that is not the primary, ${commands.join('; ')}`;

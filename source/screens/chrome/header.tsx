@@ -12,7 +12,7 @@ import {ClustersRow, VerdictRow} from './title-rows.tsx';
 
 const summaryRows = 2;
 
-/** Answers first: the level with the facts behind it, then what is happening. The list of clusters counts their levels. */
+/** The header: the verdict's level with the key facts, then the summary. For the list of clusters, it counts the clusters at each level. */
 export const Header = memo((): ReactNode => {
   const subject = useShown(subjectOf);
   if (subject !== 'cluster') return subject === 'clusters' && <ClustersRow />;
@@ -27,7 +27,7 @@ export const Header = memo((): ReactNode => {
   );
 });
 
-/** The rows that the header needs. In an airy window a short summary gets two rows too, so that nothing moves when more words come. */
+/** The height of the header. In a tall window the summary always gets two rows, so that the screen does not move when it grows. */
 export function headerHeight(state: ShownState, columns: number, isAiry: boolean): number {
   if ('clusters' in state) return 2;
   if (subjectOf(state) === 'logs') return 0;
@@ -37,7 +37,7 @@ export function headerHeight(state: ShownState, columns: number, isAiry: boolean
   return 1 + summary + (state.timeline === undefined ? 0 : 1);
 }
 
-/** Saved logs have no cluster above them. */
+/** What the header describes. Saved logs belong to no cluster, so they get no header. */
 function subjectOf(state: ShownState): 'clusters' | 'cluster' | 'logs' {
   if ('clusters' in state) return 'clusters';
   return state.screens[0]?.name === 'log' ? 'logs' : 'cluster';
@@ -61,7 +61,7 @@ function Summary(): ReactNode {
   );
 }
 
-/** For a window that has no room for a screen: the level, then what is known. */
+/** The display for a window that is too small for any screen: only the verdict's level and summary. */
 export function TinyWindow(): ReactNode {
   const [columns, rows] = [useColumns(), useRows()];
   const assessment = useConsole(state => state.assessment);

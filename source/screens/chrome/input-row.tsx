@@ -13,12 +13,12 @@ import {Lines} from '../../widgets/paragraph.tsx';
 import {TextField} from '../../widgets/text-field.tsx';
 import {useWindow} from '../hooks.tsx';
 
-/** Whether something is typed or said above the footer. */
+/** Whether the row above the footer is in use for the prompt, a filter or a notice. */
 export function usesInputRow(state: WindowState): boolean {
   return [state.prompt, editedFilter(state), state.notice, state.quitAskedAt].some(each => each !== undefined);
 }
 
-/** The row above the footer: the prompt, a filter that is typed, or a notice. What needs more rows covers the screen, so that nothing moves. */
+/** The row above the footer, for the prompt, a filter or a notice. Extra rows are drawn over the screen, so that the screen does not move. */
 export function InputRow({rows, headerRows}: {rows: number; headerRows: number}): ReactNode {
   const windowRows = useRows();
   const prompt = useWindow(state => state.prompt);
@@ -65,7 +65,7 @@ const widestUsage = 44;
 
 type PaletteProps = {prompt: PromptState; bottom: number; room: number};
 
-/** The commands that the line may become, with the chosen one in sight. One that does nothing now has the reason. */
+/** The list of commands that match the prompt, scrolled to the selected one. An unavailable command shows the reason. */
 function Palette({prompt: {entries, chosen}, bottom, room}: PaletteProps): ReactNode {
   const count = Math.max(0, Math.min(mostEntries, room, entries.length));
   const first = Math.max(0, Math.min((chosen ?? 0) - count + 1, entries.length - count));
@@ -78,7 +78,7 @@ function Palette({prompt: {entries, chosen}, bottom, room}: PaletteProps): React
   return (
     <Overlay top={bottom - count} rows={count}>
       {shown.map(({usage, help, unavailable}, index) => (
-        // One line and not two cells, so that the chosen one is a bar from edge to edge.
+        // Draw one line instead of two cells, so that the selected entry is highlighted across the whole width.
         <Line key={index} isFilled tone={first + index === chosen ? 'inverse' : unavailable !== undefined && 'dim'}>
           {` :${fitTo(safeLine(usage), width)}  ${unavailable === undefined ? help : `not now: ${unavailable}`}`}
         </Line>
@@ -88,7 +88,7 @@ function Palette({prompt: {entries, chosen}, bottom, room}: PaletteProps): React
 }
 
 const noticeTones: Readonly<Record<Notice['tone'], Tones>> = {info: [], warning: 'warning', danger: ['danger', 'bold']};
-/** A longer notice would hide what it is about. */
+/** The maximum height of a notice. More rows would hide the screen that the notice refers to. */
 const mostNoticeRows = 3;
 
 function NoticeLines({bottom}: {bottom: number}): ReactNode {

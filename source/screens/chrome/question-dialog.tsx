@@ -8,10 +8,10 @@ import {TextField} from '../../widgets/text-field.tsx';
 import {useWindow} from '../hooks.tsx';
 
 const widest = 72;
-/** A smaller window has no room for a box around the words. */
+/** In a smaller window, the question is drawn without a box. */
 const smallest = {columns: 16, rows: 5};
 
-/** A question that only the person can answer, above everything else. In a small window its last words and the place to answer stay. */
+/** Shows an open question, such as an SSH prompt, on top of the screen. A small window keeps its last lines and the input field. */
 export function QuestionDialog(): ReactNode {
   const [columns, rows] = [useColumns(), useRows()];
   const question = useWindow(state => state.question);
@@ -43,7 +43,7 @@ export function QuestionDialog(): ReactNode {
 
 function Answer({question: {kind, typed}}: {question: Question}): ReactNode {
   const text = {secret: 'hidden while you type: ', text: '> ', choice: 'type yes to accept: '}[kind];
-  // The length of a secret does not show either.
+  // Show a fixed text for a secret, so that its length stays hidden too.
   const value = kind === 'secret' && typed !== '' ? '(typing)' : typed;
   return <TextField prompt={[{text, tone: 'dim'}]} value={value} />;
 }

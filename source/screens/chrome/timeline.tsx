@@ -8,7 +8,7 @@ import {Label, Phrase} from '../../widgets/label.tsx';
 import {useClock, useConsole} from '../hooks.tsx';
 import {levelTones} from '../level-tones.ts';
 
-/** The higher, the worse. */
+/** The timeline's mark for each level. A taller bar means a worse level. */
 const marks: Readonly<Record<Level, string>> = {
   ...{healthy: '▁', degraded: '▃', changing: '▄'},
   ...{unknown: '?', blocked: '▆', down: '█'},
@@ -16,7 +16,7 @@ const marks: Readonly<Record<Level, string>> = {
 const worstFirst: readonly Level[] = ['down', 'blocked', 'unknown', 'changing', 'degraded', 'healthy'];
 const halfDayMs = 43_200_000;
 
-/** A recording on one row: when it begins and ends, the verdict along it, and where the person is. It is blank where no console was open. */
+/** Shows a recording in one row: its start and end, the verdict over time, and the current position. Gaps in the recording are blank. */
 export function Timeline(): ReactNode {
   const columns = useColumns();
   const {day, timeOfDay} = useClock();

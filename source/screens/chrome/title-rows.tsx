@@ -15,17 +15,17 @@ import {shortName} from '../short-name.ts';
 import {type Activity, activitySpans, type Fact, factsOf} from './header-facts.ts';
 
 const gap = 2;
-/** `DEGRADED`: what stands behind the level stays where it is when the level changes. */
+/** The width of the longest level, `DEGRADED`. The level always gets this width, so that the text after it never moves. */
 const widestLevel = 8;
 const widestWrites = 'NO WRITES'.length;
-/** In a narrower window the word on writes would take the place of the age of the facts. */
+/** A narrower window drops the field about writes, to keep room for the age of the data. */
 const narrowestForWrites = 52;
-/** A name leaves room for this at the end of the row, unless too little of the name would show. */
+/** The cluster's name is shortened to leave room for a row end like this one, but not below `narrowestName`. */
 const usualEnd = 'running 9.9 s  live  00:00:00 ';
 const narrowestName = 14;
 const clockWidth = gap + '00:00:00'.length;
 
-/** Whose cluster, its level, whether the application can write, as many facts as fit, what runs, and the time. */
+/** The first row of the header: the cluster's name, its level, whether writes work, the facts that fit, running actions, and the time. */
 export function VerdictRow(): ReactNode {
   const columns = useColumns();
   const assessment = useConsole(state => state.assessment);
@@ -82,7 +82,7 @@ export function VerdictRow(): ReactNode {
   );
 }
 
-/** Whether the application can write. No action and no other fact takes its place. */
+/** Shows whether the application can write. This field is never displaced by an action or another fact. */
 function Writes({verdict}: {verdict: Verdict}): ReactNode {
   const tone = verdict.writable !== true && (['bold', verdict.writable === false ? 'danger' : 'warning'] as const);
   return (
@@ -92,7 +92,7 @@ function Writes({verdict}: {verdict: Verdict}): ReactNode {
   );
 }
 
-/** A screen reader does not get it: it would speak every second. */
+/** The clock in the header. It is hidden from screen readers, which would read it out every second. */
 function TimeOfDay({at}: {at: number}): ReactNode {
   return (
     <Box marginLeft={gap} flexShrink={0} aria-hidden>
@@ -101,7 +101,7 @@ function TimeOfDay({at}: {at: number}): ReactNode {
   );
 }
 
-/** The name of an action goes first, as its own screen shows it too. Then the clock goes. The age of the facts stays. */
+/** Fits the end of the header row. It drops the action's name first, then the clock. The age of the data always stays. */
 function fittingEnd(activity: Activity, room: number): {spans: readonly Span[]; hasClock: boolean; width: number} {
   const end = (spans: readonly Span[], hasClock: boolean) => ({
     ...{spans, hasClock},

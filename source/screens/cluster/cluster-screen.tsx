@@ -20,14 +20,14 @@ import {useConsole} from '../hooks.tsx';
 import {fittingCharts, LagCharts} from './lag-charts.tsx';
 import {NodeTable, nodeTableHeight} from './node-table.tsx';
 
-/** From this height on, the parts of the screen have a heading. Below it a blank row has to do. */
+/** With at least this many rows, each part of the screen gets a heading. With fewer, a blank row separates the parts. */
 const roomyHeight = 24;
 const leastFindings = 3;
 const leastEvents = 3;
 
 /**
- * Nodes and findings hang from the top, lag and events stand on the bottom, so that none moves when another one grows. When it gets tight, the
- * charts go first, then old events. The nodes, and what to do about the worst finding, stay longest.
+ * The main screen. Nodes and findings are aligned to the top, lag and events to the bottom, so that no part moves when another grows. A small window
+ * drops the charts first, then old events. The nodes and the remedy of the worst finding stay longest.
  */
 export const ClusterScreen = memo((): ReactNode => {
   const [columns, height] = [useColumns(), useRows()];
@@ -54,7 +54,7 @@ export const ClusterScreen = memo((): ReactNode => {
   );
 });
 
-/** Some events stay as long as there is room for them beside what the findings need. */
+/** Fits the findings into the available rows. It leaves some rows for events if the findings do not need them. */
 function findingList(
   findings: readonly Finding[],
   chosen: number | undefined,
@@ -109,7 +109,7 @@ function History({free, heading}: {free: number; heading: number}): ReactNode {
   const eventRows = hasCharts ? usual : free - 1 - heading;
   if (eventRows < 1) return null;
   const events = view.snapshot.events.slice(-eventRows);
-  // Few events begin where many would.
+  // Reserve the usual height even for few events, so that the list always starts on the same row.
   const rows = Math.max(events.length, Math.min(usual, eventRows));
   return (
     <>

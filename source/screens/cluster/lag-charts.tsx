@@ -19,7 +19,7 @@ const gap = 4;
 const narrowestSpark = 10;
 const widestSpark = 60;
 
-/** The standbys side by side in at most `height` rows. Those that do not fit are those that lag least. */
+/** Arranges the standbys' lag charts side by side in at most `height` rows. If not all fit, those with the least lag are dropped. */
 export function fittingCharts(
   {assessment, lagHistory}: Pick<ConsoleState, 'assessment' | 'lagHistory'>,
   columns: number,
@@ -28,7 +28,7 @@ export function fittingCharts(
   const standbys = assessment.nodes
     .filter(node => node.name !== node.primary)
     .map(node => ({name: node.name, hasPrimary: node.primary !== null, points: lagHistory.get(node.name) ?? []}))
-    // Without a primary, the node that was the primary until now is still no standby.
+    // While there is no primary, skip nodes that never had a lag, such as the former primary.
     .filter(({points, hasPrimary}) => points.length > 0 && (hasPrimary || worstLag(points) !== null));
   const nameWidth = widestOf(
     standbys.map(({name}) => name),
@@ -73,10 +73,10 @@ export function LagCharts({charts: {rows, nameWidth, sparkWidth}, now}: {charts:
   );
 }
 
-/** The most lag that each bar stands for, in bytes. A bar means the same everywhere, and one above the middle is too far behind for a promotion. */
+/** The upper lag limit of each bar height, in bytes. All charts use this scale. A bar above the middle means too much lag for a promotion. */
 const steps = [131_072, 1_048_576, 4_194_304, 16_777_216, 134_217_728, 1_073_741_824, 8_589_934_592];
 
-/** Each bar is the worst lag in its part of the last ten minutes. */
+/** The lag chart of one standby for the last ten minutes. Each bar shows the highest lag in its interval. */
 export function LagChart({
   points,
   columns,

@@ -12,16 +12,16 @@ import {fittingStates, isMoving, narrowestStates, widestStates} from '../node-st
 import {shortName} from '../short-name.ts';
 import {problemWords} from './problem-words.ts';
 
-/** One row of the node table with what its cells compare it to. */
+/** One row of the node table: the node, and the context that its cells need. */
 export type NodeRow = {
   node: NodeAssessment;
   host: HostSnapshot | undefined;
   /** The timeline of the primary, when one is known. */
   primaryTimeline: number | null;
   isPrimary: boolean;
-  /** The row above it is of another group. */
+  /** True when the row above belongs to another group. */
   startsGroup: boolean;
-  /** What changed a moment ago: `pg_node1.reportedState` and the like. */
+  /** The recently changed fields, with keys such as `pg_node1.reportedState`. */
   changes: ReadonlyMap<string, number>;
   now: number;
 };
@@ -32,27 +32,27 @@ type NodeColumn = {
   /** Blanks before the column. */
   gap: number;
   /**
-   * The lower, the narrower the window that has it. 0: every window. Below `extraRank` it shows as long as the states are readable. From there on it
-   * gets what is left beside two long states.
+   * The column's priority: a lower rank stays in narrower windows, and 0 is always shown. A column below `extraRank` is shown while the states stay
+   * readable. Other columns are shown only if the two longest states fit too.
    */
   rank: number;
-  /** 0: these nodes do not need the column. */
+  /** The width of the column for these nodes; 0 hides the column. */
   width(nodes: readonly NodeAssessment[]): number;
-  /** The cell is underlined for some seconds when one of these changes. */
+  /** The fields of the node that the cell shows. The cell is underlined for a few seconds after one of them changes. */
   fields?: readonly (keyof NodeAssessment)[];
-  /** `width`: what the cell has room for. */
+  /** The content of the cell. `width` is the room that the cell has. */
   value(row: NodeRow, width: number): Span;
 };
 
 const extraRank = 10;
 
-/** A report older than this, in seconds, says that the node's pg_autoctl is not there: a healthy one reports once a second. */
+/** A report older than this many seconds suggests that the node's pg_autoctl is down, because a healthy one reports once a second. */
 const freshReportSeconds = 5;
 const widestName = 24;
 /** pg_auto_failover promotes no standby that is further behind than this (the default of its own threshold). */
 const promotableLagBytes = 16_777_216;
 
-/** From left to right. A new column needs an entry here, and nothing else. */
+/** The columns of the node table, from left to right. A new column only needs an entry here. */
 export const nodeColumns = {
   node: {
     header: 'NODE',
@@ -109,7 +109,7 @@ export const nodeColumns = {
     align: 'right',
     gap: 1,
     rank: 14,
-    // The second half grows to eight digits, and begins again at one.
+    // Reserve eight digits for the second half of an LSN, because its length varies from one to eight.
     width: nodes => widestOf(nodes.map(widestLsn), 10, 17),
     value: ({node}) => ({text: lsnText(node), tone: oldTones(node)}),
   },
@@ -141,7 +141,7 @@ export const nodeColumns = {
     width: () => 5,
     value: ({node}) => {
       const age = node.reportAgeSeconds;
-      // Which of the last seconds it was says nothing, and would flicker.
+      // Show a constant text for a fresh report. The exact age is not useful, and would flicker.
       if (age !== null && age <= freshReportSeconds) return {text: `<${freshReportSeconds} s `};
       return age === null ? {text: `${ageCell(age)} `} : {text: `${ageCell(age)}!`, tone: 'warning'};
     },
@@ -218,10 +218,10 @@ export const nodeColumns = {
 } satisfies Record<string, NodeColumn>;
 
 const narrowestRole = 10;
-/** Columns give way until the states have this width. */
+/** Columns are dropped until the column of the states has at least this width. */
 const readableRole = 18;
 
-/** The columns that fit. Only names and the size of the window move them, whatever the nodes do. */
+/** The columns that fit. The layout depends only on names and on the window's size, so state changes never move a column. */
 export function fittingColumns(nodes: readonly NodeAssessment[], columns: number): readonly Column<NodeRow>[] {
   const all = Object.values<NodeColumn>(nodeColumns)
     .map(column => ({...column, width: column.width(nodes), isRole: column === nodeColumns.role}))
@@ -253,7 +253,7 @@ function containerText({node, host, now}: Pick<NodeRow, 'node' | 'host' | 'now'>
 function connectionCell({node, host, now}: NodeRow): Span {
   if (node.error !== null) {
     const isSsh = host === undefined || problemOf(host.link) !== undefined || silentPart(host, now) === 'ssh';
-    // PostgreSQL hangs, or Docker does.
+    // A timeout while SSH works means that PostgreSQL or Docker hangs.
     const isOther = node.error.kind === 'timeout' && !isSsh;
     return {text: isOther ? 'no answer' : problemWords[node.error.kind], tone: 'warning'};
   }
@@ -261,15 +261,15 @@ function connectionCell({node, host, now}: NodeRow): Span {
   if (host.link === undefined) return {text: 'connecting', tone: 'dim'};
   if (node.health === 'bad') return {text: 'unhealthy', tone: 'warning'};
   if (host.postgres === undefined) return {text: 'ssh ok', tone: 'dim'};
-  // Nothing that changes something can be started on this row.
+  // It is not known which node this container is, so no action can change it.
   if (!node.identified) return {text: 'which node?', tone: 'warning'};
-  // Its commits are lost, or those of the primary are.
+  // A node other than the primary accepts writes. The commits of one of the two will be lost.
   const isStray = node.writable === true && node.primary !== null && node.primary !== node.name;
   if (isStray) return {text: 'RW TOO', tone: ['bold', 'danger']};
   return {text: node.writable === true ? 'ok rw' : 'ok'};
 }
 
-/** What is old, or does not come from the monitor itself, is dim. */
+/** Dims a node's values when they are old, or do not come directly from the monitor. */
 function oldTones(node: NodeAssessment): Tones {
   return !node.statesCurrent && 'dim';
 }

@@ -31,7 +31,7 @@ export const NodeTable = memo(({height}: {height: number}): ReactNode => {
   const listed = useConsole(shownNodes);
   const hasProblemRows = useConsole(nodeTableHeight) <= height;
   const rows = useMemo(() => nodeRows(view, listed), [view, listed]);
-  // The columns stay where they are, whatever is filtered out.
+  // Measure the columns on all nodes, so that a filter does not move them.
   const columns = useMemo(() => fittingColumns(nodes, width), [nodes, width]);
   if (nodes.length === 0)
     return (
@@ -67,14 +67,14 @@ export const NodeTable = memo(({height}: {height: number}): ReactNode => {
   );
 });
 
-/** The rows in which every node and every problem would show. */
+/** The height that the node table needs to show every node and every connection problem. */
 export function nodeTableHeight(view: FilterView): number {
   const nodes = shownNodes(view);
   const problems = nodes.filter(node => node.error !== null).length;
   return 1 + Math.max(1, nodes.length) + problems + filterWords(view).length;
 }
 
-/** That the table does not show all nodes, and how to see them again. */
+/** The line that says how many nodes match the filter, and how to show all again. */
 function filterWords({
   assessment: {nodes},
   nodeFilter,
@@ -98,12 +98,12 @@ function nodeRows(view: TableView, nodes: readonly NodeAssessment[]): readonly N
 
 const problemIndent = 3;
 
-/** Stands below all nodes, so that none of them moves when it comes and goes. */
+/** Shows why a node is unreachable. The line is below the table, so that no row moves when it appears. */
 function Unreachable({node: {name, error}}: {node: NodeAssessment}): ReactNode {
   const columns = useColumns();
   if (error === null) return null;
   const [line = ''] = paragraph(`${name}: ${error.message}`, columns - problemIndent, 1);
-  // A reason of which only the first words fit says nothing. The finding has all of it.
+  // If the reason is cut off, drop its last part completely: a few words would not help. The finding has the full text.
   const end = line.endsWith('…') ? line.lastIndexOf(': ') : -1;
   return (
     <Line left={problemIndent} tone="warning">

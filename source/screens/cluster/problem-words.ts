@@ -1,6 +1,6 @@
 import type {ProblemKind} from '../../cluster/problem.ts';
 
-/** What a problem between the console and a node is called where there are eleven columns for it: the layer first. */
+/** Labels of at most eleven characters for connection problems, for the node table. They name the failing layer first. */
 export const problemWords: Readonly<Record<ProblemKind, string>> = {
   'name-unknown': 'ssh: name',
   refused: 'ssh refused',

@@ -8,17 +8,17 @@ import {Line} from '../../widgets/label.tsx';
 import {type Clock, useClock} from '../hooks.tsx';
 import {fittingStates, isMoving, statesText, widestStates} from '../node-states.ts';
 
-/** A change that is older is history, and has no colour. */
+/** Events that are older than this are shown without colour. */
 const recentMs = 60_000;
 const dayMs = 86_400_000;
 
 type EventListProps = {
   events: readonly ClusterEvent[];
   now: number;
-  /** All have their date beside the time. Otherwise one that is older than a day has it in place of the time. */
+  /** Shows the date beside the time of every event. Otherwise only events older than a day show the date, instead of the time. */
   isDated?: boolean;
   marked?: ClusterEvent | undefined;
-  /** Lists that stand below each other need the same. Default: that of these events. */
+  /** The width of the node column, so that stacked lists can align. By default it fits these events. */
   nodeWidth?: number;
 };
 
@@ -79,13 +79,13 @@ const EventRow = memo(({event, time, nodeWidth, isRecent, isMarked}: EventRowPro
   );
 });
 
-/** What a search in the events looks at: all that a wide window shows of one. */
+/** The text of an event that the filter searches: everything that a wide window shows. */
 export function eventText(event: ClusterEvent, {day, timeOfDay}: Clock): string {
   const when = `${day(event.at)} ${timeOfDay(event.at)}`;
   return safeLine([when, event.nodeName, statesText(event), reasonOf(event)].join('  '));
 }
 
-/** The monitor's sentence repeats the node, its address and its states, which stand beside it. The reason is what remains. */
+/** Extracts the reason from an event's description. It removes the node, its address and its states, which the row already shows. */
 function reasonOf(event: ClusterEvent): string {
   return event.description
     .replace(/^New state is reported by node \d+ "[^"]*" \([^)]*\)[^:]*: .*$/, '')

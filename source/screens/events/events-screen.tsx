@@ -16,7 +16,7 @@ import {needsDates, StoryEntry} from './story-entry.tsx';
 
 type Props = {screen: ScreenNamed<'events'>};
 
-/** What has happened, newest last: from all sources, or the monitor's events one by one. */
+/** The events screen, newest last. It shows the story from all sources, or the monitor's individual events. */
 export function EventsScreen({screen}: Props): ReactNode {
   const clock = useClock();
   const {all, now} = useConsole(({snapshot, now}) => ({all: snapshot.events, now: clusterClock(snapshot, now)}));

@@ -12,12 +12,12 @@ import {Line} from '../../widgets/label.tsx';
 import {Hanging, Paragraph} from '../../widgets/paragraph.tsx';
 import {type Clock, useClock} from '../hooks.tsx';
 
-/** From this width on, the source stands at the end of each line. */
+/** A window with at least this many columns shows the source at the end of each line. */
 const wide = 100;
 
 type StoryEntryProps = {item: StoryItem; isDated: boolean; isMarked?: boolean};
 
-/** When something happened, and what. A change of the primary is summed up in a block. `isDated`: with month and day. */
+/** One item of the story: its time and text, or the summary block of a failover. `isDated` adds month and day. */
 export const StoryEntry = memo(({item, isDated, isMarked = false}: StoryEntryProps): ReactNode => {
   const {day, timeOfDay} = useClock();
   const timeWidth = (isDated ? 'MM-DD HH:MM:SS' : 'HH:MM:SS').length;
@@ -31,7 +31,7 @@ export const StoryEntry = memo(({item, isDated, isMarked = false}: StoryEntryPro
   );
 });
 
-/** Whether some of the items are not of the day of `now`. */
+/** Whether some items are from another day than `now`. */
 export function needsDates(items: readonly {at: number}[], now: number, {day}: Clock): boolean {
   const today = day(now);
   return items.some(({at}) => Number.isFinite(at) && day(at) !== today);

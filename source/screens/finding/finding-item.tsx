@@ -8,7 +8,7 @@ import {Label, Line} from '../../widgets/label.tsx';
 import {Hanging, Lines} from '../../widgets/paragraph.tsx';
 import {type FindingLayout, findingIndent} from './finding-layout.ts';
 
-/** How a severity looks: a mark that reads without colour, and a colour. */
+/** The mark and the colour of each severity. The mark is readable without colour. */
 export const severityMarks: Readonly<Record<Severity, {mark: string; tone: Tone}>> = {
   critical: {mark: '!!', tone: 'danger'},
   warning: {mark: '!', tone: 'warning'},
@@ -42,7 +42,7 @@ export function FindingItem({layout, isChosen = false}: {layout: FindingLayout; 
   );
 }
 
-/** The action that `!` starts for a finding. */
+/** Shows which action the key `!` starts for a finding. */
 export function RemedyKey({action}: {action: Action}): ReactNode {
   return (
     <Hanging lead="!" leadTone="bold" left={findingIndent} width={3}>

@@ -2,12 +2,12 @@ import type {Finding} from '../../cluster/assessment.ts';
 import {paragraph} from '../../terminal/paragraph.ts';
 import {textWidth} from '../../terminal/span.ts';
 
-/** Rows that the parts of a finding may take: its title, its evidence, and what to do. */
+/** The levels of detail for a finding: the maximum rows for its title and its remedy, and whether its evidence is shown. */
 const details = {
   title: {title: 1, evidence: false, remedy: 0},
   wrapped: {title: 2, evidence: false, remedy: 0},
   brief: {title: 2, evidence: false, remedy: 3},
-  /** Every word of what to do. */
+  /** Shows the complete remedy, without the evidence. */
   act: {title: 2, evidence: false, remedy: Number.POSITIVE_INFINITY},
   full: {title: 2, evidence: true, remedy: 3},
   whole: {title: Number.POSITIVE_INFINITY, evidence: true, remedy: Number.POSITIVE_INFINITY},
@@ -15,7 +15,7 @@ const details = {
 
 type Detail = keyof typeof details;
 
-/** What shows of a finding. `note` follows its title: the code, and how many findings it stands for. */
+/** The visible lines of a finding. `note` follows the title, with the code and the number of similar findings. */
 export type FindingLayout = {
   finding: Finding;
   title: readonly string[];
@@ -24,10 +24,10 @@ export type FindingLayout = {
   remedy: readonly string[];
 };
 
-/** Where the words of a finding begin. */
+/** The column at which the text of a finding starts. */
 export const findingIndent = 4;
 
-/** One finding with a part of what there is to say. `alike` others of its kind are only counted. */
+/** Lays out one finding at the given level of detail. `alike` is the number of similar findings, which are only counted. */
 export function layOutFinding(finding: Finding, columns: number, name: Detail, alike = 0): FindingLayout {
   const detail = details[name];
   const room = columns - findingIndent;
@@ -36,7 +36,7 @@ export function layOutFinding(finding: Finding, columns: number, name: Detail, a
   const [titleRoom, titleRows] = [room - 1 - count.length, alike === 0 ? detail.title : 1];
   const wide = paragraph(finding.title, titleRoom, titleRows);
   const hasRoom = textWidth(`${wide.at(-1)}${code}`) <= titleRoom;
-  // `:explain R05` needs the code, so the title makes room for it. A code that is a phrase says no more than the title.
+  // Always show a short code such as R05, because `:explain` needs it. A long code only repeats the title, so it may be dropped.
   const isShort = finding.code.length <= 3;
   const hasEvidence = detail.evidence && finding.severity !== 'info' && alike === 0;
   return {
@@ -55,7 +55,7 @@ export function heightOf(layouts: readonly FindingLayout[]): number {
 /** The findings that fit, and a line that counts the others. */
 export type FindingList = {shown: readonly FindingLayout[]; rest?: string | undefined};
 
-/** From the richest to the leanest: how much shows of the worst finding, and of the others. */
+/** The levels of detail to try for the worst finding and for the others, from the most detailed to the most compact. */
 const attempts: ReadonlyArray<readonly [first: Detail, others: Detail]> = [
   ['whole', 'full'],
   ['whole', 'brief'],
@@ -66,8 +66,8 @@ const attempts: ReadonlyArray<readonly [first: Detail, others: Detail]> = [
 ];
 
 /**
- * The findings, worst first, in at most `height` rows: all in full if there is room, else the worst in full and the others by their titles, else
- * one of each kind. What to do about the worst stays longest.
+ * Fits the findings, worst first, into `height` rows. It shows all in full if they fit, else the worst in full and only the titles of the others, else
+ * one finding of each kind. The remedy of the worst finding is dropped last.
  */
 export function fittingFindings(findings: readonly Finding[], columns: number, height: number): FindingList {
   for (const [first, others] of findings.length > height ? [] : attempts) {
@@ -77,12 +77,12 @@ export function fittingFindings(findings: readonly Finding[], columns: number, h
   return oneOfEachKind(findings, columns, height);
 }
 
-/** Rows for every word of what to do about the worst finding, and for the titles of the others. */
+/** The rows needed for the complete remedy of the worst finding, plus the titles of the other findings. */
 export function leastHeight([worst, ...others]: readonly Finding[], columns: number): number {
   return worst === undefined ? 1 : heightOf([layOutFinding(worst, columns, 'act')]) + others.length;
 }
 
-/** The chosen finding in full, among the titles of those around it. */
+/** Shows the selected finding in full, between the titles of its neighbours. */
 export function findingsAround(
   findings: readonly Finding[],
   chosen: number,
@@ -107,7 +107,7 @@ export function findingsAround(
   };
 }
 
-/** The worst finding of each kind stands for all of that kind. */
+/** Shows only the worst finding of each kind, with a count of the others. */
 function oneOfEachKind(findings: readonly Finding[], columns: number, height: number): FindingList {
   const kinds = [...Map.groupBy(findings, ({severity, code}) => `${severity} ${code}`).values()];
   const layOut = (alike: readonly Finding[], detail: Detail) =>

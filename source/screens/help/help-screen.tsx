@@ -10,7 +10,7 @@ import {helpSections} from './help-sections.ts';
 
 const keyWidth = 24;
 
-/** Every key and every mark that fits the filter. A key that does nothing now is dim, and has the reason. */
+/** The help screen: all keys and marks that match the filter. An unavailable key is dimmed, and shows the reason. */
 export function HelpScreen({screen}: {screen: ScreenNamed<'help'>}): ReactNode {
   const {filter} = screen;
   const sections = helpSections(useShown(state => state))

@@ -9,7 +9,7 @@ import type {ShownState} from '../hooks.tsx';
 type HelpEntry = {keys: string; meaning: string; isOff: boolean};
 type HelpSection = {title: string; entries: readonly HelpEntry[]};
 
-/** The keys in their groups, and what the marks mean. For a person who comes from a log or the sessions, their keys stand first. */
+/** The sections of the help: the groups of keys, and the legend. Opened from the log or sessions screen, that screen's keys come first. */
 export function helpSections(state: ShownState): readonly HelpSection[] {
   const keys = (title: string, has: (binding: Binding) => boolean): HelpSection => ({
     title,
@@ -44,7 +44,7 @@ function isOfSessions({id}: Binding): boolean {
 function entryOf(binding: Binding, state: ShownState): HelpEntry {
   const {keys, title, screens} = binding;
   const reason = 'clusters' in state ? undefined : unavailable(binding, state);
-  // A key that works on one or two screens only says so.
+  // If a key works on only one or two screens, its help names them.
   const isLocal =
     !('clusters' in state) &&
     screens.length <= 2 &&
@@ -62,14 +62,14 @@ function sectionOf(title: string, marks: Legend): HelpSection {
 
 type Legend = ReadonlyArray<readonly [mark: string, meaning: string]>;
 
-/** Saved logs are of no host. */
+/** The help for the `:` commands of the log screen. Saved logs have no hosts, so they get only `:at` and `:save`. */
 function typedInLog({snapshot}: ConsoleState): Legend {
   const {at, save, ...ofHosts} = logCommandHelp;
   const commands = Object.entries(snapshot.hosts.length === 0 ? {at, save} : {at, ...ofHosts, save});
   return commands.map(([name, {parameters, help}]) => [`:${name} ${parameters}`, help]);
 }
 
-/** What the marks on the screens mean, for who meets one for the first time. */
+/** The legend that explains the marks on the screens. */
 const legend: Legend = [
   ['?', 'not known, which does not mean 0'],
   ['~ 12 kB', 'lag according to the monitor: older and less exact than from the node'],

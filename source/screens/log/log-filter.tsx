@@ -4,10 +4,10 @@ import {Stack} from '../../widgets/area.tsx';
 import {Line} from '../../widgets/label.tsx';
 import {FilterField} from '../chrome/input-row.tsx';
 
-/** More filters than these do not fit beside the log. */
+/** The most filters that are listed at once on the log screen. */
 const mostListed = 6;
 
-/** What a person types on the log screen: the list of filters, what is wrong with the expression, and the line itself. */
+/** The input area of the log screen: the list of filters, the syntax error, and the input line. */
 export function LogFilter({pane}: {pane: LogPaneState}): ReactNode {
   const {editingFilter, search, draft, mistake} = pane;
   if (!editingFilter) return null;
@@ -42,7 +42,7 @@ export function logFilterHeight(pane: LogPaneState): number {
   return (length === 0 ? 0 : length + 1) + (pane.mistake === undefined ? 0 : 1) + 1;
 }
 
-/** The chosen one is among them. A search has no list. */
+/** The filters to list, scrolled so that the selected one is visible. Empty while a search is typed. */
 function listedFilters({draft, filters}: LogPaneState): LogPaneState['filters'] {
   if (draft === undefined) return [];
   const first = Math.max(0, Math.min((draft.chosen ?? 0) - mostListed + 1, filters.length - mostListed));

@@ -11,16 +11,16 @@ type Places = readonly (readonly [start: number, end: number])[];
 
 /** The entries of open logs, as the console's LogPane offers them. */
 export type LogLines = {
-  /** Up to `count` entries, oldest first. `cursor` is the index of the marked one, `bookmarks` are those that the person has marked. */
+  /** Returns up to `count` entries, oldest first. `cursor` is the index of the selected one; `bookmarks` are the indexes of marked ones. */
   window(count: number): {entries: readonly KeptEntry[]; cursor: number | undefined; bookmarks?: ReadonlySet<number>};
-  /** What stands before an entry, by the number of its source; empty when nothing has to. */
+  /** The labels for the entries, indexed by source number; empty when entries need no label. */
   readonly names: readonly string[];
   readonly time: LogTime;
   /** Where a search matches in a text. */
   places(text: string): Places;
-  /** All of an entry shows, in as many rows as it takes. */
+  /** Whether long entries are wrapped into several rows. */
   readonly wrap: boolean;
-  /** The first column of a message that shows when it is not wrapped. */
+  /** The horizontal scroll position of the messages when they are not wrapped. */
   readonly column: number;
 };
 
@@ -34,7 +34,7 @@ export type EntryHead = {entry: KeptEntry; isMarked: boolean; hasBookmark: boole
 
 type Window = {height: number; messageWidth: number; today: string; dayOf(at: number): string};
 
-/** At most `height` rows, the newest last. The day stands where it changes, and on top when it is not today. */
+/** Builds at most `height` log rows, newest last. A date row appears where the day changes, and at the top if that day is not today. */
 export function logRows(lines: LogLines, {height, messageWidth, today, dayOf}: Window): readonly LogRow[] {
   if (height <= 0) return [];
   const {entries, cursor, bookmarks} = lines.window(height);
@@ -49,7 +49,7 @@ export function logRows(lines: LogLines, {height, messageWidth, today, dayOf}: W
     for (const [part, row] of messageRows(entry, messageWidth, lines).entries())
       rows.push({kind: 'entry', day, head: part === 0 ? head : undefined, ...row});
   }
-  // Wrapped entries may need more rows than there are: the marked one stays in sight.
+  // Wrapped entries may need more rows than the window has, so scroll to keep the selected entry visible.
   const start = Math.max(0, Math.min(rows.length - height, cursorAt ?? rows.length));
   const shown = rows.slice(start, start + height);
   const [first] = shown;
@@ -58,12 +58,12 @@ export function logRows(lines: LogLines, {height, messageWidth, today, dayOf}: W
   return [{kind: 'day', day: first.day}, ...others];
 }
 
-/** A wrapped entry has no more rows; enter shows all of it. */
+/** The maximum number of rows for a wrapped entry. The key enter shows the whole entry. */
 const mostRows = 60;
-/** No window shows more of a line. */
+/** Lines are cut at this length, which is more than any window shows. */
 const longestLine = 8192;
 
-/** What an entry says: in short on one row, or wrapped in its own words with all its lines. */
+/** The rows of an entry's message: the shortened text in one row, or with wrapping the original text with all its lines. */
 function messageRows(entry: KeptEntry, columns: number, lines: LogLines): readonly MessageRow[] {
   if (entry.component === 'pgaf') return [{spans: [{text: `── ${entry.message} ──`, tone: 'dim'}], note: ''}];
   if (lines.wrap) {
@@ -83,11 +83,11 @@ function messageRows(entry: KeptEntry, columns: number, lines: LogLines): readon
   const begin: readonly Span[] =
     cut === undefined ? [] : [...piece(text, places, 0, cut.begin), {text: '…', tone: 'dim'}];
   const rest = cut?.rest ?? 0;
-  // Ink reads every character that it gets. A character on the screen is made of a few at most.
+  // Cut the text early, because Ink processes every character. Allow four code units for each visible column.
   return [{spans: [...begin, ...piece(text, places, rest, Math.min(text.length, rest + 4 * columns))], note}];
 }
 
-/** The short form, unless what is searched for is only in what it leaves out. */
+/** The one-line text of an entry: its short form, unless the search matches only in the omitted part. */
 function lineOf(entry: KeptEntry, lines: LogLines): string {
   const cut = (text: string) => text.slice(0, lines.column + longestLine);
   const [short, message] = [cut(shortMessage(entry)), cut(entry.message)];
@@ -109,7 +109,7 @@ function wrapped(line: string, room: number, lines: LogLines): readonly (readonl
   });
 }
 
-/** The part of a text between two indexes, cut into spans where a place that is searched for begins or ends. */
+/** Splits the text between two indexes into spans, with the search matches highlighted. */
 function piece(text: string, places: Places, from: number, to: number): readonly Span[] {
   const edges = [from, to, ...places.flat()].filter(edge => edge >= from && edge <= to);
   const ordered = [...new Set(edges)].sort((one, other) => one - other);

@@ -14,7 +14,7 @@ import {LogFilter, logFilterHeight} from './log-filter.tsx';
 import {type EntryHead, type LogLines, logRows} from './log-rows.ts';
 import {LogTitle, logTitleHeight} from './log-title.tsx';
 
-/** The entries of one or several logs, between their title and the filter that is typed. */
+/** The log screen: the title, the entries of one or several logs, and the filter input. */
 export function LogScreen(): ReactNode {
   const [columns, rows] = [useColumns(), useRows()];
   const {pane, lines, now} = useConsole(state => ({
@@ -44,7 +44,7 @@ const levels: Readonly<Record<LogLevel, Span>> = {
 const timeWidth = '00:00:00>'.length;
 const levelWidth = 'ERROR '.length;
 
-/** `lines` changes in place. The state of the pane gets a new version with each change, which draws this again. */
+/** Draws the log entries. `lines` is mutated in place, so the redraw is triggered by the `version` in the pane's state. */
 function LogEntries({lines, now}: {lines: LogLines; now: number}): ReactNode {
   const [columns, height] = [useColumns(), useRows()];
   const {timeOfDay, day: dayOf} = clockFor(lines.time, now, useClock());
@@ -54,7 +54,7 @@ function LogEntries({lines, now}: {lines: LogLines; now: number}): ReactNode {
   return rows.map((row, position) => {
     if (row.kind === 'day') return <Line key={position} tone="dim">{`── ${row.day} ──`}</Line>;
     const {head, spans, note} = row;
-    // What pgaf itself notes in a log has no level.
+    // pgaf's own remarks in a log have no level.
     const level = head === undefined || head.entry.component === 'pgaf' ? undefined : levels[head.entry.level];
     const name = truncateStart(safeLine(head?.entry.origin ?? lines.names[head?.entry.source ?? -1] ?? ''), nameWidth);
     return (

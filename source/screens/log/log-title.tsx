@@ -8,7 +8,7 @@ import {Label, Line} from '../../widgets/label.tsx';
 import {Sparkline} from '../../widgets/sparkline.tsx';
 import {durationText, grouped} from '../measures.ts';
 
-/** Whose entries these are, which of them show, their sources, the errors over time, and why nothing comes. */
+/** The title of the log screen: the log's name, its filters, its sources, the errors over time, and any connection problem. */
 export function LogTitle({pane}: {pane: LogPaneState}): ReactNode {
   const columns = useColumns();
   const place = pane.host === '' ? pane.container : `${pane.container}@${pane.host}`;
@@ -33,10 +33,10 @@ export function logTitleHeight(pane: LogPaneState, columns: number): number {
   return 2 + remarks(pane, columns).length;
 }
 
-/** Why no lines come, or why none show. */
+/** Remarks that explain why no log lines arrive, or why none are visible. */
 function remarks(pane: LogPaneState, columns: number): readonly Span[] {
   const connection = pane.connection === undefined ? [] : paragraph(pane.connection, columns - 1, 2);
-  // The logs of several hosts begin together, and a host that is gone holds the others back.
+  // The logs of several hosts are merged, so an unreachable host delays the first lines of the others.
   const isDelayed = pane.seen === 0 && pane.host === '' && pane.isSaved !== true;
   const dim = [
     ...(pane.hidesAll ? [`no line fits your choice${waysBack(pane)}`] : []),
@@ -57,7 +57,7 @@ function waysBack({sources, level, filters}: LogPaneState): string {
   return ways.length === 0 ? '' : `: ${ways.join(', ')}`;
 }
 
-/** The most important part first. One that does not fit is left out. */
+/** The status fields of the log's title, most important first. A field that does not fit is left out. */
 function fittingStatus(pane: LogPaneState, room: number): readonly Span[] {
   const lines = `${grouped(pane.lines)} lines`;
   const counter = (word: string, count: number): Span | false =>
@@ -85,7 +85,7 @@ function fittingStatus(pane: LogPaneState, room: number): readonly Span[] {
   return kept;
 }
 
-/** `12+ matches`: not all lines were searched yet. */
+/** Formats the number of matches. A plus, as in `12+ matches`, means that the search is not finished. */
 function foundText({count, isAll}: NonNullable<LogPaneState['found']>): string {
   if (count === 0 && isAll) return 'no match';
   return `${grouped(count)}${isAll ? '' : '+'} ${count === 1 && isAll ? 'match' : 'matches'}`;
@@ -98,7 +98,7 @@ function filtersSpan({filters}: LogPaneState): Span | false {
   return {text, tone: 'bold'};
 }
 
-/** Each source after the key that shows and hides it, a hidden one in brackets. The errors follow as far as there is room. */
+/** Lists the log's sources with their keys; hidden sources are in parentheses. The chart of errors follows if there is room. */
 function Sources({pane: {sources, errors}}: {pane: LogPaneState}): ReactNode {
   const columns = useColumns();
   const names = sources.map(({name, isShown}, index): Span => {

@@ -8,7 +8,7 @@ import {hostClock} from '../host-clock.ts';
 import {bytesText, durationText, secondsCell} from '../measures.ts';
 import {statesText} from '../node-states.ts';
 
-/** What one source says about a node, with its age, or why it says nothing new. */
+/** A section of the node screen: the facts from one source with their age, and the source's error if it fails. */
 export type Source = {
   title: string;
   source: string;
@@ -65,7 +65,7 @@ function monitorFacts(row: MonitorNode, past: number, isCurrent: boolean): reado
   ];
 }
 
-/** The node's own words, from psql inside its container. */
+/** The facts about a node that come from psql inside its container. */
 export function postgresSource(host: HostSnapshot | undefined, now: number): Source {
   const reading = latest(host?.postgres);
   const old: readonly Tone[] = host?.postgres !== undefined && 'error' in host.postgres ? ['dim'] : [];
@@ -163,7 +163,7 @@ export function containerSource(host: HostSnapshot | undefined, node: NodeAssess
   };
 }
 
-/** How full the disk below the node is. */
+/** The usage of the disks that hold a node's data. */
 export function diskSource(host: HostSnapshot | undefined, now: number): Source {
   const sample = host?.nodeDisk;
   const reading = latest(sample)?.value;
@@ -185,7 +185,7 @@ export function diskSource(host: HostSnapshot | undefined, now: number): Source 
   };
 }
 
-/** The way from the console to the node's host. */
+/** The facts about the SSH connection to a node's host. */
 export function hostSource(host: HostSnapshot | undefined, now: number): Source {
   const link = latest(host?.link);
   const up = host?.link !== undefined && 'value' in host.link;
@@ -217,7 +217,7 @@ export function hostSource(host: HostSnapshot | undefined, now: number): Source 
   };
 }
 
-/** Where a sample comes from and how old it is; for a failed one, since when its last good value is known. */
+/** Describes the source and the age of a sample. For a failed sample, gives the age of the last good value. */
 export function sourceText(sample: Sample<unknown> | undefined, now: number): string {
   if (sample === undefined) return 'no answer yet';
   const age = (at: number) => durationText(Math.max(1, (now - at) / 1000));

@@ -80,7 +80,7 @@ function standbyColumns(standbys: readonly Standby[], columns: number): readonly
     ...{header, gap, width: 7, align: 'right'},
     cell: row => ({text: text(row)}),
   });
-  // Without room for all three times, the one that counts for a promotion stays.
+  // If the three lag times do not fit, keep only the replay lag, which matters for a promotion.
   const hasAllTimes = columns >= nameWidth + 80;
   const earlierTimes = [
     amount('WRITE', row => secondsCell(row.writeLagSeconds ?? null), 1),

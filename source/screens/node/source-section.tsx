@@ -6,7 +6,7 @@ import type {Source} from './node-facts.ts';
 
 export const labelWidth = 16;
 
-/** What one source says: its problem if it has one, its facts, then the children. */
+/** Shows one section of the node screen: the source's error if it has one, its facts, then the children. */
 export function SourceSection({title, source, problem, facts, children}: Source & {children?: ReactNode}): ReactNode {
   return (
     <Stack bottom={1}>

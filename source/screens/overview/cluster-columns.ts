@@ -8,9 +8,9 @@ import {shortName} from '../short-name.ts';
 
 type ClusterRow = ClusterSummary & {name: string; environment: string};
 
-/** Wider names are cut: the worst finding needs the room. */
+/** The maximum widths of these columns. Longer names are cut to leave room for the worst finding. */
 const widest = {environment: 10, primary: 20};
-/** In a narrow window, names are shortened down to these widths until the worst finding has its own. */
+/** In a narrow window, names are shortened down to these widths, until the worst finding has the width `trouble`. */
 const narrowest = {name: 18, primary: 10, trouble: 24};
 const gap = 2;
 const levelWidth = 10;
@@ -20,7 +20,7 @@ export function clusterRow({configuration: {name, environment}, sample}: ListedC
   return {...summaryOf(sample, now), name, environment: environmentWord(environment) ?? ''};
 }
 
-/** The columns of a table of clusters. Any node can become the primary, so the names of all nodes count: a failover moves no column. */
+/** The columns of the table of clusters. The PRIMARY column fits the name of any node, so that a failover moves no column. */
 export function clusterColumns(clusters: readonly ListedCluster[], columns: number): readonly Column<ClusterRow>[] {
   const environments = clusters.map(({configuration}) => environmentWord(configuration.environment) ?? '');
   const environment = widestOf(environments, 0, widest.environment);

@@ -27,7 +27,7 @@ export function OverviewScreen(): ReactNode {
   const isFiltered = filter !== undefined && filter.text !== '';
   const details = selected === undefined ? [] : detailsOf(selected, now, columns);
   const room = Math.max(1, height - 1 - (isFiltered ? 1 : 0));
-  // The list comes first. What is wrong in one cluster gets the rows that are left, and two at least.
+  // The list of clusters has priority. The details of the selected cluster get the remaining rows, and at least two.
   const free = Math.max(room - fitting.length - 1, Math.min(2, room - 4));
   const below = Math.min(details.flatMap(({lines}) => lines).length, mostDetails, free);
   const tableRows = Math.max(1, below > 0 ? room - below - 1 : room);

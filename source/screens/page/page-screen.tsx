@@ -31,7 +31,7 @@ export function PageScreen({screen: {title, lines, scroll}}: {screen: ScreenName
   );
 }
 
-/** A long line continues below its last column. */
+/** Wraps a long line of a page. If the line is a table row, its continuation is indented to the last column. */
 function wrapped(line: string, columns: number): readonly {indent: number; text: string}[] {
   if (displayWidth(line) + 2 <= columns) return [{indent: 0, text: line}];
   const before = leadingCells(line, columns);
@@ -40,7 +40,7 @@ function wrapped(line: string, columns: number): readonly {indent: number; text:
   return [{indent: 0, text: `${before}${first}`}, ...others.map(text => ({indent, text}))];
 }
 
-/** The columns before the last one, which two blanks or more separate. If they take most of the window, only the indentation counts. */
+/** The part of a line before its last column; two or more spaces separate columns. If that part is too wide, returns only the indentation. */
 function leadingCells(line: string, columns: number): string {
   const all = /^ *(?:\S+(?: \S+)* {2,})*/.exec(line)?.[0] ?? '';
   return displayWidth(all) * 3 <= columns * 2 ? all : (/^ */.exec(line)?.[0] ?? '');

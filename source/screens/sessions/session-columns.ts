@@ -6,12 +6,12 @@ import type {Tones} from '../../terminal/style.ts';
 import {ageCell} from '../measures.ts';
 import {shortName} from '../short-name.ts';
 
-/** `extra`: the column needs a wider window. The lower its number, the sooner it comes. */
+/** A column of the sessions table. An `extra` column appears only in wider windows, and lower numbers appear first. */
 type Ranked<Row> = Column<Row> & {extra?: number};
 
-/** The last column keeps this width beside the extra ones. */
+/** Extra columns are added only while the query column keeps at least this width. */
 const leastQuery = 30;
-/** Deeper waiters have their depth as a number. */
+/** The deepest indentation in the tree of blocked sessions. Deeper sessions show their depth as a number. */
 const deepest = 3;
 
 function fitting<Row>(all: readonly Ranked<Row>[], columns: number): readonly Column<Row>[] {
@@ -45,7 +45,7 @@ function server<Row extends ListedRow>(rows: readonly Row[]): Ranked<Row> {
   return {...words('NODE', rows, row => row.server, 14), gap: 0};
 }
 
-/** No window shows more of a text than this. */
+/** The QUERY column. It cuts a query at 1024 characters, which is more than any window shows. */
 function query<Row>(textOf: (row: Row) => string): Ranked<Row> {
   const cell = (row: Row) => ({text: textOf(row).slice(0, 1024).replaceAll(/\s+/g, ' ')});
   return {header: 'QUERY', gap: 2, width: Number.POSITIVE_INFINITY, isProse: true, cell};

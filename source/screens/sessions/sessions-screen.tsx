@@ -20,7 +20,7 @@ import {connectionColumns, sessionColumns, statementColumns} from './session-col
 const viewNames: Readonly<Record<View, string>> = {now: 'Now', connections: 'Connections', statements: 'Statements'};
 const mostRemarks = 3;
 
-/** Who blocks whom, who uses up the connections, and where the time goes: on all nodes, or on one. */
+/** The sessions screen: blocking sessions, the use of connections, and the costliest statements, on all nodes or on one. */
 export function SessionsScreen({screen}: {screen: Shown}): ReactNode {
   const height = useRows();
   const {view, scope, paused, order, filter} = screen;
@@ -108,7 +108,7 @@ function emptyWords(servers: readonly Server[], {view, filter, scope}: Shown): s
   return view === 'now' ? 'no session runs a statement or has a transaction open; tab shows the idle ones' : '';
 }
 
-/** The table of the view that the rows belong to. Its columns are measured on all rows, so that they stay in place while it scrolls. */
+/** The table for the current view. Column widths are measured on all rows, so that they do not change while the table scrolls. */
 function Rows({rows, screen}: {rows: readonly ListedRow[]; screen: Shown}): ReactNode {
   const width = useColumns();
   const tables = useMemo(() => {

@@ -24,20 +24,20 @@ import {layOutFinding} from '../finding/finding-layout.ts';
 import {useClock, useConsole, useReports} from '../hooks.tsx';
 import {ReachTable, WitnessTable} from './triage-tables.tsx';
 
-/** In a lower window, the tables matter more than what to do about every finding. */
+/** A window with fewer rows shortens the findings' remedies, to leave room for the tables. */
 const roomyHeight = 24;
 const storyMs = 3_600_000;
 
 /**
- * An incident from the answer to its past: whether the application can write, what is wrong and what to do, what not to do, who says what, who
- * reaches whom, what has happened. Late answers of the hosts are filled in, and do not move what is being read.
+ * The triage screen: whether the application can write, the findings with their remedies, the actions to avoid, what each source reports, which nodes
+ * reach each other, and past events. Late answers from the hosts are added without moving the text that the user is reading.
  */
 export function TriageScreen({screen}: {screen: ScreenNamed<'triage'>}): ReactNode {
   const [columns, rows, clock] = [useColumns(), useRows(), useClock()];
   const view = useConsole(({snapshot, assessment, now, kinds}) => ({snapshot, assessment, now, kinds}));
   const past = useConsole(state => state.past);
   const {snapshot, assessment} = view;
-  // The checks of all actions take longer than a key may.
+  // Memoize the checks of all actions, because running them on every render would delay key presses.
   const actions = useMemo(() => possibleActions(situationOf(view)), [view]);
   const offer = useMemo(() => remedyOffer(situationOf(view), view.kinds), [view]);
   const keys = findingKeys(assessment.findings);
@@ -117,7 +117,7 @@ function Answer({verdict}: {verdict: Verdict}): ReactNode {
 
 type ActionsProps = {title: string; actions: readonly PossibleAction[]; state: PossibleAction['state']};
 
-/** The commands in one state. Those with the same reasons stand together. */
+/** Lists the actions that have the given availability. Actions with the same reasons are grouped. */
 function Actions({title, actions, state}: ActionsProps): ReactNode {
   const columns = useColumns();
   const alike = Map.groupBy(

@@ -8,7 +8,7 @@ import {TextTable} from '../../widgets/text-table.tsx';
 /** Below this width, words are shortened. */
 const wide = 100;
 
-/** Each node according to all who know it. `isWaiting`: answers are still on their way. */
+/** A table of what each source reports about each node. `isWaiting` is true while some answers are outstanding. */
 export function WitnessTable({witnesses, isWaiting}: {witnesses: readonly Witness[]; isWaiting: boolean}): ReactNode {
   const isNarrow = useColumns() < wide;
   const rows = witnesses.map(({node, monitor, docker, postgres, keeper, disagreements}) =>
@@ -29,7 +29,7 @@ export function WitnessTable({witnesses, isWaiting}: {witnesses: readonly Witnes
 
 type ReachProps = {names: readonly string[]; reach: readonly Reach[]; isWaiting: boolean};
 
-/** Who reaches whom: a row for each that asks, and a column for each that is asked. A cell names the layer that fails. */
+/** The reachability table, with a row for each origin and a column for each target. A cell names the layer that fails. */
 export function ReachTable({names, reach, isWaiting}: ReachProps): ReactNode {
   const cellOf = (from: string, to: string): Span => {
     if (from === to) return {text: '–', tone: 'dim'};
@@ -37,7 +37,7 @@ export function ReachTable({names, reach, isWaiting}: ReachProps): ReactNode {
     if (known === undefined) return {text: isWaiting ? '…' : '?', tone: 'dim'};
     return known.layer === null ? {text: 'ok'} : {text: `!! ${known.layer}`, tone: 'danger'};
   };
-  // As wide as the longest answer that may still come.
+  // Pad the columns for the longest possible result, so that late answers do not move them.
   const header = ['REACHES', ...names.map(name => name.padEnd('!! password'.length))];
   return (
     <Stack top={1} left={1} right={1}>
