@@ -6,7 +6,7 @@ import {safeLine} from '../text/safe-line.ts';
 /** What the terminal can show. */
 export type Appearance = {
   style: Style;
-  /** false: marks, rules and sparklines fall back to ASCII, and so does text from outside. */
+  /** When false, marks, rules, sparklines and external text are drawn in ASCII. */
   unicode: boolean;
 };
 
@@ -16,7 +16,7 @@ export function useAppearance(): Appearance {
   return use(AppearanceContext);
 }
 
-/** A text from outside as the terminal may get it. Ink alone would pass on its colours and links. */
+/** Makes external text safe for the terminal. Ink alone would pass on the colours and links in the text. */
 export function drawable(text: string, {unicode}: Appearance): string {
   return unicode ? safeLine(text) : toAscii(safeLine(text));
 }

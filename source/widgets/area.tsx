@@ -1,7 +1,7 @@
 import {Box} from 'ink';
 import {createContext, type ReactNode, use} from 'react';
 
-// Flexbox cannot leave out parts by their importance, or cut a line between words. So a component has to know its room before it is laid out.
+// These contexts tell a component its size before layout. Flexbox cannot drop parts by importance, or cut a line between words.
 const ColumnsContext = createContext(100);
 const RowsContext = createContext(24);
 
@@ -17,7 +17,7 @@ export function useRows(): number {
 
 type AreaProps = {columns?: number; rows: number; children?: ReactNode};
 
-/** A rectangle whose children stand below each other. What is below its last row does not show. */
+/** A rectangle of fixed size that stacks its children vertically. Content below its last row is cut off. */
 export function Area({columns, rows, children}: AreaProps): ReactNode {
   const outer = useColumns();
   const [width, height] = [Math.max(0, columns ?? outer), Math.max(0, rows)];
@@ -31,17 +31,17 @@ export function Area({columns, rows, children}: AreaProps): ReactNode {
 }
 
 type StackProps = {
-  /** Blank columns at the left and at the right, and blank rows above and below. */
+  /** The margins: blank columns at the left and the right, and blank rows above and below. */
   left?: number;
   right?: number;
   top?: number;
   bottom?: number;
-  /** Without the blank columns. Default: all that is left. */
+  /** The width without the margins. The default is all remaining columns. */
   columns?: number;
   children?: ReactNode;
 };
 
-/** Children below each other, as high as they need. */
+/** Stacks its children vertically, and is as tall as they need. */
 export function Stack({left = 0, right = 0, top = 0, bottom = 0, columns, children}: StackProps): ReactNode {
   const room = useColumns() - left - right;
   const width = Math.max(0, Math.min(room, columns ?? room));
@@ -52,7 +52,7 @@ export function Stack({left = 0, right = 0, top = 0, bottom = 0, columns, childr
   );
 }
 
-/** Takes the rows that are left, and shows the end of its children when they need more. `after` gets what they leave free. */
+/** Fills the remaining rows, and shows only the end of its children if they do not fit. `after` gets the rows that they leave free. */
 export function Tail({after, children}: {after?: ReactNode; children: ReactNode}): ReactNode {
   return (
     <Box flexDirection="column" flexGrow={1} flexBasis={0} justifyContent="flex-end" overflowY="hidden">

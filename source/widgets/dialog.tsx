@@ -7,7 +7,7 @@ import {drawable, useAppearance} from './appearance.ts';
 import {Area, useColumns, useRows} from './area.tsx';
 import {Label} from './label.tsx';
 
-/** Rows from edge to edge that cover what was drawn before them. */
+/** Full-width rows that cover whatever was drawn before them. */
 export function Overlay({top, rows, children}: {top: number; rows: number; children: ReactNode}): ReactNode {
   const width = useColumns();
   if (rows <= 0) return null;
@@ -23,7 +23,7 @@ export function Overlay({top, rows, children}: {top: number; rows: number; child
 
 type DialogProps = {
   title: string;
-  /** The keys that answer it. They stand in the lower edge. */
+  /** The hint for the keys that answer the dialog. It is drawn in the bottom border. */
   keys: string;
   /** The size of the content. The dialog is cut to its `Area`. */
   columns: number;

@@ -8,15 +8,15 @@ import {Phrase} from './label.tsx';
 export type KeyHint = {
   readonly key: string;
   readonly label: string;
-  /** It is dim, because it does nothing now. */
+  /** Dims the hint, because the key does nothing at the moment. */
   readonly disabled?: boolean;
-  /** When not all fit, those with the lowest weight go first, and of these the last one. Default: 0. */
+  /** When not all hints fit, the lowest weight is dropped first, and among equal weights the last hint. The default is 0. */
   readonly weight?: number;
 };
 
 const gap = 2;
 
-/** The keys that work here, in one row. A key that does not fit goes whole. */
+/** Shows key hints in one row. A hint that does not fit is dropped completely. */
 export function KeyBar({hints}: {hints: readonly KeyHint[]}): ReactNode {
   return (
     <Box height={1} flexShrink={0} columnGap={gap} aria-role="toolbar">

@@ -7,15 +7,15 @@ import {padEnd, truncate} from '../terminal/width.ts';
 import {type Appearance, drawable, useAppearance} from './appearance.ts';
 import {useColumns} from './area.tsx';
 
-/** True in a part that is scrolled out of sight. Its lines keep their height and have no text, because Ink pays for hidden text too. */
+/** True in a part that is scrolled out of sight. Its lines keep their height but have no text, because Ink also spends time on hidden text. */
 export const OutOfSight = createContext(false);
 
-/** Words in a tone: inside a `Line`, or alone in a `Box` that has room for them. */
+/** Styled text, for use inside a `Line`, or alone in a `Box` that is wide enough. */
 export function Label({tone, children}: {tone?: Tones; children: string}): ReactNode {
   return <Phrase spans={[{text: children, tone}]} />;
 }
 
-/** Several labels that a pure function has chosen. */
+/** Draws several styled spans that were computed as data. */
 export function Phrase({spans}: {spans: readonly Span[]}): ReactNode {
   return <Text wrap="truncate">{painted(spans, useAppearance())}</Text>;
 }
@@ -29,22 +29,22 @@ type LineProps = {
   /** Blank columns at the left and at the right. */
   left?: number;
   right?: number;
-  /** Without the blank columns. Default: all that is left. */
+  /** The width without the margins. The default is all remaining columns. */
   columns?: number;
   align?: 'left' | 'right';
-  /** Stands at the right edge, and stays when the line is cut. A string is dim. */
+  /** Text at the right edge, which stays when the line is cut. A plain string is dimmed. */
   aside?: string | readonly Span[] | undefined;
   /** Cuts inside a word, for texts whose every character counts. */
   cutsWords?: boolean;
-  /** The tone covers the whole width. */
+  /** Extends the tone, such as an inverse bar, across the whole width. */
   isFilled?: boolean;
-  /** In place of children: what a pure function has chosen. */
+  /** The content as styled spans, instead of children. */
   spans?: readonly Span[];
-  /** Strings, `Label` and `Phrase`. */
+  /** The content: strings, `Label` and `Phrase` elements. */
   children?: ReactNode;
 };
 
-/** One row of text. What does not fit gives way to an ellipsis. */
+/** One row of text. Text that does not fit is cut with an ellipsis. */
 export function Line(props: LineProps): ReactNode {
   const {tone, left = 0, right = 0, align = 'left', aside = '', children} = props;
   const appearance = useAppearance();

@@ -13,7 +13,7 @@ export function Paragraph({limit, children, ...look}: TextProps & {limit?: numbe
   return <Lines lines={paragraph(children, columns, limit)} {...look} />;
 }
 
-/** A text that a pure function has wrapped already, because it had to know the height. */
+/** Draws text that is already wrapped, for callers that must know its height in advance. */
 export function Lines({lines, ...look}: TextProps & {lines: readonly string[]}): ReactNode {
   return lines.map((line, position) => (
     <Line key={position} {...look}>
@@ -23,17 +23,17 @@ export function Lines({lines, ...look}: TextProps & {lines: readonly string[]}):
 }
 
 type HangingProps = {
-  /** A mark, a key or a name: what a `Line` takes. */
+  /** The text in the left column, such as a mark, a key or a name. It may be anything that a `Line` accepts. */
   lead: ReactNode;
   leadTone?: Tones;
-  /** Where the lead begins, and how many columns it has. */
+  /** `left` is the column at which the lead starts, and `width` is the lead's width. */
   left?: number;
   width: number;
   right?: number;
   children: ReactNode;
 };
 
-/** A lead, and beside it children that continue in their own column. */
+/** A hanging indent: the lead is on the left, and the children wrap in their own column beside it. */
 export function Hanging({lead, leadTone, left = 0, width, right = 0, children}: HangingProps): ReactNode {
   const rest = useColumns() - left - width - right;
   return (
@@ -48,7 +48,7 @@ export function Hanging({lead, leadTone, left = 0, width, right = 0, children}: 
 
 type SectionProps = {title: string; top?: number; bottom?: number; children?: ReactNode};
 
-/** A dim heading, and what stands below it. */
+/** A dimmed heading with its content below. */
 export function Section({title, top = 0, bottom = 0, children}: SectionProps): ReactNode {
   return (
     <Stack top={top} bottom={bottom}>

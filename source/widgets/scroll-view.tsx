@@ -4,24 +4,24 @@ import {useRows} from './area.tsx';
 import {Line, OutOfSight} from './label.tsx';
 
 /**
- * How far a view is scrolled. `anchor` is the part at its top and how many rows of that are above the window. It holds while its own `scroll` is
- * the current one, so that what comes in above does not move what is being read.
+ * The scroll position of a view. `anchor` is the part at the top, and how many of its rows are above the window. It is valid while its `scroll` equals
+ * the current one, and keeps new content above from moving the text that the user is reading.
  */
 export type ScrollPosition = {scroll: number; anchor?: {key: string; offset: number; scroll: number} | undefined};
 
 type ScrollViewProps = {
-  /** What a `Line` takes. Without it the view has no row for the title. */
+  /** The title, which may be anything that a `Line` accepts. Without it, the view has no title row. */
   title?: ReactNode;
-  /** Stands before the count of the rows below. */
+  /** A note in the title row, before the count of the rows below the window. */
   note?: string | undefined;
   place: ScrollPosition;
-  /** Gets the place that shows, when the given one was past the end or has moved. */
+  /** Called with the actual scroll position when the given one was past the end, or the content has moved. */
   onPlace(place: ScrollPosition): void;
-  /** Each is a part that is measured by itself. Parts that come and go need a key. */
+  /** Each child is measured separately. Children that appear and disappear need a key. */
   children: ReactNode;
 };
 
-/** Fills its `Area` with a title and the rows of its children from a place on. */
+/** A scrolling view that fills its `Area` with a title and the visible rows of its children. */
 export function ScrollView({title, note, place, onPlace, children}: ScrollViewProps): ReactNode {
   const room = Math.max(0, useRows() - (title === undefined ? 0 : 2));
   const boxes = useRef(new Map<string, DOMElement>());
@@ -57,7 +57,7 @@ export function ScrollView({title, note, place, onPlace, children}: ScrollViewPr
       )}
       <Box flexDirection="column" flexShrink={0} height={room} overflowY="hidden" contentOffsetY={offset}>
         {parts.map(({key, element, start}) => {
-          // Out of the flow, a part above the window can grow without moving the others.
+          // A part above the window is positioned absolutely, so that it can grow without moving the others.
           const isAbove = start < (first?.start ?? 0);
           return (
             <Box
@@ -76,12 +76,12 @@ export function ScrollView({title, note, place, onPlace, children}: ScrollViewPr
   );
 }
 
-/** So many rows below the window have their text, in case a part above them shrinks. */
+/** This many rows below the window are rendered too, in case a part above them shrinks. */
 const spareRows = 4;
 
 type Part = {key: string; start: number; height: number};
 
-/** The row at the top of the window, and its part. `limit` is undefined until the parts are measured. */
+/** Finds the row at the top of the window, and the part that contains it. `limit` is undefined until the parts are measured. */
 function topOf(
   parts: readonly Part[],
   {scroll, anchor}: ScrollPosition,

@@ -2,18 +2,18 @@ import {Box} from 'ink';
 import type {ReactNode} from 'react';
 import {Line} from './label.tsx';
 
-/** From the lowest to the highest. */
+/** The bar characters, from the lowest to the highest. */
 export const bars: readonly string[] = [...'▁▂▃▄▅▆▇█'];
 
 type SparklineProps = {
-  /** The newest last. null is unknown: it stays blank, and never looks like a low bar. */
+  /** The values, newest last. null means unknown, and is drawn as a blank so that it never looks like a low bar. */
   values: ReadonlyArray<number | null>;
   columns: number;
-  /** The value of the highest bar, unless a larger one shows. It keeps noise from looking like peaks. */
+  /** The value of a full-height bar, unless a visible value is larger. It keeps noise from looking like peaks. */
   ceiling?: number;
 };
 
-/** Values as a row of bars, the newest at the right. A screen reader does not get it. */
+/** Draws values as a row of bars, with the newest at the right. It is hidden from screen readers. */
 export function Sparkline({values, columns, ceiling = 0}: SparklineProps): ReactNode {
   const shown = columns <= 0 ? [] : values.slice(-columns);
   const highest = shown.reduce<number>((most, value) => Math.max(most, value ?? 0), ceiling);
@@ -28,7 +28,7 @@ export function Sparkline({values, columns, ceiling = 0}: SparklineProps): React
 
 function bar(value: number | null, highest: number): string {
   if (value === null || !Number.isFinite(value)) return ' ';
-  // Whatever is more than zero stands out from zero, however small.
+  // Round up, so that any value above zero looks different from zero.
   const level = value <= 0 || highest <= 0 ? 0 : Math.ceil((value / highest) * (bars.length - 1));
   return bars[Math.min(bars.length - 1, level)] ?? ' ';
 }

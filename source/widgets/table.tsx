@@ -6,16 +6,16 @@ import {safeLine} from '../text/safe-line.ts';
 import {useColumns} from './area.tsx';
 import {Line} from './label.tsx';
 
-/** The key of what a table shows in a row of the window. */
+/** Returns the key of the table item that is drawn in a given row of the window. */
 export type KeyAtRow = (row: number) => string | undefined;
 
 type TableProps<Row> = {
   columns: readonly Column<Row>[];
-  /** Only those that show: see `rowsAround`. */
+  /** Only the visible rows; see `rowsAround`. */
   rows: readonly Row[];
   keyOf(row: Row): string;
   selected?: string | undefined;
-  /** False while the keys are about something else. The selection then only has a dim mark. */
+  /** False while another part of the screen has the focus. The selection then has only a dimmed mark. */
   isFocused?: boolean;
   ref?: Ref<KeyAtRow>;
 };
@@ -48,7 +48,7 @@ export function Table<Row>({columns, rows, keyOf, selected, isFocused = true, re
   );
 }
 
-/** The rows that show when only `room` of them fit, with the selected one in the middle, and how many are left out. */
+/** Picks at most `room` rows with the selected one in the middle, and describes how many are hidden above and below. */
 export function rowsAround<Row>(
   rows: readonly Row[],
   selected: number,
@@ -95,7 +95,7 @@ const TableRow = memo(({columns, row, mark}: RowProps<unknown>): ReactNode => {
   );
 });
 
-/** Blanks at the end of a text align its digits with those above it. They get no tone. */
+/** A table cell. Trailing spaces in a right-aligned text align its digits with the other rows, and are not styled. */
 function Cell({column, text, tone}: Span & {column: Column<unknown>}): ReactNode {
   const {gap, width, align = 'left', isProse = false} = column;
   const value = text.trimEnd();

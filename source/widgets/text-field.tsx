@@ -8,17 +8,17 @@ import {useColumns} from './area.tsx';
 import {Label, Line, Phrase} from './label.tsx';
 
 type TextFieldProps = {
-  /** What stands before the typed text. */
+  /** The label before the typed text. */
   prompt: readonly Span[];
   value: string;
   tone?: Tones;
-  /** Follows the cursor, as far as there is room. */
+  /** A note after the cursor. It is cut if there is no room. */
   note?: Span | undefined;
-  /** Stands at the right edge while there is room. */
+  /** A hint at the right edge. It is shown only if there is room. */
   help?: string;
 };
 
-/** A line that is being typed. Its end and the cursor always show. The store has the text, and the bindings change it. */
+/** Displays a text input, with its end and the cursor always visible. The text lives in the store, and the key handlers change it. */
 export function TextField({prompt, value, tone, note, help = ''}: TextFieldProps): ReactNode {
   const columns = useColumns();
   const shown = truncateStart(safeLine(value), Math.max(1, columns - spansWidth(prompt) - 2), '');

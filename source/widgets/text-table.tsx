@@ -8,7 +8,7 @@ import {Paragraph} from './paragraph.tsx';
 const gap = 2;
 const narrowest = 8;
 
-/** Words in columns below a dim header. In a narrow window the widest columns take several rows. */
+/** A table of texts below a dimmed header. In a narrow window, the widest columns wrap into several rows. */
 export function TextTable({header, rows}: {header: readonly string[]; rows: readonly (readonly Span[])[]}): ReactNode {
   const all = [header.map((text): Span => ({text, tone: 'dim'})), ...rows];
   const texts = header.map((_, index) => all.map(row => row[index]?.text ?? ''));
@@ -28,7 +28,7 @@ export function TextTable({header, rows}: {header: readonly string[]; rows: read
   );
 }
 
-/** The widest column gives way first. Words are broken only when they do not fit otherwise, and the last columns go when nothing else helps. */
+/** Divides the width among the columns. It narrows the widest first, breaks words only if necessary, and drops the last columns as a last resort. */
 function sharedWidths(columns: readonly (readonly string[])[], room: number): readonly number[] {
   const widths = columns.map(texts => widestOf(texts));
   const words = columns.map(texts =>
