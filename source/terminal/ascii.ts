@@ -1,7 +1,7 @@
 import {graphemes} from './graphemes.ts';
 import {displayWidth} from './width.ts';
 
-/** The text in ASCII, exactly as wide: marks become their stand-ins, anything else a question mark for each column it takes. */
+/** Converts a text to ASCII of the same width. Known marks get a substitute; any other character gets a question mark for each column. */
 export function toAscii(text: string): string {
   if (printableAscii.test(text)) return text;
   return Array.from(graphemes(text), ({segment}) => asciiOf(segment)).join('');

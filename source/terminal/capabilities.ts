@@ -5,7 +5,7 @@ export type Capabilities = {
   /** Box drawing, block elements and marks beyond ASCII. */
   readonly unicode: boolean;
   readonly colours: Colours;
-  /** Bold, dim, inverse: everything but a dumb terminal has them. */
+  /** Whether the terminal has bold, dim and inverse. All except dumb terminals do. */
   readonly attributes: boolean;
 };
 
@@ -23,7 +23,7 @@ export function detectCapabilities(environment: TerminalEnvironment, options: {c
 }
 
 function speaksUtf8(environment: TerminalEnvironment): boolean {
-  // As setlocale: the first one that is set and not empty decides.
+  // As in setlocale, the first variable that is set and not empty decides.
   const locale = [environment.LC_ALL, environment.LC_CTYPE, environment.LANG].find(
     value => value !== undefined && value !== '',
   );

@@ -6,10 +6,10 @@ import {fitTo} from './width.ts';
 export type Column<Row> = {
   header: string;
   width: number;
-  /** Blank columns before it. */
+  /** The number of spaces before the column. */
   gap: number;
   align?: 'left' | 'right';
-  /** Its cells are sentences, and are cut between words. */
+  /** Whether the cells are sentences, which are cut between words. */
   isProse?: boolean;
   cell(row: Row, width: number): Span;
 };

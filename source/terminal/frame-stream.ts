@@ -1,12 +1,12 @@
 import {Writable} from 'node:stream';
 import type {Sink} from './sink.ts';
 
-/** So many characters may wait for a busy terminal: a few frames. With more, a slow line would show the past. */
+/** The most characters that may wait for a busy terminal, which is a few frames. With more, a slow connection would show outdated frames. */
 const longestBacklog = 32_000;
 
 /**
- * The standard output that Ink gets. It never blocks, and all writes of one turn reach the terminal as one. When too much waits for a busy
- * terminal, the stream drops it. Ink's frames build on each other, so the stream then asks for a whole one.
+ * The standard output that Ink writes to. It never blocks, and it merges all writes of one event loop turn. When too much output waits for a busy
+ * terminal, the stream drops it. Ink's frames are incremental, so the stream then requests a full repaint.
  */
 export class FrameStream extends Writable {
   readonly isTTY = true;
@@ -33,7 +33,7 @@ export class FrameStream extends Writable {
     done();
   }
 
-  /** Drops the frames that wait. Only an open stream takes new ones. */
+  /** Drops the waiting frames, and sets the state. The stream accepts new frames only while it is open. */
   restart(state: 'open' | 'behind' | 'shut'): void {
     this.#state = state;
     this.#frames = '';

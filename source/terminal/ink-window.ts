@@ -1,11 +1,11 @@
 import {type AppProps, render, type TerminalSuspension, useApp} from 'ink';
 import {createElement, createRef, type ReactNode, type Ref, useImperativeHandle} from 'react';
 
-/** A running Ink. */
+/** A running Ink instance. */
 export type InkWindow = {
-  /** Replaces what it shows. No component keeps its state. */
+  /** Replaces the displayed element. All components lose their state. */
   show(element: ReactNode): void;
-  /** Forgets the last frame, so that the next one is whole. */
+  /** Forgets the last frame, so that the next one is drawn in full. */
   clear(): void;
   suspend(): Promise<TerminalSuspension> | undefined;
   close(): void;
@@ -34,7 +34,7 @@ export function openInkWindow(stdout: NodeJS.WritableStream, first: ReactNode): 
   };
 }
 
-/** Only a component can reach `suspendTerminal`. */
+/** The root component. It exposes Ink's app, because only a component can reach `suspendTerminal`. */
 function Root({app, element}: {app: Ref<AppProps>; element: ReactNode}): ReactNode {
   const own = useApp();
   useImperativeHandle(app, () => own);

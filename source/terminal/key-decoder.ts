@@ -14,17 +14,17 @@ export type KeyEvent =
   | {readonly kind: 'wheel'; readonly by: number; readonly text: ''}
   | {readonly kind: 'click'; readonly column: number; readonly row: number; readonly text: ''};
 
-/** What else a terminal sends, for those who have asked it to. */
+/** The options for decoding terminal input other than keys. */
 export type KeyDecoderOptions = {
-  /** Reports of the mouse are events; without this they vanish. */
+  /** Emits mouse reports as events. Without this option they are discarded. */
   readonly mouse?: boolean;
-  /** Hears the answers to questions such as OSC 11, without their brackets: `11;rgb:ffff/ffff/ffff`. */
+  /** Receives the terminal's answers to queries such as OSC 11, without their delimiters: `11;rgb:ffff/ffff/ffff`. */
   readonly onAnswer?: ((text: string) => void) | undefined;
 };
 
 /**
- * Bytes to keys, whatever the chunks they come in. What is not a key (focus, answers of the terminal, unknown or kitty sequences, the mouse unless
- * it is wanted) vanishes instead of being taken for typed text.
+ * Decodes terminal input into key events, however the bytes are split into chunks. Other input (focus reports, terminal answers, unknown or kitty
+ * sequences, unwanted mouse reports) is discarded, so that it is not mistaken for typed text.
  */
 export class KeyDecoder {
   readonly #decoder = new StringDecoder('utf8');
@@ -32,10 +32,10 @@ export class KeyDecoder {
   #parameters = '';
   #paste = '';
   #swallow = 0;
-  /** What came after ESC, as long as nothing came after it. */
+  /** The character after ESC that starts a sequence. It is cleared when the next character arrives. */
   #introducer = '';
   #incomplete = 0;
-  /** The last event was an ESC that came from a time-out: what it introduced may still be on its way. */
+  /** The last event was an ESC that was emitted after a timeout. The rest of its sequence may still arrive. */
   #resolvedEscape: boolean = false;
   #events: KeyEvent[] = [];
   #answer = '';
@@ -45,7 +45,7 @@ export class KeyDecoder {
     this.#options = options;
   }
 
-  /** What the decoder waits for, and so how patient to be before `flush`: a lone ESC, the rest of a sequence, the end of a paste. */
+  /** What the decoder is waiting for. The caller uses this to choose the timeout before `flush`. */
   get pending(): 'nothing' | 'escape' | 'sequence' | 'paste' {
     if (this.#state === 'text') return 'nothing';
     return this.#state === 'escape' || this.#state === 'paste' ? this.#state : 'sequence';
@@ -56,13 +56,13 @@ export class KeyDecoder {
     return Array.from(this.read(bytes), ({event}) => event);
   }
 
-  /** The same one by one, with the bytes that come after it, for who reads no further. */
+  /** Like `push`, but yields the events one by one. `rest` returns the bytes after an event, for a caller that stops reading there. */
   *read(bytes: Uint8Array): Generator<{event: KeyEvent; rest: () => Uint8Array}> {
     const text = this.#decoder.write(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength));
-    // The bytes of a character that has not arrived whole stand at the end.
+    // Count the trailing bytes of an incomplete UTF-8 character.
     this.#incomplete = Math.max(0, this.#incomplete + bytes.length - Buffer.byteLength(text));
     const tail = Math.min(3, this.#incomplete, bytes.length);
-    // ESC and the rest of its sequence were torn apart for longer than the time-out, as a bad link does. Nobody types this at once.
+    // A slow connection may deliver the rest of a sequence after ESC has timed out. Decode it as a sequence, because nobody types it in one burst.
     if (this.#resolvedEscape && text !== '') {
       this.#resolvedEscape = false;
       if (lateSequence.test(text)) this.#state = 'escape';
@@ -70,7 +70,7 @@ export class KeyDecoder {
     let at = 0;
     const rest = () => Buffer.concat([Buffer.from(text.slice(at)), bytes.subarray(bytes.length - tail)]);
     for (const character of text) {
-      // Terminals say alt-x as ESC x, and a slow link says so when escape and x were typed one after the other: as in vi, it is always both.
+      // ESC x may be alt-x, or escape followed by x over a slow connection. As in vi, it always counts as two keys.
       if (this.#state === 'escape' && !introducers.has(character)) {
         this.#state = 'text';
         this.#key('escape');
@@ -83,13 +83,13 @@ export class KeyDecoder {
     }
   }
 
-  /** The time is up: a lone ESC becomes the escape key, also with one character after it; a paste ends, an unfinished sequence is forgotten. */
+  /** Handles a timeout: emits a lone ESC, or ESC and one character, as keys. Ends a paste, and discards an unfinished sequence. */
   flush(): KeyEvent[] {
     if (this.#state === 'escape') {
       this.#key('escape');
       this.#resolvedEscape = true;
     } else if (this.#introducer !== '') {
-      // Nothing that a terminal sends ends here: it was typed.
+      // No terminal sequence ends after these two characters, so the user typed them.
       this.#key('escape');
       this.#text(this.#introducer);
     } else if (this.#state === 'paste' && this.#paste !== '') {
@@ -158,7 +158,7 @@ export class KeyDecoder {
     else if ((code < 0x80 || code > 0x9f) && code !== 0xff_fd) this.#key(character, character);
   }
 
-  /** One of the introducers. */
+  /** Starts decoding the sequence that the character after ESC introduces. */
   #escape(character: string): void {
     if (character === '[') {
       this.#state = 'control';
@@ -200,11 +200,11 @@ export class KeyDecoder {
     const [first = '', modifier = ''] = this.#parameters.split(';');
     if (final === 'Z') this.#key('shift-tab');
     else if (final === '~') this.#emitNamed(numberedKeys.get(first), modifier);
-    // CSI n R is an answer to a question about the cursor, or F3: nobody needs F3 with modifiers.
+    // Ignore CSI n R: it is either a cursor position report, or F3 with modifiers, which pgaf does not use.
     else if (final !== 'R' || this.#parameters === '') this.#emitNamed(letteredKeys.get(final), modifier);
   }
 
-  /** A button that went down, or the wheel, as SGR reports say it. */
+  /** Decodes an SGR mouse report into a click or a wheel event. */
   #mouse(): void {
     const [, button, column, row] = /^<(\d+);(\d+);(\d+)$/.exec(this.#parameters)?.map(Number) ?? [];
     if (button === undefined || column === undefined || row === undefined) return;
@@ -249,13 +249,13 @@ export class KeyDecoder {
 
   #pasteCharacter(character: string): void {
     this.#paste += character;
-    // To look at the end of a string that grows is to copy it.
+    // Test the character first, because `endsWith` makes V8 copy the growing string.
     if (character === '~' && this.#paste.endsWith(pasteEnd)) {
       this.#paste = this.#paste.slice(0, -pasteEnd.length);
       this.#endPaste();
       this.#state = 'text';
     } else if (this.#paste.length > 2 * maximumPaste) {
-      // Nothing that is typed into this program is this long: keep the beginning, go on looking for the end.
+      // No input for pgaf is this long. Keep the beginning of the paste, and continue to look for its end.
       this.#paste = this.#paste.slice(0, maximumPaste) + this.#paste.slice(-pasteEnd.length);
     }
   }
@@ -281,12 +281,12 @@ const pasteEnd = '\u001B[201~';
 const maximumPaste = 65_536;
 const maximumParameters = 32;
 const longestAnswer = 64;
-/** A string that is no answer is as long as one that is too long to be one. */
+/** Marks a string sequence that is not an answer. It has the maximum length, so it is discarded like an answer that is too long. */
 const notAnAnswer = ' '.repeat(longestAnswer);
-/** Its number as a button; down is the next one. */
+/** The button number of the wheel turning up. The next number is the wheel turning down. */
 const wheelUp = 64;
-/** What one notch of the wheel moves. */
+/** The number of lines that one notch of the wheel scrolls. */
 const wheelLines = 3;
-/** What after ESC begins a sequence: CSI, SS3, OSC, DCS, APC, PM, SOS. */
+/** The characters that start a sequence after ESC: CSI, SS3, OSC, DCS, APC, PM, SOS. */
 const introducers: ReadonlySet<string> = new Set('[O]P_^X');
 const lateSequence = /^(\[[\d;]*[A-Za-z~]|O[A-Z])/;

@@ -1,4 +1,4 @@
-/** The last letter of CSI and SS3 sequences. */
+/** The key names by the final letter of a CSI or SS3 sequence. */
 export const letteredKeys = new Map([
   ['A', 'up'],
   ['B', 'down'],
@@ -14,7 +14,7 @@ export const letteredKeys = new Map([
   ['M', 'enter'],
 ]);
 
-/** The number in CSI n ~. */
+/** The key names by the number n in the sequence CSI n ~. */
 export const numberedKeys = new Map([
   ['1', 'home'],
   ['2', 'insert'],

@@ -12,18 +12,18 @@ type KeyInput = {
   setRawMode?: (raw: boolean) => unknown;
 };
 
-/** How long a lone ESC may be the start of a sequence, a begun sequence and a paste may stay unfinished; and the timer. */
+/** The timeouts of the key decoder: for a lone ESC, for an unfinished sequence, and for an unfinished paste. */
 type KeyTiming = {
   readonly escapeMs?: number;
   readonly sequenceMs?: number;
   readonly pasteMs?: number;
-  /** Runs once after a time, returns what cancels it. */
+  /** The timer: runs a function once after a delay, and returns a function that cancels it. */
   readonly after?: Timer['after'];
 };
 
 /**
- * Puts a terminal into raw mode and calls the listener for every key and paste, in order. The returned function stops:
- * raw mode is off again unless it is to be kept, and the input paused and free for another reader, who gets all that came after the last key.
+ * Puts a terminal into raw mode, and calls the listener for every key and paste, in order. The returned function stops reading, and turns raw mode off
+ * unless `keepRaw` is set. It pauses the input, and the next reader gets all bytes after the last key.
  */
 export function readKeys(
   input: KeyInput,

@@ -1,6 +1,6 @@
 /**
- * Follows what a program does to a terminal, to undo what it leaves behind when it ends without having tidied up: private modes, keypad,
- * character sets, kitty's and xterm's keyboards, scroll region, cursor shape, colours. It listens only; the bytes go on as they are.
+ * Tracks the terminal settings that a program changes, so that they can be undone if it ends without cleaning up: private modes, keypad, character sets,
+ * kitty's and xterm's keyboard modes, scroll region, cursor shape and colours. It never alters the program's output.
  */
 export class LeftModes {
   #tail: string = '';
@@ -13,7 +13,7 @@ export class LeftModes {
   #shape: boolean = false;
 
   push(bytes: Uint8Array): void {
-    // Plain text is most of what comes, and cannot change anything.
+    // Most output is plain text, which cannot change a mode.
     if (this.#tail === '' && !bytes.includes(escapeByte)) return;
     const text = this.#tail + Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1');
     let end = 0;
@@ -21,15 +21,15 @@ export class LeftModes {
       end = match.index + match[0].length;
       this.#apply(match[0]);
     }
-    // A sequence may be cut anywhere; one that is longer than any of these is none of them.
+    // Keep an unfinished sequence for the next chunk, unless it is already longer than any sequence that is tracked.
     const begun = text.lastIndexOf('\u001B');
     this.#tail = begun >= end && text.length - begun < longest ? text.slice(begun) : '';
   }
 
-  /** What puts the terminal back as it was before, and forgets. */
+  /** Returns the sequences that restore the terminal, and resets the tracked state. */
   undo(): string {
     const modes = [...this.#changed].map(([mode, on]) => `\u001B[?${mode}${on ? 'l' : 'h'}`);
-    // Leaving the alternate screen also puts the cursor back: last, so that the rest is undone where it was done.
+    // Leave the alternate screen last: that also restores the cursor, and the other modes must be undone on the screen where they were set.
     modes.sort((one, other) => Number(one.includes('1049')) - Number(other.includes('1049')));
     const undone = [
       // Ends a sequence or a string that was cut off.
@@ -38,7 +38,7 @@ export class LeftModes {
       this.#otherKeys ? '\u001B[>4m' : '',
       this.#keypad ? '\u001B>' : '',
       this.#charset ? '\u001B(B\u000F' : '',
-      // Setting it moves the cursor.
+      // Resetting the scroll region moves the cursor, so save and restore the cursor.
       this.#region ? '\u001B7\u001B[r\u001B8' : '',
       this.#shape ? '\u001B[0 q' : '',
       '\u001B[m',
@@ -56,7 +56,7 @@ export class LeftModes {
       return;
     }
     if (text === '\u001Bc' || text === '\u001B[!p') {
-      // A reset leaves the alternate screen only when it is a hard one.
+      // Only a hard reset leaves the alternate screen.
       const alternate = text === '\u001Bc' ? undefined : this.#changed.get(1049);
       this.#reset();
       if (alternate !== undefined) this.#changed.set(1049, alternate);
@@ -97,8 +97,8 @@ const escapeByte = 0x1b;
 const longest = 64;
 const sequence = /\u001B(?:\[[?<>!]?[\d;]* ?[hlumpcqr]|[=>c]|\(.)/g;
 
-/** Wrapping at the edge, a visible cursor. */
+/** The private modes that are on by default: line wrapping (7) and a visible cursor (25). */
 const onByDefault = new Set([7, 25]);
 
-/** A blinking cursor is the terminal's own taste, and a synchronized frame ends by itself. */
+/** Modes that are not restored: cursor blinking (12) is a terminal preference, and synchronized output (2026) ends automatically. */
 const ignored = new Set([12, 2026]);

@@ -1,32 +1,32 @@
 import {LeftModes} from './left-modes.ts';
 import type {Sink} from './sink.ts';
 
-/** A terminal while it belongs to another program: bytes both ways as they are, nothing is interpreted or added. */
+/** A terminal that is lent to another program. Bytes pass unchanged in both directions. */
 export type LentTerminal = {
   size(): {columns: number; rows: number};
-  /** Returns the unsubscriber, as `listen` does. */
+  /** Calls the listener when the window is resized. Returns a function that unsubscribes. */
   onResize(listener: () => void): () => void;
-  /** Hears what is typed. What nobody hears waits for the next listener; one at a time. */
+  /** Sends typed bytes to the listener; there is only one at a time. Input without a listener waits for the next one. */
   listen(listener: (bytes: Uint8Array) => void): () => void;
   /** While input is held, what is typed waits in the terminal. */
   hold(held: boolean): void;
-  /** Resolves when the terminal has taken all of it. What is written before that waits its turn. */
+  /** Resolves when the terminal has accepted all the data. Writes are queued in order. */
   write(data: Uint8Array | string): Promise<void>;
 };
 
-/** As much of process.stdin and process.stdout as is needed. */
+/** The parts of process.stdin and process.stdout that lending a terminal needs. */
 type LentStreams = {
   stdin: Pick<NodeJS.ReadStream, 'on' | 'off' | 'resume' | 'pause' | 'setRawMode'>;
   stdout: Pick<NodeJS.WriteStream, 'on' | 'off' | 'getWindowSize'>;
 };
 
-/** Lends a terminal, raw from here on. `end` undoes what was left behind on it; false when it took no notice. */
+/** Lends the terminal in raw mode. `end` undoes the modes that the program left behind, and returns false if the terminal is stalled. */
 export function lendTerminal({stdin, stdout}: LentStreams, sink: Sink): {lent: LentTerminal; end(): boolean} {
   const modes = new LeftModes();
   let unlisten: () => void = () => undefined;
   let ended = false;
   let turn = Promise.resolve();
-  // The shell that stopped this program has set the terminal for itself.
+  // After SIGCONT, set raw mode again, because the shell has changed the terminal's settings while pgaf was stopped.
   const onContinued = () => {
     stdin.setRawMode(false);
     stdin.setRawMode(true);

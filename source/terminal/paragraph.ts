@@ -2,10 +2,10 @@ import {safeLine} from '../text/safe-line.ts';
 import {textWidth} from './span.ts';
 import {displayWidth, truncate, withoutStyles, wrapText} from './width.ts';
 
-/** A word that is longer than this is cut in its middle. */
+/** A word that is longer than this may be cut, instead of being dropped completely. */
 const longWord = 40;
 
-/** The first whole words of a safe text in at most `columns`, with an ellipsis for the others. SGR sequences are kept. */
+/** Cuts a sanitized text after the last whole word that fits in `columns`, and adds an ellipsis. SGR sequences are kept. */
 export function cutAtWord(text: string, columns: number, ellipsis = '…'): string {
   if (displayWidth(text) <= columns) return text;
   const cut = truncate(withoutStyles(text), columns, ellipsis);
@@ -16,7 +16,7 @@ export function cutAtWord(text: string, columns: number, ellipsis = '…'): stri
   return truncate(text, displayWidth(kept.slice(0, end).trimEnd() + mark), mark);
 }
 
-/** A text from outside as safe lines of at most `columns`. After `limit` lines the last one is cut. */
+/** Sanitizes external text, and wraps it into lines of at most `columns`. The text is cut after `limit` lines. */
 export function paragraph(text: string, columns: number, limit = Number.POSITIVE_INFINITY): readonly string[] {
   const width = Math.max(1, columns);
   const lines = wrapText(safeLine(text), width);

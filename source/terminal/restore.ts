@@ -1,16 +1,16 @@
 import {writeSync} from 'node:fs';
 
-/** What gives the terminal back, and what is told when the program ends in a way nobody planned. */
+/** The callbacks that restore the terminal and report a crash when the program ends unexpectedly. */
 type RestoreOptions = {
-  /** Gives the terminal back, without waiting for one that is stalled; false when it took no notice. Called once. */
+  /** Restores the terminal without waiting for a stalled one, and returns false if it is stalled. It is called once. */
   restore(): boolean;
-  /** Told of a crash before the process ends, to write it into a log file. Must not wait. */
+  /** Called on a crash before the process ends, so that the error can be logged. It must be synchronous. */
   onCrash?: ((error: unknown) => void) | undefined;
 };
 
-/** The guard of a terminal. */
+/** The handle of the process hooks that restore the terminal. */
 type TerminalGuard = {
-  /** Restores the terminal now; the end of the process does nothing more. */
+  /** Restores the terminal now, so that it is not restored again at exit. */
   restore(): void;
   /** Stops watching the process. */
   release(): void;
@@ -42,7 +42,7 @@ export function guardTerminal(options: RestoreOptions): TerminalGuard {
   };
   const onCrash = (error: unknown) => {
     const text = describe(error) + tell(options.onCrash, error);
-    // Where the terminal takes nothing, standard error would wait for ever.
+    // Do not write to standard error on a stalled terminal, because that would block forever.
     if (restore() || !process.stderr.isTTY) writeError(text);
     process.exit(crashStatus);
   };
@@ -63,7 +63,7 @@ export function guardTerminal(options: RestoreOptions): TerminalGuard {
   };
 }
 
-/** A listener that fails while the program crashes must not hide why it crashed. */
+/** Calls the crash listener. Its own error is returned as text, so that it does not hide the cause of the crash. */
 function tell(listener: RestoreOptions['onCrash'], error: unknown): string {
   try {
     listener?.(error);
@@ -77,7 +77,7 @@ function writeError(text: string): void {
   try {
     writeSync(2, text);
   } catch {
-    // Standard error is gone too, and the exit status is all that is left to say it with.
+    // Standard error is closed too, so only the exit status can report the crash.
     process.exitCode = crashStatus;
   }
 }

@@ -38,12 +38,12 @@ export class TerminalScreen {
     return this.#stream.rows;
   }
 
-  /** The terminal is still taking the last frame. What is not urgent should wait. */
+  /** Whether the terminal is still receiving the last frame. Drawing that is not urgent should wait. */
   get busy(): boolean {
     return this.#sink.busy;
   }
 
-  /** Shows an element in place of the last one. Ink is loaded only now, so connections that were started before need not wait for it. */
+  /** Replaces the displayed element. Ink is loaded only now, so that connections that were started earlier need not wait for it. */
   show(element: ReactNode): void {
     this.#element = element;
     if (this.#ink === undefined) void this.#startInk();
@@ -79,12 +79,12 @@ export class TerminalScreen {
     this.#ink?.clear();
     if (this.#isOwned) this.#stream.restart('open');
     this.#stream.write(beginFrame + this.#enterSequence);
-    // Ink answers this with a frame.
+    // A resize event makes Ink draw a frame.
     this.#stream.emit('resize');
     this.#stream.write(endFrame);
   }
 
-  /** Follows the size of the window. Components hear of it through `useWindowSize`. */
+  /** Applies a new window size. Components get it through `useWindowSize`. */
   resize(columns: number, rows: number): void {
     if (columns === this.columns && rows === this.rows) return;
     this.#stream.columns = Math.max(1, columns);
@@ -92,7 +92,7 @@ export class TerminalScreen {
     this.repaint();
   }
 
-  /** The colours have changed, so every component is drawn anew. */
+  /** Draws every component again, after the colours have changed. */
   recolour(): void {
     this.#ink?.show(this.#element);
   }
@@ -112,7 +112,7 @@ export class TerminalScreen {
     this.ask('\u0007');
   }
 
-  /** Names the window of the terminal. The title that it had before comes back with `leave`, where the terminal has kept it. */
+  /** Sets the title of the terminal's window. `leave` restores the previous title, if the terminal has saved it. */
   setTitle(text: string): void {
     const title = safeLine(text);
     if (title === this.#title) return;
@@ -139,14 +139,14 @@ const endFrame = '\u001B[?2026l';
 const erase = '\u001B[m\u001B[r\u001B[H\u001B[J';
 
 const titleSequence = (title: string) => `\u001B]2;${title}\u0007`;
-/** xterm's stack of titles. A terminal without one gets an empty title, which most of them replace by their own. */
+/** Saves and restores the title on xterm's title stack. A terminal without that stack gets an empty title, and usually shows its default. */
 const keepTitle = '\u001B[22;2t';
 const restoreTitle = `${titleSequence('')}\u001B[23;2t`;
 
-/** Alternate screen, no cursor, no wrapping at the edge, pastes marked, an empty window. Harmless when repeated. */
+/** Switches to the alternate screen, hides the cursor, turns wrapping off and bracketed paste on, and erases. It is safe to repeat. */
 const enterSequence = `\u001B[?1049h\u001B[?25l\u001B[?7l\u001B[?2004h${erase}`;
 
-/** Buttons and the wheel, as SGR reports. */
+/** Turns on mouse reporting for buttons and the wheel, in SGR format. */
 const mouseOn = '\u001B[?1000h\u001B[?1006h';
 
 /** Undoes everything that a TerminalScreen may have switched on. It erases the window, for terminals without an alternate screen (the Linux console). */

@@ -1,9 +1,9 @@
 import {closeSync, constants, openSync, writeSync} from 'node:fs';
 import {machineTimer, type Timer} from '../scheduling/timer.ts';
 
-/** Where frames go: at most one is on its way, and writing never waits for the terminal. */
+/** Writes frames to the terminal without ever blocking. At most one frame is pending at a time. */
 export type Sink = {
-  /** Still writing the last frame; do not call `write` then. */
+  /** True while the last frame is still being written. Do not call `write` then. */
   readonly busy: boolean;
   write(frame: string | Uint8Array): void;
   /** Called whenever the sink is no longer busy; returns the unsubscriber. */
@@ -11,14 +11,14 @@ export type Sink = {
   /** Called once when the terminal is gone (its window or connection was closed). */
   onGone(listener: (error: Error) => void): void;
   /**
-   * Last words: drops the frame that is on its way and writes `text` at once, waiting a third of a second at most for a
-   * terminal that takes nothing. False when it did not take all of it.
+   * Drops the pending frame, and writes a final `text` at once. It waits at most a third of a second for a stalled terminal. Returns false when the
+   * terminal did not accept all of the text.
    */
   finish(text: string): boolean;
   close(): void;
 };
 
-/** What a sink writes with: as writeSync of node:fs on a descriptor that does not block, it throws EAGAIN when the terminal takes nothing. */
+/** The device that a sink writes to. Like writeSync on a non-blocking descriptor, `write` throws EAGAIN when the terminal is stalled. */
 export type SinkDevice = Pick<Timer, 'after'> & {
   write(bytes: Uint8Array, offset: number): number;
   close(): void;
@@ -27,9 +27,8 @@ export type SinkDevice = Pick<Timer, 'after'> & {
 };
 
 /**
- * Opens the terminal of standard output a second time, so that writing to it without blocking changes nothing for the
- * programs that share it (O_NONBLOCK belongs to the opening, not to the terminal). Where that cannot be, standard output
- * itself is the device, which may block.
+ * Opens the terminal of standard output a second time, for non-blocking writes. O_NONBLOCK belongs to the open file description, so other programs on
+ * the terminal are not affected. If that fails, the device is standard output itself, which may block.
  */
 export function openTerminalDevice(paths = ['/proc/self/fd/1', '/dev/tty']): SinkDevice {
   const descriptor = paths.reduce<number | undefined>((opened, path) => opened ?? tryOpen(path), undefined);
@@ -45,7 +44,7 @@ export function openTerminalDevice(paths = ['/proc/self/fd/1', '/dev/tty']): Sin
   };
 }
 
-/** A sink on a device. While the terminal takes nothing it asks again, ever more seldom. */
+/** Creates a sink for a device. While the terminal is stalled, the sink retries at growing intervals. */
 export function createSink(device: SinkDevice): Sink {
   return new DeviceSink(device);
 }
@@ -166,7 +165,7 @@ function tryOpen(path: string): number | undefined {
   try {
     return openSync(path, constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
   } catch {
-    // Not on this system, or another user's: the next path may do.
+    // The path does not exist on this system, or belongs to another user. The caller tries the next path.
     return undefined;
   }
 }

@@ -2,10 +2,10 @@ import {safeLine} from '../text/safe-line.ts';
 import type {Tones} from './style.ts';
 import {displayWidth} from './width.ts';
 
-/** A piece of text and its tone, as data. It may hold text from outside, which is made safe when it is drawn. */
+/** A piece of text and its tone. The text may be external, because it is sanitized when it is drawn. */
 export type Span = {readonly text: string; readonly tone?: Tones};
 
-/** Columns that a text from outside takes once it is safe to draw. */
+/** The number of columns that an external text takes after it is sanitized. */
 export function textWidth(text: string): number {
   return displayWidth(safeLine(text));
 }

@@ -3,8 +3,8 @@ import {guardTerminal} from './restore.ts';
 import {createSink, openTerminalDevice} from './sink.ts';
 
 /**
- * Uses the terminal of standard input and output for another program, raw, and gives it back however the process ends. `onGone` is told
- * when it is closed. Both have to be terminals.
+ * Lends the terminal of standard input and output to another program in raw mode, and restores it however the process ends. Calls `onGone` when the
+ * terminal is closed. Both streams must be terminals.
  */
 export async function withStandardTerminal<T>(use: (lent: LentTerminal) => Promise<T>, onGone: () => void): Promise<T> {
   const {stdin, stdout} = process;
@@ -26,7 +26,7 @@ export async function withStandardTerminal<T>(use: (lent: LentTerminal) => Promi
     guard.release();
     stdin.off('error', onGone);
     stdin.off('end', onGone);
-    // A terminal that is read keeps the process.
+    // Stop reading the terminal, which would keep the process alive.
     stdin.pause();
     stdin.unref();
     sink.close();

@@ -2,35 +2,35 @@
 export type Colours = 0 | 16 | 256;
 
 /**
- * Meaning to SGR. Every function wraps text and closes only what it opened, so `inverse(danger('x') + ' y')` nests.
- * Use these instead of Ink's colour properties: they alone know about NO_COLOR.
+ * The functions that style text by meaning, with SGR sequences. Each closes only what it opened, so `inverse(danger('x') + ' y')` nests. Use these
+ * instead of Ink's colour properties, which ignore NO_COLOR.
  */
 export type Style = {
-  /** Writes or data are in danger. */
+  /** For text that says that writes or data are in danger. */
   readonly danger: Paint;
-  /** Redundancy is reduced, or something is changing. */
+  /** For reduced redundancy, or a change in progress. */
   readonly warning: Paint;
-  /** Only for the verdict. */
+  /** For a healthy verdict, and nothing else. */
   readonly ok: Paint;
-  /** Old or unimportant. */
+  /** For old or unimportant text. */
   readonly dim: Paint;
-  /** The primary, the selection, headings. */
+  /** For the primary, the selection and headings. */
   readonly bold: Paint;
   readonly underline: Paint;
-  /** The selected row, the mark of production. */
+  /** For the selected row, and the label of a production cluster. */
   readonly inverse: Paint;
   readonly plain: Paint;
 };
 
 type Paint = (text: string) => string;
 
-/** A name of a style, for data that says how it is to look: a cell of a table, the tone of a notice. */
+/** The name of a style, for data that specifies its own look, such as a table cell or a notice. */
 export type Tone = keyof Style;
 
 /** Several tones at once, the innermost first. `false` and `undefined` are none, so that `[isPrimary && 'bold', 'dim']` works. */
 export type Tones = Tone | false | undefined | readonly Tones[];
 
-/** The text in these tones. */
+/** Applies the tones to a text. */
 export function paint(text: string, tones: Tones, style: Style): string {
   if (tones === undefined || tones === false) return text;
   if (typeof tones === 'string') return style[tones](text);
@@ -38,8 +38,8 @@ export function paint(text: string, tones: Tones, style: Style): string {
 }
 
 /**
- * Style for a number of colours. Without colours the attributes stay (NO_COLOR asks for no colour, not for no bold), unless `attributes` is false.
- * `isLight` is asked each time, because a terminal says late what its background is.
+ * Creates the styles for a number of colours. Bold, dim and inverse stay even under NO_COLOR, unless `attributes` is false. `isLight` is called on every
+ * use, because the terminal reports its background late.
  */
 export function createStyle(colours: Colours, attributes = true, isLight: () => boolean = () => false): Style {
   const colour = (onDark: string, onLight: {16: string; 256: string}) => {
@@ -49,7 +49,7 @@ export function createStyle(colours: Colours, attributes = true, isLight: () => 
   };
   const attribute = (open: string, close: string) => (attributes ? wrap(open, close) : unchanged);
   return {
-    // On a dark background the terminal's own palette. On a light one its yellow cannot be read, and its green hardly.
+    // A dark background uses the terminal's palette. A light one needs other colours, because yellow and green are hard to read on it.
     danger: colour('31', {16: '31', 256: '38;5;160'}),
     warning: colour('33', {16: '35', 256: '38;5;130'}),
     ok: colour('32', {16: '32', 256: '38;5;28'}),
@@ -68,6 +68,6 @@ function unchanged(text: string): string {
 function wrap(open: string, close: string): Paint {
   const before = `\u001B[${open}m`;
   const after = `\u001B[${close}m`;
-  // An inner style with the same closing code would end this one too: open again after it.
+  // An inner style with the same closing code would end this style too, so reopen this style after it.
   return text => (text === '' ? '' : before + text.replaceAll(after, after + before) + after);
 }

@@ -10,23 +10,23 @@ import {createSink, openTerminalDevice} from './sink.ts';
 import {catchStrayOutput} from './stray-output.ts';
 import {createStyle, type Style} from './style.ts';
 
-/** What a program needs of the terminal it was started in. */
+/** The options and callbacks for taking over the terminal. */
 type TerminalOptions = {
   readonly environment: TerminalEnvironment;
   /** False for `--no-color`. */
   readonly colour?: boolean;
-  /** `auto` when not given. */
+  /** The colour theme; `auto` by default. */
   readonly theme?: Theme;
   /** Whether the wheel and clicks are wanted. */
   readonly mouse?: boolean;
-  /** Opens what keys come from when standard input is something else: each time that the terminal is taken, as it is left to others in between. */
+  /** Opens the keyboard when standard input is not the terminal. It is called each time pgaf takes the terminal back from another program. */
   readonly openInput?: (() => ReadStream) | undefined;
   onKey(event: KeyEvent): void;
   /** The terminal is gone: its window was closed, or the connection to it. Nothing can be shown any more. */
   onGone(): void;
-  /** Something that wrote to standard output or error while the screen was up. */
+  /** Receives text that was written to standard output or standard error while the screen was shown. */
   onStrayOutput?(text: string): void;
-  /** Told of a crash before the process ends with status 70. Must not wait. */
+  /** Called on a crash before the process ends with status 70. It must be synchronous. */
   onCrash?(error: unknown): void;
 };
 
@@ -37,11 +37,11 @@ export type Terminal = {
   readonly style: Style;
   /** Hands the terminal, in its normal state, to a child or a session; standard input is free to be read. */
   suspend(): void;
-  /** Takes it back and draws everything. */
+  /** Takes the terminal back, and redraws everything. */
   resume(): void;
   /**
-   * Lends it, raw, until the promise settles, and takes it back. What is typed after the key that was pressed last is the borrower's; nothing
-   * of this program is written meanwhile.
+   * Lends the terminal in raw mode until the promise settles. The borrower gets all input after the last handled key. pgaf writes nothing to the
+   * terminal in that time.
    */
   lend<T>(use: (lent: LentTerminal) => Promise<T>): Promise<T>;
   /** Ctrl-z: stops this program as a shell expects, and takes the terminal again when it is continued. */
@@ -93,7 +93,7 @@ export function openTerminal(options: TerminalOptions): Terminal | undefined {
     const stop = stopKeys;
     stopKeys = undefined;
     stop?.();
-    // Paused it would go on to take what is typed for others, and hold the end of this process.
+    // Close the separately opened keyboard. Merely paused, it would still consume other programs' input, and keep this process alive.
     if (options.openInput !== undefined) stdin.destroy();
     letThrough?.();
     letThrough = undefined;
@@ -130,7 +130,7 @@ export function openTerminal(options: TerminalOptions): Terminal | undefined {
     options.onGone();
   };
   sink.onGone(onGone);
-  // A terminal that is closed fails or ends, depending on who closed it and how.
+  // A closed terminal emits either 'error' or 'end', depending on how it was closed.
   const watchInput = () => {
     stdin.on('error', onGone);
     stdin.on('end', onGone);
@@ -150,7 +150,7 @@ export function openTerminal(options: TerminalOptions): Terminal | undefined {
     stop() {
       giveBack();
       process.kill(0, 'SIGTSTP');
-      // Runs when the program is continued, or at once where nothing can stop it (no shell to continue it).
+      // The timer fires when the process is continued, or right away if no shell with job control could stop it.
       setTimeout(take, 50);
     },
     close() {

@@ -29,7 +29,7 @@ export function truncate(text: string, columns: number, ellipsis = '…'): strin
   return cut(text, columns - displayWidth(mark), mark);
 }
 
-/** Keeps the end of a text, the way a path or a command line is best shortened. Takes no SGR sequences. */
+/** Shortens a text by cutting off its start, which suits a path or a command line. The text must not contain SGR sequences. */
 export function truncateStart(text: string, columns: number, ellipsis = '…'): string {
   if (columns <= 0) return '';
   if (displayWidth(text) <= columns) return text;
@@ -56,7 +56,7 @@ export function padStart(text: string, columns: number): string {
   return ' '.repeat(Math.max(0, columns - displayWidth(text))) + text;
 }
 
-/** Exactly `columns` wide: cut or filled, the text at the left or at the right. */
+/** Cuts or pads a text to exactly `columns`, aligned to the left or to the right. */
 export function fitTo(text: string, columns: number, align: 'left' | 'right' = 'left', ellipsis = '…'): string {
   const short = truncate(text, columns, ellipsis);
   return align === 'left' ? padEnd(short, columns) : padStart(short, columns);
@@ -89,7 +89,7 @@ export function wrapText(text: string, columns: number): string[] {
   return rows;
 }
 
-/** Cuts a text without SGR sequences into rows of at most `columns`, wherever the edge falls: for log lines, where blanks mean something. */
+/** Cuts a text without SGR sequences into rows of at most `columns`, even inside words. This is for log lines, where spaces matter. */
 export function hardRows(text: string, columns: number): string[] {
   if (columns <= 0) return [text];
   const rows: string[] = [];
@@ -114,7 +114,7 @@ export function hardRows(text: string, columns: number): string[] {
 }
 
 const plainAscii = /^[\u0020-\u007E]*$/;
-/** ASCII, Latin, punctuation, arrows, box drawing, blocks and the check marks: one column each, never joined. Most texts are no more. */
+/** Matches text in which every character takes one column: ASCII, Latin, punctuation, arrows, boxes, blocks and check marks. Most texts match. */
 export const singleWidth =
   /^[\u0020-\u007e\u00a0-\u00ac\u00ae-\u02ff\u2010-\u2027\u2190-\u21ff\u2500-\u25fc\u2713-\u2718]*$/;
 const sgr = /(\u001B\[[\d;:]*m)/;
