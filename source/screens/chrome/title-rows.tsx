@@ -101,7 +101,7 @@ function TimeOfDay({at}: {at: number}): ReactNode {
   );
 }
 
-/** Fits the end of the header row. It drops the action's name first, then the clock. The age of the data always stays. */
+/** Fits the end of the header row. It drops the action's name, which its own screen shows too, then the clock. The data's age stays. */
 function fittingEnd(activity: Activity, room: number): {spans: readonly Span[]; hasClock: boolean; width: number} {
   const end = (spans: readonly Span[], hasClock: boolean) => ({
     ...{spans, hasClock},
