@@ -9,6 +9,7 @@ import {
   isSecondary,
   monitorOf,
   monitorPlace,
+  nameWithoutRow,
   nodeIn,
   nodePlaces,
   type Place,
@@ -134,7 +135,7 @@ function stopWaiting(situation: Situation, place: Place): Step {
     ...stopContainer(situation, place),
     title: `stop ${place.container} if it waits for the monitor`,
     holds: now =>
-      monitorOf(now) !== undefined || isStopped(now, place) || postgresOf(now, place.container) !== undefined,
+      monitorOf(now) !== undefined || isStopped(now, place) || postgresOf(now, nameWithoutRow(now, place)) !== undefined,
   };
 }
 

@@ -52,7 +52,7 @@ function guardsOfGroup(situation: Situation, reading: MonitorReading): readonly 
     monitorIsFresh(situation),
     primaryIsStable(situation, primary),
     canReachAll(nodePlaces(situation)),
-    ...quorumReports(situation, reading, primary).filter(each => !resting.some(node => each.id.endsWith(node.name))),
+    ...quorumReports(situation, reading, primary).filter(({id}) => !resting.some(({name}) => id === `quorum-${name}`)),
     nothingUnderWay(reading),
     someoneCanBePromoted(reading, primary),
     eachCanRest(reading, primary),

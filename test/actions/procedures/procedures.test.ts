@@ -103,6 +103,11 @@ describe('a rolling restart', () => {
     expect(new Set(checksOf(rollingRestart, {}, cluster(changes)).failed)).toEqual(new Set(failed));
   });
 
+  it('checks a dead standby whose name ends with that of the node in maintenance', () => {
+    const changes = {nodes: {2: dead(12), 3: {...maintenance, name: 'node2'}}, streaming: []};
+    expect(checksOf(rollingRestart, {}, cluster(changes)).failed).toContain('quorum-pg_node2');
+  });
+
   it('takes the standbys first, then another primary, then the old one', () => {
     const {steps} = rollingRestart.of({}).plan(situationOf(cluster()));
     expect(steps.map(step => step.argv.slice(1).join(' '))).toEqual([
@@ -316,6 +321,13 @@ describe('a cold start', () => {
     // Only when the monitor answers it is known which is which, and that none has to wait for it.
     expect(left()[0]).toBe('start pg_monitor');
     expect(left(back)).toEqual(['start pg_node1', 'start pg_node1', 'start pg_node2', 'start pg_node3']);
+  });
+
+  it('does not stop a PostgreSQL that runs, also when the containers of all hosts have one name', () => {
+    const alike = {node: {container: 'postgres', port: 5432}, ...containers('postgres', {})};
+    const running = situationOf({...cluster({hosts: {1: alike, 2: alike, 3: alike}}), monitor: silent});
+    const stops = coldStart.of({}).plan(running).steps.filter(step => step.argv.includes('stop'));
+    expect(stops.map(step => step.holds?.(running))).toEqual([true, true, true]);
   });
 
   it('does not take what the primary reported before it was stopped for its being up again', () => {

@@ -41,7 +41,7 @@ async function inspect(
   const text =
     template === undefined
       ? `${JSON.stringify(found.map(withoutNull), undefined, format === 'json' ? undefined : 4)}\n`
-      : // A template that has nothing to show still ends its line.
+      : // Docker prints a newline even when the template has no output.
         found.map(each => `${template(each)}\n`).join('') || '\n';
   await outputOf(process).out(text);
   const errors = missing.map(name => `${complaint}${name}\n`).join('');
