@@ -65,7 +65,7 @@ export async function holdWal(place: NodePlace, mark: string, signal: AbortSigna
     waiting = resolve;
     session.stdin.write(`${statement};\n`);
     const message = `PostgreSQL of ${node.node} did not answer within ${answerMinutes} min`;
-    const remedy = '`pgaf status` shows whether the node is well';
+    const remedy = '`pgaf status` shows whether the node is healthy';
     const timer = setTimeout(() => resolve(bad('timeout', message, {remedy})), answerMinutes * 60_000);
     return Promise.race([promise, ended]).finally(() => clearTimeout(timer));
   };

@@ -173,7 +173,7 @@ async function copy(
   if (exitCode === 0) return written;
   const last = words().split('\n').at(-1) ?? '';
   return bad('command-failed', `${argv[0]} in ${place.node.container} on ${place.host.name} failed: ${last}`, {
-    remedy: 'run `pgaf backup` again; `pgaf status` shows whether the node is well',
+    remedy: 'run `pgaf backup` again; `pgaf status` shows whether the node is healthy',
     detail: words(),
   });
 }

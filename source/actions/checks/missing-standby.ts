@@ -41,7 +41,7 @@ export function staysPrimaryAlone({nodes}: MonitorReading, leaving: MonitorNode)
     fault: `${name} would be the only node, with candidate priority 0: the monitor would not let it accept writes`,
     remedy: `:set ${name} priority 50 first`,
   };
-  const title = `${name} accepts writes also as the only node`;
+  const title = `${name} still accepts writes as the only node`;
   const passes = check(
     'alone',
     candidatePriority !== 0,

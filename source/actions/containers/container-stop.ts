@@ -66,7 +66,7 @@ function failoverWithout(reading: MonitorReading, node: MonitorNode): Check {
     'election',
     !elects,
     'a failover can complete without it',
-    elects ? 'an election waits for every node of the quorum' : 'it is not needed for one',
+    elects ? 'an election waits for every node of the quorum' : 'a failover does not need it',
     {
       fault: `a failover cannot complete while ${node.name} is stopped: the election waits for it (R05, R07)`,
       remedy: `for a long outage: :outage begin ${node.name}`,

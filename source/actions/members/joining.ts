@@ -127,7 +127,7 @@ function whyNotFollowing({assessment}: Situation, {name, reportedState}: Monitor
     return `${name} cannot follow ${primary}: its data has diverged from the primary's (R28). ${again}`;
   const seen = `${finding === undefined ? '' : `${sentence(finding.title)}. `}Its log (l) says why`;
   return reportedState === 'init' || reportedState === 'wait_standby'
-    ? `${name} has not got its copy of ${primary}. ${seen}`
+    ? `${name} has not copied the data of ${primary}. ${seen}`
     : `${name} does not follow ${primary}. ${seen}. If its data has diverged (R28), copy it again: :reclone ${name}`;
 }
 

@@ -76,7 +76,7 @@ function guards(situation: Situation, reading: MonitorReading, place: Place, del
     warning(
       'data',
       false,
-      `nothing is needed of what only ${place.container} has`,
+      `you need no data that only ${place.container} has`,
       deleteFirst
         ? 'its data is deleted before the copy begins'
         : 'its data is kept until the new copy streams, then deleted',

@@ -61,7 +61,7 @@ export function sessionChecks(signal: Signal, session: ServerSession, {source}: 
         remedy: 'pgaf never signals replication, pg_autoctl, a backup or itself',
       },
     ),
-    check('no-waiting-commit', !waitsForStandby(session), 'no commit of it waits for a standby', session.wait, {
+    check('no-waiting-commit', !waitsForStandby(session), 'the session does not wait for a standby', session.wait, {
       fault: `session ${pid} has committed, and waits for a standby: a signal would let the commit count without one`,
       remedy: 'bring a standby back; :triage says how',
     }),
@@ -82,7 +82,7 @@ export function sessionChecks(signal: Signal, session: ServerSession, {source}: 
     warning(
       'no-forced-vacuum',
       !session.query.includes('to prevent wraparound'),
-      'it is no vacuum against wraparound',
+      'it is not a vacuum to prevent wraparound',
       '',
       {
         fault: 'this vacuum prevents a wraparound: PostgreSQL starts it again at once, from the beginning',

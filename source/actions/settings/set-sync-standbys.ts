@@ -109,7 +109,7 @@ function asynchronous(): Check {
   return warning(
     'asynchronous',
     false,
-    'commits are not acknowledged by a standby when none is there',
+    'commits do not wait for a standby while none is connected',
     'number-sync-standbys becomes 0',
     {
       fault: 'with no standby connected, commits are acknowledged by the primary alone and can be lost in a failover',

@@ -37,7 +37,7 @@ function tablespacesAreKept({container, inspected}: Place, folders: readonly str
   const outside = folders.filter(folder => isOnVolume({container: inspected}, folder) === false).join(', ');
   if (outside === '') return [];
   const wrong = {
-    fault: `the tablespace in ${outside} is on no volume of ${container}: its data goes with the container`,
+    fault: `the tablespace in ${outside} is not on a volume of ${container}: it is deleted with the container`,
     remedy: 'move its tables to another tablespace, and drop it',
   };
   return [

@@ -114,7 +114,7 @@ export function isLoaded(situation: Situation, name: string): readonly Check[] {
   if (changed === '') return [];
   return [
     check('setup-loaded', false, `${name} runs with the files that it has`, `changed: ${changed}`, {
-      fault: `${changed} was changed on ${name} and is not in effect yet: it would be tried for the first time`,
+      fault: `${changed} was changed on ${name} and is not in effect yet: the change is untested`,
       remedy: `:reload ${name} first, and see that the application still works`,
     }),
   ];

@@ -65,7 +65,7 @@ export async function certificateAuthority(
   if (path === undefined) {
     return bad(
       'monitor-tls',
-      'pgaf is to verify the certificate of the monitor, and its connection string names no sslrootcert',
+      'pgaf cannot verify the certificate of the monitor: its connection string has no sslrootcert',
       {remedy},
     );
   }

@@ -44,7 +44,7 @@ export async function findIdentities(settings: HostSettings, questions: SshQuest
     } else {
       notes.push(
         file.kind === 'public'
-          ? `the private half of ${file.file} is neither in a file nor in the agent`
+          ? `the private key of ${file.file} is neither in a file nor in the agent`
           : `${file.file} ${file.reason}`,
       );
     }

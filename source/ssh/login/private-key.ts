@@ -98,7 +98,7 @@ function plainKey(content: Buffer): Buffer {
 function strayText(content: Buffer): string | undefined {
   const text = content.toString();
   if (!/BEGIN [A-Z ]*PRIVATE KEY/.test(text)) return undefined;
-  if (/^\s*(```|~~~)/m.test(text)) return 'lines that mark a code block stand around it: delete them';
+  if (/^\s*(```|~~~)/m.test(text)) return 'it has lines that mark a code block: delete them';
   if (/\P{ASCII}/u.test(text)) return 'it has no-break spaces or other characters that are not ASCII: copy it again';
   return /^[ \t]+-----BEGIN /m.test(text) ? 'its lines begin with spaces: delete them' : undefined;
 }
