@@ -88,7 +88,7 @@ export function answerOf(end: Parameters<typeof postgresProblem>[0]): ProbeAnswe
   // `timeout` has interrupted psql, or killed it.
   if (exitCode === 124 || exitCode === 137) {
     const message = text.includes('synchronous replication')
-      ? `a commit on ${container} waited ${probeSeconds} s for a synchronous standby, in vain`
+      ? `a commit on ${container} waited ${probeSeconds} s for a synchronous standby, but none confirmed`
       : `${place} did not commit within ${probeSeconds} s`;
     return {problem: {kind: 'timeout', message}};
   }

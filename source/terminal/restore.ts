@@ -69,7 +69,7 @@ function tell(listener: RestoreOptions['onCrash'], error: unknown): string {
     listener?.(error);
     return '';
   } catch (failure) {
-    return `while writing this down: ${describe(failure)}`;
+    return `while logging this crash: ${describe(failure)}`;
   }
 }
 

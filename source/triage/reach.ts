@@ -44,7 +44,7 @@ const advice: Readonly<Record<Layer, (to: string, from: string) => string>> = {
   name: () => 'the name is not known there. Look at DNS or /etc/hosts',
   route: () => 'nothing comes back. Look at the network and the firewall',
   port: () => 'nothing listens at that port. Look at listen_addresses and the published port',
-  server: () => 'it takes no new connections. Look at its log',
+  server: () => 'it accepts no new connections. Look at its log',
   TLS: (to, from) => `TLS fails. ${from} and ${to} need the same mode, and certificates that fit`,
   HBA: (to, from) => `pg_hba.conf of ${to} has no line for ${from}`,
   password: () => 'it refuses the password. Look at replication.password and .pgpass',

@@ -32,7 +32,7 @@ export function certificateFindings(served: Served, now: number): readonly Found
             ]),
       ],
       remedy: !hasExpired
-        ? 'Give the clients the certificate of its authority, and look at the clock of their machine. If the file is a new one, reload the node'
+        ? 'Give the clients the certificate of its authority, and look at the clock of their machine. If the certificate file is new, reload the node'
         : certificate.isSelfSigned
           ? renew(node)
           : 'Put a new certificate in the place of the old one. :explain certificate-expires says how',

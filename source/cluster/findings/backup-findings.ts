@@ -20,7 +20,7 @@ export function backupFindings({snapshot, nodes, now}: Evidence): readonly Found
         age === undefined
           ? 'this machine has no backup of the cluster'
           : `the newest backup on this machine is ${duration(age)} old`,
-      evidence: ['standbys do not replace one: they copy a DROP TABLE within milliseconds'],
+      evidence: ['standbys do not replace a backup: they copy a DROP TABLE within milliseconds'],
       remedy: 'Take one: `pgaf backup`',
     },
   ];

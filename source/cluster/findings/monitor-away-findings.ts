@@ -126,7 +126,7 @@ function fencingFinding(
       evidence: [
         `${primary.name} itself: no standby is connected`,
         lastRead(evidence),
-        'pg_autoctl stops PostgreSQL after 20 s without both, so that there are never two primaries',
+        'pg_autoctl stops PostgreSQL after 20 s without monitor and standby, so that there are never two primaries',
       ],
       // A standby does not start without the monitor (R59).
       remedy: advice`Bring them back at once, in this order: ${joined(

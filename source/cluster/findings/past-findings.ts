@@ -74,7 +74,7 @@ function unsteady(
         ...(isFault ? [] : ['Docker and the monitor do not show whether somebody stopped it']),
       ],
       remedy: isFault
-        ? advice`Find out why before it matters: ${readLog(node)}. Do not start a switchover until it has been steady for a while`
+        ? advice`Find the cause before the next failover: ${readLog(node)}. Do not start a switchover until it has been steady for a while`
         : advice`If somebody stopped it on purpose, do nothing. Otherwise find out why: ${readLog(node)}`,
     },
   ];

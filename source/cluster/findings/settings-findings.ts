@@ -31,7 +31,7 @@ function tooMany({group}: GroupSituation): readonly Found[] {
       node: null,
       title: `number_sync_standbys is ${wanted}, and only ${registered} quorum standby${registered === 1 ? ' is' : 's are'} registered`,
       evidence: ['a failover needs one standby more than that'],
-      remedy: advice`Set it to what the standbys allow: ${act('set-sync-standbys', undefined, {value: Math.max(0, registered - 1)})}`,
+      remedy: advice`Lower it to fit the number of standbys: ${act('set-sync-standbys', undefined, {value: Math.max(0, registered - 1)})}`,
     },
   ];
 }

@@ -86,7 +86,7 @@ function sharedMachine({snapshot, monitor, nodeOn}: Evidence): readonly Found[] 
         severity: 'info',
         node: null,
         title: `the monitor and ${node.name} share the machine ${host.name}`,
-        evidence: [`if ${host.name} is lost, there is no failover until it is back, and one node fewer`],
+        evidence: [`if ${host.name} is lost, there is no failover until it is back, and one node is missing`],
         remedy: `Keep the other nodes running while ${host.name} is off. :explain R19 says how to separate them`,
       },
     ];

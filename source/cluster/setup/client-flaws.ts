@@ -22,7 +22,7 @@ export function closingParameters(primary: Server, connections: number | undefin
         name: primary.name,
         parameter: name,
         cause: `${place === undefined ? '' : `${placeWords(place)}: `}${name} is ${next}, ${why}`,
-        evidence: [`in effect is still ${now}`],
+        evidence: [`the value in effect is still ${now}`],
         remedy: advice`If that is not intended, keep the present value, ${inCase(place === undefined ? setParameters(primary, [[name, now]]) : disableLine(primary, place))}`,
       },
     ];

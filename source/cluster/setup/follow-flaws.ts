@@ -112,7 +112,7 @@ export function refusedReplication(
 /** The remedy for any other refusal. Its ALTER ROLE commits locally, because no standby may be able to connect until it has committed. */
 function otherRefusal(said: string, primary: NodeEvidence | undefined): Remedy {
   if (primary === undefined || !/not permitted to log in|replication role|WAL sender/.test(said))
-    return 'Correct what this message names, before its connection ends';
+    return 'Correct what this message names, before the standby reconnects';
   const statements = ['set synchronous_commit = local', 'alter role pgautofailover_replicator login replication'];
   return advice`Give the role its rights again, ${onHost(primary.host?.name, psqlCommand(primary, statements))}`;
 }

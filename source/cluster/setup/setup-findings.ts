@@ -102,7 +102,7 @@ function loopbackTrust(evidence: Evidence, servers: readonly Server[]): readonly
       title: `every account on the machine can log in without a password: ${names(open)}`,
       evidence: [
         `${first.name}, ${placeWords(rule)}: ${ruleText(rule)}`,
-        'the containers use the network of their host, so its loopback is theirs',
+        'the containers use the network of their host, so they share its 127.0.0.1',
         ...(users.length === 0
           ? []
           : [`connected that way now: ${fewNames([...new Set(users.map(({user}) => user))])}`]),
@@ -168,7 +168,7 @@ function smallSharedMemory(nodes: readonly Server[]): readonly Found[] {
       title: `/dev/shm has only ${size(small[0]?.setup.sharedMemoryBytes ?? 0)}: ${names(small)}`,
       evidence: ['a parallel query or a large VACUUM fails with "could not resize shared memory segment"'],
       remedy: small.every(isCreatedByPgaf)
-        ? 'Create the containers again with more: pgaf bootstrap --rolling'
+        ? 'Recreate the containers with more shared memory: pgaf bootstrap --rolling'
         : 'Add `shm_size: 1g` to their services in the Compose files, and create one container after the other again. :explain small-shared-memory shows how',
     },
   ];

@@ -146,7 +146,7 @@ function impossibleValues(server: Server, demands: Demands | undefined): readonl
     [
       ['superuser_reserved_connections', 'max_connections'],
       count('superuser_reserved_connections') >= count('max_connections'),
-      'which leaves no connection for others than superusers',
+      'which leaves connections only for superusers',
     ],
     [
       ['shared_buffers'],
@@ -197,6 +197,6 @@ function demanded(
     [['hot_standby'], text('hot_standby') === 'off', 'so pg_autoctl could not connect to a standby'],
     [['max_wal_senders'], count('max_wal_senders') < standbys, `and ${standbys} standbys need one each`],
     [['max_replication_slots'], count('max_replication_slots') < slots, `and there are ${slots} slots`],
-    [['wal_level'], hasLogicalSlots && text('wal_level') === 'replica', 'and a logical slot needs logical'],
+    [['wal_level'], hasLogicalSlots && text('wal_level') === 'replica', 'and a logical slot needs wal_level logical'],
   ];
 }

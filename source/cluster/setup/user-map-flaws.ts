@@ -49,7 +49,7 @@ export function userMapFlaws(standby: Server, primary: Server): readonly Flaw[] 
       ...{kind: 'clients', code: 'differs-from-primary', name: standby.name},
       cause: `its pg_ident.conf lacks the line ${mappingText(first)}`,
       evidence: [`that is ${placeWords(first)} on ${primary.name}`],
-      remedy: advice`Copy what it lacks, ${inFiles(standby, ['sed', '-i', ...edits, own.file])}. Then: ${act('reload', standby.name)}`,
+      remedy: advice`Copy the missing lines, ${inFiles(standby, ['sed', '-i', ...edits, own.file])}. Then: ${act('reload', standby.name)}`,
     },
   ];
 }

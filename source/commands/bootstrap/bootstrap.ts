@@ -64,7 +64,7 @@ export async function bootstrap(
   // With --plan, the plan goes to standard output, so that it can be piped.
   const print = options.plan && !options.json ? plain(io.stdout) : io.stderr;
   if (options.keepPassword === true && options.restore === undefined)
-    return complain({kind: 'configuration', message: '--keep-password belongs to --restore BACKUP'}, usageStatus, io);
+    return complain({kind: 'configuration', message: '--keep-password needs --restore BACKUP'}, usageStatus, io);
   const desired = desiredCluster(configuration);
   if (!desired.ok) return complain(desired.problem, configurationStatus, io);
   const cluster = desired.value;

@@ -152,7 +152,7 @@ export const commands = {
     usage: 'connect [--database NAME] [--show-password] [--json]',
     help: 'show what an application needs to connect (URLs, password, variables), and where the data is',
     options: {
-      database: text('NAME', 'the database of another application than the first'),
+      database: text('NAME', 'the database of an application other than the first'),
       showPassword: toggle("show the password of the application's user too"),
       json,
     },

@@ -32,7 +32,7 @@ export async function consoleOfFile(flags: Flags): Promise<Outcome<number>> {
   if (!chosen.ok) return chosen;
   const {name} = chosen.value;
   const cluster = await clusters.find(({configuration}) => configuration.name === name)?.withHosts('all');
-  if (cluster?.ok !== true) return cluster ?? bad('internal', `the configuration has lost the cluster ${name}`);
+  if (cluster?.ok !== true) return cluster ?? bad('internal', `the configuration no longer has the cluster ${name}`);
   const named = await withNamesOfNow(cluster.value, 'watch');
   if (!named.ok) return named;
   const options = optionsOf(named.value, flags, settings);

@@ -55,7 +55,7 @@ export const actionHelp: Readonly<Record<string, ActionHelp>> = {
   'outage-begin': {examples: [['pgaf outage begin pg_node3']]},
   'outage-end': {examples: [['pgaf outage end pg_node3']]},
   'rolling-restart': {
-    examples: [['pgaf rolling-restart'], ['pgaf rolling-restart --since 30m', 'resume one that began 30 minutes ago']],
+    examples: [['pgaf rolling-restart'], ['pgaf rolling-restart --since 30m', 'resume a restart from 30 minutes ago']],
     options: {since: 'leave out containers that were started after this time, such as 30m or 03:30'},
   },
   'cold-stop': {examples: [['pgaf cold stop']]},

@@ -18,6 +18,6 @@ export function findingHere(state: Omit<Here, 'kinds'>): {finding: Finding; isOv
 /** The action that the key `!` starts: the remedy of the open or selected finding, or else of the worst finding that has one. */
 export function remedyHere(state: Here): Offer {
   const here = findingHere(state);
-  if (here?.isOver === true) return {reason: 'this finding no longer holds: there is nothing to do'};
+  if (here?.isOver === true) return {reason: 'this finding no longer applies: there is nothing to do'};
   return remedyOffer(situationOf(state), state.kinds, here === undefined ? undefined : [here.finding]);
 }

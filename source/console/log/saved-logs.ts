@@ -76,7 +76,7 @@ export function openSavedLogs(
       await read(saved.inputs, (...entry) => pane.add(...entry));
       return;
     }
-    showNotes(['reading the whole log; until then its last lines show']);
+    showNotes(['reading the whole log; until then only its last lines are shown']);
     await read(saved.inputs, (...entry) => whole.add(...entry));
     if (ending.signal.aborted) return;
     pane.show(whole);

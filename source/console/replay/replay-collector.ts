@@ -99,7 +99,7 @@ export function playerCommands(player: Player, machineNow: () => number): readon
   return [
     command('go', 'TIME', 'go to a time, such as 03:12 or 2026-12-20T03:12', word => {
       const at = momentOf(word, player.range.to, 'local');
-      if (at === undefined) return `${word} is no time: type 03:12, or 15m for 15 minutes before the end`;
+      if (at === undefined) return `${word} is not a time: type 03:12, or 15m for 15 minutes before the end`;
       player.go(at, machineNow());
       return undefined;
     }),

@@ -27,7 +27,7 @@ export async function tryLogin(url: string, signal: AbortSignal): Promise<LoginA
   const [parsed, values] = [parseConnectionString(plain), connectionValues(plain)];
   const servers = values === undefined ? [] : serversOf(values);
   if (!parsed.ok || values === undefined || parsed.value.user === undefined || servers.length === 0)
-    return {result: 'untried', text: 'its address is no PostgreSQL URL with a user and a host'};
+    return {result: 'untried', text: 'its address is not a PostgreSQL URL with a user and a host'};
   const {user: role, database = role} = parsed.value;
   const wanted = `${values.get('target_session_attrs') ?? ''}${values.get('targetServerType') ?? ''}`;
   const wantsPrimary = /read-write|primary|master/.test(wanted);

@@ -36,7 +36,7 @@ export function statementTimes(ask: Ask, now: () => number): (schema: string | u
       };
     const counters = parseCounters(await ask(countersStatement(schema)));
     if (counters === undefined)
-      return {kind: 'unknown', why: 'pg_stat_statements cannot be read: shared_preload_libraries has to name it'};
+      return {kind: 'unknown', why: 'pg_stat_statements cannot be read: shared_preload_libraries must include it'};
     const at = now();
     earlier = [...earlier.filter(each => at - each.at <= windowMs), {at, counters}];
     const [first] = earlier;

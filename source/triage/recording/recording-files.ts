@@ -96,7 +96,7 @@ function linesOf(path: string, damaged: DamageListener): readonly string[] {
     const lines = texts
       .flatMap(text => text.replace(/^\ufeff/, '').split(/[\r\n]+/))
       .filter(line => line.includes('"format"'));
-    if (lines.length === 0) tell('it is damaged, or no recording');
+    if (lines.length === 0) tell('it is damaged, or not a recording');
     else if (parts.some(({isWhole}) => !isWhole)) tell('it is damaged: a part of it is missing');
     return lines;
   } catch (error) {

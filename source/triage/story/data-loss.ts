@@ -17,7 +17,7 @@ export function dataLossOf(
     ({nodeName, reportedState}) => nodeName === from && stoppedStates.includes(reportedState),
   );
   if ((cause === 'switchover' || cause === 'maintenance') && hasStopped)
-    return none(`${from} stopped in order, and its standbys had received everything`);
+    return none(`${from} shut down cleanly, and its standbys had received everything`);
   const nodes = lastStates(before, during);
   const old = nodes.get(from);
   if (old?.reportedState !== 'primary')

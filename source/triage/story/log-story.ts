@@ -152,7 +152,7 @@ export function logStory(entries: readonly NamedEntry[]): readonly Told[] {
     if (entry.lines.some(line => /^CONTEXT: .* at RAISE$/.test(line))) return [];
     const committedAt = momentOf(/^last completed transaction was at log time (.*)$/.exec(message)?.[1] ?? '', at);
     if (committedAt !== undefined) {
-      const text = `the last commit that ${name} has replayed is of ${clockTime(committedAt)} UTC`;
+      const text = `the last commit that ${name} has replayed is from ${clockTime(committedAt)} UTC`;
       return [{at, source, about: name, text, tone: 'plain', committedAt}];
     }
     const known = (component === 'postgres' ? ofPostgres : ofAutoctl).find(({pattern}) => pattern.test(message));
