@@ -15,11 +15,12 @@ const parts: Readonly<Record<string, string>> = {
 
 const fields = Object.entries(parts).map(([name, query]) => `'${name}', (${query})`);
 
+/** It hides the view of that name, so that all queries share one pass through the sessions. */
+const activity = 'with pg_stat_activity as (select * from pg_catalog.pg_stat_activity)';
+
 /** All queries as a single statement on one line, so that one statement_timeout limits them all. */
-export const seldomStatement = `select '${seldomMark} ' || jsonb_build_object(${fields.join(', ')})::text;`.replaceAll(
-  /\s*\n\s*/g,
-  ' ',
-);
+export const seldomStatement =
+  `${activity} select '${seldomMark} ' || jsonb_build_object(${fields.join(', ')})::text;`.replaceAll(/\s*\n\s*/g, ' ');
 
 /** The input that runs `seldomStatement` in the long-lived psql. An error, as from a locked catalog, must not end that psql. */
 export const askSeldom = `\\set ON_ERROR_STOP off\n${seldomStatement}\n\\set ON_ERROR_STOP on\n`;

@@ -21,7 +21,7 @@ export function paceDrawing(
   situation: () => {busy: boolean; flooding: boolean},
 ): DrawPace {
   const busy = () => situation().busy;
-  const soon = createThrottle(() => draw(true), {intervalMs: soonMs, rest: 2});
+  const soon = createThrottle(() => draw(true), {intervalMs: soonMs, rest: 1});
   const later = createThrottle(() => draw(false), {intervalMs: laterMs, busy});
   const flood = createThrottle(() => draw(false), {intervalMs: floodMs, busy});
   let stopped = false;

@@ -1,4 +1,4 @@
-// Every action is done once from the keyboard and once by command on the lab, by its id: these in actions.lab.test.ts, those in members.lab.test.ts.
+// Every action is done once from the keyboard and once by command on the lab, by its id. Each list is named after its lab test.
 
 export const doneInActionsTest = [
   ...['switchover', 'promote', 'failover', 'maintenance-on', 'maintenance-off', 'set-priority', 'set-quorum'],
@@ -8,3 +8,5 @@ export const doneInActionsTest = [
 export const doneInMembersTest = [
   ...['drop', 'rejoin', 'reclone', 'outage-begin', 'outage-end', 'rolling-restart', 'cold-stop', 'cold-start'],
 ];
+
+export const doneInSessionsTest = ['cancel', 'terminate', 'terminate-like', 'terminate-idle'] as const;

@@ -34,12 +34,17 @@ export async function measureSessions(lab: Lab, consoleProgram: Subject): Promis
         ...beside(theirs?.first),
       },
       {what: 'sessions: from the start to the first list', unit: 'ms', console: ours.first, ...beside(theirs?.first)},
-      {what: 'sessions: CPU on the server, screen open', unit: '%', console: ours.open, ...beside(theirs?.cpu)},
       {
-        what: 'sessions: CPU on the server, screen closed',
+        what: 'sessions: CPU on the server for the screen',
         unit: '%',
-        console: ours.closed,
-        note: 'the readings for the verdict',
+        console: ours.open - ours.closed,
+        ...beside(theirs?.cpu),
+      },
+      {
+        what: 'sessions: CPU on the server for the screen and the verdict',
+        unit: '%',
+        console: ours.open,
+        ...beside(theirs?.cpu),
       },
       {what: 'sessions: key to paint, median', unit: 'ms', isKey: true, console: ours.keys.median},
     ];

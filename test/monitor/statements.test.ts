@@ -117,8 +117,11 @@ describe('what pgaf sends by itself', () => {
   });
 
   test('about the clients reads only catalogs that all databases share, and locks sequences only on a standby', () => {
+    // pg_locks holds up the lock manager for a moment. It is read only while the replay of a standby waits for a lock.
+    const whileReplayWaits = /case when s\.wait_event_type = 'Lock' and [^(]* then a\.pid in \([^;]*?held\.granted\)/;
     const sql = Object.values(clientsQueries)
       .join(' ')
+      .replace(whileReplayWaits, '')
       .replaceAll(/'[^']*'/g, '');
     const catalogs = new Set([...sql.matchAll(/\b(?:from|join) (pg_\w+)\b(?!\()/g)].map(([, name]) => name));
     expect(catalogs).toEqual(

@@ -135,7 +135,9 @@ function stopWaiting(situation: Situation, place: Place): Step {
     ...stopContainer(situation, place),
     title: `stop ${place.container} if it waits for the monitor`,
     holds: now =>
-      monitorOf(now) !== undefined || isStopped(now, place) || postgresOf(now, nameWithoutRow(now, place)) !== undefined,
+      monitorOf(now) !== undefined ||
+      isStopped(now, place) ||
+      postgresOf(now, nameWithoutRow(now, place)) !== undefined,
   };
 }
 

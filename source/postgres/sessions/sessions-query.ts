@@ -25,7 +25,9 @@ waits as (
 /** Prints one line about the server, and then one line for each session. Each line is a JSON array. */
 export const sessionsStatement = `
 with activity as materialized (
-  select * from pg_stat_activity where backend_type in ('client backend', 'walsender', 'autovacuum worker', 'startup')), ${waits}
+  select pid, backend_start, backend_type, usename, application_name, client_addr, datname, state, wait_event_type, wait_event,
+         xact_start, state_change, query_start, backend_xid, query
+    from pg_stat_activity where backend_type in ('client backend', 'walsender', 'autovacuum worker', 'startup')), ${waits}
 select json_build_array(${epoch('clock_timestamp()')}, current_setting('max_connections')::int, session_user,
   (select extnamespace::regnamespace::text from pg_extension where extname = 'pg_stat_statements'))
 union all

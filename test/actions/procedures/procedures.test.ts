@@ -326,7 +326,10 @@ describe('a cold start', () => {
   it('does not stop a PostgreSQL that runs, also when the containers of all hosts have one name', () => {
     const alike = {node: {container: 'postgres', port: 5432}, ...containers('postgres', {})};
     const running = situationOf({...cluster({hosts: {1: alike, 2: alike, 3: alike}}), monitor: silent});
-    const stops = coldStart.of({}).plan(running).steps.filter(step => step.argv.includes('stop'));
+    const stops = coldStart
+      .of({})
+      .plan(running)
+      .steps.filter(step => step.argv.includes('stop'));
     expect(stops.map(step => step.holds?.(running))).toEqual([true, true, true]);
   });
 

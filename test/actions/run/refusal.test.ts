@@ -16,7 +16,7 @@ describe('a refusal', () => {
     [
       'ERROR:  invalid value for number_sync_standbys: "3"',
       'invalid value for number_sync_standbys: "3"',
-      'more standbys',
+      'too few standbys',
     ],
     [
       'ERROR:  cannot set candidate priority when current state for primary node 1 "pg_node1" (10.0.0.11:5432) is "apply_settings"',

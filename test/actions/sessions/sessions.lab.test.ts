@@ -9,7 +9,8 @@ import {waitUntil} from '../../lab/wait.ts';
 import {shortLabs} from '../../lab/whole-labs.ts';
 import {closeRobotsAfterEach} from '../../robot/driver/close-robots.ts';
 import {openConsole, temporaryFolder} from '../../robot/driver/console-program.ts';
-import {confirm} from '../../robot/driver/open-demo.ts';
+import {confirm, typeLine} from '../../robot/driver/open-demo.ts';
+import {doneInSessionsTest} from '../done-on-lab.ts';
 
 const lab = await sharedLab();
 const patience = 120_000;
@@ -209,4 +210,33 @@ test.skipIf(shortLabs)('the query for which the replay of a standby waits is nam
     new RegExp(`the replay waits for session \\d+ of \\S+ \\(report\\)[\\s\\S]*terminate ${standby.name} \\d+`),
   );
   await read;
+});
+
+test('each signal works from the keyboard and by command', async () => {
+  const robot = openOnLab();
+  await robot.waitFor('can write', patience);
+  const byKeys = async (words: string) => {
+    await typeLine(robot, words);
+    await confirm(robot, 'y');
+    await robot.waitFor('✔ done', patience);
+    robot.press('esc');
+    await robot.waitUntilGone('✔ done');
+  };
+  const byCommand = async (words: string) =>
+    expect(await pgaf(...words.split(' '), '--yes')).toMatchObject({exitCode: 0});
+  for (const kind of doneInSessionsTest)
+    for (const run of [byKeys, byCommand]) {
+      const session = await shop.open();
+      const pid = await pidOf(session);
+      const slept = kind === 'cancel' ? succeeds(session.query('select pg_sleep(600)')) : undefined;
+      const {name} = shop.primary;
+      const words = {
+        cancel: `cancel ${name} ${pid}`,
+        terminate: `terminate ${name} ${pid}`,
+        'terminate-like': `terminate ${name} like ${pid}`,
+        'terminate-idle': `terminate ${name} idle 0`,
+      };
+      await run(words[kind]);
+      expect(await (slept ?? succeeds(session.query('select 1'))), kind).toBe(false);
+    }
 });
