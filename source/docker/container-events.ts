@@ -1,6 +1,7 @@
 import {good, type Outcome} from '../cluster/problem.ts';
 import type {Container} from '../cluster/snapshot.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
+import {parseJson} from '../text/json.ts';
 import {dockerProblem} from './docker-problem.ts';
 
 /** Something that happened to a container. `at` is milliseconds since 1970 by that host's clock. */
@@ -40,14 +41,6 @@ function timeOf({timeNano, time, Time}: Readonly<Record<string, unknown>>): numb
   if (typeof time === 'number') return time * 1000;
   const parsed = typeof Time === 'string' ? Date.parse(Time) : Number.NaN;
   return Number.isNaN(parsed) ? undefined : parsed;
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {

@@ -1,6 +1,6 @@
 import type {Container} from '../cluster/snapshot.ts';
 import {shownCommand} from '../ssh/quote.ts';
-import {isJsonObject, number, text} from '../text/json.ts';
+import {isJsonObject, number, parseJson, record, text} from '../text/json.ts';
 
 /** The labels that Compose puts on a container: version of Compose, project, the project's folder and files, and service. */
 const composeLabels = ['version', 'project', 'project.working_dir', 'project.config_files', 'service'].map(
@@ -190,19 +190,6 @@ function time(value: unknown): number | undefined {
 function parseArray(source: string): unknown[] {
   const value = parseJson(source);
   return Array.isArray(value) ? value : [];
-}
-
-function parseJson(source: string): unknown {
-  try {
-    return JSON.parse(source);
-  } catch {
-    // The line is a warning of the docker command, not a container.
-    return undefined;
-  }
-}
-
-function record(value: unknown): Record<string, unknown> {
-  return isJsonObject(value) ? value : {};
 }
 
 function strings(value: unknown): readonly string[] {

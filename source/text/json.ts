@@ -1,14 +1,18 @@
 /** A JSON object that another program has printed. Nothing in it is trusted to have the expected type. */
 export type JsonObject = Record<string, unknown>;
 
-export function parseJsonObject(source: string): JsonObject | undefined {
+/** Returns undefined for a text that is incomplete or is not JSON, such as a warning between the lines of an answer. */
+export function parseJson(source: string): unknown {
   try {
-    const value: unknown = JSON.parse(source);
-    return isJsonObject(value) ? value : undefined;
+    return JSON.parse(source);
   } catch {
-    // The text is incomplete or is not JSON.
     return undefined;
   }
+}
+
+export function parseJsonObject(source: string): JsonObject | undefined {
+  const value = parseJson(source);
+  return isJsonObject(value) ? value : undefined;
 }
 
 export function isJsonObject(value: unknown): value is JsonObject {

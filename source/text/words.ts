@@ -17,3 +17,11 @@ export function quotedName(name: string): string {
 export function sentence(words: string): string {
   return /^(?:pgaf\b|[^ ]*[_\d])/.test(words) ? words : words.charAt(0).toUpperCase() + words.slice(1);
 }
+
+/** The rows of a table as lines, with two blanks between the columns. `isRight` says which columns are aligned to the right. */
+export function aligned(rows: readonly (readonly string[])[], isRight: readonly boolean[] = []): readonly string[] {
+  const widths = rows[0]?.map((_, column) => Math.max(...rows.map(row => row[column]?.length ?? 0))) ?? [];
+  const padded = (cell: string, column: number) =>
+    cell[isRight[column] === true ? 'padStart' : 'padEnd'](widths[column] ?? 0);
+  return rows.map(row => row.map(padded).join('  ').trimEnd());
+}

@@ -3,6 +3,7 @@ import {codeNamed} from '../cluster/codes/codes.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {findingLines} from '../cluster/verdict/finding-text.ts';
 import {duration, exactDuration} from '../text/duration.ts';
+import {aligned} from '../text/words.ts';
 import type {PossibleAction} from './possible-actions.ts';
 import {reachLines} from './reach.ts';
 import type {Past} from './sources/read-past.ts';
@@ -136,17 +137,12 @@ const headers = ['NODE', 'MONITOR', 'DOCKER', 'POSTGRESQL', 'PG_AUTOCTL'] as con
 
 function witnessTable(witnesses: readonly Witness[], width: number): readonly string[] {
   const rows = [headers, ...witnesses.map(each => [each.node, each.monitor, each.docker, each.postgres, each.keeper])];
-  const table = aligned(rows);
+  const table = aligned(rows.map(row => ['', ...row]));
   if (table.every(line => line.length <= width)) return table;
   return rows
     .slice(1)
     .flatMap(([node = '', ...words]) => [
       `  ${node}`,
-      ...aligned(words.map((word, index) => ['', headers[index + 1] ?? '', word])),
+      ...aligned(words.map((word, index) => ['', '', headers[index + 1] ?? '', word])),
     ]);
-}
-
-function aligned(rows: readonly (readonly string[])[]): readonly string[] {
-  const widths = rows[0]?.map((_, index) => Math.max(...rows.map(row => (row[index] ?? '').length))) ?? [];
-  return rows.map(row => `  ${row.map((cell, index) => cell.padEnd(widths[index] ?? 0)).join('  ')}`.trimEnd());
 }

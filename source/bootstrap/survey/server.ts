@@ -1,5 +1,5 @@
 import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
-import {isJsonObject} from '../../text/json.ts';
+import {isJsonObject, parseJson, texts} from '../../text/json.ts';
 import {literal} from '../../text/quoting.ts';
 import type {DesiredContainer} from '../files/desired-cluster.ts';
 import type {Run} from './host/run-on-host.ts';
@@ -71,23 +71,10 @@ function parseServerSurvey(output: string): ServerSurvey | undefined {
     required: new Map(
       Object.entries(isJsonObject(required) ? required : {}).map(([name, setting]) => [name, Number(setting)]),
     ),
-    waiting: words(waiting),
+    waiting: texts(waiting),
     databases: new Map(owners),
-    roles: words(roles),
+    roles: texts(roles),
     bytes: typeof bytes === 'number' ? bytes : 0,
     follows: typeof follows === 'string' ? follows : undefined,
   };
-}
-
-function words(value: unknown): readonly string[] {
-  return Array.isArray(value) ? value.filter(each => typeof each === 'string') : [];
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    // psql printed a message instead of a row, because the server does not answer yet.
-    return undefined;
-  }
 }

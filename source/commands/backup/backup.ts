@@ -16,6 +16,7 @@ import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {duration} from '../../text/duration.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {size} from '../../text/size.ts';
+import {aligned} from '../../text/words.ts';
 import {collect} from '../../watch/collect.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
@@ -180,9 +181,7 @@ export function backupLines(backups: readonly StoredBackup[], now: number): read
     description.verifiedAt === null ? 'not checked' : 'checked',
     `${description.cluster}, PostgreSQL ${description.version}, from ${description.takenFrom.node}`,
   ]);
-  const all = [['name', 'age', 'size', 'pg_verifybackup', 'of'], ...rows];
-  const widths = [0, 1, 2, 3].map(column => Math.max(...all.map(row => row[column]?.length ?? 0)));
-  return all.map(row => safeLine(row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  ')).trimEnd());
+  return aligned([['name', 'age', 'size', 'pg_verifybackup', 'of'], ...rows]).map(safeLine);
 }
 
 function say(line: string, io: CommandIo): void {

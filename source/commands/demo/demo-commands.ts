@@ -2,6 +2,7 @@ import {bad, good} from '../../cluster/problem.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import type {PromptAnswer, PromptCommand} from '../../console/prompt/prompt.ts';
 import {type EmbeddedThread, faultCommands, scenarios, type ThreadRequest} from '../../simulator/simulator.ts';
+import {aligned} from '../../text/words.ts';
 import {mostSpeed} from '../command-line/options.ts';
 import {demoConfigCommand} from '../config/config-command.ts';
 import type {DemoAccess} from './demo-access.ts';
@@ -76,9 +77,7 @@ function faultCommand(
     complete: ([name, ...before]) => (name === undefined ? names : placesFor(name, before.length, cluster)),
     async run(words) {
       if (words.length > 0) return answerOf(ask, {ask: 'command', line: words.join(' ')});
-      const usage = faults.map(({name, parameters}) => `${name} ${parameters}`.trim());
-      const width = Math.max(...usage.map(text => text.length));
-      const lines = faults.map(({effect}, index) => `${(usage[index] ?? '').padEnd(width)}  ${effect}`);
+      const lines = aligned(faults.map(({name, parameters, effect}) => [`${name} ${parameters}`.trim(), effect]));
       return good({page: {title: 'What you can break and repair', lines}});
     },
   };

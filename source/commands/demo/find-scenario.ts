@@ -2,6 +2,7 @@ import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
 import {readTextFile} from '../../config/read-text-file.ts';
 import {parseScenarioFile, type Scenario, scenarioNamed, scenarios} from '../../simulator/simulator.ts';
+import {aligned} from '../../text/words.ts';
 
 /** A scenario by its name, or from a YAML file that a team has written: a file has a dot or a slash in its name. */
 export async function findScenario(name: string): Promise<Outcome<Scenario>> {
@@ -20,8 +21,7 @@ export async function findScenario(name: string): Promise<Outcome<Scenario>> {
 
 /** The names and titles of the built-in scenarios, one per line. */
 export function scenarioList(): readonly string[] {
-  const width = Math.max(...scenarios.map(({name}) => name.length));
-  return scenarios.map(({name, title}) => `${name.padEnd(width)}  ${title}`);
+  return aligned(scenarios.map(({name, title}) => [name, title]));
 }
 
 async function readScenario(file: string): Promise<Outcome<Scenario>> {

@@ -6,6 +6,7 @@ import {findingLines} from '../../cluster/verdict/finding-text.ts';
 import {wholeSummary} from '../../cluster/writes/words.ts';
 import {displayWidth} from '../../terminal/width.ts';
 import {safeLine} from '../../text/safe-line.ts';
+import {aligned} from '../../text/words.ts';
 
 /**
  * The text of `pgaf status`: the verdict, the nodes, then each problem with its remedy. There is no final newline. Only the table is fitted to `width`
@@ -98,14 +99,8 @@ function nodeTable(nodes: readonly NodeAssessment[], width: number): readonly st
 
 function tableOf(nodes: readonly NodeAssessment[], shown: readonly TableColumn[]): readonly string[] {
   const rows = [shown.map(column => column.header), ...nodes.map(node => shown.map(column => column.value(node)))];
-  const widths = shown.map((_, index) => Math.max(...rows.map(row => (row[index] ?? '').length)));
-  return rows.map(row => {
-    const cells = shown.map((column, index) => {
-      const cell = row[index] ?? '';
-      return column.right === true ? cell.padStart(widths[index] ?? 0) : cell.padEnd(widths[index] ?? 0);
-    });
-    return `  ${cells.join('  ')}`.trimEnd();
-  });
+  const isRight = shown.map(column => column.right === true);
+  return aligned(rows, isRight).map(line => `  ${line}`);
 }
 
 function hostLines(snapshot: Snapshot): readonly string[] {

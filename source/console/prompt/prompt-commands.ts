@@ -1,4 +1,5 @@
 import {good} from '../../cluster/problem.ts';
+import {aligned} from '../../text/words.ts';
 import type {Binding} from '../keys/binding.ts';
 import type {Screen} from '../screen.ts';
 import {explainCommand} from './explain-command.ts';
@@ -85,6 +86,5 @@ function helpLines(commands: readonly PromptCommand[]): readonly string[] {
   const lines = commands.flatMap(
     ({name, parameters, help, usages}) => usages ?? [{usage: `${name} ${parameters}`.trim(), help}],
   );
-  const width = Math.max(...lines.map(line => line.usage.length));
-  return lines.map(line => `:${line.usage.padEnd(width)}  ${line.help}`);
+  return aligned(lines.map(({usage, help}) => [`:${usage}`, help]));
 }

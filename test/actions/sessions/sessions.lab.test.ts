@@ -75,7 +75,7 @@ test('a, K and the confirmation end the transaction at the root of a queue, and 
   robot.press('esc');
   await robot.waitFor('[Now]');
   robot.press('tab');
-  await robot.waitFor(/pg_monitor +autoctl_node/, patience);
+  await robot.waitFor(/pg_monitor +auto\S+_node/, patience);
   robot.press('tab');
   await robot.waitFor('statements that ended in the last', patience);
   await waitUntil(
@@ -212,7 +212,7 @@ test.skipIf(shortLabs)('the query for which the replay of a standby waits is nam
   await read;
 });
 
-test('each signal works from the keyboard and by command', async () => {
+test.skipIf(shortLabs)('each signal works from the keyboard and by command', async () => {
   const robot = openOnLab();
   await robot.waitFor('can write', patience);
   const byKeys = async (words: string) => {

@@ -80,7 +80,9 @@ describe('the look at certificates', () => {
     put('server.key', files.key ?? 'vm1.key');
     chmodSync(path.join(folder, 'server.key'), files.mode ?? 0o600);
     const script = certificateFactsScript.replaceAll('/pgaf/certificates', folder);
-    return parseCertificateFacts(execFileSync('sh', ['-c', script, 'look', address], {encoding: 'utf8'}));
+    return parseCertificateFacts(
+      execFileSync('sh', ['-c', script, 'look', address], {encoding: 'utf8', stdio: 'pipe'}),
+    );
   }
 
   test.each<[string, Parameters<typeof look>, readonly string[]]>([
