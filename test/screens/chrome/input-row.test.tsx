@@ -18,12 +18,12 @@ test('the end of a long line of the prompt stays in sight, also in wide characte
 });
 
 test(': opens the prompt below the commands that fit, and esc uncovers the screen again', async () => {
-  const {running, press} = consoleOnSnapshots();
+  const {running, pressAtOnce} = consoleOnSnapshots();
   const window = showRunning(running);
   const before = window.text();
-  press(':', ...'maint');
+  for (const key of ':maint') pressAtOnce(key);
   await window.shows(/ :maintenance on NODE[\s\S]*\n :maint\n enter run/);
-  press('escape');
+  pressAtOnce('escape');
   await window.hides(':maint');
   expect(window.text()).toBe(before);
 });

@@ -6,9 +6,9 @@ import {showPast} from '../fixtures/show.tsx';
 test('what arrives above does not move the row at the top of the window', async () => {
   const window = showPast({name: 'triage', scroll: 0}, {...eventful, keepers: new Map(), reach: []});
   await window.shows('more below');
-  while (!window.lines()[5]?.includes('DO NOT DO THIS NOW')) {
+  while (!window.lines()[5]?.includes('POSSIBLE NOW')) {
     const before = window.text();
-    window.press('j');
+    window.pressAtOnce('j');
     await window.hides(before);
   }
   const {reach} = eventful;
@@ -18,7 +18,7 @@ test('what arrives above does not move the row at the top of the window', async 
   );
   window.learn(withMore({...eventful, keepers, reach}));
   await window.hides(` ${before}`);
-  expect(window.lines()[5]).toContain('DO NOT DO THIS NOW');
+  expect(window.lines()[5]).toContain('POSSIBLE NOW');
 });
 
 test('the first rows are the same before and after the hosts have answered', async () => {
