@@ -81,7 +81,7 @@ function hasFlushedLately({flushedAgoSeconds}: PostgresReading, {applicationName
   return (flushedAgoSeconds?.get(applicationName) ?? Number.POSITIVE_INFINITY) <= silentSeconds;
 }
 
-/** Whether both keeper and psql of a standby are silent, but not yet for so long that its connection proves that only the keeper died (R11). */
+/** Whether both keeper and psql of a standby are silent, and it is too early to tell from its connection that only the keeper died (R11). */
 function isSilent(node: NodeEvidence | undefined): boolean {
   const age = node?.reportAge ?? 0;
   return (

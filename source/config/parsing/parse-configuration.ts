@@ -54,7 +54,7 @@ export function parseConfiguration(text: string, file: string): Outcome<ParsedCo
   return good({content: parsed.data, position});
 }
 
-/** Validates against the schema. Returns undefined if there are so many mistakes that zod throws a RangeError. */
+/** Validates against the schema. Returns undefined if zod throws a RangeError, which a very large number of mistakes causes. */
 function checked(value: unknown) {
   try {
     return configurationSchema.safeParse(value, {jitless: true});
