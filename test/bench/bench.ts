@@ -11,7 +11,7 @@ import {measureBackfill} from './measure-backfill.ts';
 import {measureClusters} from './measure-clusters.ts';
 import {measureDay} from './measure-day.ts';
 import {measureFastLog} from './measure-fast-log.ts';
-import {measureFlow} from './measure-flow.ts';
+import {fastestRate, measureFlow} from './measure-flow.ts';
 import {type IdleCost, measureIdle, measureIdleCpu} from './measure-idle.ts';
 import {measureKeys} from './measure-keys.ts';
 import {measureNotification} from './measure-notification.ts';
@@ -24,7 +24,7 @@ import {type Measure, markdown, withKeyBudgets} from './report.ts';
 import {logTitleWords, newestFloodLine, selectionMark, showsWholeTable} from './screen-marks.ts';
 import {consoleSubject, type Subject, watchSubject, whileOpen} from './subject.ts';
 
-const usage = `usage: npm run bench -- [--config FILE | --keep] [--json] [--only PART,...] [--lines N]
+const usage = `usage: npm run bench -- [--config FILE | --keep] [--json] [--only PART,...] [--lines N] [--rate N]
 Measures the built console and pg_autoctl watch on the same cluster in the same run, and prints one table.
 The cluster is that of FILE, or a lab of the bench's own, which is taken down afterwards unless --keep.
 It changes a candidate priority and puts it back, and floods the log of one container: not for production.
@@ -36,7 +36,7 @@ These parts run by default, in about 10 minutes. Those with * need no cluster.
   keys          key to paint. Every key of the other parts takes its budget from this part
   logs          10,000 lines a second from a container, and a terminal that stops reading
   sessions      1,000 sessions of which 500 wait, beside pg_activity. Only on the bench's own lab
-  fast *        50,000 lines a second through a real sshd, N in all (3 million). An hour has 180000000
+  fast *        --rate lines a second (50,000) through a real sshd, --lines in all (3 million)
   scale *       300 simulated nodes
 These run only when --only names them:
   flow          as fast, from a container, N in all (10 million): 2.5 GB on its host
@@ -59,6 +59,7 @@ const {values} = parseArgs({
     json: {type: 'boolean'},
     only: {type: 'string'},
     lines: {type: 'string'},
+    rate: {type: 'string'},
     help: {type: 'boolean'},
   },
 });
@@ -82,7 +83,11 @@ try {
   if (wanted.some(name => Object.hasOwn(onCluster, name) || name === 'sessions'))
     measures.push(...(await measureOnCluster()));
   if (wanted.includes('fast'))
-    measures.push(...(await begin('fast', () => measureFastLog(Number(values.lines ?? 3_000_000)))));
+    measures.push(
+      ...(await begin('fast', () =>
+        measureFastLog(Number(values.lines ?? 3_000_000), Number(values.rate ?? fastestRate)),
+      )),
+    );
   if (wanted.includes('scale')) measures.push(...(await begin('scale', measureScale)));
   if (wanted.includes('clusters')) measures.push(...(await begin('clusters', measureClusters)));
   if (wanted.includes('day')) measures.push(...(await begin('day', measureDay)));

@@ -3,19 +3,19 @@ import {join} from 'node:path';
 import {stringify} from 'yaml';
 import {waitUntil} from '../lab/wait.ts';
 import {startSshd} from '../ssh/sshd.ts';
-import {followFlood, perSecond} from './measure-flow.ts';
+import {followFlood} from './measure-flow.ts';
 import type {Measure} from './report.ts';
 import {consoleSubject, whileOpen} from './subject.ts';
 
 /**
- * The log screen while 50,000 lines a second come through a real sshd. Docker takes fewer on two cores, so a program in its place writes them, in the
+ * The log screen while lines come through a real sshd. Docker takes fewer than 50,000 a second on two cores, so a program in its place writes them, in the
  * form of `docker logs`.
  */
-export async function measureFastLog(lines: number): Promise<Measure[]> {
+export async function measureFastLog(lines: number, perSecond: number): Promise<Measure[]> {
   const sshd = await startSshd();
   const [docker, written] = [join(sshd.directory, 'docker'), join(sshd.directory, 'written')];
   try {
-    writeFileSync(docker, standIn(written, lines));
+    writeFileSync(docker, standIn(written, lines, perSecond));
     chmodSync(docker, 0o755);
     const {address, port, user, identityFiles, knownHostsFiles} = sshd.settings;
     const host = {
@@ -40,7 +40,7 @@ export async function measureFastLog(lines: number): Promise<Measure[]> {
           }),
           stop: () => Promise.resolve(),
         };
-        return await followFlood({program, robot, flood, lines, what: 'fast log'});
+        return await followFlood({program, robot, flood, lines, perSecond, what: 'fast log'});
       });
     } finally {
       program.close();
@@ -52,7 +52,7 @@ export async function measureFastLog(lines: number): Promise<Measure[]> {
 }
 
 /** Knows only `docker logs --follow`. It stays until the console goes, as Docker does. */
-function standIn(written: string, lines: number): string {
+function standIn(written: string, lines: number, perSecond: number): string {
   return `#!/usr/bin/perl
 use Time::HiRes qw(time sleep);
 use POSIX qw(strftime);

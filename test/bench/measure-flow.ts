@@ -8,7 +8,7 @@ import type {Measure} from './report.ts';
 import {logTitleWords, newestFloodLine, showsWholeTable} from './screen-marks.ts';
 import {consoleSubject, type Subject, whileOpen} from './subject.ts';
 
-export const perSecond = 50_000;
+export const fastestRate = 50_000;
 /** When the newest line stays the same for so long, nothing more comes. */
 const standstillMs = 15_000;
 
@@ -28,10 +28,10 @@ export function measureFlow(
         await robot.waitFor(showsWholeTable(nodeNames), 20_000);
         robot.press(...`:logs ${container.name}`, 'enter');
         await robot.waitFor('following');
-        const longestSeconds = Math.ceil((4 * lines) / perSecond);
+        const longestSeconds = Math.ceil((4 * lines) / fastestRate);
         say(`the container gives up writing after ${longestSeconds} s`);
-        const flood = startLogFlood(container.host, container.name, {lines, perSecond, longestSeconds});
-        return await followFlood({program, robot, flood, lines, what: 'fast logs'});
+        const flood = startLogFlood(container.host, container.name, {lines, perSecond: fastestRate, longestSeconds});
+        return await followFlood({program, robot, flood, lines, perSecond: fastestRate, what: 'fast logs'});
       });
     } finally {
       program.close();
@@ -44,12 +44,13 @@ type Following = {
   robot: Robot;
   flood: ReturnType<typeof startLogFlood>;
   lines: number;
+  perSecond: number;
   /** What the rows of the table begin with. */
   what: string;
 };
 
 /** The log screen follows the log that is being written. */
-export async function followFlood({program, robot, flood, lines, what}: Following): Promise<Measure[]> {
+export async function followFlood({program, robot, flood, lines, perSecond, what}: Following): Promise<Measure[]> {
   say(`${shown(lines)} lines take ${Math.ceil(lines / perSecond)} s or more`);
   const megabytes = async () => (await program.memory(robot)).resident / 1e6;
   const until = (count: number) => lineShows(robot, flood.after + count);
@@ -58,12 +59,13 @@ export async function followFlood({program, robot, flood, lines, what}: Followin
     // While a log opens, everything that was written before comes at once.
     await until(2 * perSecond);
     const keys = await measureKeys(robot, ['w'], logTitleWords, 40);
-    await until(0.3 * lines);
-    const short = await megabytes();
-    for (let tenth = 4; tenth < 10; tenth++) {
+    let short = Number.NaN;
+    for (let tenth = 1; tenth < 10; tenth++) {
       const at = await until((tenth * lines) / 10);
       const passed = newestFloodLine(robot.screen()) - flood.after;
-      say(`${shown(passed)} lines after ${Math.round((at - begin) / 1000)} s, ${Math.round(await megabytes())} MB`);
+      const used = await megabytes();
+      if (tenth === 3) short = used;
+      say(`${shown(passed)} lines after ${Math.round((at - begin) / 1000)} s, ${Math.round(used)} MB`);
       if (passed < (tenth * lines) / 10) break;
     }
     const end = await until(lines);
