@@ -17,6 +17,9 @@ import {orNothingCreated} from './verdict/nothing-created.ts';
 import {remarkOf} from './verdict/remark.ts';
 import {verdictOf} from './verdict/verdict.ts';
 
+/** A snapshot, and its assessment at the time `now`. */
+export type Assessed = {snapshot: Snapshot; assessment: Assessment; now: number};
+
 /**
  * What a snapshot means at `now` (this machine's clock, milliseconds): the verdict, one row a node, and the findings, worst first.
  * Pure; never throws. Ages are carried forward from the moment of each sample and never taken across two machines' clocks.

@@ -127,6 +127,13 @@ export const commands = {
     examples: [['pgaf replay'], ['pgaf replay ./2026-12-20T03-4711.jsonl.gz', 'a recording from another machine']],
     exits: exitMeanings.replay,
   },
+  serve: {
+    usage: 'serve',
+    help: 'watch every cluster without a terminal, and send messages about incidents',
+    options: {},
+    examples: [['pgaf serve']],
+    exits: exitMeanings.serve,
+  },
   explain: {
     usage: 'explain [CODE...]',
     help: 'explain a code such as R05: what it means, and what to do',
@@ -288,6 +295,7 @@ export const overridableWords: readonly string[] = [
   'explain',
   'install-on',
   'replay',
+  'serve',
   'sessions',
   'cancel',
   'terminate',

@@ -57,6 +57,7 @@ export const exitMeanings = {
     [unreachableStatus, 'no node can be read'],
     badConfiguration,
   ],
+  serve: [[0, 'stopped by a signal'], wrongUsage, badConfiguration],
   connect: [[0, 'printed'], ...commonExits],
   logs: [
     [0, 'every log was read'],

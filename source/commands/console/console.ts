@@ -155,15 +155,18 @@ export async function openConsole(
     log.write('warning', 'onChange', message);
     running.notify(message, 'warning');
   });
-  const {recordConsole} = await import('./recorder.ts');
-  const unrecord = recordings === undefined ? () => undefined : recordConsole(store, recordings, Date.now, process.pid);
+  const {openRecorder} = await import('../../triage/recording/recorder.ts');
+  const recorder = recordings === undefined ? undefined : openRecorder(recordings, Date.now, process.pid);
   const remembered = recordings === undefined ? undefined : readLastReading(recordings);
   const kept = recordings === undefined ? undefined : keepLastReading(recordings);
-  const unkeep = store.subscribe(({snapshot}) => kept?.see(snapshot));
+  const unkeep = store.subscribe(state => {
+    recorder?.see(state);
+    kept?.see(state.snapshot);
+  });
   const unlog = log.follow(store);
   const saveWhatIsPending = () => {
     process.off('exit', saveWhatIsPending);
-    unrecord();
+    recorder?.end();
     kept?.end();
   };
   // A signal or a crash ends the process without closing the console.

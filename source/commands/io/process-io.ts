@@ -2,12 +2,12 @@ import {setTimeout as delay} from 'node:timers/promises';
 import {askOnTerminal} from './ask-on-terminal.ts';
 import type {CommandIo} from './command-io.ts';
 
-/** This process's own streams and signals, for a command. A reader that went away (`| head`) ends the command quietly. */
-export function processIo(): CommandIo {
+/** This process's own streams and signals, for a command. A reader that went away (`| head`) ends the command quietly. So does SIGHUP, unless `hangUp` handles it. */
+export function processIo(hangUp?: () => void): CommandIo {
   const ending = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => ending.abort());
   // A closing terminal may send SIGHUP twice. The second signal must not kill pgaf before it has written the audit log.
-  process.on('SIGHUP', () => ending.abort());
+  process.on('SIGHUP', hangUp ?? (() => ending.abort()));
   onOutputClosed(() => ending.abort());
   // Writing to a closed terminal fails, but the command must still shut down in order.
   process.stderr.on('error', () => ending.abort());

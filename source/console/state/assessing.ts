@@ -1,10 +1,7 @@
-import {assess, assessInSteps} from '../../cluster/assess.ts';
+import {type Assessed, assess, assessInSteps} from '../../cluster/assess.ts';
 import type {Assessment} from '../../cluster/assessment.ts';
 import {latest} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
-
-/** A snapshot, and its assessment at the time `now`. */
-export type Assessed = {snapshot: Snapshot; assessment: Assessment; now: number};
 
 type Assessing = {
   atOnce(urgent: boolean): void;

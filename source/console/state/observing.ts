@@ -1,11 +1,12 @@
 import {checksOf} from '../../actions/run/action-run.ts';
+import type {Assessed} from '../../cluster/assess.ts';
 import type {Assessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {asBeingCreated} from '../../cluster/verdict/nothing-created.ts';
 import {createThrottle} from '../../scheduling/throttle.ts';
 import {isSettled} from '../../watch/settled.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import {expired} from '../window-state.ts';
-import {type Assessed, assessing} from './assessing.ts';
+import {assessing} from './assessing.ts';
 import {addLag} from './lag-history.ts';
 import {withProbe} from './probe-state.ts';
 

@@ -34,6 +34,7 @@ export function appendRecording(folder: string, packed: Buffer, now: number, own
 
 /** Deletes the recordings that are older than a day, and the oldest ones beyond the size limit. */
 export function pruneRecordings(folder: string, now: number): void {
+  if (!existsSync(folder)) return;
   let bytes = 0;
   for (const {path, changedAt, size} of filesIn(folder).toReversed()) {
     bytes += size;

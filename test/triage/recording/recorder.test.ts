@@ -1,7 +1,6 @@
 import {join} from 'node:path';
 import {expect, test, vi} from 'vitest';
-import {recordConsole} from '../../../source/commands/console/recorder.ts';
-import {createConsoleStore} from '../../../source/console/store.ts';
+import {openRecorder} from '../../../source/triage/recording/recorder.ts';
 import {packLinesSoon, readRecording, recordedSince} from '../../../source/triage/recording/recording-files.ts';
 import {play} from '../../cluster/play.ts';
 import {temporaryFolder} from '../../robot/driver/console-program.ts';
@@ -13,11 +12,10 @@ test('what a console sees is in a file after a minute, and all of it at the end'
   if (first === undefined) throw new Error('there are seconds');
   const folder = join(temporaryFolder(), 'recordings');
   let clock = first.now;
-  const store = createConsoleStore(first.snapshot, first, first.now, []);
-  const end = recordConsole(store, folder, () => clock, 7);
+  const {see, end} = openRecorder(folder, () => clock, 7);
   for (const second of others) {
     clock = second.now;
-    store.setState({snapshot: second.snapshot, assessment: second, now: second.now});
+    see({snapshot: second.snapshot, assessment: second, now: second.now});
   }
   const count = () => {
     const lines = readRecording(folder, () => undefined);
@@ -34,10 +32,9 @@ test('lines that are still being compressed at the end are written then, and onl
   if (first === undefined || last === undefined) throw new Error('there are seconds');
   const folder = join(temporaryFolder(), 'recordings');
   let clock = first.now;
-  const store = createConsoleStore(first.snapshot, first, first.now, []);
-  const end = recordConsole(store, folder, () => clock, 7);
+  const {see, end} = openRecorder(folder, () => clock, 7);
   clock = last.now;
-  store.setState({snapshot: last.snapshot, assessment: last, now: last.now});
+  see({snapshot: last.snapshot, assessment: last, now: last.now});
   end();
   expect(recordedSince(folder, 0)).toHaveLength(1);
   await packLinesSoon(['x'.repeat(10_000_000)]);
@@ -47,8 +44,7 @@ test('lines that are still being compressed at the end are written then, and onl
 test('a folder that cannot be written does not disturb the console', () => {
   const [first, second] = seconds;
   if (first === undefined || second === undefined) throw new Error('there are seconds');
-  const store = createConsoleStore(first.snapshot, first, first.now, []);
-  const end = recordConsole(store, '/dev/null/recordings', () => second.now, 7);
-  store.setState({snapshot: second.snapshot, assessment: second, now: second.now});
+  const {see, end} = openRecorder('/dev/null/recordings', () => second.now, 7);
+  see({snapshot: second.snapshot, assessment: second, now: second.now});
   expect(end).not.toThrow();
 });

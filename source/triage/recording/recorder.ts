@@ -1,0 +1,62 @@
+import type {Assessed} from '../../cluster/assess.ts';
+import {withShortSetups} from '../../cluster/setup/recorded-setups.ts';
+import {encodeObservation, isWorthRecording, type Observation, type Recorded} from './recording.ts';
+import {appendRecording, packLines, packLinesSoon, pruneRecordings} from './recording-files.ts';
+
+/** Lines wait this long before they are compressed and written. Milliseconds. */
+const writeMs = 60_000;
+/** After a change of the verdict, the recording is written this soon, because somebody may want a report at once. */
+const soonMs = 5000;
+
+/** `see` takes every assessment. `end` writes what is left. */
+type Recorder = {see(assessed: Assessed): void; end(): void};
+
+/** Records snapshots in a folder, for `pgaf replay`. While the disk is full, the lines of that time are lost. */
+export function openRecorder(folder: string, now: () => number, owner: number): Recorder {
+  let lines: string[] = [];
+  /** The batches of lines that are being compressed, and are not written yet. */
+  const waiting = new Set<readonly string[]>();
+  let before: Observation | undefined;
+  let last: Recorded | undefined;
+  let writtenAt = now();
+
+  const write = async () => {
+    const batch = lines;
+    lines = [];
+    before = undefined;
+    writtenAt = now();
+    waiting.add(batch);
+    try {
+      const packed = await packLinesSoon(batch);
+      if (!waiting.delete(batch)) return;
+      // Old recordings go first, so that they make room on a full disk.
+      pruneRecordings(folder, now());
+      appendRecording(folder, packed, now(), owner);
+    } catch (error) {
+      if (!(error instanceof Error)) throw error;
+    }
+  };
+  return {
+    see({snapshot, assessment, now: at}) {
+      const {level} = assessment.verdict;
+      if (last !== undefined && at < last.at) last = undefined;
+      if (!isWorthRecording(last, {at, level})) return;
+      const observation = {at, snapshot: withShortSetups(snapshot, at)};
+      lines.push(encodeObservation(observation, before, level));
+      before = observation;
+      last = {at, level, since: last?.level === level ? last.since : at};
+      // The clock may have been set back.
+      if (Math.abs(now() - writtenAt) >= (last.since > writtenAt ? soonMs : writeMs)) void write();
+    },
+    end() {
+      const rest = [...waiting, lines].flat();
+      waiting.clear();
+      lines = [];
+      try {
+        if (rest.length > 0) appendRecording(folder, packLines(rest), now(), owner);
+      } catch (error) {
+        if (!(error instanceof Error)) throw error;
+      }
+    },
+  };
+}
