@@ -20,6 +20,7 @@ clusters:
     # bootstrap:
     #   folder: /opt/pgaf                    # on each host: the Compose file, the start script, the passwords; without root ~/pgaf/orders
     #   numberSyncStandbys: 1
+    #   failover: quick                      # or standard, or {preset: quick, primary_demote_timeout: 12}; see docs/failover.md
     #   authentication: scram-sha-256        # or md5, trust
     #   ssl: self-signed                     # or none; verify-ca and verify-full with certificates of your own:
     #   certificates: {authority: /etc/pgaf/ca.crt, certificate: /etc/pgaf/server.crt, key: /etc/pgaf/server.key}

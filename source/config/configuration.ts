@@ -1,5 +1,6 @@
 import type {Problem} from '../cluster/problem.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
+import type {FailoverChoice} from './schema/failover-schema.ts';
 
 /** What the configuration file says, with the SSH settings of every host resolved through ssh_config. */
 export type Configuration = {
@@ -82,6 +83,8 @@ export type BootstrapSettings = {
   shmSize?: string;
   /** How long a container waits for the monitor, and for the primary, before it starts anyway. */
   patienceSeconds: number;
+  /** The timeouts of a failover. Absent: the cluster keeps those that it has. */
+  failover?: FailoverChoice;
 };
 
 /** Where certificates are on a host; absolute. */

@@ -70,6 +70,8 @@ function groupOf(step: BootstrapStep): string {
       return partOf(step.what).what;
     case 'command':
       return `${step.host} ${step.title}`;
+    case 'setting':
+      return step.timeouts === undefined ? step.kind : 'timeouts';
     default:
       return step.kind;
   }
@@ -124,8 +126,19 @@ function sentenceOf(first: BootstrapStep, steps: readonly BootstrapStep[], allHo
     case 'command':
       return `On ${first.host}: ${first.title}.`;
     case 'setting':
+      if (first.timeouts !== undefined) return `${timeoutsSentence(steps)} ${first.timeouts.effect}`;
       return `Set ${fewNames(each(step => (step.kind === 'setting' ? [`${step.what} to ${step.to}${step.from === 'not known yet' ? '' : ` (was ${step.from})`}`] : [])))}.`;
   }
+}
+
+/** Containers with the same change are named together. */
+function timeoutsSentence(steps: readonly BootstrapStep[]): string {
+  const settings = steps.filter(step => step.kind === 'setting');
+  const changes = Map.groupBy(settings, ({from, to}) => (from === 'not known yet' ? to : `${to} (was ${from})`));
+  const parts = [...changes].map(
+    ([change, all]) => `of ${all.map(({timeouts}) => timeouts?.container).join(', ')} to ${change}`,
+  );
+  return `Set the failover timeouts ${parts.join(', and those ')}.`;
 }
 
 /** Lists file paths. If all are in one folder, that folder is named only once. */

@@ -19,6 +19,7 @@ import {neverStarted} from '../survey/never-started.ts';
 import {databaseSteps} from './application-steps.ts';
 import {followPrimarySteps, moveNodeSteps, reachMonitorSteps} from './changes-in-place.ts';
 import {driftOf, strayRemovals} from './drift.ts';
+import {failoverSteps} from './failover-steps.ts';
 import {imageSteps} from './image-steps.ts';
 import {leavingSteps, type MadeNode, registeringSteps} from './monitor-rebuild.ts';
 import {type Renewal, renewalsOf} from './renewals.ts';
@@ -172,6 +173,7 @@ export function planBootstrap(
     if (step.from === step.to) exists.push(`${step.what} is ${step.to}`);
     else steps.push(step);
   }
+  add(failoverSteps(cluster, found));
   steps.push(...strayRemovals(surveys, monitor, dockerOn));
   return {
     exists,

@@ -53,7 +53,16 @@ export type BootstrapStep =
    * command.
    */
   | {kind: 'command'; host: string; title: string; argv: readonly string[]; serves?: string; proof?: Proof}
-  | {kind: 'setting'; host: string; what: string; from: string; to: string; argv: readonly string[]};
+  /** Runs when every node has joined. `timeouts`: it sets those of a failover in one container; `effect` says what all such steps do together. */
+  | {
+      kind: 'setting';
+      host: string;
+      what: string;
+      from: string;
+      to: string;
+      argv: readonly string[];
+      timeouts?: {container: string; effect: string};
+    };
 
 export type WaitsFor = 'monitor' | 'primary' | 'node' | 'nothing';
 

@@ -23,6 +23,8 @@ export type ServerSurvey = {
   roles: readonly string[];
   /** The size of all databases on disk. */
   bytes: number;
+  /** wal_sender_timeout as it is in effect. */
+  walSenderSeconds?: number | undefined;
   /** The host in a standby's primary_conninfo. */
   follows?: string | undefined;
 };
@@ -47,6 +49,7 @@ export const serverSurveyQuery = `select json_build_object(
   'waiting', (select coalesce(json_agg(name), '[]') from pg_settings where pending_restart),
   'databases', (select json_object_agg(datname, json_build_array(rolname, rolsuper, datcollate)) from pg_database join pg_authid on pg_authid.oid = datdba),
   'follows', case when pg_is_in_recovery() then substring(current_setting('primary_conninfo') from 'host=''?([^ '']+)') end,
+  'walSender', (select setting::int from pg_settings where name = 'wal_sender_timeout'),
   'roles', (select json_agg(rolname) from pg_authid where rolcanlogin),
   'bytes', (select sum(pg_database_size(oid)) from pg_database))`;
 
@@ -54,7 +57,7 @@ export const serverSurveyQuery = `select json_build_object(
 function parseServerSurvey(output: string): ServerSurvey | undefined {
   const value = parseJson(output);
   if (!isJsonObject(value) || typeof value.hba !== 'string') return undefined;
-  const {hba, parameters, noted, required, waiting, databases, roles, follows, bytes} = value;
+  const {hba, parameters, noted, required, waiting, databases, roles, follows, bytes, walSender} = value;
   const owners = Object.entries(isJsonObject(databases) ? databases : {}).map(([name, of]) => {
     const [owner, isSuperuser, locale] = Array.isArray(of) ? of : [];
     return [
@@ -75,6 +78,7 @@ function parseServerSurvey(output: string): ServerSurvey | undefined {
     databases: new Map(owners),
     roles: texts(roles),
     bytes: typeof bytes === 'number' ? bytes : 0,
+    walSenderSeconds: typeof walSender === 'number' ? walSender / 1000 : undefined,
     follows: typeof follows === 'string' ? follows : undefined,
   };
 }

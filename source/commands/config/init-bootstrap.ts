@@ -1,6 +1,7 @@
 import {isIP} from 'node:net';
 import {ownImages} from '../../bootstrap/files/own-image.ts';
 import {isLoopback} from '../../bootstrap/survey/host/peers.ts';
+import {failoverPresets, outageSeconds} from '../../cluster/analysis/failover-timeouts.ts';
 import {type BootstrapSettings, defaultBootstrap} from '../../config/configuration.ts';
 import type {BootstrapDraft} from '../../config/configuration-text.ts';
 import {hostPath, isPlainName} from '../../config/schema/bootstrap-schema.ts';
@@ -39,6 +40,7 @@ export async function askForBootstrap(
       );
   const {hosts, monitor} = await askForPlaces(ask, await askForAddresses(ask, found));
   const numberSyncStandbys = await askForStandbys(ask, hosts.filter(({nodes}) => nodes.length > 0).length);
+  const failover = hosts.filter(({nodes}) => nodes.length > 0).length > 1 && (await askForQuickFailover(ask));
   const database = await askForDatabase(ask, name);
   const version = await oneOf(
     ask,
@@ -56,6 +58,7 @@ export async function askForBootstrap(
     bootstrap: {
       ...security,
       numberSyncStandbys,
+      ...(failover && {failover: 'quick'}),
       database: database === undefined ? undefined : {...database, ...user},
     },
   };
@@ -132,6 +135,15 @@ async function askForStandbys(ask: Questions, nodes: number): Promise<number> {
       /^\d+$/.test(answer) && Number(answer) <= most ? undefined : `expected a number from 0 to ${most}`,
     ),
   );
+}
+
+function askForQuickFailover(ask: Questions): Promise<boolean> {
+  const {quick, standard} = failoverPresets;
+  const [short, long] = [quick.node_considered_unhealthy_timeout, standard.node_considered_unhealthy_timeout];
+  ask.say(
+    `\nA quick failover stops writes for about ${outageSeconds(quick)} s instead of ${outageSeconds(standard)} s.\nIts cost: a VM or a network that hangs for ${short} s, not ${long} s, causes a failover.\n`,
+  );
+  return ask.yes('Quick failover?', false);
 }
 
 const sameNetwork = 'in the network of the VMs';

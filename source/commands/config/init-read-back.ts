@@ -2,12 +2,14 @@ import {clusterOfFile} from '../../bootstrap/files/compose-file.ts';
 import {madeOfLabel, projectName} from '../../bootstrap/files/compose-project.ts';
 import {recordOf, serviceIn} from '../../bootstrap/files/compose-services.ts';
 import {desiredCluster, systemFolder} from '../../bootstrap/files/desired-cluster.ts';
+import {foundTimeouts} from '../../bootstrap/survey/found-timeouts.ts';
 import {surveyHost} from '../../bootstrap/survey/host/host.ts';
 import {readHostFile} from '../../bootstrap/survey/host/read-host-file.ts';
 import {nodeOf} from '../../bootstrap/survey/membership.ts';
 import {readBack} from '../../bootstrap/survey/read-back.ts';
 import {type ClusterConfiguration, defaultBootstrap, type HostConfiguration} from '../../config/configuration.ts';
 import type {BootstrapDraft, HostDraft} from '../../config/configuration-text.ts';
+import {choiceOf} from '../../config/schema/failover-schema.ts';
 import type {ConnectionAdapters} from './connection-adapters.ts';
 import type {ChosenMonitor, FoundHost} from './found-host.ts';
 
@@ -55,9 +57,10 @@ export async function readCluster(
   const joined = ({nodes}: HostDraft) =>
     nodeOf(answer.value.reading, nodes?.[0]?.container ?? '')?.id ?? Number.MAX_SAFE_INTEGER;
   const isUsual = folder === systemFolder || folder.endsWith(`/pgaf/${projectName(name)}`);
+  const timeouts = foundTimeouts(cluster.value.nodes, surveys, answer.value.reading);
   return {
     ...{name, formation},
-    bootstrap: {...read.bootstrap, ...(!isUsual && {folder})},
+    bootstrap: {...read.bootstrap, ...(timeouts && {failover: choiceOf(timeouts)}), ...(!isUsual && {folder})},
     hosts: drafts
       .toSorted((a, b) => joined(a) - joined(b))
       .map(draft =>

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import {defaultBootstrap} from '../configuration.ts';
+import {failoverSchema} from './failover-schema.ts';
 import {isHbaLine} from './hba-line.ts';
 import {parameterMistake, parameterText} from './server-parameters.ts';
 
@@ -18,6 +19,7 @@ export function bootstrapSchema() {
         .max(16)
         .default(defaultBootstrap.numberSyncStandbys)
         .describe('number_sync_standbys of the formation.'),
+      failover: failoverSchema().exactOptional(),
       authentication: z
         .enum(['trust', 'md5', 'scram-sha-256'])
         .default(defaultBootstrap.authentication)
@@ -88,6 +90,11 @@ export function bootstrapSchema() {
         .max(3600)
         .default(defaultBootstrap.patienceSeconds)
         .describe('How long a container waits for the monitor, and for the primary, before it starts anyway.'),
+    })
+    .refine(({failover, parameters}) => failover === undefined || !('wal_sender_timeout' in parameters), {
+      path: ['parameters', 'wal_sender_timeout'],
+      error:
+        '`failover` sets this parameter too. Write it there: `failover: {preset: quick, wal_sender_timeout: SECONDS}`',
     })
     .superRefine(({database: first, databases = []}, context) => {
       for (const [index, {name}] of databases.entries()) {

@@ -83,6 +83,7 @@ describe('a cluster that does not exist yet', () => {
       'Host of the monitor [vm3]:',
       'A data node on vm3, too? [Y/n]:',
       'Synchronous standbys [1]:',
+      'Quick failover? [y/N]:',
       'Database of the application (- for none) [orders]:',
       'Where the application runs [in the network of the VMs]:',
       'Version of PostgreSQL (15, 17) [15]:',
@@ -99,11 +100,12 @@ describe('a cluster that does not exist yet', () => {
       ...{TLS: 'verify-full', authority: '/etc/ssl/ca.pem', Synchronous: ['2', '0']},
       ...{'Database of': ['Orders', 'shop'], 'Where the application': ['there', '10.0.5.7, 10.1.0.0/16']},
       'Database user': 'shopper',
+      'Quick failover': 'y',
     });
     expect(written().cluster).toMatchObject({
       image: 'registry.example.com/pgaf:2',
       bootstrap: {
-        ...{authentication: 'md5', ssl: 'verify-full', numberSyncStandbys: 0},
+        ...{authentication: 'md5', ssl: 'verify-full', numberSyncStandbys: 0, failover: 'quick'},
         certificates: {authority: '/etc/ssl/ca.pem', certificate: '/etc/pgaf/server.crt', key: '/etc/pgaf/server.key'},
         database: {name: 'shop', user: 'shopper', from: ['10.0.5.7/32', '10.1.0.0/16']},
       },

@@ -102,8 +102,8 @@ export type ContainerSurvey = {
   software?: Software;
 };
 
-/** The monitor's address from a node's configuration, or `disabled` if the node runs without one. `answers`: a monitor answers there. */
-export type Registration = {place: string; answers: boolean};
+/** The monitor's address from a node's configuration, or `disabled` if the node runs without one. `answers`: a monitor answers there. `partitionSeconds`: its network_partition_timeout. */
+export type Registration = {place: string; answers: boolean; partitionSeconds?: number};
 
 /** What the volume or folder of a container holds. */
 export type VolumeSurvey = {
@@ -177,6 +177,7 @@ export const registrationScript = [
   'place=$(sed -n "s/^monitor *= *//p" "$configuration" | sed "s/.*@//")',
   'if [ -z "$place" ]; then exit 0; fi',
   'echo "place $place"',
+  'sed -n "s/^network_partition_timeout *= */partition /p" "$configuration"',
   'if [ "$place" = PG_AUTOCTL_DISABLED ]; then exit 0; fi',
   'PGCONNECT_TIMEOUT=3 psql -XAtq "postgresql://autoctl_node@$place" -c "select \'answers\'" 2>/dev/null || true',
 ].join('\n');
@@ -185,7 +186,12 @@ export function parseRegistration(output: string): Registration | undefined {
   const lines = output.split('\n').map(line => line.trim());
   const place = lines.find(line => line.startsWith('place '))?.slice('place '.length);
   if (place === undefined) return undefined;
-  return {place: place === 'PG_AUTOCTL_DISABLED' ? 'disabled' : place, answers: lines.includes('answers')};
+  const partition = /^partition (\d+)/m.exec(output)?.[1];
+  return {
+    place: place === 'PG_AUTOCTL_DISABLED' ? 'disabled' : place,
+    answers: lines.includes('answers'),
+    ...(partition !== undefined && {partitionSeconds: Number(partition)}),
+  };
 }
 
 /**

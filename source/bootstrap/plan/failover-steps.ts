@@ -1,0 +1,90 @@
+import {
+  type FailoverTimeouts,
+  type MonitorTimeouts,
+  monitorTimeouts,
+  type NodeTimeouts,
+  outageSeconds,
+  timeoutsFlaw,
+} from '../../cluster/analysis/failover-timeouts.ts';
+import {defaultMonitorSettings} from '../../cluster/snapshot.ts';
+import {choiceOf, timeoutsOf} from '../../config/schema/failover-schema.ts';
+import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
+import {foundTimeouts, hasDefaultOfNewNode, nodeTimeoutsOf} from '../survey/found-timeouts.ts';
+import {dockerOn, type Part, type SurveyedServers} from './server-steps.ts';
+import type {BootstrapStep} from './step.ts';
+
+/**
+ * Sets the timeouts of a failover on the nodes and on the monitor. All of them take effect with a reload. Without `failover` in the configuration,
+ * only a new node or a rebuilt monitor changes: it gets the timeouts of the others.
+ */
+export function failoverSteps(cluster: DesiredCluster, found: SurveyedServers): Part {
+  const {failover} = cluster.settings;
+  const wanted =
+    failover === undefined ? foundTimeouts(cluster.nodes, found.surveys, found.monitor) : timeoutsOf(failover);
+  if (wanted === undefined) return {exists: [], steps: []};
+  const {wal_sender_timeout, network_partition_timeout, ...ofMonitor} = wanted;
+  const ofNode = {wal_sender_timeout, network_partition_timeout};
+  const monitorHas = found.monitor && monitorTimeouts(found.monitor.settings);
+  const step = (place: DesiredContainer, has: Timeouts | undefined, to: Timeouts, argv: readonly string[]) => ({
+    kind: 'setting' as const,
+    host: place.host,
+    what: `failover timeouts of ${place.container}`,
+    from: has === undefined ? 'not known yet' : timeoutsText(has),
+    to: timeoutsText(to),
+    timeouts: {container: place.container, effect: effectOf(wanted)},
+    argv: [...dockerOn(found.docker, place.host), 'exec', place.container, ...argv],
+  });
+  const nodes = cluster.nodes.flatMap(node => {
+    const has = nodeTimeoutsOf(found.surveys, node);
+    const isNew = has !== undefined && hasDefaultOfNewNode(has) && timeoutsFlaw({...wanted, ...has}) !== undefined;
+    const words = [String(node.port), String(network_partition_timeout), milliseconds(wal_sender_timeout)];
+    return failover !== undefined || isNew
+      ? [step(node, has, ofNode, ['sh', '-c', nodeScript, 'timeouts', ...words])]
+      : [];
+  });
+  const monitor = step(cluster.monitor, monitorHas, ofMonitor, monitorCommand(cluster.monitor.port, ofMonitor));
+  // An interrupted change must leave timeouts that fit each other. So the nodes go first, unless their new values need those of the monitor.
+  const nodesFirst =
+    timeoutsFlaw({...(monitorHas ?? monitorTimeouts(defaultMonitorSettings)), ...ofNode}) === undefined;
+  const all: readonly (BootstrapStep & {kind: 'setting'})[] = nodesFirst ? [...nodes, monitor] : [monitor, ...nodes];
+  const steps = all.filter(({from, to}) => from !== to);
+  const isSet = failover !== undefined && steps.length === 0;
+  return {exists: isSet ? [`the failover timeouts are ${timeoutsText(wanted)}`] : [], steps};
+}
+
+type Timeouts = NodeTimeouts | MonitorTimeouts;
+
+/** `quick`, or `quick with primary_demote_timeout 12`. */
+function timeoutsText(timeouts: Timeouts): string {
+  const choice = choiceOf(timeouts);
+  if (typeof choice === 'string') return choice;
+  const {preset, ...values} = choice;
+  return `${preset} with ${Object.entries(values)
+    .map(entry => entry.join(' '))
+    .join(' and ')}`;
+}
+
+function effectOf(timeouts: FailoverTimeouts): string {
+  return `Nothing restarts. A primary that is silent for ${timeouts.node_considered_unhealthy_timeout} s is then replaced, and writes are back about ${outageSeconds(timeouts)} s after it was lost.`;
+}
+
+function milliseconds(seconds: number): string {
+  return String(Math.round(seconds * 1000));
+}
+
+/** Arguments: the port, network_partition_timeout in seconds, and wal_sender_timeout in milliseconds. */
+const nodeScript = [
+  'set -e',
+  'pg_autoctl config set timeout.network_partition_timeout "$2"',
+  'pg_autoctl reload',
+  'psql -X -q -v ON_ERROR_STOP=1 -p "$1" -d postgres -c "alter system set wal_sender_timeout = $3" -c "select pg_reload_conf()"',
+].join('\n');
+
+function monitorCommand(port: number, timeouts: MonitorTimeouts): readonly string[] {
+  const statements = Object.entries(timeouts).map(
+    ([name, value]) =>
+      `alter system set pgautofailover.${name} = ${name === 'health_check_max_retries' ? value : milliseconds(value)}`,
+  );
+  const psql = ['psql', '-X', '-q', '-v', 'ON_ERROR_STOP=1', '-p', String(port), '-d', 'pg_auto_failover'];
+  return [...psql, ...[...statements, 'select pg_reload_conf()'].flatMap(statement => ['-c', statement])];
+}

@@ -1,0 +1,47 @@
+import {
+  type FailoverTimeouts,
+  failoverPresets,
+  monitorTimeouts,
+  type NodeTimeouts,
+  timeoutsFlaw,
+} from '../../cluster/analysis/failover-timeouts.ts';
+import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {choiceOf} from '../../config/schema/failover-schema.ts';
+import type {DesiredNode} from '../files/desired-cluster.ts';
+import type {HostSurvey} from './host/facts.ts';
+
+/** The timeouts of a node; undefined while it does not answer. */
+export function nodeTimeoutsOf(
+  surveys: readonly HostSurvey[],
+  {host, container}: DesiredNode,
+): NodeTimeouts | undefined {
+  const survey = surveys.find(each => each.host === host);
+  const sender = survey?.servers.get(container)?.walSenderSeconds;
+  const partition = survey?.containers.get(container)?.registration?.partitionSeconds;
+  return sender === undefined || partition === undefined
+    ? undefined
+    : {wal_sender_timeout: sender, network_partition_timeout: partition};
+}
+
+/**
+ * The timeouts that a cluster was given. Undefined if they are the defaults, are not known, or do not fit each other. A node that has just joined and
+ * a monitor that was just rebuilt have defaults, so the other containers count.
+ */
+export function foundTimeouts(
+  nodes: readonly DesiredNode[],
+  surveys: readonly HostSurvey[],
+  monitor: MonitorReading | undefined,
+): FailoverTimeouts | undefined {
+  const ofNodes = nodes.flatMap(node => nodeTimeoutsOf(surveys, node) ?? []);
+  const ofNode = ofNodes.find(each => !hasDefaultOfNewNode(each)) ?? ofNodes[0];
+  if (ofNode === undefined || monitor === undefined) return undefined;
+  const ofMonitor = monitorTimeouts(monitor.settings);
+  if (choiceOf(ofNode) === 'quick' && choiceOf(ofMonitor) === 'standard') return failoverPresets.quick;
+  const timeouts = {...ofMonitor, ...ofNode};
+  return choiceOf(timeouts) === 'standard' || timeoutsFlaw(timeouts) !== undefined ? undefined : timeouts;
+}
+
+/** A node that joins copies wal_sender_timeout with the data, but not the configuration of pg_autoctl. */
+export function hasDefaultOfNewNode({network_partition_timeout: seconds}: NodeTimeouts): boolean {
+  return seconds === failoverPresets.standard.network_partition_timeout;
+}

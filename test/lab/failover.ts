@@ -1,0 +1,24 @@
+import {readFileSync, writeFileSync} from 'node:fs';
+import {parseDocument} from 'yaml';
+import type {FailoverChoice} from '../../source/config/schema/failover-schema.ts';
+import {makeCluster} from './bootstrap.ts';
+import {lowerTimeouts} from './cluster.ts';
+import {type Lab, planOf} from './lab.ts';
+
+/** Writes `bootstrap.failover` into the configuration of a lab, or removes it, and runs `pgaf bootstrap`. */
+export async function setFailover(lab: Lab, failover: FailoverChoice | undefined): Promise<void> {
+  const file = parseDocument(readFileSync(lab.configFile, 'utf8'));
+  const key = ['clusters', 0, 'bootstrap', 'failover'];
+  if (failover === undefined) file.deleteIn(key);
+  else file.setIn(key, failover);
+  writeFileSync(lab.configFile, file.toString());
+  await makeCluster(planOf(lab.name));
+}
+
+/** Gives a lab the timeouts that it was raised with. */
+export async function resetFailover(lab: Lab): Promise<void> {
+  await setFailover(lab, 'standard');
+  await setFailover(lab, undefined);
+  const plan = planOf(lab.name);
+  if (plan.fast) await lowerTimeouts(plan);
+}
