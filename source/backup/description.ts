@@ -29,6 +29,8 @@ const schema = z.object({
   files: z.array(storedFile).length(2),
   /** When pg_verifybackup confirmed the backup; null if it was not run. */
   verifiedAt: z.iso.datetime().nullable(),
+  /** The name of the folder in which the schedule stored it. pgaf deletes only a backup whose folder still has this name. */
+  scheduledAs: z.string().optional(),
 });
 
 /** What `backup.json` says. Times are UTC. */

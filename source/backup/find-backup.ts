@@ -1,12 +1,19 @@
 import {join, resolve} from 'node:path';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
-import {listBackups} from './list-backups.ts';
+import {listBackups, newestBackup} from './list-backups.ts';
 import {readBackup, type StoredBackup} from './stored-backup.ts';
 
-/** Finds the backup that the user has named: by its folder, by its name in the default folder, or as `latest`. */
-export async function findBackup(word: string, defaultFolder: string): Promise<Outcome<StoredBackup>> {
-  const [latest] = word === 'latest' ? (await listBackups(defaultFolder)).backups : [];
+/** Finds the backup that the user has named: by its folder, by its name in the default folder, or as `latest`, which skips those that have failed their trial. */
+export async function findBackup(word: string, defaultFolder: string, cluster: string): Promise<Outcome<StoredBackup>> {
+  const backups = word === 'latest' ? (await listBackups(defaultFolder)).backups : [];
+  // The backups of another cluster count if there is no own one: somebody has copied them here to restore them.
+  const hasOwn = backups.some(({description}) => description.cluster === cluster);
+  const latest = hasOwn ? newestBackup(backups, cluster) : backups.find(({trial}) => trial?.result !== 'failed');
   if (latest !== undefined) return good(latest);
+  if (backups.length > 0)
+    return bad('configuration', `every backup in ${defaultFolder} has failed its trial`, {
+      remedy: 'take another one, or give the name of one that `pgaf backup list` shows',
+    });
   const folder = word.includes('/') ? resolve(word) : join(defaultFolder, word);
   const found = await readBackup(folder);
   if (found === undefined)

@@ -31,7 +31,14 @@ function newestFirst(backups: readonly StoredBackup[]): readonly StoredBackup[] 
   return backups.toSorted((one, other) => other.description.startedAt.localeCompare(one.description.startedAt));
 }
 
-/** The newest backup of a cluster; undefined: there is none. */
+/** The newest backup of a cluster that has not failed its trial; undefined: there is none. */
 export function newestBackup(backups: readonly StoredBackup[], cluster: string): StoredBackup | undefined {
-  return newestFirst(backups.filter(({description}) => description.cluster === cluster))[0];
+  return newestFirst(backups).find(
+    ({description, trial}) => description.cluster === cluster && trial?.result !== 'failed',
+  );
+}
+
+/** Whether a backup counts as good: it has passed its last trial, or pg_verifybackup if it was never tried. */
+export function isChecked({description, trial}: StoredBackup): boolean {
+  return trial === undefined ? description.verifiedAt !== null : trial.result === 'passed';
 }

@@ -1,5 +1,5 @@
-import type {Outcome} from '../cluster/problem.ts';
-import type {ContainerOwner} from '../docker/container-owner.ts';
+import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {type ContainerOwner, containerOwner} from '../docker/container-owner.ts';
 import {dataScript} from '../docker/data-directory.ts';
 import {dockerExec} from '../docker/docker.ts';
 import {findServingServer} from '../postgres/serving-server.ts';
@@ -17,6 +17,17 @@ export type NodePlace = {
 };
 
 const startDeadlineMs = 30_000;
+
+export async function placeOf(
+  node: BackupNode,
+  adapters: {host(name: string): HostConnection | undefined; docker(host: string): readonly string[]},
+): Promise<Outcome<NodePlace>> {
+  const host = adapters.host(node.host);
+  if (host === undefined) return bad('configuration', `host ${node.host} is not in the configuration`);
+  const docker = adapters.docker(node.host);
+  const owner = await containerOwner(host, docker, node.container, {deadlineMs: 10_000});
+  return owner.ok ? good({node, host, docker, owner: owner.value}) : owner;
+}
 
 /** Runs its arguments as a command, with the environment pointing to the PostgreSQL server that accepts connections. */
 export const connectScript = `

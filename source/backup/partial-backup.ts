@@ -68,7 +68,7 @@ export async function removeLeftovers(
   const lines: string[] = [];
   for (const name of names.filter(each => each.endsWith(partialSuffix))) {
     const folder = join(parent, name);
-    const writer = await writerOf(folder);
+    const writer = await writerIn(join(folder, writerFile));
     if (writer === undefined) lines.push(`${folder} stays: it does not say which program writes it`);
     else if (writer.machine !== machine) lines.push(`${folder} stays: it was written on ${writer.machine}`);
     else if (runs(writer.process)) lines.push(`${folder} stays: process ${writer.process} may still write it`);
@@ -80,9 +80,10 @@ export async function removeLeftovers(
   return lines;
 }
 
-async function writerOf(folder: string): Promise<Writer | undefined> {
+/** The process that a file names; undefined if the file cannot be read or understood. */
+export async function writerIn(file: string): Promise<Writer | undefined> {
   try {
-    return writerSchema.parse(JSON.parse(await readFile(join(folder, writerFile), 'utf8')));
+    return writerSchema.parse(JSON.parse(await readFile(file, 'utf8')));
   } catch {
     return undefined;
   }

@@ -2,8 +2,9 @@ import {readFile} from 'node:fs/promises';
 import {basename, join} from 'node:path';
 import {bad, errorText, good, isMissing, type Outcome} from '../cluster/problem.ts';
 import {type BackupDescription, descriptionFile, parseDescription} from './description.ts';
+import {readTrial, type Trial} from './trial.ts';
 
-export type StoredBackup = {name: string; folder: string; description: BackupDescription};
+export type StoredBackup = {name: string; folder: string; description: BackupDescription; trial?: Trial};
 
 /** Reads the backup in a folder. Returns undefined if the folder does not exist or has no `backup.json`. */
 export async function readBackup(folder: string): Promise<Outcome<StoredBackup> | undefined> {
@@ -16,7 +17,9 @@ export async function readBackup(folder: string): Promise<Outcome<StoredBackup> 
     return bad('configuration', errorText(error), {remedy: `check who may read ${file}`});
   }
   const description = parseDescription(text);
-  if (description.ok) return good({name: basename(folder), folder, description: description.value});
+  const trial = await readTrial(folder);
+  if (description.ok)
+    return good({name: basename(folder), folder, description: description.value, ...(trial && {trial})});
   return bad('configuration', description.problem.message, {
     remedy: 'use the version of pgaf that took the backup, or a newer one',
   });

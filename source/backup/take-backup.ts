@@ -1,13 +1,12 @@
 import {join} from 'node:path';
 import {formatLsn, type Lsn, parseLsn} from '../cluster/lsn.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
-import {containerOwner} from '../docker/container-owner.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {type BackupTotal, backupTotal} from './backup-total.ts';
 import type {BackupNode, BackupSource} from './choose-source.ts';
 import {type BackupDescription, backupFormat, dataFile, walFile} from './description.ts';
 import {type HeldWal, holdWal, type ServerFacts} from './held-wal.ts';
-import {connectedArgv, lastWords, type NodePlace, openConnected} from './node-session.ts';
+import {connectedArgv, lastWords, type NodePlace, openConnected, placeOf} from './node-session.ts';
 import {segmentCount, segmentName, type WalRange, walRangeIn} from './wal-range.ts';
 import {type WrittenFile, writeStream} from './write-stream.ts';
 
@@ -86,14 +85,6 @@ export async function takeBackup(order: BackupOrder, adapters: BackupAdapters): 
   } finally {
     held.value.release();
   }
-}
-
-async function placeOf(node: BackupNode, adapters: BackupAdapters): Promise<Outcome<NodePlace>> {
-  const host = adapters.host(node.host);
-  if (host === undefined) return bad('configuration', `host ${node.host} is not in the configuration`);
-  const docker = adapters.docker(node.host);
-  const owner = await containerOwner(host, docker, node.container, {deadlineMs: shortDeadlineMs});
-  return owner.ok ? good({node, host, docker, owner: owner.value}) : owner;
 }
 
 function checkFacts({tablespaces}: ServerFacts): Outcome<void> {

@@ -2,6 +2,7 @@ import type {LoginAttempt, ProbeFailure} from './application/attempts.ts';
 import type {Party} from './application/clients-reading.ts';
 import type {ClusterTime} from './cluster-clock.ts';
 import type {Lsn} from './lsn.ts';
+import type {ArchiveBackups, LocalBackups} from './readings/backup-readings.ts';
 import type {ContainerChecks} from './readings/container-checks.ts';
 import type {SeldomReading, ServerActivity} from './readings/server-readings.ts';
 import type {ReplicationState} from './replication-state.ts';
@@ -22,6 +23,10 @@ export type Snapshot = {
   refusals?: readonly Refusal[];
   /** When the newest backup on this machine was taken, in milliseconds since 1970; null: there is none. Absent: nobody has looked. */
   newestBackup?: number | null;
+  /** More about the backups on this machine, if there is one. */
+  localBackups?: LocalBackups | undefined;
+  /** Only while the primary archives its WAL with pgBackRest. */
+  archiveBackups?: Sample<ArchiveBackups> | undefined;
   /** The last login with the address of the application, where the configuration has one. */
   login?: Sample<LoginAttempt>;
   /** Only in a console, while its probe fails. */

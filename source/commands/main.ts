@@ -128,6 +128,10 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
     withCluster(flags, 'act', async cluster =>
       (await import('./backup/backup.ts')).listCommand(cluster, {directory, json}, processIo()),
     ),
+  'backup try': ({rate, json, ...flags}, [word]) =>
+    withCluster(flags, 'act', async cluster =>
+      (await import('./backup/backup.ts')).tryCommand(cluster, {word, rate, json}, processIo()),
+    ),
   backup: ({rate, ...flags}, [directory]) =>
     withCluster(flags, 'act', async cluster =>
       (await import('./backup/backup.ts')).backup(cluster, {directory, rate}, processIo()),

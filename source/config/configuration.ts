@@ -40,6 +40,7 @@ export type ClusterConfiguration = {
   bell?: boolean;
   /** The console shows the verdict in the title of its window. */
   windowTitle?: boolean;
+  backup?: BackupSettings;
   hosts: readonly HostConfiguration[];
   /** The team's own actions. */
   actions: readonly CustomAction[];
@@ -47,6 +48,11 @@ export type ClusterConfiguration = {
   bootstrap: BootstrapSettings;
   /** The keys that the file leaves out. For these, an existing cluster keeps its present values. */
   omits?: readonly ('image' | 'bootstrap')[];
+};
+
+/** Where the backups of a cluster are, and when `pgaf serve` takes, tries and deletes them. `schedule` and `try` are lines of cron. */
+type BackupSettings = {keep?: number | undefined} & {
+  [Key in 'schedule' | 'try' | 'timeZone' | 'folder' | 'rate']?: string | undefined;
 };
 
 /** The image that is assumed where the file names none. */

@@ -180,6 +180,7 @@ function clusterOf(entry: ClusterEntry, hosts: readonly HostConfiguration[]): Cl
     ...(omits.length === 0 ? {} : {omits}),
     ...(environment === undefined ? {} : {environment}),
     ...(onChange === undefined ? {} : {onChange}),
+    ...(entry.backup === undefined ? {} : {backup: entry.backup}),
     ...(entry.application === undefined ? {} : {application: entry.application}),
   };
 }

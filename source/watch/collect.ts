@@ -1,3 +1,4 @@
+import {isDeepStrictEqual} from 'node:util';
 import type {ProblemKind} from '../cluster/problem.ts';
 import {bad} from '../cluster/problem.ts';
 import {current, latest, problemOf, type Sample} from '../cluster/sample.ts';
@@ -113,18 +114,17 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   listeners.add(() => {
     if (snapshot.newestBackup === undefined && isNothingCreated(snapshot)) isEmpty.resolve();
   });
-  const {archive_mode: archiving = 'off'} = cluster.bootstrap.parameters;
-  // A cluster that archives WAL has its backups elsewhere.
   const stopBackups =
-    lastBackup === undefined || archiving !== 'off'
-      ? undefined
-      : watchBackups(
-          lastBackup,
-          newestBackup => {
-            if (newestBackup !== snapshot.newestBackup) change({newestBackup}, true);
-          },
-          isEmpty.promise,
-        );
+    lastBackup &&
+    watchBackups(
+      lastBackup,
+      newest => {
+        const found = {newestBackup: newest?.at ?? null, localBackups: newest?.local};
+        const {newestBackup, localBackups} = snapshot;
+        if (!isDeepStrictEqual(found, {newestBackup, localBackups})) change(found, true);
+      },
+      isEmpty.promise,
+    );
 
   const stopLogins =
     cluster.application && watchLogin(cluster.application.url.environment, environment, login => change({login}));

@@ -1,5 +1,6 @@
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
 import type {Outcome} from '../cluster/problem.ts';
+import type {LocalBackups} from '../cluster/readings/backup-readings.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {KeptLock} from '../monitor/kept-lock.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
@@ -55,7 +56,7 @@ export type CollectorEnvironment = AdapterClock & {
   /** The time of an embedded cluster. */
   time?: () => ClusterTime | undefined;
   /** The newest backup that this machine has of the cluster. */
-  lastBackup?(): Promise<{at: number} | undefined>;
+  lastBackup?(): Promise<{at: number; local?: LocalBackups} | undefined>;
   /** The slots that limit concurrent SSH handshakes, shared with the other clusters that are being connected. */
   turns?: Slots;
   /** Read every source only once. No source then waits for the monitor, and as little as possible runs on the hosts. */

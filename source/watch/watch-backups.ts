@@ -2,10 +2,10 @@
 const firstMs = 5000;
 const everyMs = 60_000;
 
-/** Regularly reports the time of the newest local backup, or null, and at once when `isNeeded` resolves. Returns a function that stops it. */
-export function watchBackups(
-  newest: () => Promise<{at: number} | undefined>,
-  tell: (at: number | null) => void,
+/** Regularly reports the newest local backup, and at once when `isNeeded` resolves. Returns a function that stops it. */
+export function watchBackups<Backup>(
+  newest: () => Promise<Backup | undefined>,
+  tell: (newest: Backup | undefined) => void,
   isNeeded?: Promise<void>,
 ): () => void {
   let timer: NodeJS.Timeout;
@@ -14,7 +14,7 @@ export function watchBackups(
     clearTimeout(timer);
     try {
       const found = await newest();
-      if (!isOver) tell(found?.at ?? null);
+      if (!isOver) tell(found);
     } catch {
       // Report nothing after an error, because an unreadable folder does not prove that there is no backup.
     }

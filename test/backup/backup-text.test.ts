@@ -1,5 +1,5 @@
 import {expect, onTestFinished, test, vi} from 'vitest';
-import {backupLines} from '../../source/commands/backup/backup.ts';
+import {backupLines} from '../../source/commands/backup/backup-text.ts';
 import {transferProgress} from '../../source/commands/io/transfer-progress.ts';
 import {description} from './description.ts';
 
@@ -7,9 +7,9 @@ test('the list of backups says how old and how large each is, and whether it was
   const backup = {name: '2026-01-15T031247Z', folder: '/backups/2026-01-15T031247Z', description};
   const older = {...backup, name: 'my copy', description: {...description, verifiedAt: null}};
   expect(backupLines([backup, older], Date.parse(description.startedAt) + 7_200_000)).toEqual([
-    'name                age  size    pg_verifybackup  of',
-    '2026-01-15T031247Z  2 h  977 kB  checked          orders, PostgreSQL 15.18, from pg_node2',
-    'my copy             2 h  977 kB  not checked      orders, PostgreSQL 15.18, from pg_node2',
+    'name                age  size    pg_verifybackup  of                                       trial',
+    '2026-01-15T031247Z  2 h  977 kB  checked          orders, PostgreSQL 15.18, from pg_node2  not tried',
+    'my copy             2 h  977 kB  not checked      orders, PostgreSQL 15.18, from pg_node2  not tried',
   ]);
 });
 

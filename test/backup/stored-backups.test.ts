@@ -6,7 +6,7 @@ import {backupName, backupsFolder} from '../../source/backup/backups-folder.ts';
 import {findBackup} from '../../source/backup/find-backup.ts';
 import {listBackups, newestBackup} from '../../source/backup/list-backups.ts';
 import {beginPartial, removeLeftovers, roomFor} from '../../source/backup/partial-backup.ts';
-import {parseRate} from '../../source/backup/rate.ts';
+import {parseRate} from '../../source/config/rate.ts';
 import {description} from './description.ts';
 
 const writer = {machine: 'here', process: 4711};
@@ -46,14 +46,14 @@ describe('a backup', () => {
     mkdirSync(join(folder, 'later'), {recursive: true});
     writeFileSync(join(folder, 'later/backup.json'), JSON.stringify({...description, format: 2}));
     expect(await listBackups(folder)).toMatchObject({backups: [], unread: [expect.stringMatching(/later: format: /)]});
-    expect(await findBackup('later', folder)).toMatchObject({ok: false, problem: {kind: 'configuration'}});
+    expect(await findBackup('later', folder, 'orders')).toMatchObject({ok: false, problem: {kind: 'configuration'}});
   });
 
   test('that cannot be read is reported with the reason, and not as missing', async () => {
     // As root every file can be read, so a folder stands in the file's place.
     mkdirSync(join(folder, 'closed/backup.json'), {recursive: true});
     expect(await listBackups(folder)).toMatchObject({backups: [], unread: [expect.stringMatching(/closed: EISDIR/)]});
-    expect(await findBackup('closed', folder)).toMatchObject({
+    expect(await findBackup('closed', folder, 'orders')).toMatchObject({
       ok: false,
       problem: {message: expect.stringContaining('cannot be read: EISDIR')},
     });
@@ -61,9 +61,9 @@ describe('a backup', () => {
 
   test('is found by its name or by its folder', async () => {
     await store('one', description.startedAt);
-    expect(await findBackup('one', folder)).toMatchObject({ok: true, value: {name: 'one'}});
-    expect(await findBackup(join(folder, 'one'), '/nowhere')).toMatchObject({ok: true, value: {name: 'one'}});
-    expect(await findBackup('two', folder)).toMatchObject({ok: false});
+    expect(await findBackup('one', folder, 'orders')).toMatchObject({ok: true, value: {name: 'one'}});
+    expect(await findBackup(join(folder, 'one'), '/nowhere', 'orders')).toMatchObject({ok: true, value: {name: 'one'}});
+    expect(await findBackup('two', folder, 'orders')).toMatchObject({ok: false});
   });
 });
 

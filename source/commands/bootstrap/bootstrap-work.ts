@@ -1,5 +1,6 @@
-import {backupsFolder} from '../../backup/backups-folder.ts';
+import {thisWriter} from '../../backup/backups-folder.ts';
 import {findBackup} from '../../backup/find-backup.ts';
+import {markInUse} from '../../backup/in-use.ts';
 import type {BootstrapRecord} from '../../bootstrap/apply/bootstrap-record.ts';
 import {readRestoredFrom} from '../../bootstrap/apply/restore-adapters.ts';
 import type {BootstrapWork, Inspection} from '../../bootstrap/apply/run.ts';
@@ -10,6 +11,7 @@ import {current} from '../../cluster/sample.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import type {Collector} from '../../watch/collector.ts';
 import type {ActRecord} from '../act/follow-action.ts';
+import {folderOf} from '../backup/newest-backup.ts';
 
 export type BootstrapOptions = {
   plan: boolean;
@@ -28,16 +30,18 @@ export type Work = BootstrapWork & {collector: Collector; record: BootstrapRecor
 
 export type BootstrapRecords = ActRecord & {recordBootstrap(record: BootstrapRecord): Outcome<void>};
 
-/** Finds a backup, and prepares a bootstrap that restores the data from that backup. */
+/** Finds a backup, and prepares a bootstrap that restores the data from that backup. The backup is not deleted until it is released. */
 export async function restoring(
   {configuration, collector}: Work,
   found: Inspection,
   word: string,
-  keepPassword?: boolean,
+  keepPassword: boolean | undefined,
+  atEnd: (release: () => Promise<void>) => void,
 ): Promise<Outcome<Inspection>> {
   const {cluster} = found;
-  const backup = await findBackup(word, backupsFolder(cluster.name, process.env));
+  const backup = await findBackup(word, folderOf(configuration), cluster.name);
   if (!backup.ok) return backup;
+  atEnd(await markInUse(backup.value.folder, thisWriter()));
   const docker = dockerByHost(configuration);
   const restoredFrom = await readRestoredFrom(cluster, collector.host, docker);
   const monitor = current(collector.snapshot().monitor);

@@ -93,6 +93,7 @@ export async function bootstrap(
     choices: {changeAddresses, rolling, removeAccess},
     adapters,
   };
+  const releases: (() => Promise<void>)[] = [];
   try {
     io.stderr(`Connecting to ${fewNames(hostsOf(cluster))}\n`);
     await collector.settled(answerMs);
@@ -103,7 +104,7 @@ export async function bootstrap(
     const restored =
       options.restore === undefined
         ? good(looked)
-        : await restoring(work, looked, options.restore, options.keepPassword);
+        : await restoring(work, looked, options.restore, options.keepPassword, release => releases.push(release));
     if (!restored.ok) return complain(restored.problem, configurationStatus, io);
     const found = restored.value;
     const {surveys, plan, checks} = found;
@@ -186,6 +187,7 @@ export async function bootstrap(
       make({...work, collector: withItsLock(collector)}, found, {forgetting, asked}, options, agrees, io),
     );
   } finally {
+    for (const release of releases) await release();
     await collector.close();
   }
 }

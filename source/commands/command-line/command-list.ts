@@ -193,6 +193,16 @@ export const commands = {
     examples: [['pgaf backup list'], ['pgaf backup list /mnt/backups']],
     exits: exitMeanings.printedForCluster,
   },
+  'backup try': {
+    usage: 'backup try [BACKUP] [--rate RATE] [--json]',
+    help: 'start PostgreSQL on a copy of a backup, in a temporary container, and ask it',
+    options: {rate: text('RATE', 'copy at most this much per second, such as 50M or 800k'), json},
+    examples: [
+      ['pgaf backup try', 'the newest backup'],
+      ['pgaf backup try 2026-12-20T104120Z', 'a name of `pgaf backup list`, or a folder'],
+    ],
+    exits: exitMeanings.backupTry,
+  },
   backup: {
     usage: 'backup [DIR] [--rate RATE]',
     help: 'copy the data of a standby to this machine, and check the copy',

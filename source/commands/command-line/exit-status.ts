@@ -75,6 +75,12 @@ export const exitMeanings = {
     [3, 'stored, but not checked: no host has room for it, or the check was interrupted'],
     ...commonExits,
   ],
+  backupTry: [
+    [0, 'the backup has passed'],
+    [1, 'the backup has failed, and no longer counts'],
+    [3, 'not tried: no standby has room for it, or the trial was interrupted'],
+    ...commonExits,
+  ],
   bootstrap: [
     [0, 'done, or nothing to do'],
     [1, 'failed: the same command continues'],

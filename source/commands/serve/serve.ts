@@ -8,6 +8,7 @@ import {askNobody} from '../../ssh/ask.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {fewNames} from '../../text/words.ts';
 import {newestKnown} from '../backup/newest-backup.ts';
+import {scheduleBackups} from '../backup/scheduled-backups.ts';
 import type {Flags} from '../command-line/arguments.ts';
 import {configurationStatus} from '../command-line/exit-status.ts';
 import {complain} from '../io/endings.ts';
@@ -16,7 +17,7 @@ import {withNamesOfNow} from '../target/load-cluster.ts';
 import {loadServed} from './served-clusters.ts';
 
 /** What runs beside the watch of each cluster. */
-const companions: readonly Companion[] = [];
+const companions: readonly Companion[] = [scheduleBackups];
 
 /** `pgaf serve`: watches every cluster until it is stopped. SIGHUP makes it read the configuration again. */
 export async function serve(flags: Flags<'serve'>): Promise<number> {

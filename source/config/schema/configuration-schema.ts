@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import {defaultImage} from '../configuration.ts';
+import {backupSchema} from './backup-schema.ts';
 import {bootstrapSchema, certificatesSchema, hostPath} from './bootstrap-schema.ts';
 import {consoleSchema} from './console-schema.ts';
 
@@ -89,6 +90,7 @@ function cluster() {
       .describe(
         'How `pgaf bootstrap` creates the cluster. Without this key, a cluster that exists keeps its settings.',
       ),
+    backup: backupSchema().optional().describe('Where the backups are, and when `pgaf serve` takes and tries them.'),
     hosts: z.array(host()).min(1).describe('The VMs of the cluster.'),
     actions: z
       .array(action())

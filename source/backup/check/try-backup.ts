@@ -1,0 +1,152 @@
+import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {size} from '../../text/size.ts';
+import type {BackupNode} from '../choose-source.ts';
+import {connectedArgv, placeOf} from '../node-session.ts';
+import type {StoredBackup} from '../stored-backup.ts';
+import type {Trial} from '../trial.ts';
+import {
+  type CheckAdapters,
+  checkInContainer,
+  copyFolder,
+  faultStatus,
+  type Preparation,
+} from './temporary-container.ts';
+
+const deadlineMs = 30_000;
+const megabyte = 1024 ** 2;
+/** The container may use half of the host's available memory, within these limits. */
+const [leastMemory, mostMemory] = [256 * megabyte, 1024 * megabyte];
+
+/**
+ * These replace all settings of the backup. So the copy archives nothing, follows no primary, and starts no job or subscription. Without fsync it
+ * does not slow down the commits of the node on the same disk. The sizes of the WAL allow the largest WAL files.
+ */
+const settings = [
+  "listen_addresses = ''",
+  "unix_socket_directories = '/tmp'",
+  "restore_command = 'false'",
+  "recovery_target_timeline = 'current'",
+  'hot_standby = off',
+  'archive_mode = off',
+  'max_worker_processes = 0',
+  'autovacuum = off',
+  'fsync = off',
+  'huge_pages = off',
+  'shared_buffers = 64MB',
+  'min_wal_size = 2GB',
+  'max_wal_size = 2GB',
+  "statement_timeout = '5min'",
+];
+
+/**
+ * Checks the unpacked backup, replays its WAL, and asks every database. Arguments: the major version of PostgreSQL, the system identifier, and the
+ * role. Only a fault of the backup gives `faultStatus`: a lack of memory or disk space does not.
+ */
+export const trialScript = `
+export LC_ALL=C PGHOST=/tmp PGPORT=5432 PGUSER=$3 PGDATABASE=postgres PGDATA=${copyFolder}
+unset PGOPTIONS PGSERVICE PGHOSTADDR
+log=/tmp/trial.log
+give_up() { echo "$1" >&2; exit 1; }
+fault() {
+  reason=$(grep -E -m 1 'PANIC:|FATAL:|error:|ERROR:' $log || tail -n 1 $log)
+  ! grep -q -E 'No space left|out of memory|Cannot allocate|by signal 9|statement timeout' $log || give_up "$1: $reason"
+  echo "$1: $reason" >&2
+  exit ${faultStatus}
+}
+image=$(postgres --version | sed 's/[^0-9]*\\([0-9]*\\).*/\\1/')
+[ "$image" = "$1" ] || give_up "the backup is of PostgreSQL $1, the image has PostgreSQL $image"
+[ "$(id -u)" != 0 ] || give_up 'PostgreSQL cannot run as root'
+cd $PGDATA || exit 1
+nice pg_verifybackup --quiet $PGDATA 2>$log
+case $? in 0) ;; 1) fault 'pg_verifybackup found a fault' ;; *) give_up "pg_verifybackup did not finish: $(cat $log)" ;; esac
+rm -f standby.signal backup_manifest postgresql.conf postgresql.auto.conf pg_hba.conf pg_ident.conf
+cat >postgresql.conf <<END
+${settings.join('\n')}
+max_prepared_transactions = $(pg_controldata | sed -n 's/^max_prepared_xacts setting: *//p')
+END
+echo 'local all all trust' >pg_hba.conf
+: >pg_ident.conf
+: >recovery.signal
+nice postgres 2>$log &
+server=$!
+until grep -q 'ready to accept connections' $log; do
+  if ! kill -0 $server 2>/dev/null; then
+    wait $server
+    [ $? != 137 ] || give_up 'PostgreSQL was killed'
+    fault 'PostgreSQL did not start'
+  fi
+  sleep 0.2
+done
+identifier=$(psql -XAtc 'select system_identifier from pg_control_system()' 2>>$log) || fault 'PostgreSQL did not answer'
+echo "it has the system identifier $identifier, not $2" >/tmp/identifier.log
+[ "$identifier" = "$2" ] || log=/tmp/identifier.log fault 'the data is of another cluster'
+psql -XAt0 -c 'select datname from pg_database where datallowconn and not datistemplate and datconnlimit <> -2' >/tmp/databases 2>>$log &&
+  xargs -0 -n 1 sh -c 'PGDATABASE=$1 psql -XAtc "select count(*) from pg_catalog.pg_stat_user_tables"' sh </tmp/databases >/tmp/tables 2>>$log ||
+  fault 'a database did not answer'
+awk '{ tables += $1 } END { print "answered", NR, tables }' /tmp/tables >&2`.trim();
+
+/**
+ * Starts PostgreSQL on a copy of a backup in a temporary container without a network, and asks it. A problem means that the trial could not be
+ * completed, which says nothing about the backup.
+ */
+export async function tryBackup(
+  {folder, description}: StoredBackup,
+  candidates: readonly BackupNode[],
+  adapters: CheckAdapters & {now(): Date},
+): Promise<Outcome<Trial>> {
+  let beganAt = adapters.now();
+  const prepare = async (node: BackupNode, host: HostConnection): Promise<Outcome<Preparation>> => {
+    const memory = await memoryLimit(host, adapters.signal);
+    if (!memory.ok) return memory;
+    const place = await placeOf(node, adapters);
+    if (!place.ok) return place;
+    const psql = connectedArgv(place.value, ['psql', '-XAtc', 'select current_user']);
+    const role = await host.run(psql, {deadlineMs, signal: adapters.signal});
+    if (!role.ok) return role;
+    if (role.value.exitCode !== 0) return bad('postgres-down', `PostgreSQL of ${node.node} does not answer`);
+    const {user} = place.value.owner;
+    beganAt = adapters.now();
+    return good({
+      options: [
+        // When the host lacks memory or processor time, the node comes first.
+        ...['--memory', String(memory.value), '--oom-score-adj', '1000', '--cpu-shares', '64'],
+        ...['--no-healthcheck', '--cap-drop', 'ALL', ...(user === undefined ? [] : ['--user', user])],
+      ],
+      argv: [description.version.split('.')[0] ?? '', description.systemIdentifier, role.value.stdout.trim()],
+    });
+  };
+  const check = {name: 'trial', script: trialScript, fault, prepare};
+  const end = await checkInContainer(folder, description, candidates, check, adapters);
+  if (end.kind === 'not run') return {ok: false, problem: end.problem};
+  const endedAt = adapters.now();
+  const triedAt = endedAt.toISOString();
+  if (end.kind === 'damaged') return good({result: 'failed', triedAt, reason: end.problem.message});
+  const [, databases, tables] = /^answered (\d+) (\d+)$/m.exec(end.stderr) ?? [];
+  if (databases === undefined)
+    return bad('command-failed', `the trial on ${end.host} gave no answer`, {detail: end.stderr});
+  const seconds = (endedAt.getTime() - beganAt.getTime()) / 1000;
+  return good({
+    result: 'passed',
+    triedAt,
+    host: end.host,
+    seconds,
+    databases: Number(databases),
+    tables: Number(tables),
+  });
+}
+
+function fault(stderr: string): Problem {
+  return bad('command-failed', stderr.split('\n').at(-1) ?? '').problem;
+}
+
+async function memoryLimit(host: HostConnection, signal: AbortSignal): Promise<Outcome<number>> {
+  const read = await host.run(['cat', '/proc/meminfo'], {deadlineMs, signal});
+  if (!read.ok) return read;
+  const kilobytes = /^MemAvailable: +(\d+) kB$/m.exec(read.value.stdout)?.[1];
+  if (kilobytes === undefined) return bad('command-failed', `${host.name} does not report its available memory`);
+  const available = Number(kilobytes) * 1024;
+  if (available >= 2 * leastMemory) return good(Math.min(mostMemory, available / 2));
+  const message = `${host.name} has ${size(available)} of memory available, a trial needs ${size(2 * leastMemory)}`;
+  return bad('command-failed', message);
+}

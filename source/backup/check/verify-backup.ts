@@ -1,0 +1,31 @@
+import {bad, type Problem} from '../../cluster/problem.ts';
+import type {BackupNode} from '../choose-source.ts';
+import type {BackupDescription} from '../description.ts';
+import {type CheckAdapters, checkInContainer, copyFolder, faultStatus} from './temporary-container.ts';
+
+/** `sound`: pg_verifybackup found no fault. `not run`: no host has room for the unpacked files, or none can be asked. */
+export type Verification = {kind: 'sound'; host: string} | {kind: 'damaged' | 'not run'; problem: Problem};
+
+/** pg_verifybackup exits with 1 for a damaged backup. Any other failure means that the program is missing or was killed. */
+export const verifyScript = `nice pg_verifybackup --quiet ${copyFolder} && exit 0
+test $? = 1 && exit ${faultStatus}
+exit 1`;
+
+/** Checks a stored backup with pg_verifybackup, which up to PostgreSQL 17 needs the files unpacked. */
+export async function verifyBackup(
+  folder: string,
+  description: BackupDescription,
+  candidates: readonly BackupNode[],
+  adapters: CheckAdapters,
+): Promise<Verification> {
+  const check = {name: 'verify', script: verifyScript, fault};
+  const end = await checkInContainer(folder, description, candidates, check, adapters);
+  return end.kind === 'sound' ? {kind: 'sound', host: end.host} : end;
+}
+
+function fault(stderr: string): Problem {
+  return bad('command-failed', `pg_verifybackup found a fault: ${stderr.split('\n')[0] ?? ''}`, {
+    remedy: 'take another backup; if it fails again, check the disk of the node that it is taken from',
+    detail: stderr,
+  }).problem;
+}

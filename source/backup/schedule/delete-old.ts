@@ -1,0 +1,93 @@
+import {lstat, readdir, rename, rm, writeFile} from 'node:fs/promises';
+import {join} from 'node:path';
+import {errorText} from '../../cluster/problem.ts';
+import {partialSuffix, type Writer, writerFile} from '../backups-folder.ts';
+import {dataFile, descriptionFile, walFile} from '../description.ts';
+import {inUsePattern, isStillUsed} from '../in-use.ts';
+import {isChecked, listBackups} from '../list-backups.ts';
+import type {StoredBackup} from '../stored-backup.ts';
+import {trialFile} from '../trial.ts';
+
+type Machine = {writer: Writer; runs(process: number): boolean; now(): number};
+
+/**
+ * The backups that are no longer needed now that `taken` is stored. `backups` has the newest first. Only backups that the schedule took of the same
+ * cluster count, and only while their folders have their first names. A backup is outdated when `keep` newer ones are checked. The newest one that
+ * has passed a trial always stays.
+ */
+export function outdatedBackups(
+  backups: readonly StoredBackup[],
+  taken: StoredBackup,
+  keep: number,
+): readonly StoredBackup[] {
+  if (!isChecked(taken)) return [];
+  const {cluster, formation, systemIdentifier, startedAt} = taken.description;
+  const own = backups.filter(
+    ({name, description}) =>
+      description.scheduledAs === name &&
+      description.cluster === cluster &&
+      description.formation === formation &&
+      description.systemIdentifier === systemIdentifier &&
+      // A backup from the future was taken while a clock was wrong. It must not push out the one that was just taken.
+      description.startedAt <= startedAt,
+  );
+  const oldestKept = own.filter(isChecked)[Math.max(1, keep) - 1];
+  if (oldestKept === undefined) return [];
+  const lastTried = own.find(({trial}) => trial?.result === 'passed');
+  return own.slice(own.indexOf(oldestKept) + 1).filter(each => each !== lastTried);
+}
+
+/** Deletes the outdated backups in `parent`, after the one called `taken` was stored there. Resolves with one message for each of them. */
+export async function deleteOld(parent: string, taken: string, keep: number, machine: Machine): Promise<string[]> {
+  const whole: StoredBackup[] = [];
+  for (const backup of (await listBackups(parent)).backups) if (await isWhole(backup)) whole.push(backup);
+  const newest = whole.find(({name}) => name === taken);
+  const lines: string[] = [];
+  for (const {folder} of newest === undefined ? [] : outdatedBackups(whole, newest, keep)) {
+    const reason = await deleteBackup(folder, machine).catch(errorText);
+    lines.push(reason === undefined ? `${folder} was deleted` : `${folder} is outdated, but stays: ${reason}`);
+  }
+  return lines;
+}
+
+/** Whether the folder and its files are no links, and the files have their sizes. Any other backup is neither counted nor deleted. */
+async function isWhole({folder, description}: StoredBackup): Promise<boolean> {
+  const look = (path: string) => lstat(path).catch(() => undefined);
+  for (const {name, bytes} of description.files) {
+    const file = await look(join(folder, name));
+    if (file?.isFile() !== true || file.size !== bytes) return false;
+  }
+  return (await look(folder))?.isDirectory() === true;
+}
+
+/**
+ * Returns the reason if the backup has to stay. The folder is first renamed like an unfinished backup. So nobody can begin to use it, and the next
+ * backup removes the rest after an interruption.
+ */
+async function deleteBackup(folder: string, machine: Machine): Promise<string | undefined> {
+  const reason = await reasonToStay(folder, machine);
+  if (reason !== undefined) return reason;
+  const renamed = folder + partialSuffix;
+  await rename(folder, renamed);
+  const lateReason = await reasonToStay(renamed, machine);
+  if (lateReason !== undefined) {
+    await rename(renamed, folder);
+    return lateReason;
+  }
+  await writeFile(join(renamed, writerFile), `${JSON.stringify(machine.writer)}\n`, {mode: 0o600});
+  // The large files go first, while the folder still names its writer.
+  for (const name of [dataFile, walFile]) await rm(join(renamed, name));
+  await rm(renamed, {recursive: true});
+  return undefined;
+}
+
+const ownFiles: readonly string[] = [dataFile, walFile, descriptionFile, trialFile];
+
+async function reasonToStay(folder: string, {writer, runs, now}: Machine): Promise<string | undefined> {
+  for (const name of await readdir(folder)) {
+    if (ownFiles.includes(name)) continue;
+    if (!inUsePattern.test(name)) return `pgaf did not write ${name}`;
+    if (await isStillUsed(join(folder, name), writer, runs, now())) return 'it is being tried or restored';
+  }
+  return undefined;
+}

@@ -1,0 +1,18 @@
+/** What is known about the backups on this machine. Times are milliseconds since 1970. */
+export type LocalBackups = {
+  /** When the newest good backup was taken. */
+  checkedAt?: number;
+  /** The newest backup that has passed a trial: when it was taken, when it was tried, and how long its restore took. */
+  tried?: {takenAt: number; at: number; seconds: number};
+  /** Present if the newest backup that was tried has failed. */
+  failed?: {name: string; reason: string};
+};
+
+/** What pgBackRest says about the archive of the primary. */
+export type ArchiveBackups = {
+  stanza: string;
+  /** When its newest backup of this cluster ended, in milliseconds since 1970; null: it has none. */
+  newestAt: number | null;
+  /** The status of the stanza in pgBackRest's words, such as `no valid backups`. */
+  status: string;
+};

@@ -1,0 +1,46 @@
+import type {Verification} from '../../backup/check/verify-backup.ts';
+import {type BackupDescription, bytesOf} from '../../backup/description.ts';
+import type {StoredBackup} from '../../backup/stored-backup.ts';
+import type {Trial} from '../../backup/trial.ts';
+import {duration, exactDuration} from '../../text/duration.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {size} from '../../text/size.ts';
+import {aligned} from '../../text/words.ts';
+
+/** What a stored backup contains, and whether it was checked. */
+export function outcomeLines(description: BackupDescription, verification: Verification): readonly string[] {
+  const {completeUntil, wal} = description;
+  const until =
+    completeUntil === null
+      ? `the primary did not answer: the newest commits may be missing, it ends at ${wal.end}`
+      : `it has every commit that was acknowledged before ${completeUntil}`;
+  return [
+    `Stored ${size(bytesOf(description))}; ${until}`,
+    verification.kind === 'sound'
+      ? `pg_verifybackup found no fault (on ${verification.host})`
+      : `The backup was not checked: ${verification.problem.message}`,
+  ];
+}
+
+export function trialLine(trial: Trial): string {
+  if (trial.result === 'failed') return `The backup has failed its trial, and no longer counts: ${trial.reason}`;
+  const {host, seconds, databases, tables} = trial;
+  return `The backup has passed its trial on ${host}. The restore took ${exactDuration(seconds)}. Databases that answered: ${databases}, tables in them: ${tables}`;
+}
+
+export function backupLines(backups: readonly StoredBackup[], now: number): readonly string[] {
+  const age = (time: string) => duration((now - Date.parse(time)) / 1000);
+  const rows = backups.map(({name, description, trial}) => [
+    name,
+    age(description.startedAt),
+    size(bytesOf(description)),
+    description.verifiedAt === null && trial?.result !== 'passed' ? 'not checked' : 'checked',
+    `${description.cluster}, PostgreSQL ${description.version}, from ${description.takenFrom.node}`,
+    trial === undefined
+      ? 'not tried'
+      : trial.result === 'passed'
+        ? `passed ${age(trial.triedAt)} ago, in ${exactDuration(trial.seconds)}`
+        : `FAILED ${age(trial.triedAt)} ago`,
+  ]);
+  return aligned([['name', 'age', 'size', 'pg_verifybackup', 'of', 'trial'], ...rows]).map(safeLine);
+}

@@ -1,0 +1,150 @@
+import {randomBytes} from 'node:crypto';
+import {join} from 'node:path';
+import {backupName, thisWriter} from '../../backup/backups-folder.ts';
+import {tryBackup} from '../../backup/check/try-backup.ts';
+import {type Verification, verifyBackup} from '../../backup/check/verify-backup.ts';
+import {type BackupSource, chooseSource} from '../../backup/choose-source.ts';
+import {watchFilling} from '../../backup/filling-disk.ts';
+import {markInUse} from '../../backup/in-use.ts';
+import {beginPartial, processRuns, removeLeftovers, roomFor} from '../../backup/partial-backup.ts';
+import type {StoredBackup} from '../../backup/stored-backup.ts';
+import {takeBackup} from '../../backup/take-backup.ts';
+import {type Trial, trialFile} from '../../backup/trial.ts';
+import {assess} from '../../cluster/assess.ts';
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {current} from '../../cluster/sample.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {replaceFile} from '../../config/own-files.ts';
+import type {Rate} from '../../config/rate.ts';
+import type {Ask} from '../../ssh/ask.ts';
+import {collect} from '../../watch/collect.ts';
+import type {Collector} from '../../watch/collector.ts';
+
+/** What the commands and the schedule need to take or try a backup. */
+export type BackupWork = {
+  cluster: ClusterConfiguration;
+  collector: Collector;
+  rate: Rate | undefined;
+  signal: AbortSignal;
+  say(line: string): void;
+  /** Begins to show the progress of a transfer. */
+  transfer(what: string): {at(bytes: number, totalBytes: number): void; end(): void};
+};
+
+/** How long a backup waits for the hosts. That is longer than `pgaf status` waits, because the best standby may answer slowly. */
+const firstLookMs = 60_000;
+
+/** Connects to the hosts for the time of one piece of work. A transfer on the connections of a watch would delay its readings. */
+export async function whileConnected<T>(
+  cluster: ClusterConfiguration,
+  {ask, signal}: {ask: Ask; signal: AbortSignal},
+  work: (collector: Collector) => Promise<T>,
+): Promise<T> {
+  const collector = collect(cluster, {now: Date.now, random: Math.random, ask, readOnly: true});
+  const aborted = Promise.withResolvers<void>();
+  const onAbort = () => aborted.resolve();
+  signal.addEventListener('abort', onAbort);
+  try {
+    if (!signal.aborted) await Promise.race([collector.settled(firstLookMs), aborted.promise]);
+    return await work(collector);
+  } finally {
+    signal.removeEventListener('abort', onAbort);
+    await collector.close();
+  }
+}
+
+function sourceOf({collector, signal}: BackupWork): Outcome<BackupSource> {
+  const snapshot = collector.snapshot();
+  return signal.aborted ? bad('cancelled', 'it was interrupted') : chooseSource(snapshot, assess(snapshot, Date.now()));
+}
+
+function adaptersOf({cluster, collector, signal, rate}: BackupWork) {
+  return {
+    host: collector.host,
+    docker: (host: string) => cluster.hosts.find(({name}) => name === host)?.docker ?? ['docker'],
+    mark: randomBytes(6).toString('hex'),
+    now: () => new Date(),
+    bytesPerSecond: rate?.bytesPerSecond,
+    signal,
+  };
+}
+
+/** Takes a backup, checks it, and stores it in a new folder of `parent`. After a problem nothing is stored. */
+export async function storeBackup(
+  work: BackupWork,
+  parent: string,
+  by: 'person' | 'schedule',
+): Promise<Outcome<{backup: StoredBackup; verification: Verification}>> {
+  const {cluster, collector, rate, say} = work;
+  const source = sourceOf(work);
+  if (!source.ok) return source;
+  const writer = thisWriter();
+  for (const line of await removeLeftovers(parent, writer, processRuns)) say(line);
+  const name = backupName(new Date());
+  const begun = await beginPartial(parent, name, writer);
+  if (!begun.ok) return begun;
+  const partial = begun.value;
+  const {from, others} = source.value;
+  const why = from.role === 'standby' ? 'a standby' : 'the primary, because no standby is healthy';
+  say(`Backup of ${cluster.name} from ${from.node} on ${from.host}, ${why}`);
+  const adapters = adaptersOf(work);
+  const disk = () => current(collector.snapshot().hosts.find(({name}) => name === from.host)?.nodeDisk);
+  const whyFull = watchFilling(from.node, disk);
+  const filling = new AbortController();
+  const unsubscribe = collector.subscribe(() => {
+    if (whyFull() !== undefined) filling.abort();
+  });
+  try {
+    const copied = work.transfer('copied');
+    const taken = await takeBackup(
+      {
+        ...{cluster: cluster.name, formation: cluster.formation, source: source.value},
+        ...{folder: partial.folder, rate: rate?.text, progress: copied.at},
+        check: ({bytes}) => roomFor(partial.folder, bytes),
+      },
+      {...adapters, signal: AbortSignal.any([work.signal, filling.signal])},
+    );
+    copied.end();
+    if (!taken.ok) return {ok: false, problem: whyFull() ?? taken.problem};
+    const sent = work.transfer('sent to be checked');
+    const checking = {...adapters, progress: sent.at};
+    const verification = await verifyBackup(partial.folder, taken.value, [from, ...others], checking);
+    sent.end();
+    if (verification.kind === 'damaged') return {ok: false, problem: verification.problem};
+    const verifiedAt = verification.kind === 'sound' ? new Date().toISOString() : null;
+    const description = {...taken.value, verifiedAt, ...(by === 'schedule' ? {scheduledAs: name} : {})};
+    const finished = await partial.finish(description);
+    return finished.ok ? good({backup: {name, folder: finished.value, description}, verification}) : finished;
+  } finally {
+    unsubscribe();
+    // A finished backup has another name by now. A folder of this process would never count as a leftover while `pgaf serve` runs.
+    await partial.discard();
+  }
+}
+
+/** Tries a backup on the host of a standby. The host of the primary is used only if the cluster has no other node. */
+export async function runTrial(work: BackupWork, backup: StoredBackup): Promise<Outcome<Trial>> {
+  const source = sourceOf(work);
+  if (!source.ok) return source;
+  const {from, others} = source.value;
+  if (from.role === 'primary' && work.cluster.hosts.filter(({node}) => node !== undefined).length > 1)
+    return bad('postgres-down', 'no standby is healthy, and pgaf does not burden the host of the primary', {
+      remedy: '`pgaf status` shows what is wrong',
+    });
+  work.say(`Trial of ${backup.folder}`);
+  const release = await markInUse(backup.folder, thisWriter());
+  const sent = work.transfer('sent');
+  try {
+    return await tryBackup(backup, [from, ...others], {...adaptersOf(work), progress: sent.at});
+  } finally {
+    sent.end();
+    await release();
+  }
+}
+
+/** Writes the result of a trial beside the backup. */
+export function recordTrial({folder}: StoredBackup, trial: Trial): Outcome<Trial> {
+  const reason = replaceFile(join(folder, trialFile), `${JSON.stringify(trial, null, 2)}\n`);
+  if (reason === undefined) return good(trial);
+  return bad('internal', `the trial has ${trial.result}, but that cannot be recorded: ${reason}`);
+}

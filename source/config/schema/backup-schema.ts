@@ -1,0 +1,41 @@
+import * as z from 'zod';
+import {cronMistake, isTimeZone} from '../cron.ts';
+import {parseRate} from '../rate.ts';
+import {hostPath} from './bootstrap-schema.ts';
+
+/** The schema of the `backup` section of a cluster. */
+export function backupSchema() {
+  return z.strictObject({
+    schedule: cron()
+      .optional()
+      .describe("When `pgaf serve` takes a backup, as in cron: '30 2 * * *' is every night at 02:30."),
+    keep: z
+      .int()
+      .min(1)
+      .optional()
+      .describe('How many checked backups of the schedule stay. pgaf deletes older ones. Default: all stay.'),
+    try: cron()
+      .optional()
+      .describe("When `pgaf serve` runs `pgaf backup try`, as in cron: '0 4 * * sun' is every Sunday at 04:00."),
+    timeZone: z
+      .string()
+      .refine(isTimeZone, {error: 'expected a time zone, such as Europe/Berlin or UTC'})
+      .optional()
+      .describe('The time zone of `schedule` and `try`. Default: that of the machine.'),
+    folder: hostPath('/mnt/backups/orders')
+      .optional()
+      .describe('The folder for the backups, on the machine of pgaf. Default: ~/.local/share/pgaf/backups/CLUSTER.'),
+    rate: z
+      .string()
+      .refine(text => parseRate(text).ok, {error: 'expected a rate from 32k to 1024M, such as 50M'})
+      .optional()
+      .describe('A backup, its check and its trial copy at most this much per second, such as 50M.'),
+  });
+}
+
+function cron() {
+  return z.string().refine(line => cronMistake(line) === undefined, {
+    error: ({input}) =>
+      `expected minute, hour, day, month and weekday as in cron, such as '30 2 * * *' (${cronMistake(String(input))})`,
+  });
+}
