@@ -10,7 +10,7 @@ export const shortLabs = !wholeLabs && process.env.PGAF_SHORT_LABS !== undefined
 export const longLabFiles = [
   'test/actions/members/members.lab.test.ts',
   'test/backup/*.lab.test.ts',
-  'test/bootstrap/{bootstrap,interrupted,rebuild,released,ubuntu}.lab.test.ts',
+  'test/bootstrap/{bootstrap,interrupted,quick-failover,rebuild,released,ubuntu}.lab.test.ts',
   'test/commands/act/act.lab.test.ts',
   'test/lab/{bridge,lab,truth,two}.lab.test.ts',
   'test/triage/report.lab.test.ts',
