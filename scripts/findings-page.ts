@@ -94,7 +94,13 @@ export const symptoms: Readonly<Record<string, readonly string[]>> = {
     'not-in-effect',
     'R16',
   ],
-  'Writes work, and a setting is unsafe': ['loopback-trust', 'sql-ascii', 'small-shared-memory', 'R51'],
+  'Writes work, and a setting is unsafe': [
+    'unsafe-timeouts',
+    'loopback-trust',
+    'sql-ascii',
+    'small-shared-memory',
+    'R51',
+  ],
   'You plan a restart or a maintenance': ['R02', 'R47', 'R48', 'R54', 'R55', 'R56', 'R57'],
   'None of these': ['no-cause'],
 };

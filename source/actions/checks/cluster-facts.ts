@@ -1,7 +1,8 @@
 import {containerAt, findContainerAt} from '../../cluster/analysis/evidence.ts';
 import {clusterClock} from '../../cluster/cluster-clock.ts';
-import {current} from '../../cluster/sample.ts';
+import {current, latest} from '../../cluster/sample.ts';
 import type {Container, HostSnapshot, MonitorNode, MonitorReading, PostgresReading} from '../../cluster/snapshot.ts';
+import {defaultMonitorSettings, type MonitorSettings} from '../../cluster/snapshot.ts';
 import {portInside} from '../../docker/published-ports.ts';
 import type {Situation} from '../action.ts';
 
@@ -203,4 +204,9 @@ function isAt(node: {host: string | null; container: string | null}, host: strin
 function place(role: Place['role'], host: HostSnapshot, {container, port}: {container: string; port: number}) {
   const inspected = current(host.containers)?.find(each => each.name === container);
   return {role, host, container, port: portInside(inspected ?? {}, port, role), inspected};
+}
+
+/** The timeouts of the monitor as they were last read, or else its defaults. */
+export function settingsOf({snapshot}: Situation): MonitorSettings {
+  return latest(snapshot.monitor)?.value.settings ?? defaultMonitorSettings;
 }

@@ -189,7 +189,7 @@ export function nothingUnderWay(reading: MonitorReading, except?: MonitorNode): 
       node !== except &&
       node.reportedState !== node.assignedState &&
       node.assignedState !== 'dropped' &&
-      !isGivenUp(node),
+      !isGivenUp(node, reading),
   );
   const states = moving.map(node => `${node.name}: ${statesOf(node)}`).join(', ');
   return check(

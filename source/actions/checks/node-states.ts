@@ -18,11 +18,9 @@ export function isAlone(node: MonitorNode): boolean {
   return acceptsWrites(node) && node.reportedState !== 'primary';
 }
 
-/** The default of the monitor's `node_considered_unhealthy_timeout`. */
-const givenUpSeconds = 20;
-
 /** Whether the monitor has stopped waiting for a silent node. The node's row keeps the last reported state until the node is back. */
-export function isGivenUp(node: MonitorNode): boolean {
+export function isGivenUp(node: MonitorNode, {settings}: MonitorReading): boolean {
+  const givenUpSeconds = settings.nodeConsideredUnhealthyTimeout / 1000;
   return ['catchingup', 'demoted', 'dropped'].includes(node.assignedState) && node.reportAgeSeconds > givenUpSeconds;
 }
 

@@ -1,3 +1,4 @@
+import {fencingWords} from '../../cluster/analysis/failover-timeouts.ts';
 import {monitorReachability} from '../../cluster/analysis/monitor-reachability.ts';
 import {current} from '../../cluster/sample.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
@@ -234,7 +235,7 @@ function standbyStreams(
           ? `${rows.map(row => row.applicationName).join(', ') || told?.replicationState}`
           : 'none does',
       {
-        fault: `no standby streams from ${told?.name ?? 'the primary'}: without the monitor it may stop PostgreSQL after 20 s (R19)`,
+        fault: `no standby streams from ${told?.name ?? 'the primary'}: without the monitor it may stop PostgreSQL ${fencingWords(situation.snapshot)} (R19)`,
         remedy: 'start a standby first',
       },
     ),
@@ -247,7 +248,7 @@ function standbyStreams(
             `only ${sameMachine.name} does, on the same machine`,
             {
               fault: `only ${sameMachine.name} streams from the primary, and it runs on the machine of the monitor`,
-              remedy: 'if that machine goes down, the primary may stop PostgreSQL after 20 s (R19)',
+              remedy: `if that machine goes down, the primary may stop PostgreSQL ${fencingWords(situation.snapshot)} (R19)`,
             },
           ),
         ]

@@ -1,3 +1,4 @@
+import {monitorTimeouts, outageSeconds, outageWords} from '../../cluster/analysis/failover-timeouts.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import type {ActionKind, Check, Plan, Progress, Request, Situation} from '../action.ts';
 import {check, warning} from '../checks/check.ts';
@@ -8,6 +9,7 @@ import {
   nodeNamed,
   placeOf,
   primaryOf,
+  settingsOf,
   standbysOf,
 } from '../checks/cluster-facts.ts';
 import {isAlone} from '../checks/node-states.ts';
@@ -46,7 +48,7 @@ function guards(situation: Situation, {node: name}: Request): readonly Check[] {
   return [
     ...stoppingGuards(situation, reading, node, {
       what: 'a stop of its container',
-      outage: 'about 50 s (R02)',
+      outage: `${outageWords(reading.settings)} (R02)`,
       startsAgain: false,
     }),
     failoverWithout(reading, node),
@@ -78,21 +80,23 @@ function plan(situation: Situation, {node: name}: Request): Plan {
   const isPrimary = isReplaced(situation, name);
   const isLast = !isPrimary && wasPrimary(situation, name);
   const what = placeWords(placeOf(situation, name), name);
+  const settings = settingsOf(situation);
+  const outage = outageSeconds(monitorTimeouts(settings));
   return {
     meaning: isMonitor(situation, name)
       ? [`${what} stops; writes continue`, 'there is no failover until it is started again']
       : isPrimary
         ? [
-            `${what} stops; the monitor takes that for a failure, and promotes a standby after about 50 s`,
-            'clients see about 50 s without a writable primary; with a switchover first, about 3 s',
+            `${what} stops; the monitor takes that for a failure, and promotes a standby after ${outageWords(settings)}`,
+            `clients see ${outageWords(settings)} without a writable primary; with a switchover first, about 3 s`,
           ]
         : isLast
           ? [`${what} stops, and nothing can take over: nobody can write until it is started again`]
           : [`${what} stops, and stays stopped even if its machine reboots; the primary keeps WAL for it`],
     steps: containerStep(situation, name, 'stop'),
     confirmation: name ?? '',
-    usualSeconds: isPrimary ? 55 : 5,
-    budgetSeconds: isPrimary ? 150 : 90,
+    usualSeconds: isPrimary ? outage : 5,
+    budgetSeconds: isPrimary ? outage + 95 : 90,
   };
 }
 

@@ -1,9 +1,10 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {duration} from '../../text/duration.ts';
 import {literal} from '../../text/quoting.ts';
 import type {Action, ActionKind, Check, Request, Situation} from '../action.ts';
 import {allOf, mayChange, monitorAnswers, unavailable} from '../checks/availability.ts';
 import {check} from '../checks/check.ts';
-import {monitorOf, primaryOf, standbysOf} from '../checks/cluster-facts.ts';
+import {monitorOf, primaryOf, settingsOf, standbysOf} from '../checks/cluster-facts.ts';
 import {
   choiceIsCertain,
   describe,
@@ -97,17 +98,18 @@ function plan(situation: Situation, {group}: Request) {
   const reading = monitorOf(situation);
   const primary = reading === undefined ? undefined : primaryOf(reading);
   const {formation} = situation.snapshot.cluster;
+  const demoteSeconds = settingsOf(situation).primaryDemoteTimeout / 1000;
   const inside = group === undefined ? [] : ['--group', group];
   const call = `perform_failover(${literal(formation)}, ${group ?? primary?.group ?? 0})`;
   const step = perform(situation, call, ['failover', '--formation', formation, ...inside]);
   return {
     meaning: [
       `${primary?.name ?? 'the primary'} stops, and the best standby becomes the primary`,
-      'this takes about 3 s, or up to 30 s longer if PostgreSQL on the old primary does not respond',
+      `this takes about 3 s, or up to ${duration(demoteSeconds)} longer if PostgreSQL on the old primary does not respond`,
     ],
     steps: step === undefined ? [] : [{...step, tolerates: performTimesOut}],
     confirmation: primary?.name ?? '',
     usualSeconds: 3,
-    budgetSeconds: 90,
+    budgetSeconds: 60 + Math.max(30, demoteSeconds),
   };
 }

@@ -54,7 +54,7 @@ export function nothingMoves(situation: Situation): Progress {
     node =>
       // R38: the row of a dropped node stays until its keeper reports, which may be never.
       node.assignedState !== 'dropped' &&
-      !isGivenUp(node) &&
+      !isGivenUp(node, reading) &&
       (node.reportedState !== node.assignedState || node.assignedState === 'apply_settings'),
   );
   if (moving !== undefined) return {state: 'pending', waitingFor: `${moving.name}: ${statesOf(moving)}`};

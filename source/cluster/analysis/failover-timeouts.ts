@@ -1,4 +1,6 @@
-import {defaultMonitorSettings, type MonitorSettings} from '../snapshot.ts';
+import {duration} from '../../text/duration.ts';
+import {latest} from '../sample.ts';
+import {defaultMonitorSettings, type MonitorSettings, type Snapshot} from '../snapshot.ts';
 
 /** The `pgautofailover.*` parameters that time a failover, under their own names. Times are in seconds. */
 export type MonitorTimeouts = ReturnType<typeof monitorTimeouts>;
@@ -95,4 +97,15 @@ export function outageSeconds(timeouts: MonitorTimeouts): number {
   const checks = timeouts.health_check_period + timeouts.health_check_max_retries * timeouts.health_check_retry_delay;
   const noticed = Math.max(timeouts.node_considered_unhealthy_timeout, checks);
   return Math.ceil((noticed + electionSeconds + timeouts.primary_demote_timeout) / 5) * 5;
+}
+
+/** `about 55 s`: the time without writes after the primary is lost. */
+export function outageWords(settings: MonitorSettings): string {
+  return `about ${duration(outageSeconds(monitorTimeouts(settings)))}`;
+}
+
+/** `after 20 s`: when a primary without monitor and standby may stop PostgreSQL (R19). The node that is first counts. */
+export function fencingWords({hosts}: Snapshot): string {
+  const known = hosts.flatMap(({nodeSetup}) => latest(nodeSetup)?.value.partitionSeconds ?? []);
+  return `after ${duration(known.length === 0 ? standard.network_partition_timeout : Math.min(...known))}`;
 }

@@ -3,10 +3,10 @@ import type {ExplainedCode} from './explained-code.ts';
 export const electionCodes: readonly ExplainedCode[] = [
   {
     code: 'R02',
-    name: 'stopping the primary stops writes for about 50 s',
+    name: 'stopping the primary stops writes until the failover is over',
     meaning:
-      'The monitor is not informed when a primary is stopped. It waits 20 s before it gives the node up, and 30 s more before a standby accepts writes.',
-    effect: 'Nobody can write for about 50 s. No acknowledged commit is lost.',
+      'The monitor is not informed when a primary is stopped. By default, it waits 20 s before it gives the node up, and 30 s more before a standby accepts writes.',
+    effect: 'Nobody can write for about 55 s (20 s with `failover: quick`). No acknowledged commit is lost.',
     whatToDo: [
       'Before you stop a primary: `:switchover`, which takes about 3 s',
       'If it is stopped already: wait. The top of the screen counts down to the failover',
@@ -78,7 +78,7 @@ export const electionCodes: readonly ExplainedCode[] = [
     code: 'R10',
     name: 'the next primary does not finish its promotion',
     meaning:
-      'The monitor has chosen a standby, and its pg_autoctl does not complete the promotion. A wait of 30 s is normal after a lost primary; this one is longer.',
+      'The monitor has chosen a standby, and its pg_autoctl does not complete the promotion. A wait of primary_demote_timeout (30 s by default) is normal after a lost primary; this one is longer.',
     effect: 'Nobody can write. No acknowledged commit is lost.',
     whatToDo: [
       'Read its log: press `l` on its row',

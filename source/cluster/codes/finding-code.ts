@@ -97,6 +97,7 @@ export const findingCodes = [
   'small-shared-memory',
   'sql-ascii',
   'stuck-transition',
+  'unsafe-timeouts',
   'unsteady',
   'wait',
   'was-cut-off',

@@ -52,7 +52,7 @@ export const hostCodes: readonly ExplainedCode[] = [
     meaning:
       'SSH to this host fails. If PostgreSQL and pg_autoctl fell silent at the same moment, the machine is gone: its power or its network. Otherwise only the way to it fails, and the finding shows who still hears from it.',
     effect:
-      'If the machine with the primary is gone, nobody can write for about 50 s. If only the way to it fails, writes continue.',
+      'If the machine with the primary is gone, nobody can write for about 55 s (20 s with `failover: quick`). If only the way to it fails, writes continue.',
     whatToDo: [
       'If it ran the primary: wait. The monitor replaces a lost primary automatically',
       'Follow the reason in the finding',

@@ -14,7 +14,7 @@ export const monitorCodes: readonly ExplainedCode[] = [
     code: 'R19',
     name: 'the primary may stop without monitor and standby',
     meaning:
-      'A primary that has reached neither the monitor nor a standby for 20 s may stop PostgreSQL, so that there are never two primaries. pg_autoctl 2.0 does so only if the node has seen a standby while the monitor was away, now or at an earlier time. Where the monitor shares its machine with a node, losing this machine is half the way there.',
+      'A primary that has reached neither the monitor nor a standby for network_partition_timeout (20 s by default, 2 s with `failover: quick`) may stop PostgreSQL, so that there are never two primaries. pg_autoctl 2.0 does so only if the node has seen a standby while the monitor was away, now or at an earlier time. Where the monitor shares its machine with a node, losing this machine is half the way there.',
     effect:
       'If PostgreSQL stops, nobody can write until the monitor is back. If it continues, commits wait for a standby. No acknowledged commit is lost.',
     whatToDo: [
@@ -82,7 +82,7 @@ export const monitorCodes: readonly ExplainedCode[] = [
   {
     code: 'monitor-startup',
     name: 'the monitor has just started',
-    meaning: 'In its first 10 s the monitor does not start a failover.',
+    meaning: 'After its start, the monitor starts no failover for startup_grace_period (10 s by default).',
     effect: 'Writes work. If the primary fails now, the failover begins some seconds later.',
     whatToDo: ['Wait'],
   },

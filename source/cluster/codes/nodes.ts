@@ -141,7 +141,7 @@ export const nodeCodes: readonly ExplainedCode[] = [
     meaning:
       'Exit status 137 means that it was killed, often because memory ran out; 12 that pg_autoctl gave up; 0 or 143 that somebody stopped it.',
     effect:
-      'If it is the primary, nobody can write for about 50 s. If it is the last synchronous standby, commits wait.',
+      'If it is the primary, nobody can write for about 55 s (20 s with `failover: quick`). If it is the last synchronous standby, commits wait.',
     whatToDo: [
       '`:container start NODE`',
       'If all nodes are down: `:cold start`, because the order matters',
@@ -172,7 +172,7 @@ export const nodeCodes: readonly ExplainedCode[] = [
       'pg_auto_failover has no step from the reported state to the assigned one, so the node stays where it is. This is a known fault of the monitor after changes that overlap.',
     effect: 'If it is the primary, nobody can write until its assigned state is correct.',
     whatToDo: [
-      'From wait_primary to draining: wait 30 s, the monitor then assigns another state',
+      'From wait_primary to draining: wait for primary_demote_timeout (30 s by default), the monitor then assigns another state',
       `From demote_timeout to wait_primary, if no other node accepts writes: correct the assigned state on the host of the monitor (if the role does not exist, with \`-u postgres\` after \`exec\`): \`docker exec MONITOR psql -d pg_auto_failover -c "update pgautofailover.node set goalstate = 'primary' where nodeid = ID"\``,
       'In any other case read the log of the node first: press `l` on its row',
     ],

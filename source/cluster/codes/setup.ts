@@ -49,6 +49,19 @@ export const setupCodes: readonly ExplainedCode[] = [
     whatToDo: ['If it waits for a reload: `:reload NODE`', 'If it waits for a restart: `:rolling-restart`'],
   },
   {
+    code: 'unsafe-timeouts',
+    name: 'the timeouts of a failover do not fit each other',
+    meaning:
+      'A primary that is cut off stops after wal_sender_timeout and network_partition_timeout, and 4 s more. A standby takes over after node_considered_unhealthy_timeout and primary_demote_timeout. Here the standby is first, so both nodes accept writes for a while.',
+    effect:
+      'Writes work. After such a failover, the commits of the old primary that did not wait for a standby are lost: all of them without a standby in the quorum, and otherwise those with synchronous_commit off or local.',
+    whatToDo: [
+      'In a cluster that pgaf created, write `failover: quick` or `failover: standard` under `bootstrap`, then: `pgaf bootstrap`',
+      'In any other, raise primary_demote_timeout on the monitor with the commands of the finding. Nothing restarts',
+    ],
+    avoid: ['Do not lower only the timeouts of the monitor to shorten a failover'],
+  },
+  {
     code: 'loopback-trust',
     name: 'every account on a machine can log in without a password',
     meaning:

@@ -1,5 +1,6 @@
 import {sentence} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
+import {fencingWords} from '../analysis/failover-timeouts.ts';
 import {type MonitorReachability, monitorReachability} from '../analysis/monitor-reachability.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
@@ -126,7 +127,7 @@ function fencingFinding(
       evidence: [
         `${primary.name} itself: no standby is connected`,
         lastRead(evidence),
-        'pg_autoctl stops PostgreSQL after 20 s without monitor and standby, so that there are never two primaries',
+        `pg_autoctl stops PostgreSQL ${fencingWords(evidence.snapshot)} without monitor and standby, so that there are never two primaries`,
       ],
       // A standby does not start without the monitor (R59).
       remedy: advice`Bring them back at once, in this order: ${joined(

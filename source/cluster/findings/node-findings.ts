@@ -60,7 +60,7 @@ const dropped: Rule = node => {
   };
 };
 
-const impossible: Rule = (node, evidence) => {
+const impossible: Rule = (node, evidence, {group}) => {
   const {row} = node;
   const version = evidence.monitor?.reading.version ?? '';
   if (row === undefined || !knowsEdgesOf(version) || isPossible(row.reportedState, row.assignedState)) return undefined;
@@ -71,7 +71,7 @@ const impossible: Rule = (node, evidence) => {
     title: `${node.name} cannot change from ${row.reportedState} to ${row.assignedState}: pg_auto_failover has no such step`,
     remedy:
       row.reportedState === 'wait_primary' && row.assignedState === 'draining'
-        ? 'Wait 30 s: the monitor assigns another state when its timeout ends'
+        ? `Wait ${duration(group.settings.primaryDemoteTimeout / 1000)}: the monitor assigns another state when its timeout ends`
         : advice`Read its log: ${readLog(node)}. Then correct its assigned state on the monitor: :explain R41 says how`,
   };
 };

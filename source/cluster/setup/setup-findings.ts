@@ -9,6 +9,7 @@ import {type AccessRule, matches, ruleText} from './access-rules.ts';
 import {inFiles, placeWords, type Server} from './flaw.ts';
 import {monitorName, monitorServer, serverOf} from './flaws.ts';
 import {isLoopback} from './network.ts';
+import {timeoutFindings} from './timeout-findings.ts';
 
 const dockerSharedMemory = 64 * 1024 ** 2;
 
@@ -19,7 +20,13 @@ export function setupFindings(evidence: Evidence, hasNoIncident: boolean): reado
   const pending = notInEffect(evidence, all);
   if (!hasNoIncident) return pending;
   const primaries = nodes.filter(({postgres}) => postgres?.inRecovery === false);
-  return [...pending, ...loopbackTrust(evidence, all), ...withoutEncoding(primaries), ...smallSharedMemory(nodes)];
+  return [
+    ...timeoutFindings(evidence, nodes, nodes.every(isCreatedByPgaf)),
+    ...pending,
+    ...loopbackTrust(evidence, all),
+    ...withoutEncoding(primaries),
+    ...smallSharedMemory(nodes),
+  ];
 }
 
 function names(servers: readonly Server[]): string {

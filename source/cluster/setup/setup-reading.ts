@@ -30,6 +30,8 @@ export type SetupReading = {
   sequences?: readonly Sequence[];
   /** Present if this reading skipped the databases because there are too many. Sequences and function libraries then date from `lastAt`. */
   unvisited?: {lastAt?: number};
+  /** network_partition_timeout in the configuration of pg_autoctl. */
+  partitionSeconds?: number;
   /** Absent while PostgreSQL does not answer. */
   server?: ServerSetup;
 };
@@ -64,6 +66,8 @@ export type ServerSetup = {
   clients: readonly Client[];
   /** The databases of applications, with their encodings. */
   databases: readonly {name: string; encoding: string}[];
+  /** wal_sender_timeout as it is in effect. */
+  walSenderSeconds?: number;
   /** The encoding that a new database gets. */
   defaultEncoding: string;
 };

@@ -15,8 +15,10 @@ export function parseServer(row: JsonObject, wanted: readonly string[]): ServerS
     waitsFor !== undefined ||
     isCustom === true ||
     [comparedParameters, targetParameters, wanted].some(list => list.includes(name));
+  const walSenderMs = number(row.wal_sender_timeout);
   return {
     startedAt,
+    ...(walSenderMs !== undefined && {walSenderSeconds: walSenderMs / 1000}),
     owner: text(row.owner) ?? '',
     parameters: Object.fromEntries([...all].filter(isKept)),
     // PostgreSQL also reports a correct value that needs a restart as an error.

@@ -41,6 +41,7 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
     ...(libraries === undefined ? {} : {libraries: libraries.split(' ')}),
     ...(values.length === 0 ? {} : {stoppedValues: Object.fromEntries(values)}),
     ...(replayed.length === 0 ? {} : {replayedValues: Object.fromEntries(replayed)}),
+    ...(count('partition') > 0 ? {partitionSeconds: count('partition')} : {}),
     ...(blocks > 0 ? {sharedMemoryBytes: block * blocks} : {}),
     ...(memory.totalBytes > 0 ? {memory} : {}),
     ...(certificate === undefined ? {} : {certificate}),

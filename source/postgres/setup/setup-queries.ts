@@ -61,6 +61,7 @@ const serverQuery = `
 select jsonb_build_object(
   'started_at', extract(epoch from pg_postmaster_start_time()) * 1000,
   'owner', session_user,
+  'wal_sender_timeout', (select setting::int from pg_settings where name = 'wal_sender_timeout'),
   'access_file', current_setting('hba_file'),
   'access_unloaded', ${isUnloaded(`current_setting('hba_file')`)},
   'clients', (select jsonb_agg(c) from (

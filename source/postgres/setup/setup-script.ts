@@ -101,6 +101,7 @@ printf '%s\\n' ${singleQuoteWord(setupStatements)} | (PGOPTIONS=; ask) | {
 while read -r variable; do export "\${variable:-PGAPPNAME=pgaf}"; done <<END_OF_VARIABLES
 $(tr '\\0' '\\n' <"/proc/$(sed -n 1p "$pid")/environ" | grep -E '^(HOME|PGPASS[A-Z]*|PGSSL[A-Z]*)=')
 END_OF_VARIABLES
+sed -n 's/^network_partition_timeout *= */${setupMark} partition /p' "\${XDG_CONFIG_HOME:-\${HOME:-}/.config}/pg_autoctl$data/pg_autoctl.cfg"
 [ -e standby.signal ] || exit
 printf '%s\\n' ${singleQuoteWord(replicationLogin)} | ask 2>&1 | sed -n 's/^/${setupMark} replication /p'`;
 

@@ -150,7 +150,7 @@ describe('guards of a stop of a container', () => {
   ]);
 
   it('says what a stop of the primary costs, and what a switchover would', () => {
-    expect(sentenceOf(containerStop, {node: 'pg_node1'}, cluster(), 'outage')).toContain('50 s (R02)');
+    expect(sentenceOf(containerStop, {node: 'pg_node1'}, cluster(), 'outage')).toContain('55 s (R02)');
   });
 });
 

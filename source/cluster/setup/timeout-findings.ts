@@ -1,0 +1,70 @@
+import type {Evidence} from '../analysis/evidence.ts';
+import {
+  type FailoverTimeouts,
+  failoverPresets,
+  fencingSeconds,
+  monitorTimeouts,
+  takeoverSeconds,
+  timeoutsFlaw,
+  timeoutsRepair,
+} from '../analysis/failover-timeouts.ts';
+import type {Found} from '../assessment.ts';
+import {monitorPsqlCommand} from '../remedies/exec-command.ts';
+import {act, advice, inCase, type Remedy} from '../remedies/remedy.ts';
+import {type Server, setParameters} from './flaw.ts';
+
+/**
+ * Reports timeouts with which a cut-off primary outlives the promotion of a standby. Any node can become the primary, so the slowest one counts.
+ * Synchronous commits are safe with any timeouts, so this is a warning only where commits do not wait for a standby.
+ */
+export function timeoutFindings(
+  evidence: Evidence,
+  nodes: readonly Server[],
+  isCreatedByPgaf: boolean,
+): readonly Found[] {
+  const reading = evidence.monitor?.reading;
+  if (reading === undefined || reading.nodes.length < 2) return [];
+  const [worst] = nodes
+    .flatMap(node => {
+      const {server, partitionSeconds = failoverPresets.standard.network_partition_timeout} = node.setup;
+      if (server?.walSenderSeconds === undefined) return [];
+      const ofNode = {wal_sender_timeout: server.walSenderSeconds, network_partition_timeout: partitionSeconds};
+      const timeouts = {...monitorTimeouts(reading.settings), ...ofNode};
+      const flaw = timeoutsFlaw(timeouts);
+      return flaw === undefined ? [] : [{node, timeouts, flaw}];
+    })
+    .toSorted((one, other) => fencingSeconds(other.timeouts) - fencingSeconds(one.timeouts) || 0);
+  if (worst === undefined) return [];
+  const {node, timeouts, flaw} = worst;
+  const waitsForNobody =
+    reading.nodes.filter(({replicationQuorum}) => replicationQuorum).length < 2 ||
+    nodes.some(({setup}) => ['off', 'local'].includes(setup.server?.parameters.synchronous_commit?.now ?? ''));
+  return [
+    {
+      code: 'unsafe-timeouts',
+      severity: waitsForNobody ? 'warning' : 'info',
+      node: null,
+      title: 'the timeouts do not fit each other: at a failover, two nodes could acknowledge commits',
+      evidence: [
+        flaw,
+        `the monitor: node_considered_unhealthy_timeout ${timeouts.node_considered_unhealthy_timeout} s, primary_demote_timeout ${timeouts.primary_demote_timeout} s`,
+        `${node.name}: wal_sender_timeout ${timeouts.wal_sender_timeout} s, network_partition_timeout ${timeouts.network_partition_timeout} s`,
+        waitsForNobody
+          ? 'commits here do not wait for a standby, so those of the old primary would be lost'
+          : 'only commits with synchronous_commit off or local would be lost: the others wait for a standby',
+      ],
+      remedy: isCreatedByPgaf
+        ? 'Write `failover: quick` or `failover: standard` under `bootstrap` in the configuration, then: pgaf bootstrap'
+        : repairOf(evidence, node, timeouts),
+    },
+  ];
+}
+
+function repairOf({snapshot}: Evidence, node: Server, timeouts: FailoverTimeouts): Remedy {
+  const {name, seconds} = timeoutsRepair(timeouts);
+  if (name === 'wal_sender_timeout')
+    return advice`Set it as pg_autoctl does, ${inCase(setParameters(node, [[name, '30s']]))}. Then: ${inCase(act('reload', node.name))}`;
+  const onMonitor = (statement: string) => inCase(monitorPsqlCommand(snapshot, statement, 'case'));
+  const longer = takeoverSeconds({...timeouts, [name]: seconds}) - takeoverSeconds(timeouts);
+  return advice`Let a failover wait ${longer} s longer, ${onMonitor(`alter system set pgautofailover.${name} = '${seconds}s'`)}. Then, ${onMonitor('select pg_reload_conf()')}`;
+}
