@@ -5,6 +5,14 @@
 # theme: auto                              # colors for a dark or a light background: auto, dark, light, or mono for none
 # mouse: true                              # false: leave the mouse to the terminal, which then selects text
 # keys: {logs: o, switchover: [f5, S]}     # keys of your own, see docs/console.md
+# Where `pgaf serve` sends its messages, see docs/serve.md. A secret is {environment: VARIABLE} or {file: PATH}.
+# notify:
+#   - slack: {environment: PGAF_SLACK}
+#   - ntfy: {file: ~/.config/pgaf/ntfy-address}
+#   - pagerduty: {environment: PGAF_PAGERDUTY_KEY}
+#   - webhook: https://alerts.example.com/pgaf
+#   - command: [sh, -c, 'echo "$PGAF_TEXT" | mail -s "$PGAF_TITLE" team@example.com']
+# heartbeat: {environment: PGAF_HEARTBEAT} # called once a minute while the watch works
 clusters:
   - name: orders
     # production puts PROD into the header and asks for typed confirmations.

@@ -86,6 +86,7 @@ export const symptoms: Readonly<Record<string, readonly string[]>> = {
     'R49',
     'R50',
     'no-backup',
+    'no-alerts',
   ],
   'Writes work, and the next restart would cause trouble': [
     'would-not-start',

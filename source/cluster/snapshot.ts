@@ -27,6 +27,10 @@ export type Snapshot = {
   localBackups?: LocalBackups | undefined;
   /** Only while the primary archives its WAL with pgBackRest. */
   archiveBackups?: Sample<ArchiveBackups> | undefined;
+  /** The configuration names nobody who is told about an incident. */
+  hasNoReceiver?: true;
+  /** The operator whose pgaf acts on the cluster now, on any machine. Only `pgaf serve` reads it. */
+  lockedBy?: string | undefined;
   /** The last login with the address of the application, where the configuration has one. */
   login?: Sample<LoginAttempt>;
   /** Only in a console, while its probe fails. */

@@ -95,7 +95,10 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
         statusOf(await replayCommand(recordingFolder(stateFolder(process.env), name), flags)),
       );
     }),
-  serve: async flags => (await import('./serve/serve.ts')).serve(flags),
+  async serve(flags) {
+    if (flags.test) return (await import('./serve/test-messages.ts')).testMessages(flags, processIo());
+    return (await import('./serve/serve.ts')).serve(flags);
+  },
   async explain(_, codes) {
     const text = (await import('./explain.ts')).explain(codes, process.stdout.columns);
     return text.ok ? print(text.value) : complain(text.problem, usageStatus);

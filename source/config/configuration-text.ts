@@ -49,6 +49,9 @@ export function configurationText({name, environment, image, formation, hosts, b
   return [
     '# How pgaf reaches this cluster. Written by `pgaf config init`; after a change run `pgaf config check`.',
     '# All keys: `pgaf config schema`. No secrets in here: passwords come from the environment, a command or a prompt.',
+    '# To get a message when the cluster fails: name a receiver (slack, ntfy, pagerduty, webhook, command), try it with',
+    '# `pgaf serve --test`, and start the watch with `pgaf serve --install`.',
+    '# notify: [{slack: {environment: PGAF_SLACK}}]',
     'clusters:',
     `  - name: ${scalar(name)}`,
     ...(environment === '' ? [] : [`    environment: ${scalar(environment)}`]),

@@ -1,5 +1,6 @@
 import type {Problem} from '../cluster/problem.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
+import type {Address, Receiver} from './receivers.ts';
 import type {FailoverChoice} from './schema/failover-schema.ts';
 
 /** What the configuration file says, with the SSH settings of every host resolved through ssh_config. */
@@ -8,6 +9,8 @@ export type Configuration = {
   file: string;
   clusters: readonly ClusterConfiguration[];
   console: ConsoleSettings;
+  /** `pgaf serve` calls this address while its watch works. */
+  heartbeat?: Address;
 };
 
 /** The user's preferences for the console. They apply to all clusters. */
@@ -33,6 +36,8 @@ export type ClusterConfiguration = {
   image: string;
   /** Actions that change something are refused. */
   readOnly: boolean;
+  /** The receivers of the messages of `pgaf serve`: those of the cluster, else those at the top of the file. */
+  notify?: readonly Receiver[];
   onChange?: ChangeReceiver;
   /** pgaf also logs in with the connection string in this environment variable. */
   application?: {url: {environment: string}};

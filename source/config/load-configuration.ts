@@ -16,6 +16,7 @@ import {
 import {type ConfigurationPlaces, findConfiguration} from './find-configuration.ts';
 import {type ParsedConfiguration, parseConfiguration} from './parsing/parse-configuration.ts';
 import {readTextFile} from './read-text-file.ts';
+import {addressOf, receiversOf} from './receivers.ts';
 import type {ClusterEntry, HostEntry} from './schema/configuration-schema.ts';
 import {type Selection, selectCluster} from './select-cluster.ts';
 import {type GivenHost, type ResolutionContext, resolveHost} from './ssh-config/resolve-host.ts';
@@ -52,7 +53,6 @@ export function ownPlaces(file: string | undefined): LoadOptions {
 export async function loadConfiguration(options: LoadOptions): Promise<Outcome<Configuration>> {
   const opened = await openConfiguration(options);
   if (!opened.ok) return opened;
-  const {file, console} = opened.value;
   const wanted = selected(opened.value, options.selection);
   if (!wanted.ok) return wanted;
   const clusters: ClusterConfiguration[] = [];
@@ -61,7 +61,7 @@ export async function loadConfiguration(options: LoadOptions): Promise<Outcome<C
     if (!resolved.ok) return resolved;
     clusters.push(resolved.value);
   }
-  return good({file, clusters, console});
+  return good({...opened.value, clusters});
 }
 
 function selected(
@@ -94,15 +94,19 @@ export async function openConfiguration(options: LoadOptions): Promise<Outcome<O
   const parsed = parseConfiguration(read.value, shown);
   if (!parsed.ok) return parsed;
   const {content} = parsed.value;
+  const folders = {directory: path.dirname(file), homeDirectory: options.homeDirectory};
   const clusters = content.clusters.map((entry, index): OpenedCluster => {
+    const receivers = entry.notify ?? content.notify;
+    const configuration = {...clusterOf(entry), ...(receivers && {notify: receiversOf(receivers, folders)})};
     const resolved = new Map<WantedHosts, Outcome<ClusterConfiguration>>();
     return {
-      configuration: clusterOf(entry, []),
+      configuration,
       async withHosts(wanted) {
         const before = resolved.get(wanted);
         if (before !== undefined) return before;
         const from = {place: ['clusters', index], parsed: parsed.value, file: shown, wanted};
-        const cluster = await resolveCluster(entry, from, await contextOf());
+        const hosts = await resolveHosts(entry, from, await contextOf());
+        const cluster = hosts.ok ? good({...configuration, hosts: hosts.value}) : hosts;
         if (cluster.ok) resolved.set(wanted, cluster);
         return cluster;
       },
@@ -110,7 +114,10 @@ export async function openConfiguration(options: LoadOptions): Promise<Outcome<O
   });
   const {theme, mouse, keys} = content;
   const actions = content.clusters.flatMap(cluster => cluster.actions.map(({name}) => name));
-  return good({file, clusters, console: {theme, mouse, keys, ...(actions.length === 0 ? {} : {actions})}});
+  return good({
+    ...{file, clusters, console: {theme, mouse, keys, ...(actions.length === 0 ? {} : {actions})}},
+    ...(content.heartbeat === undefined ? {} : {heartbeat: addressOf(content.heartbeat, folders)}),
+  });
 }
 
 /** What the configuration file says, as far as no ssh_config is needed for it. */
@@ -137,11 +144,11 @@ export async function optionsReader(options: Omit<LoadOptions, keyof Configurati
   return client ?? sshConfigFileReader(config);
 }
 
-async function resolveCluster(
+async function resolveHosts(
   entry: ClusterEntry,
   from: {place: PropertyKey[]; parsed: ParsedConfiguration; file: string; wanted: WantedHosts},
   context: ResolutionContext,
-): Promise<Outcome<ClusterConfiguration>> {
+): Promise<Outcome<readonly HostConfiguration[]>> {
   const {place, parsed, file, wanted} = from;
   const givenOf = (name: string) => {
     const host = entry.hosts.find(each => each.name === name);
@@ -167,15 +174,15 @@ async function resolveCluster(
     }
     hosts.push(...withItsNodes(outcome.value, entry.hosts[index]?.nodes?.map(nodeOf) ?? []));
   }
-  return good(clusterOf(entry, hosts));
+  return good(hosts);
 }
 
-function clusterOf(entry: ClusterEntry, hosts: readonly HostConfiguration[]): ClusterConfiguration {
+function clusterOf(entry: ClusterEntry): ClusterConfiguration {
   const {name, environment, formation, image = defaultImage, readOnly, onChange, bell, windowTitle} = entry;
   const omits = (['image', 'bootstrap'] as const).filter(key => entry[key] === undefined);
   const actions = entry.actions.map(({key, ...action}) => ({...action, ...(key === undefined ? {} : {key})}));
   return {
-    ...{name, formation, image, readOnly, bell, windowTitle, hosts, actions},
+    ...{name, formation, image, readOnly, bell, windowTitle, hosts: [], actions},
     bootstrap: entry.bootstrap === undefined ? defaultBootstrap : bootstrapSettings(entry.bootstrap),
     ...(omits.length === 0 ? {} : {omits}),
     ...(environment === undefined ? {} : {environment}),

@@ -30,7 +30,7 @@ export async function lockFormation(options: MonitorOptions, operator: string): 
   const release = () => void connected.value.close();
   try {
     if (await tryLock(connected.value, options.formation)) return {kind: 'held', lost: connected.value.lost, release};
-    const by = await holderOf(connected.value, options.formation);
+    const by = (await holderOf(connected.value, options.formation))?.words ?? 'one that has just ended: try again';
     release();
     return {kind: 'taken', by};
   } catch {
@@ -47,12 +47,16 @@ async function tryLock({client}: MonitorConnection, formation: string): Promise<
 
 type Holder = {application_name: string | null; client_address: string | null; seconds: number | null};
 
-async function holderOf({client}: MonitorConnection, formation: string): Promise<string> {
+/** Who holds the lock of a formation: the name of the operator, and the same with the address and the time. Undefined if the lock is free. */
+export async function holderOf(
+  {client}: MonitorConnection,
+  formation: string,
+): Promise<{name: string; words: string} | undefined> {
   const found = await client.query<Holder>(monitorStatements.lockHolder, [lockClass, formation]);
   const [holder] = found.rows;
-  if (holder === undefined) return 'one that has just ended: try again';
+  if (holder === undefined) return undefined;
   // Any client can set any application_name, so the name is sanitized.
   const name = safeLine(holder.application_name?.replace(namePrefix, '') ?? '').trim() || 'somebody';
   const from = holder.client_address === null ? '' : ` from ${holder.client_address}`;
-  return `${name}${from}${holder.seconds === null ? '' : `, for ${duration(holder.seconds)}`}`;
+  return {name, words: `${name}${from}${holder.seconds === null ? '' : `, for ${duration(holder.seconds)}`}`};
 }

@@ -10,6 +10,7 @@ import {connectUnproven} from './connection/connect.ts';
 import type {MonitorOptions, WayMemory} from './connection/own-host.ts';
 import {hasOwnReports} from './connection/own-reports.ts';
 import {EventCursor} from './event-cursor.ts';
+import {holderOf} from './formation-lock.ts';
 import {monitorProblem} from './monitor-problem.ts';
 import {shortestGapMs} from './read-throttle.ts';
 import {type ParsedReading, parseReading} from './reading.ts';
@@ -24,9 +25,15 @@ export type MonitorUpdate = {
   newMessages: readonly MonitorMessage[];
   /** Another monitor has replaced the one that was read before, so the earlier events no longer apply. */
   isAnother: boolean;
+  /** The operator who holds the lock of the formation. It is read only with the option `wantsHolder`. */
+  lockedBy?: string | undefined;
 };
 
-type WatchOptions = MonitorOptions & {schedule?: PollSchedule};
+type WatchOptions = MonitorOptions & {
+  schedule?: PollSchedule;
+  /** With this option, the holder of the lock is read too: after new events, while there is one, and while the function returns true. */
+  wantsHolder?: (() => boolean) | undefined;
+};
 
 export type MonitorWatch = {
   close(): Promise<void>;
@@ -59,12 +66,12 @@ export function watchMonitor(
   let isOurs = false;
   let closed = false;
 
-  const deliver = (reading: Sample<MonitorReading>, newEvents: readonly ClusterEvent[]) => {
+  const deliver = (reading: Sample<MonitorReading>, newEvents: readonly ClusterEvent[], lockedBy?: string) => {
     if (closed) return;
     sample = reading;
     const newMessages = messages;
     messages = [];
-    listener({reading, newEvents, newMessages, isAnother});
+    listener({reading, newEvents, newMessages, isAnother, lockedBy});
     isAnother = false;
   };
   const fail = (problem: Problem) => deliver(failed(sample, problem, clock.now(), `monitor ${where}`), []);
@@ -102,6 +109,7 @@ export function watchMonitor(
     let reads = 0;
     /** The number of new events since the last pause between reads. */
     let newEvents = 0;
+    let lockedBy: string | undefined;
     session.client.on('notification', message => {
       if (message.channel === 'log' && message.payload !== undefined)
         messages.push({at: clock.now(), text: message.payload});
@@ -127,7 +135,11 @@ export function watchMonitor(
         if (outcome.ok) {
           const {reading, events, full} = outcome.value;
           const at = clock.now();
-          deliver({value: reading, at, source: `monitor ${where}`, tookMs: at - startedAt}, events);
+          const {wantsHolder} = options;
+          // A failure here must not lose the events. If the connection is lost, the next read says so.
+          if (wantsHolder !== undefined && (events.length > 0 || lockedBy !== undefined || wantsHolder()))
+            lockedBy = (await holderOf(session, options.formation).catch(() => undefined))?.name;
+          deliver({value: reading, at, source: `monitor ${where}`, tookMs: at - startedAt}, events, lockedBy);
           // The first read returns old events, which do not count as new.
           if (reads > 1) newEvents += events.length;
           if (full) continue;

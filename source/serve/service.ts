@@ -1,10 +1,14 @@
+import {join} from 'node:path';
 import type {Assessed} from '../cluster/assess.ts';
-import type {Problem} from '../cluster/problem.ts';
+import {bad, good, type Outcome, type Problem} from '../cluster/problem.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {connectionSlots} from '../scheduling/slots.ts';
 import {openRecorder} from '../triage/recording/recorder.ts';
 import {recordingFolder} from '../triage/recording/recording-files.ts';
 import {keepLastReading} from '../watch/last-reading.ts';
+import {claimCluster} from './claim.ts';
+import {stageOf} from './messages/conditions.ts';
+import {type MessengerEnvironment, openMessenger} from './messages/messenger.ts';
 import {type WatchEnvironment, watchCluster} from './watch-cluster.ts';
 
 /** A cluster that `pgaf serve` watches. */
@@ -22,28 +26,38 @@ export type ServedCluster = {
 /** Work that runs beside the watch of each cluster. It is closed and started again when the configuration of that cluster changes. */
 export type Companion = (cluster: ServedCluster) => {close(): Promise<void> | void} | undefined;
 
-export type ServiceEnvironment = WatchEnvironment & {
-  stateFolder: string;
-  companions: readonly Companion[];
-  log(line: string): void;
-};
+export type ServiceEnvironment = WatchEnvironment &
+  MessengerEnvironment & {stateFolder: string; companions: readonly Companion[]};
 
 /** All clusters that `pgaf serve` watches. */
 export type Service = {
   clusters(): readonly ServedCluster[];
-  /** Watches these clusters from now on. A cluster whose configuration is unchanged keeps its connections. */
-  use(clusters: readonly ClusterConfiguration[]): Promise<void>;
+  /** Watches these clusters from now on. A cluster whose configuration is unchanged keeps its connections. Changes nothing if another `pgaf serve` watches one of them. */
+  use(clusters: readonly ClusterConfiguration[]): Promise<Outcome<void>>;
+  /** Why an incident might go untold now. Undefined while the watch works. */
+  flaw(): string | undefined;
   close(): Promise<void>;
 };
 
-type Running = {served: ServedCluster; fingerprint: string; tick(): void; close(): Promise<void>};
+type Running = {
+  served: ServedCluster;
+  fingerprint: string;
+  tick(): void;
+  flaw(): string | undefined;
+  close(): Promise<void>;
+};
 
 /** A timer can end up to a millisecond early. */
 const pastSecondMs = 2;
+/** The watch does not work if it has no assessment for this long, or if no receiver takes a message for this long. */
+const staleMs = 30_000;
+const undeliveredSeconds = 300;
 
 export function startService(given: ServiceEnvironment): Service {
   const environment = {...given, turns: connectionSlots()};
   let running: readonly Running[] = [];
+  /** The function that releases the claim on each cluster. */
+  const claims = new Map<string, () => void>();
 
   // The sources are polled just before each full second.
   const nextTick = () => setTimeout(tick, 1000 - (environment.now() % 1000) + pastSecondMs);
@@ -53,7 +67,28 @@ export function startService(given: ServiceEnvironment): Service {
     timer = nextTick();
   }
 
-  async function use(clusters: readonly ClusterConfiguration[]): Promise<void> {
+  async function claim({name}: ClusterConfiguration): Promise<Outcome<void>> {
+    const found = claims.has(name) ? undefined : await claimCluster(environment.stateFolder, name);
+    if (found?.kind === 'held') claims.set(name, found.release);
+    if (found?.kind === 'unknown') environment.log(`${name}: a second pgaf serve would not be noticed: ${found.why}`);
+    if (found?.kind !== 'taken') return good(undefined);
+    return bad('cancelled', `another pgaf serve (process ${found.by}) already watches ${name}`, {
+      remedy: 'stop that one first: two would send every message twice',
+    });
+  }
+
+  async function use(clusters: readonly ClusterConfiguration[]): Promise<Outcome<void>> {
+    const refused = (await Promise.all(clusters.map(claim))).find(({ok}) => !ok);
+    if (refused === undefined) await replace(clusters);
+    for (const [name, release] of claims) {
+      if (running.some(({served}) => served.configuration.name === name)) continue;
+      release();
+      claims.delete(name);
+    }
+    return refused ?? good(undefined);
+  }
+
+  async function replace(clusters: readonly ClusterConfiguration[]): Promise<void> {
     const known = new Map(running.map(each => [each.fingerprint, each]));
     const wanted = clusters.map(cluster => ({cluster, kept: known.get(JSON.stringify(cluster))}));
     await Promise.all(running.filter(each => !wanted.some(({kept}) => kept === each)).map(each => each.close()));
@@ -63,30 +98,36 @@ export function startService(given: ServiceEnvironment): Service {
   return {
     clusters: () => running.map(({served}) => served),
     use,
-    close() {
+    flaw: () => (running.length === 0 ? 'no cluster is watched' : running.flatMap(each => each.flaw() ?? [])[0]),
+    async close() {
       clearTimeout(timer);
-      return use([]);
+      await use([]);
     },
   };
 }
 
 function serveCluster(configuration: ClusterConfiguration, environment: ServiceEnvironment): Running {
-  const log = (line: string) => environment.log(`${configuration.name}: ${line}`);
-  const folder = recordingFolder(environment.stateFolder, configuration.name);
+  const {name} = configuration;
+  const log = (line: string) => environment.log(`${name}: ${line}`);
+  const stateFile = join(environment.stateFolder, 'serve', `${encodeURIComponent(name)}.json`);
+  const messenger = openMessenger(configuration, stateFile, {...environment, log});
+  const folder = recordingFolder(environment.stateFolder, name);
   const recorder = openRecorder(folder, environment.now, process.pid);
   const lastReading = keepLastReading(folder);
   let present: Assessed | undefined;
+  let seenAt = 0;
   const watch = watchCluster(configuration, environment, assessed => {
     const {level, summary} = assessed.assessment.verdict;
     if (level !== present?.assessment.verdict.level) log(`${level}: ${summary}`);
-    present = assessed;
+    [present, seenAt] = [assessed, environment.elapsed()];
+    messenger.see(assessed);
     recorder.see(assessed);
     lastReading.see(assessed.snapshot);
   });
   const served: ServedCluster = {
     configuration,
     present: () => present,
-    alarm: (topic, problem) => problem && log(`${topic}: ${problem.message}`),
+    alarm: messenger.alarm,
     log,
   };
   const companions = environment.companions.flatMap(start => start(served) ?? []);
@@ -94,10 +135,18 @@ function serveCluster(configuration: ClusterConfiguration, environment: ServiceE
     served,
     fingerprint: JSON.stringify(configuration),
     tick: watch.tick,
+    flaw() {
+      if (present === undefined || environment.elapsed() - seenAt > staleMs) return `pgaf has no verdict on ${name}`;
+      const isUnseen = stageOf(present) === 'unseen' && present.assessment.verdict.level === 'unknown';
+      if (isUnseen && present.assessment.verdict.isCreated !== false) return `pgaf cannot see ${name}`;
+      if (messenger.undeliveredSeconds() > undeliveredSeconds) return `no receiver takes the messages about ${name}`;
+      return undefined;
+    },
     async close() {
       recorder.end();
       lastReading.end();
       await Promise.all([watch.close(), ...companions.map(each => each.close())]);
+      await messenger.close();
     },
   };
 }

@@ -8,7 +8,7 @@ import {collect} from '../watch/collect.ts';
 import type {Collector, CollectorEnvironment} from '../watch/collector.ts';
 import {answerMs} from '../watch/settled.ts';
 
-export type WatchEnvironment = Omit<CollectorEnvironment, 'readOnly' | 'once' | 'lastBackup'> & {
+export type WatchEnvironment = Omit<CollectorEnvironment, 'readOnly' | 'once' | 'lastBackup' | 'wantsHolder'> & {
   /** Looks up the present names of containers that the configuration selects by a pattern. */
   withNames(cluster: ClusterConfiguration): Promise<Outcome<ClusterConfiguration>>;
   lastBackup?(cluster: ClusterConfiguration): Promise<{at: number} | undefined>;
@@ -33,12 +33,16 @@ export function watchCluster(
   let collector: Collector | undefined;
   let snapshotOf: (() => Snapshot) | undefined;
   let timer: NodeJS.Timeout | undefined;
+  let isHealthy = true;
   let closed = false;
 
   const look = createThrottle(
     () => {
       const [snapshot, now] = [snapshotOf?.(), environment.now()];
-      if (snapshot !== undefined && !closed) see({snapshot, assessment: assess(snapshot, now), now});
+      if (snapshot === undefined || closed) return;
+      const assessment = assess(snapshot, now);
+      isHealthy = assessment.verdict.level === 'healthy';
+      see({snapshot, assessment, now});
     },
     {intervalMs: 200, rest: 10},
   );
@@ -55,6 +59,7 @@ export function watchCluster(
     collector = collect(named.value, {
       ...adapters,
       readOnly: cluster.readOnly,
+      wantsHolder: () => !isHealthy,
       ...(lastBackup && {lastBackup: () => lastBackup(cluster)}),
     });
     await collector.settled(answerMs);

@@ -80,8 +80,8 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   const monitor =
     options &&
     watchMonitor(
-      {...options, schedule: pollScheduleOf(0)},
-      ({reading, newEvents, newMessages: messages, isAnother}) => {
+      {...options, schedule: pollScheduleOf(0), wantsHolder: environment.wantsHolder},
+      ({reading, newEvents, newMessages: messages, isAnother, lockedBy}) => {
         monitorFirst.monitorSpoke();
         refusals?.see(reading);
         const {events, monitorMessages} = isAnother ? {events: [], monitorMessages: []} : snapshot;
@@ -89,10 +89,12 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
         const urgent =
           newEvents.length > 0 ||
           messages.length > 0 ||
+          lockedBy !== snapshot.lockedBy ||
           'error' in reading !== 'error' in (snapshot.monitor ?? reading);
         change(
           {
             monitor: reading,
+            ...(lockedBy === snapshot.lockedBy ? {} : {lockedBy}),
             events: newEvents.length === 0 ? events : [...events, ...newEvents].slice(-maximumEvents),
             monitorMessages:
               messages.length === 0 ? monitorMessages : [...monitorMessages, ...messages].slice(-maximumMessages),
@@ -109,6 +111,8 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   }
 
   const {lastBackup} = environment;
+  // Like a missing backup, this matters only to a program that keeps watching a real cluster.
+  if (lastBackup !== undefined && (cluster.notify ?? cluster.onChange) === undefined) change({hasNoReceiver: true});
   // Look for a backup early if the hosts are empty. Only a backup distinguishes hosts that have lost the cluster from new hosts.
   const isEmpty = Promise.withResolvers<void>();
   listeners.add(() => {

@@ -59,6 +59,8 @@ export type CollectorEnvironment = AdapterClock & {
   lastBackup?(): Promise<{at: number; local?: LocalBackups} | undefined>;
   /** The slots that limit concurrent SSH handshakes, shared with the other clusters that are being connected. */
   turns?: Slots;
+  /** With this function the snapshot has `lockedBy`. It returns whether a change of the holder is likely now, even without an event of the monitor. */
+  wantsHolder?: () => boolean;
   /** Read every source only once. No source then waits for the monitor, and as little as possible runs on the hosts. */
   once?: boolean;
 };

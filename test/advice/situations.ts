@@ -126,6 +126,10 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
   'node-silent': {steps: ['5 partition vm2 vm3']},
   'slot-keeps-wal': {steps: ['1 load 50000', '2 slot pg_node1 barman', '2 disk vm1 85'], holds: /nothing needs it/},
   single: {steps: [], world: {nodesPerGroup: 1}},
+  'no-alerts': {
+    steps: [],
+    seen: snapshot => ({...snapshot, cluster: {...snapshot.cluster, environment: 'production'}, hasNoReceiver: true}),
+  },
   'no-backup': {steps: [], seen: snapshot => ({...snapshot, newestBackup: null})},
   'postgres-down': {steps: ['5 poweroff vm1']},
   'not-fenced': {steps: ['5 poweroff vm1']},

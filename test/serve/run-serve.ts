@@ -12,6 +12,7 @@ export function startServe(home: string, config: string, ...argv: string[]) {
     });
   }
   return {
+    ended: end,
     output: () => output,
     says: (pattern: RegExp | string) => vi.waitFor(() => expect(output).toMatch(pattern), {timeout: 120_000}),
     hangUp: () => void child.kill('SIGHUP'),

@@ -73,6 +73,7 @@ export const findingCodes = [
   'monitor-startup',
   'monitor-unseen',
   'next-failover-blocks',
+  'no-alerts',
   'no-backup',
   'no-candidate',
   'no-cause',

@@ -99,6 +99,18 @@ export const settingCodes: readonly ExplainedCode[] = [
     ],
   },
   {
+    code: 'no-alerts',
+    name: 'nobody gets a message when this cluster fails',
+    meaning:
+      'The cluster is in production, and the configuration has neither `notify` nor `onChange`. pg_auto_failover tells nobody about a failover.',
+    effect: 'Writes work. A lost node can stay unnoticed until the next failure stops the writes.',
+    whatToDo: [
+      'Add `notify` to the configuration, and try it: `pgaf serve --test`',
+      'Start the watch on a machine outside the cluster: `pgaf serve --install`',
+      'If something else watches the cluster, write `notify: []`',
+    ],
+  },
+  {
     code: 'wait',
     name: 'nothing needs you yet',
     meaning: 'A change is under way and runs as usual, or pgaf still waits for answers.',

@@ -7,6 +7,7 @@ import {noReportFindings} from '../causes/no-reports.ts';
 import type {FindingCode} from '../codes/finding-code.ts';
 import {acuteFlawFindings, isExplainedPause, latentFlawFindings, monitorFlawFindings} from '../setup/flaw-findings.ts';
 import {setupFindings} from '../setup/setup-findings.ts';
+import {alertFindings} from './alert-findings.ts';
 import {backupFindings} from './backup-findings.ts';
 import {diskFindings} from './disk-findings.ts';
 import {electionFindings} from './election-findings.ts';
@@ -71,6 +72,7 @@ export function* findingsOf(evidence: Evidence, situations: readonly GroupSituat
       situations,
     ),
     ...backupFindings(evidence),
+    ...alertFindings(evidence),
   ];
   const later = consequences(evidence);
   const place = ({severity, code, stops}: Found) =>

@@ -128,10 +128,12 @@ export const commands = {
     exits: exitMeanings.replay,
   },
   serve: {
-    usage: 'serve',
+    usage: 'serve [--test]',
     help: 'watch every cluster without a terminal, and send messages about incidents',
-    options: {},
-    examples: [['pgaf serve']],
+    options: {
+      test: toggle('send one message to each receiver, and end'),
+    },
+    examples: [['pgaf serve'], ['pgaf serve --test', 'see that the messages arrive']],
     exits: exitMeanings.serve,
   },
   explain: {

@@ -57,7 +57,13 @@ export const exitMeanings = {
     [unreachableStatus, 'no node can be read'],
     badConfiguration,
   ],
-  serve: [[0, 'stopped by a signal'], wrongUsage, badConfiguration],
+  serve: [
+    [0, 'stopped by a signal, installed, or every test message was accepted'],
+    [1, 'a test message or the installation has failed'],
+    [refusedStatus, 'another `pgaf serve` watches the cluster, or the service could not work'],
+    wrongUsage,
+    badConfiguration,
+  ],
   connect: [[0, 'printed'], ...commonExits],
   logs: [
     [0, 'every log was read'],

@@ -14,6 +14,7 @@ import type {PromptCommand} from '../../console/prompt/prompt.ts';
 import type {ConsoleEnvironment, OtherClusters, RunningConsole} from '../../console/running-console.ts';
 import type {StateChanges} from '../../console/store.ts';
 import {ownDocker} from '../../docker/own-docker.ts';
+import {changeHook} from '../../serve/messages/on-change.ts';
 import type {RecordSession} from '../../session/session-record.ts';
 import {terminalType} from '../../session/terminal-type.ts';
 import {hasWindowTitle} from '../../terminal/capabilities.ts';
@@ -22,7 +23,6 @@ import type {ReadAudit} from '../../triage/sources/read-past.ts';
 import type {collect} from '../../watch/collect.ts';
 import {keepLastReading, readLastReading} from '../../watch/last-reading.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
-import {changeHook} from '../status/on-change.ts';
 import {openPager} from './open-pager.ts';
 import {openSharedTerminal, type SharedTerminal} from './shared-terminal.ts';
 

@@ -1,8 +1,9 @@
 import {once} from 'node:events';
-import {problemLine} from '../../cluster/problem.ts';
+import {good, type Outcome, problemLine} from '../../cluster/problem.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {Configuration} from '../../config/configuration.ts';
 import {stateFolder} from '../../config/own-files.ts';
+import {startHeartbeat} from '../../serve/heartbeat.ts';
 import {type Companion, startService} from '../../serve/service.ts';
 import {askNobody} from '../../ssh/ask.ts';
 import {safeLine} from '../../text/safe-line.ts';
@@ -10,49 +11,66 @@ import {fewNames} from '../../text/words.ts';
 import {newestKnown} from '../backup/newest-backup.ts';
 import {scheduleBackups} from '../backup/scheduled-backups.ts';
 import type {Flags} from '../command-line/arguments.ts';
-import {configurationStatus} from '../command-line/exit-status.ts';
+import {configurationStatus, refusedStatus} from '../command-line/exit-status.ts';
 import {complain} from '../io/endings.ts';
 import {processIo} from '../io/process-io.ts';
+import {asTypedInShell} from '../io/shell-words.ts';
 import {withNamesOfNow} from '../target/load-cluster.ts';
-import {loadServed} from './served-clusters.ts';
+import {loadServed, receiverProblems} from './served-clusters.ts';
 
 /** What runs beside the watch of each cluster. */
 const companions: readonly Companion[] = [scheduleBackups];
 
 /** `pgaf serve`: watches every cluster until it is stopped. SIGHUP makes it read the configuration again. */
 export async function serve(flags: Flags<'serve'>): Promise<number> {
-  let work = Promise.resolve();
+  let work: Promise<unknown> = Promise.resolve();
+  let stopHeartbeat: (() => void) | undefined;
   const io = processIo(() => {
     work = work.then(reload);
   });
   const log = (line: string) => io.stdout(`${new Date().toISOString()}  ${safeLine(maskPasswords(line))}\n`);
   const service = startService({
     ...{now: Date.now, random: Math.random, ask: askNobody, log, companions},
+    ...{elapsed: () => performance.now(), variables: process.env, typed: asTypedInShell},
     stateFolder: stateFolder(process.env),
     withNames: cluster => withNamesOfNow(cluster, 'watch', askNobody),
     lastBackup: newestKnown,
   });
 
-  async function use({file, clusters}: Configuration): Promise<void> {
-    await service.use(clusters);
+  async function use(configuration: Configuration): Promise<Outcome<void>> {
+    const {file, clusters, heartbeat} = configuration;
+    const used = await service.use(clusters);
+    if (!used.ok) return used;
     log(`watching ${fewNames(clusters.map(({name}) => name))}, as configured in ${file}`);
+    // A receiver that cannot work does not stop the watch, because the others may work.
+    for (const problem of await receiverProblems(configuration, process.env)) log(problemLine(problem));
+    stopHeartbeat?.();
+    stopHeartbeat =
+      heartbeat === undefined
+        ? undefined
+        : startHeartbeat(heartbeat, {flaw: service.flaw, variables: process.env, log});
+    return good(undefined);
   }
 
   async function reload(): Promise<void> {
     const loaded = await loadServed(flags);
     if (io.signal.aborted) return;
-    if (loaded.ok) await use(loaded.value);
-    else log(`the old configuration stays in use: ${problemLine(loaded.problem)}`);
+    const used = loaded.ok ? await use(loaded.value) : loaded;
+    if (!used.ok) log(`the old configuration stays in use: ${problemLine(used.problem)}`);
   }
 
   try {
     const loaded = await loadServed(flags);
     if (!loaded.ok) return complain(loaded.problem, configurationStatus, io);
-    work = work.then(() => use(loaded.value));
+    const started = work.then(() => use(loaded.value));
+    work = started;
+    const used = await started;
+    if (!used.ok) return complain(used.problem, refusedStatus, io);
     if (!io.signal.aborted) await once(io.signal, 'abort');
     return 0;
   } finally {
     await work;
+    stopHeartbeat?.();
     await service.close();
   }
 }

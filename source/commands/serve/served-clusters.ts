@@ -1,7 +1,9 @@
-import {good, type Outcome} from '../../cluster/problem.ts';
+import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import type {Configuration} from '../../config/configuration.ts';
 import {loadConfiguration, ownPlaces} from '../../config/load-configuration.ts';
+import {readSecret, type Secret, secretsOf, type Variables} from '../../config/receivers.ts';
 import {withSelection} from '../../config/select-cluster.ts';
+import {fewNames} from '../../text/words.ts';
 import type {Flags} from '../command-line/arguments.ts';
 
 /** The configuration with all its clusters, or with the one that --cluster names. */
@@ -10,4 +12,27 @@ export async function loadServed(flags: Flags): Promise<Outcome<Configuration>> 
   const loaded = await loadConfiguration({...ownPlaces(flags.config), ...selection});
   if (!loaded.ok) return loaded;
   return good({...loaded.value, clusters: loaded.value.clusters.map(cluster => withSelection(cluster, flags))});
+}
+
+/** The secrets of all receivers and of the heartbeat, each once. */
+export function messageSecrets({clusters, heartbeat}: Configuration): readonly Secret[] {
+  const all = [
+    ...clusters.flatMap(({notify = []}) => notify.flatMap(secretsOf)),
+    ...clusters.flatMap(({onChange}) => (typeof onChange === 'object' && 'environment' in onChange ? [onChange] : [])),
+    ...(typeof heartbeat === 'object' ? [heartbeat] : []),
+  ];
+  return [...new Map(all.map(secret => [JSON.stringify(secret), secret])).values()];
+}
+
+/** What keeps a message from reaching somebody, as far as pgaf can tell without sending one. */
+export async function receiverProblems(
+  configuration: Configuration,
+  variables: Variables,
+): Promise<readonly Problem[]> {
+  const read = await Promise.all(messageSecrets(configuration).map(secret => readSecret(secret, variables)));
+  const silent = configuration.clusters.filter(({notify, onChange}) => (notify ?? onChange) === undefined);
+  const nobody = bad('configuration', `nobody gets messages about ${fewNames(silent.map(({name}) => name))}`, {
+    remedy: 'add `notify` to the configuration, or `notify: []` if something else raises the alarm',
+  });
+  return [...read, ...(silent.length > 0 ? [nobody] : [])].flatMap(each => (each.ok ? [] : [each.problem]));
 }

@@ -2,13 +2,13 @@ import {assess} from '../../cluster/assess.ts';
 import type {Assessment} from '../../cluster/assessment.ts';
 import {statusDocument} from '../../cluster/status-document.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {changeHook} from '../../serve/messages/on-change.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {collect} from '../../watch/collect.ts';
 import {withFormerBackup} from '../backup/newest-backup.ts';
 import {exitStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {asTypedInShell} from '../io/shell-words.ts';
-import {changeHook} from './on-change.ts';
 import {statusText} from './status-text.ts';
 
 const watchMs = 1000;

@@ -51,6 +51,9 @@ function sentenceFor(issue: Issue, found: unknown): {key?: string; sentence: str
   }
   // A custom issue on a mapping concerns its keys, so do not say "is a mapping".
   if (issue.code === 'custom' && typeof found === 'object') return {sentence: `${name}: ${issue.message}`};
+  // The value may be a secret address or key, and this sentence may end in a log.
+  if (issue.path.some(part => part === 'notify' || part === 'heartbeat'))
+    return {sentence: `${name}: ${remark(issue, undefined)}`};
   return {sentence: `${name} is ${shownValue(found)}; ${remark(issue, found)}`};
 }
 

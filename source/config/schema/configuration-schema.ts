@@ -3,6 +3,8 @@ import {defaultImage} from '../configuration.ts';
 import {backupSchema} from './backup-schema.ts';
 import {bootstrapSchema, certificatesSchema, hostPath} from './bootstrap-schema.ts';
 import {consoleSchema} from './console-schema.ts';
+import {messagesSchema, notifySchema} from './notify-schema.ts';
+import {variableName} from './variable-name.ts';
 
 /** What ssh takes as a destination; never an option, never something a shell could read. */
 export const hostNamePattern = /^[A-Za-z0-9_:][A-Za-z0-9_.:%-]*$/;
@@ -20,6 +22,7 @@ const containerPattern = /^([A-Za-z0-9*][A-Za-z0-9_.*-]*|[A-Za-z0-9][A-Za-z0-9_.
 export const configurationSchema = z
   .strictObject({
     clusters: z.array(cluster()).min(1).describe('The clusters. --cluster NAME chooses one.'),
+    ...messagesSchema(),
     ...consoleSchema(),
   })
   .meta({
@@ -63,6 +66,9 @@ function cluster() {
         `The image that the containers of the cluster run. pgaf builds pgaf-postgres:15 and pgaf-postgres:17 itself. Default: the image that the cluster has, else ${defaultImage} if a host has it, else pgaf-postgres:15.`,
       ),
     readOnly: z.boolean().default(false).describe('true: refuse everything that changes the cluster.'),
+    notify: notifySchema().describe(
+      'Where `pgaf serve` sends its messages about this cluster, instead of `notify` at the top. []: nowhere.',
+    ),
     onChange: changeReceiver()
       .optional()
       .describe(
@@ -259,12 +265,6 @@ function password() {
     .refine(value => (value.environment === undefined) !== (value.command === undefined), {
       error: 'expected either `environment` or `command`',
     });
-}
-
-function variableName(example: string) {
-  return z
-    .string()
-    .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, {error: `expected the name of an environment variable, such as ${example}`});
 }
 
 function port() {

@@ -3,10 +3,11 @@ import {createServer, type IncomingMessage, type ServerResponse} from 'node:http
 import {join} from 'node:path';
 import {text} from 'node:stream/consumers';
 import {expect, onTestFinished, test, vi} from 'vitest';
-import type {Problem} from '../../../source/cluster/problem.ts';
-import {changeHook, postJson} from '../../../source/commands/status/on-change.ts';
-import {play} from '../../cluster/play.ts';
-import {temporaryFolder} from '../../robot/driver/console-program.ts';
+import type {Problem} from '../../source/cluster/problem.ts';
+import {changeHook} from '../../source/serve/messages/on-change.ts';
+import {call} from '../../source/serve/messages/transport.ts';
+import {play} from '../cluster/play.ts';
+import {temporaryFolder} from '../robot/driver/console-program.ts';
 
 const looks = play(['5 kill pg_node1'], 12).map(({verdict, nodes, findings, snapshot, now}) => ({
   ...{snapshot, now},
@@ -104,7 +105,7 @@ test('a redirect is not followed', async () => {
 
 test('an address that does not answer is given up after its time', async () => {
   const {origin} = await receive(() => undefined);
-  expect(await postJson(new URL(origin), '{}', 50)).toBe('did not answer within 0.05 s');
+  expect(await call({url: new URL(origin), body: '{}'}, 50)).toEqual({why: 'did not answer within 0.05 s'});
 });
 
 test('the address can come from a variable, so that it need not stand in the file', async () => {
@@ -116,8 +117,32 @@ test('the address can come from a variable, so that it need not stand in the fil
     hook(changed);
   }
   await vi.waitFor(() => expect(posted).toHaveLength(1), {timeout: 60_000});
-  expect(problems.map(({message}) => message)).toEqual([
-    'onChange: the variable HOOK is not set',
+  expect(problems.map(({message}) => message).sort()).toEqual([
     'onChange: the variable HOOK has no http or https address in it',
+    'onChange: the variable HOOK is not set',
   ]);
+});
+
+test('a change that fails is tried again, and after a restart if it was never delivered', async () => {
+  let status = 500;
+  const {origin, posted} = await receive(response => response.writeHead(status).end());
+  const kept: string[] = [];
+  const keep = (verdict: string) => kept.push(verdict);
+  const hook = changeHook(origin, () => undefined, {}, {verdict: undefined, keep});
+  hook(healthy);
+  let {now} = changed;
+  await vi.waitFor(
+    () => {
+      now += 1000;
+      hook({...changed, now});
+      expect(posted.length).toBeGreaterThanOrEqual(3);
+    },
+    {timeout: 60_000, interval: 5},
+  );
+  expect(new Set(posted.map(({body}) => body)).size).toBe(1);
+  expect(kept).toEqual(['healthy true pg_node1']);
+
+  status = 204;
+  changeHook(origin, () => undefined, {}, {verdict: kept[0], keep})(changed);
+  await vi.waitFor(() => expect(kept.at(-1)).toContain(changed.assessment.verdict.level), {timeout: 60_000});
 });

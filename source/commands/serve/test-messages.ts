@@ -1,0 +1,56 @@
+import {hostname} from 'node:os';
+import {bad} from '../../cluster/problem.ts';
+import type {Address} from '../../config/receivers.ts';
+import {withinMs} from '../../scheduling/timer.ts';
+import {callHeartbeat} from '../../serve/heartbeat.ts';
+import {type Draft, messageOf} from '../../serve/messages/message.ts';
+import {receiverName, send} from '../../serve/messages/send.ts';
+import type {Failure} from '../../serve/messages/transport.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {fewNames} from '../../text/words.ts';
+import type {Flags} from '../command-line/arguments.ts';
+import {configurationStatus} from '../command-line/exit-status.ts';
+import type {CommandIo} from '../io/command-io.ts';
+import {complain} from '../io/endings.ts';
+import {loadServed} from './served-clusters.ts';
+
+/** Each attempt has a shorter deadline of its own. This timer keeps the process alive until then. */
+const longestMs = 60_000;
+
+/** `pgaf serve --test`: sends one message to each receiver, and calls the heartbeat. It connects to no cluster. */
+export async function testMessages(flags: Flags, io: CommandIo): Promise<number> {
+  const loaded = await loadServed(flags);
+  if (!loaded.ok) return complain(loaded.problem, configurationStatus, io);
+  const {file, clusters, heartbeat} = loaded.value;
+  const all = clusters.flatMap(({name, notify = []}) => notify.map(receiver => ({name, receiver})));
+  if (all.length === 0) {
+    const remedy = 'add one, for example `notify: [{slack: {environment: PGAF_SLACK}}]`';
+    return complain(
+      bad('configuration', `${file} has no receiver under \`notify\``, {remedy}).problem,
+      configurationStatus,
+      io,
+    );
+  }
+  const report = async (attempt: Promise<Failure | undefined>, success: string) => {
+    const failure = await attempt;
+    io.stdout(`${safeLine(failure === undefined ? `ok      ${success}` : `FAILED  ${failure.why}`)}\n`);
+    return failure === undefined;
+  };
+  const beat = (address: Address) => report(callHeartbeat(address, process.env), 'the heartbeat has answered');
+  const attempts = [...Map.groupBy(all, ({receiver}) => JSON.stringify(receiver)).values()].flatMap(group =>
+    group.slice(0, 1).map(({name, receiver}) => {
+      const message = messageOf(testDraft(group.map(each => each.name)), name, Date.now());
+      return report(send(receiver, message, process.env), `${receiverName(receiver)} has accepted the message`);
+    }),
+  );
+  const results = await withinMs(Promise.all([...attempts, ...(heartbeat ? [beat(heartbeat)] : [])]), longestMs);
+  return results?.every(isAccepted => isAccepted) === true ? 0 : 1;
+}
+
+function testDraft(clusters: readonly string[]): Draft {
+  return {
+    ...{thread: `test-${new Date().toISOString()}`, kind: 'test', urgency: 'normal', isOpen: false},
+    title: 'this is a test of pgaf',
+    lines: [`The messages of pgaf serve on ${hostname()} about ${fewNames(clusters)} will arrive here.`],
+  };
+}

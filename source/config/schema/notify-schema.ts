@@ -1,0 +1,65 @@
+import * as z from 'zod';
+import {variableName} from './variable-name.ts';
+
+const kinds = ['slack', 'ntfy', 'pagerduty', 'webhook', 'command'] as const;
+
+const places = '{environment: VARIABLE} or {file: PATH}';
+
+function secretForms() {
+  return [
+    z.strictObject({environment: variableName('PGAF_SLACK').describe('Environment variable that holds it.')}),
+    z.strictObject({file: z.string().min(1).describe('File that holds it. Relative to this file; ~ is your home.')}),
+  ] as const;
+}
+
+function secret() {
+  return z.union(secretForms(), {error: `expected ${places}: a secret does not belong in this file`});
+}
+
+function address() {
+  const error = `expected an http or https address, ${places}`;
+  return z.union([z.url({protocol: /^https?$/, error}), ...secretForms()], {error});
+}
+
+/** The receivers of the messages of `pgaf serve`. */
+export function notifySchema() {
+  const receiver = z
+    .strictObject({
+      slack: secret().optional().describe('The address of an incoming webhook of Slack, or of a chat with its format.'),
+      ntfy: secret().optional().describe('The address of a topic of ntfy, such as https://ntfy.sh/TOPIC.'),
+      pagerduty: secret().optional().describe('The integration key of a PagerDuty service (Events API v2).'),
+      webhook: address().optional().describe('An address that gets each message as JSON.'),
+      command: z
+        .array(z.string().min(1))
+        .min(1)
+        .optional()
+        .describe('A command of this machine. It gets the JSON on standard input, and $PGAF_TITLE and $PGAF_TEXT.'),
+      token: secret().optional().describe('With ntfy or webhook: an access token, which is sent as a bearer token.'),
+      url: z
+        .url({protocol: /^https?$/, error: 'expected an http or https address'})
+        .optional()
+        .describe('With pagerduty: the address of the Events API. Default: https://events.pagerduty.com/v2/enqueue.'),
+    })
+    .refine(entry => kinds.filter(kind => entry[kind] !== undefined).length === 1, {
+      error: `expected exactly one of ${kinds.map(kind => `\`${kind}\``).join(', ')}`,
+    })
+    .refine(({token, ntfy, webhook}) => token === undefined || (ntfy ?? webhook) !== undefined, {
+      error: 'expected `token` only with `ntfy` or `webhook`',
+    })
+    .refine(({url, pagerduty}) => url === undefined || pagerduty !== undefined, {
+      error: 'expected `url` only with `pagerduty`',
+    });
+  return z.array(receiver).optional();
+}
+
+export type ReceiverEntry = NonNullable<z.output<ReturnType<typeof notifySchema>>>[number];
+
+/** The keys at the top of the file that concern messages. */
+export function messagesSchema() {
+  return {
+    notify: notifySchema().describe('Where `pgaf serve` sends its messages about all clusters.'),
+    heartbeat: address()
+      .optional()
+      .describe('`pgaf serve` calls this address once a minute while its watch works. Let its silence raise an alarm.'),
+  };
+}

@@ -1,0 +1,57 @@
+import {createHash} from 'node:crypto';
+import {once} from 'node:events';
+import {mkdirSync, rmSync} from 'node:fs';
+import {connect, createServer} from 'node:net';
+import {dirname, join} from 'node:path';
+import {text} from 'node:stream/consumers';
+import {errorText} from '../cluster/problem.ts';
+import {withinMs} from '../scheduling/timer.ts';
+
+/** `unknown`: the state folder allows no claim. The watch then runs without one. */
+export type Claim = {kind: 'held'; release(): void} | {kind: 'taken'; by: string} | {kind: 'unknown'; why: string};
+
+/** The longest path of a socket on macOS. Linux allows a few more bytes. */
+const longestPath = 103;
+const answerMs = 2000;
+
+function socketOf(stateFolder: string, cluster: string): string {
+  return join(stateFolder, 'serve', `${createHash('sha256').update(cluster).digest('hex').slice(0, 12)}.sock`);
+}
+
+/**
+ * Keeps a second `pgaf serve` from watching a cluster with the same state folder, which would send every message twice. The claim is a listening socket, so it
+ * ends with its process, however that ends.
+ */
+export async function claimCluster(stateFolder: string, cluster: string): Promise<Claim> {
+  const path = socketOf(stateFolder, cluster);
+  if (Buffer.byteLength(path) > longestPath) return {kind: 'unknown', why: `the path ${path} is too long`};
+  const server = createServer(socket => socket.on('error', () => undefined).end(String(process.pid))).unref();
+  const listen = () => once(server.listen(path), 'listening');
+  try {
+    mkdirSync(dirname(path), {recursive: true, mode: 0o700});
+    try {
+      await listen();
+    } catch {
+      const by = await claimant(stateFolder, cluster);
+      if (by !== undefined) return {kind: 'taken', by};
+      // A process that was killed has left its socket behind.
+      rmSync(path, {force: true});
+      await listen();
+    }
+    return {kind: 'held', release: () => void server.close()};
+  } catch (error) {
+    return {kind: 'unknown', why: errorText(error)};
+  }
+}
+
+/** The number of the process that watches a cluster, or `?` if it does not answer. Undefined if there is none. */
+export async function claimant(stateFolder: string, cluster: string): Promise<string | undefined> {
+  const socket = connect(socketOf(stateFolder, cluster));
+  try {
+    return (await withinMs(text(socket), answerMs)) ?? '?';
+  } catch {
+    return undefined;
+  } finally {
+    socket.destroy();
+  }
+}

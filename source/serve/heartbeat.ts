@@ -1,0 +1,42 @@
+import {type Address, placeName, readAddress, type Variables} from '../config/receivers.ts';
+import {call, type Failure} from './messages/transport.ts';
+
+type HeartbeatEnvironment = {
+  /** Why the watch does not work. Undefined while it works. */
+  flaw(): string | undefined;
+  variables: Variables;
+  log(line: string): void;
+};
+
+const everyMs = 60_000;
+/** The pause after a call that has failed or was left out. */
+const againMs = 5000;
+
+/** Calls an address once a minute while the watch works. Returns a function that stops it. */
+export function startHeartbeat(address: Address, {flaw, variables, log}: HeartbeatEnvironment): () => void {
+  let timer = setTimeout(() => void beat(), againMs);
+  let told: string | undefined;
+  let isOver = false;
+
+  async function beat(): Promise<void> {
+    const reason = flaw();
+    const why =
+      reason === undefined ? (await callHeartbeat(address, variables))?.why : `the heartbeat is left out: ${reason}`;
+    if (isOver) return;
+    if (why !== told) log(why ?? 'the heartbeat works again');
+    told = why;
+    timer = setTimeout(() => void beat(), why === undefined ? everyMs : againMs);
+  }
+
+  return () => {
+    isOver = true;
+    clearTimeout(timer);
+  };
+}
+
+export async function callHeartbeat(address: Address, variables: Variables): Promise<Failure | undefined> {
+  const url = await readAddress(address, variables);
+  if (!url.ok) return {why: `the heartbeat: ${url.problem.message}`};
+  const failure = await call({url: url.value});
+  return failure && {why: `the heartbeat (${placeName(address)}) ${failure.why}`};
+}

@@ -1,0 +1,69 @@
+import {isStoppedByHand} from '../../cluster/analysis/evidence.ts';
+import type {Assessed} from '../../cluster/assess.ts';
+import type {NodeAssessment, Verdict} from '../../cluster/assessment.ts';
+import {current} from '../../cluster/sample.ts';
+
+/** `well` allows warnings, as long as every node does its work. `unseen`: pgaf cannot tell whether writes work. */
+export type Stage = 'well' | 'degraded' | 'unseen' | 'outage';
+
+/**
+ * Besides the stages: `writes` is well or degraded, and `no-proof` is the opposite. `stuck` is an outage that does not end without help, and `failure`
+ * one that is no switchover. `partly-unseen`: some node still answers, so the network of this machine is not the cause.
+ */
+export type Condition = Stage | 'writes' | 'no-proof' | 'stuck' | 'failure' | 'partly-unseen';
+
+export function stageOf({snapshot, assessment: {verdict, nodes, findings}}: Assessed): Stage {
+  const {level, writable} = verdict;
+  if (level === 'healthy') return 'well';
+  if (writable === false || level === 'down' || level === 'blocked') return 'outage';
+  if (writable === null && level === 'changing' && (verdict.noWritesSeconds ?? verdict.countdown) !== undefined)
+    return 'outage';
+  if (writable === null && level !== 'degraded') return 'unseen';
+  const isIntact = level === 'degraded' && writable === true && current(snapshot.monitor) !== undefined;
+  return isIntact && nodes.every(isSound) && findings.every(({severity}) => severity !== 'critical')
+    ? 'well'
+    : 'degraded';
+}
+
+export function conditionsOf({assessment: {verdict, nodes}}: Assessed, stage: Stage): readonly Condition[] {
+  if (stage === 'well' || stage === 'degraded') return [stage, 'writes'];
+  const when = (holds: boolean, condition: Condition) => (holds ? [condition] : []);
+  if (stage === 'unseen') {
+    const answers = nodes.some(({error, host}) => error === null && host !== null);
+    return [stage, 'no-proof', ...when(answers, 'partly-unseen')];
+  }
+  const isStuck = verdict.level !== 'changing' && verdict.resumesInSeconds === undefined;
+  return [stage, 'no-proof', ...when(isStuck, 'stuck'), ...when(!isSteered(verdict), 'failure')];
+}
+
+/** Whether a person has asked the monitor to move the primary. */
+export function isSteered({change}: Verdict): boolean {
+  return change !== undefined && change.from !== null && ['switchover', 'maintenance'].includes(change.kind);
+}
+
+/** A node reports once a second. */
+const silentSeconds = 10;
+
+function isSound({error, health, reportedState, assignedState, reportAgeSeconds}: NodeAssessment): boolean {
+  const isAtWork = reportedState === assignedState && ['primary', 'secondary', 'single'].includes(reportedState ?? '');
+  return error === null && health === 'good' && isAtWork && (reportAgeSeconds ?? 0) < silentSeconds;
+}
+
+/** Whether all that is missing in a cluster was put into maintenance, stopped or dropped on purpose. */
+export function isReducedOnPurpose({snapshot, assessment}: Assessed): boolean {
+  const isStopped = (host: string | null | undefined, name: string | null | undefined) =>
+    (current(snapshot.hosts.find(each => each.name === host)?.containers) ?? []).some(
+      container => container.name === name && isStoppedByHand(container),
+    );
+  const monitorHost = snapshot.hosts.find(({monitor}) => monitor !== undefined);
+  if (current(snapshot.monitor) === undefined) return isStopped(monitorHost?.name, monitorHost?.monitor?.container);
+  const missing = assessment.nodes.filter(node => node.writable !== true && !isSound(node));
+  return missing.every(
+    node => node.assignedState === 'maintenance' || node.id === null || isStopped(node.host, node.container),
+  );
+}
+
+/** The name of the primary. A formation of several groups has several. */
+export function primariesOf({assessment}: Assessed): string | null {
+  return [...new Set(assessment.nodes.flatMap(({primary}) => primary ?? []))].sort().join(', ') || null;
+}

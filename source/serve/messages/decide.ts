@@ -1,0 +1,127 @@
+import type {Assessed} from '../../cluster/assess.ts';
+import type {Problem} from '../../cluster/problem.ts';
+import {duration} from '../../text/duration.ts';
+import {conditionsOf, primariesOf, stageOf} from './conditions.ts';
+import {incidentRule} from './incident-rule.ts';
+import type {Memory} from './memory.ts';
+import type {Draft} from './message.ts';
+import type {Moment, Rule, Step} from './moment.ts';
+import {followPlanned, plannedRule} from './planned-rule.ts';
+import {asTold, followTroubles, troublesIn, untold} from './troubles.ts';
+import {findingLines, primaryLines, verdictLine} from './wording.ts';
+import {followGap, lastOutageOf} from './write-gap.ts';
+
+export type Decision = {memory: Memory; drafts: readonly Draft[]};
+
+const rules: readonly Rule[] = [primaryRule, incidentRule, plannedRule, warningRule, forgetShortGap];
+
+/** Decides which messages an assessment calls for. Pure. `at` is a steady clock in milliseconds. */
+export function decide(before: Memory, look: Assessed, at: number): Decision {
+  // Hosts that wait for their bootstrap have no incident.
+  if (look.assessment.verdict.isCreated === false && before.primary === null) return {memory: before, drafts: []};
+  const stage = stageOf(look);
+  const since = Object.fromEntries(conditionsOf(look, stage).map(each => [each, before.since[each] ?? at]));
+  const moment: Moment = {
+    ...{look, at, stage},
+    lasted: (condition, seconds) => at - (since[condition] ?? Number.POSITIVE_INFINITY) >= seconds * 1000,
+  };
+  let memory: Memory = {
+    ...before,
+    since,
+    gap: followGap(before.gap, look, stage, at),
+    // A finding has not gone just because pgaf cannot see the cluster.
+    troubles: stage === 'unseen' ? before.troubles : followTroubles(before.troubles, look.assessment, at),
+    planned: followPlanned(before, look, at),
+  };
+  const drafts: Draft[] = [];
+  for (const rule of rules) {
+    const step = rule(memory, moment);
+    memory = step?.memory ?? memory;
+    if (step?.draft !== undefined) drafts.push(step.draft);
+  }
+  return {memory, drafts};
+}
+
+function isAtRest({incident, planned}: Memory): boolean {
+  return planned === undefined && (incident === undefined || incident.stage === 'over');
+}
+
+/** Tells about a new primary that no other message explains, as after a failover while pgaf did not run. */
+function primaryRule(memory: Memory, {look, lasted}: Moment): Step | undefined {
+  const primary = primariesOf(look);
+  if (primary === null || primary === memory.primary || !lasted('writes', 0)) return undefined;
+  const {incident, planned} = memory;
+  const isExplained = planned !== undefined || incident?.stage === 'outage' || incident?.stage === 'unseen';
+  if (memory.primary === null || isExplained) return {memory: {...memory, primary}};
+  const last = lastOutageOf(look);
+  const draft: Draft = {
+    ...{thread: `primary-${new Date(look.now).toISOString()}`, kind: 'missed', urgency: 'normal', isOpen: false},
+    title: 'the primary has changed while pgaf was not watching',
+    lines: [
+      verdictLine(look),
+      ...primaryLines(memory.primary, look),
+      ...(last === undefined
+        ? []
+        : [`Writes resumed ${duration(last.secondsAgo)} ago, after at least ${duration(last.seconds)}.`]),
+    ],
+  };
+  return {memory: {...memory, primary}, draft};
+}
+
+/** A warning is told when it has lasted this long, or has appeared this often. */
+const warningMs = 30_000;
+const warningTimes = 3;
+
+/** Tells about new findings in a cluster whose nodes all do their work. The message names all warnings, because it replaces the last one. */
+function warningRule(memory: Memory, {look, at, stage}: Moment): Step | undefined {
+  const {troubles, hasWarned} = memory;
+  if (stage !== 'well' || !isAtRest(memory)) return undefined;
+  const added = untold(troubles, look.assessment, ({since, times}) => at - since >= warningMs || times >= warningTimes);
+  const [first] = added;
+  if (first !== undefined) {
+    const lines = [verdictLine(look), ...findingLines([...new Set([...added, ...troublesIn(look.assessment)])])];
+    return {
+      memory: {...memory, hasWarned: true, troubles: asTold(troubles, 'warning')},
+      draft: {thread: 'warnings', kind: 'warning', urgency: 'normal', isOpen: true, title: first.title, lines},
+    };
+  }
+  if (!hasWarned || Object.values(troubles).some(({told}) => told === 'warning')) return undefined;
+  const [title, lines] = ['the warnings are gone', [verdictLine(look)]];
+  return {
+    memory: {...memory, hasWarned: false},
+    draft: {thread: 'warnings', kind: 'cleared', urgency: 'quiet', isOpen: false, title, lines},
+  };
+}
+
+/** An outage that was too short for a message does not count towards the next incident. */
+function forgetShortGap(memory: Memory, {stage}: Moment): Step | undefined {
+  if (stage !== 'well' || !isAtRest(memory) || memory.gap.seconds === 0) return undefined;
+  return {memory: {...memory, gap: {...memory.gap, seconds: 0, isMost: false}}};
+}
+
+/** The same problem of a topic is told again after this time, so that a nightly job that keeps failing is told each night. */
+const alarmAgainMs = 20 * 3_600_000;
+
+/** Decides on the message about a problem outside the verdict, such as a failed backup. `undefined`: that topic is well. */
+export function decideAlarm(memory: Memory, topic: string, problem: Problem | undefined, at: number): Decision {
+  const {[topic]: open, ...others} = memory.alarms;
+  const thread = `alarm-${topic}`;
+  if (problem === undefined) {
+    const draft: Draft = {
+      thread,
+      kind: 'cleared',
+      urgency: 'quiet',
+      isOpen: false,
+      title: `${topic} works again`,
+      lines: [],
+    };
+    return {memory: {...memory, alarms: others}, drafts: open === undefined ? [] : [draft]};
+  }
+  const {message: text, remedy} = problem;
+  if (open?.text === text && at - open.toldAt < alarmAgainMs) return {memory, drafts: []};
+  const lines = remedy === undefined ? [] : [`What to do: ${remedy}`];
+  return {
+    memory: {...memory, alarms: {...others, [topic]: {text, toldAt: at}}},
+    drafts: [{thread, kind: 'warning', urgency: 'normal', isOpen: true, title: text, lines}],
+  };
+}

@@ -1,0 +1,168 @@
+import type {Finding} from '../../cluster/assessment.ts';
+import {duration} from '../../text/duration.ts';
+import {type Incident, type Memory, noGap} from './memory.ts';
+import type {Draft} from './message.ts';
+import {type Moment, newIncident, type Step} from './moment.ts';
+import {isExcused} from './planned-rule.ts';
+import {asTold, troublesIn, untold, withoutGone} from './troubles.ts';
+import {findingLines, gapWords, primaryLines, verdictLine} from './wording.ts';
+import {secondsOf} from './write-gap.ts';
+
+/** How many seconds a condition has to last before it is told. */
+const usual = {outage: 2, failure: 2, stuck: 5, partlyUnseen: 5, unseen: 20};
+/** A planned action may stop writes for a moment, and may restart what pgaf reads. */
+const duringAction = {outage: 45, failure: 8, stuck: 10, partlyUnseen: 45, unseen: 45};
+const degradedSeconds = 5;
+/** An outage stays an outage for this long when pgaf loses sight of it. */
+const lostSightSeconds = 60;
+/** How long writes have to work, and how long the cluster has to be well, before a message says so. */
+const steady = {writes: 10, well: 60};
+const unsteady = {writes: 120, well: 900};
+/** A problem that comes back within this time belongs to the same incident. */
+const relapseMs = 15 * 60_000;
+
+/** Decides on the messages of an incident: its begin, each change for the worse or the better, the reminders and its end. */
+export function incidentRule(memory: Memory, moment: Moment): Step | undefined {
+  const {incident} = memory;
+  const {stage, lasted} = moment;
+  const isPlanned = isExcused(memory, moment.at);
+  const seconds = isPlanned ? duringAction : usual;
+  if (stage === 'outage' || stage === 'unseen') {
+    if (incident?.stage === stage) return whileDown(memory, incident, moment);
+    const isConfirmed =
+      stage === 'outage'
+        ? lasted('outage', seconds.outage) || lasted('failure', seconds.failure) || lasted('stuck', seconds.stuck)
+        : lasted('partly-unseen', seconds.partlyUnseen);
+    const isDue =
+      incident?.stage === 'outage'
+        ? lasted('unseen', lostSightSeconds)
+        : isConfirmed || (incident?.stage !== 'unseen' && lasted('no-proof', seconds.unseen));
+    return isDue ? worsened(memory, stage, moment) : undefined;
+  }
+  if (incident === undefined || incident.stage === 'over')
+    return !isPlanned && lasted('degraded', degradedSeconds) ? worsened(memory, 'degraded', moment) : undefined;
+  const patience = incident.isUnsteady ? unsteady : steady;
+  if (incident.stage !== 'degraded') {
+    if (!lasted('writes', patience.writes)) return undefined;
+    return stage === 'well' && !incident.isUnsteady
+      ? ended(memory, incident, moment)
+      : better(memory, incident, moment);
+  }
+  if (isPlanned) return undefined;
+  if (lasted('well', patience.well)) return ended(memory, incident, moment);
+  const added = addedTroubles(memory, incident, moment);
+  return added.length === 0 ? undefined : worsened(memory, 'degraded', moment, added);
+}
+
+/** New findings during an incident. One about a node that is already in trouble is mostly a passing consequence, so it has to last longer. */
+function addedTroubles({troubles}: Memory, {isPlanned}: Incident, {look, at}: Moment): readonly Finding[] {
+  const known = Object.values(troubles).flatMap(({told, node}) => (told === 'incident' ? (node ?? []) : []));
+  // A node in maintenance may be stopped, and nobody needs a message about that.
+  const consequenceMs = isPlanned ? Number.POSITIVE_INFINITY : 300_000;
+  const waitMs = ({node, severity}: Finding) =>
+    node === null || !known.includes(node) ? 10_000 : severity === 'critical' ? 30_000 : consequenceMs;
+  return untold(troubles, look.assessment, ({since}, finding) => at - since >= waitMs(finding));
+}
+
+function whileDown(memory: Memory, incident: Incident, moment: Moment): Step | undefined {
+  if (!incident.isStuck && moment.lasted('stuck', usual.stuck)) return worsened(memory, 'outage', moment);
+  const minutes = incident.stage === 'unseen' ? 60 : incident.reminders === 0 ? 5 : 15;
+  if (moment.at - incident.toldAt < minutes * 60_000) return undefined;
+  const draft = troubleDraft(memory, incident, 'reminder', moment, troublesIn(moment.look.assessment));
+  return told(memory, {...incident, reminders: incident.reminders + 1}, draft, moment);
+}
+
+function worsened(
+  memory: Memory,
+  stage: Exclude<Incident['stage'], 'over'>,
+  moment: Moment,
+  added: readonly Finding[] = [],
+): Step {
+  const before = memory.incident;
+  const isRelapse = before?.relievedAt !== undefined && moment.at - before.relievedAt < relapseMs;
+  const isOpen = before !== undefined && before.stage !== 'over';
+  const known = before !== undefined && (isOpen || isRelapse) ? before : undefined;
+  const isBack = known !== undefined && known.stage !== stage && ['over', 'degraded'].includes(known.stage);
+  const incident: Incident = {
+    ...(known ?? newIncident(memory, moment)),
+    ...{stage, reminders: 0, isStuck: moment.lasted('stuck', 0), isPlanned: false},
+    ...(isBack ? {isUnsteady: isRelapse} : {}),
+  };
+  const findings = [...new Set([...added, ...troublesIn(moment.look.assessment)])];
+  const draft = troubleDraft(memory, incident, known === undefined ? 'begin' : 'worse', moment, findings);
+  const planned = memory.planned && {...memory.planned, hasFailed: true};
+  return told({...memory, planned}, incident, draft, moment);
+}
+
+function troubleDraft(
+  {gap, planned}: Memory,
+  {thread, stage, isUnsteady}: Incident,
+  kind: Draft['kind'],
+  {look, at}: Moment,
+  findings: readonly Finding[],
+): Draft {
+  const {writable} = look.assessment.verdict;
+  const seconds = secondsOf(gap, at);
+  const still = kind === 'reminder' ? 'still ' : '';
+  const titles = {
+    outage: writable === false ? `writes are ${still}down` : `writes are ${still}in danger`,
+    unseen: `pgaf ${still}cannot see whether writes work`,
+    degraded: findings[0]?.title ?? look.assessment.verdict.summary,
+  };
+  const action = planned?.by === null ? 'a switchover or a maintenance' : `an action of ${planned?.by}`;
+  return {
+    ...{thread, kind, isOpen: true, urgency: stage === 'degraded' ? 'normal' : 'urgent'},
+    title: titles[stage === 'over' ? 'degraded' : stage],
+    lines: [
+      verdictLine(look),
+      ...findingLines(findings),
+      ...(planned === undefined ? [] : [`This began during ${action}.`]),
+      ...(kind === 'reminder' && stage === 'outage' ? [`So far ${gapWords(gap, seconds)}.`] : []),
+      ...(isUnsteady && kind === 'worse' ? ['The problem comes and goes.'] : []),
+    ],
+    secondsWithoutWrites: seconds,
+  };
+}
+
+function better(memory: Memory, incident: Incident, moment: Moment): Step {
+  const {look, at} = moment;
+  const {gap} = memory;
+  const draft: Draft = {
+    ...{thread: incident.thread, kind: 'better', urgency: 'normal', isOpen: true},
+    title: gap.seconds > 0 ? `writes work again, after ${gapWords(gap, gap.seconds)}` : 'pgaf sees that writes work',
+    lines: [
+      verdictLine(look),
+      ...primaryLines(incident.primary, look),
+      ...findingLines(troublesIn(look.assessment), 'Still wrong'),
+    ],
+    secondsWithoutWrites: gap.seconds,
+  };
+  return told(memory, {...incident, stage: 'degraded', relievedAt: at}, draft, moment);
+}
+
+function ended(memory: Memory, incident: Incident, moment: Moment): Step {
+  const {look, at} = moment;
+  const {gap} = memory;
+  const lasted = duration(((memory.since.well ?? at) - incident.beganAt) / 1000);
+  const draft: Draft = {
+    ...{thread: incident.thread, kind: 'end', urgency: 'quiet', isOpen: false},
+    title: `the incident is over${gap.seconds > 0 ? `, after ${gapWords(gap, gap.seconds)}` : ''}`,
+    lines: [
+      verdictLine(look),
+      `It lasted ${lasted}, and began with this: ${incident.cause}`,
+      ...(gap.seconds > 0 ? [] : ['pgaf saw no time without writes.']),
+      ...primaryLines(incident.primary, look),
+      ...findingLines(troublesIn(look.assessment), 'Still wrong'),
+    ],
+    secondsWithoutWrites: gap.seconds,
+  };
+  const after = {...memory, troubles: withoutGone(memory.troubles), gap: {...noGap, endedAt: gap.endedAt}};
+  return told(after, {...incident, stage: 'over', relievedAt: at}, draft, moment);
+}
+
+function told(memory: Memory, incident: Incident, draft: Draft, {at}: Moment): Step {
+  return {
+    memory: {...memory, incident: {...incident, toldAt: at}, troubles: asTold(memory.troubles, 'incident')},
+    draft,
+  };
+}

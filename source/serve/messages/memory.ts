@@ -1,0 +1,89 @@
+import * as z from 'zod';
+
+// All times are milliseconds of a steady clock, which does not jump when somebody sets the clock of the machine.
+
+const incident = z.object({
+  thread: z.string(),
+  beganAt: z.number(),
+  /** The title of its first finding. */
+  cause: z.string(),
+  primary: z.string().nullable(),
+  /** What the last message said. */
+  stage: z.enum(['degraded', 'unseen', 'outage', 'over']),
+  toldAt: z.number(),
+  /** When a message last said that writes work again, or that the incident is over. */
+  relievedAt: z.number().optional(),
+  reminders: z.number(),
+  /** A message has said that writes do not resume without help. */
+  isStuck: z.boolean(),
+  /** The problem came back soon after a message had said that it was gone. */
+  isUnsteady: z.boolean(),
+  /** Somebody has caused it on purpose, for example with a maintenance. */
+  isPlanned: z.boolean(),
+});
+
+const planned = z.object({
+  /** The holder of the lock on the monitor. null: a switchover or maintenance that did not come through pgaf. */
+  by: z.string().nullable(),
+  beganAt: z.number(),
+  endedAt: z.number().optional(),
+  primary: z.string().nullable(),
+  /** The seconds without writes that were counted before it began. */
+  secondsBefore: z.number(),
+  /** It has gone wrong, and the messages of an incident tell the rest. */
+  hasFailed: z.boolean(),
+});
+
+/** The time without writes. */
+const gap = z.object({
+  /** The sum of the outages that have ended. */
+  seconds: z.number(),
+  /** The start of the present outage. */
+  since: z.number().optional(),
+  endedAt: z.number().optional(),
+  /** pgaf could not see the cluster, or did not run, since it last saw this outage. */
+  isUnseen: z.boolean(),
+  /** pgaf does not know when an outage ended, so `seconds` is an upper limit. */
+  isMost: z.boolean(),
+});
+
+/** A finding that is more than information. */
+const trouble = z.object({
+  node: z.string().nullable(),
+  /** When it last appeared, and how often it has appeared. */
+  since: z.number(),
+  times: z.number(),
+  goneAt: z.number().optional(),
+  told: z.enum(['incident', 'warning']).optional(),
+});
+
+/** What pgaf remembers of a cluster to decide on the next message. It is stored, so that a restart changes nothing. */
+export const memorySchema = z.object({
+  /** Since when each condition of the cluster has held without a break. */
+  since: z.record(z.string(), z.number()),
+  /** The names of the primaries when writes last worked. */
+  primary: z.string().nullable(),
+  gap,
+  troubles: z.record(z.string(), trouble),
+  /** The present incident, or the last one. */
+  incident: incident.optional(),
+  planned: planned.optional(),
+  /** A message about warnings is open. */
+  hasWarned: z.boolean(),
+  /** The open problems outside the verdict, by topic. */
+  alarms: z.record(z.string(), z.object({text: z.string(), toldAt: z.number()})),
+});
+
+export type Memory = z.infer<typeof memorySchema>;
+export type Incident = z.infer<typeof incident>;
+export type Planned = z.infer<typeof planned>;
+export type Gap = z.infer<typeof gap>;
+export type Trouble = z.infer<typeof trouble>;
+
+export const noGap: Gap = {seconds: 0, isUnseen: false, isMost: false};
+export const emptyMemory: Memory = {since: {}, primary: null, gap: noGap, troubles: {}, hasWarned: false, alarms: {}};
+
+/** The memory after a time in which pgaf did not watch. No condition is known to have held during that time. */
+export function afterPause(memory: Memory): Memory {
+  return {...memory, since: {}, gap: {...memory.gap, isUnseen: memory.gap.since !== undefined}};
+}

@@ -1,0 +1,54 @@
+import * as z from 'zod';
+import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
+import {safeLine} from '../../text/safe-line.ts';
+
+/** One message to the person on call. Webhooks and commands get these fields, so their names are a promise. */
+export const messageSchema = z.object({
+  /** The same at every attempt to deliver the message. */
+  id: z.string(),
+  /** Shared by all messages about one incident. A newer message of a thread makes the older ones outdated. */
+  thread: z.string(),
+  kind: z.enum(['begin', 'worse', 'reminder', 'better', 'end', 'planned', 'missed', 'warning', 'cleared', 'test']),
+  /** `urgent`: writes are down, or pgaf cannot tell. `quiet`: nobody has to do anything. */
+  urgency: z.enum(['urgent', 'normal', 'quiet']),
+  /** The problem lasts, and another message of this thread will say when it is over. */
+  isOpen: z.boolean(),
+  cluster: z.string(),
+  at: z.string(),
+  title: z.string(),
+  /** Lines of plain text. */
+  text: z.string(),
+  secondsWithoutWrites: z.number().nullable(),
+});
+
+export type Message = z.infer<typeof messageSchema>;
+
+/** What a rule decides about a message. */
+export type Draft = Pick<Message, 'thread' | 'kind' | 'urgency' | 'isOpen' | 'title'> & {
+  lines: readonly string[];
+  secondsWithoutWrites?: number;
+};
+
+const longestTitle = 200;
+const longestLine = 700;
+/** ntfy takes 4096 bytes. This leaves room for the lines that a late message gets. */
+const mostTextBytes = 2800;
+
+/** Completes a draft. Its text quotes names and errors from the cluster, so it is cleaned, masked and cut. */
+export function messageOf({lines, secondsWithoutWrites, ...draft}: Draft, cluster: string, now: number): Message {
+  const [thread, at] = [`${safeLine(cluster)}/${draft.thread}`, new Date(now).toISOString()];
+  const kept = lines.map(line => plainLine(line));
+  while (Buffer.byteLength(kept.join('\n')) > mostTextBytes) kept.pop();
+  return {
+    id: `${thread}/${draft.kind}-${at}`,
+    ...{...draft, thread, cluster, at},
+    title: plainLine(`${cluster}: ${draft.title}`, longestTitle),
+    text: kept.join('\n'),
+    secondsWithoutWrites: secondsWithoutWrites === undefined ? null : Math.round(secondsWithoutWrites),
+  };
+}
+
+export function plainLine(text: string, longest = longestLine): string {
+  const letters = [...maskPasswords(safeLine(text))];
+  return letters.length <= longest ? letters.join('') : `${letters.slice(0, longest - 1).join('')}…`;
+}

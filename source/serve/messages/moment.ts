@@ -1,0 +1,29 @@
+import type {Assessed} from '../../cluster/assess.ts';
+import type {Condition, Stage} from './conditions.ts';
+import type {Incident, Memory} from './memory.ts';
+import type {Draft} from './message.ts';
+import {troublesIn} from './troubles.ts';
+
+/** What the rules for messages know of the present. `at` is the steady clock, and `look.now` the clock of the machine. */
+export type Moment = {
+  look: Assessed;
+  at: number;
+  stage: Stage;
+  /** Whether a condition holds now, and has held for this many seconds. */
+  lasted(condition: Condition, seconds: number): boolean;
+};
+
+/** The memory after a rule has applied, and the message of that rule. */
+export type Step = {memory: Memory; draft?: Draft};
+
+export type Rule = (memory: Memory, moment: Moment) => Step | undefined;
+
+/** An incident that begins now. */
+export function newIncident({primary}: Memory, {look, at}: Moment): Incident {
+  return {
+    thread: `incident-${new Date(look.now).toISOString()}`,
+    cause: troublesIn(look.assessment)[0]?.title ?? look.assessment.verdict.summary,
+    ...{beganAt: at, toldAt: at, primary, stage: 'degraded', reminders: 0},
+    ...{isStuck: false, isUnsteady: false, isPlanned: false},
+  };
+}

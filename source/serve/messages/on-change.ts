@@ -1,0 +1,96 @@
+import type {Assessed} from '../../cluster/assess.ts';
+import {bad, type Problem} from '../../cluster/problem.ts';
+import {statusDocument} from '../../cluster/status-document.ts';
+import type {ChangeReceiver} from '../../config/configuration.ts';
+import {placeName, readAddress, type Variables} from '../../config/receivers.ts';
+import {call, type Failure, retryMs, runWith} from './transport.ts';
+
+/** The verdict that the receiver last got, kept across a restart. */
+export type LastChange = {verdict: string | undefined; keep(verdict: string): void};
+
+/** The most changes that wait for a slow receiver. Beyond that, the oldest are dropped. */
+const mostWaiting = 20;
+/** The most commands that run at once, so that a flapping cluster cannot fill this machine with processes. */
+const commandsAtOnce = 3;
+
+/**
+ * Returns a function that takes every assessed snapshot. When the verdict has changed, it passes the document of `pgaf status --json` to the
+ * receiver. A change that fails is tried again until a newer one replaces it. It calls `tell` at a failure, and again only when it fails for another
+ * reason or after a success.
+ */
+export function changeHook(
+  receiver: ChangeReceiver,
+  tell: (problem: Problem) => void,
+  variables: Variables = process.env,
+  last?: LastChange,
+): (look: Assessed) => void {
+  const isCommand = typeof receiver !== 'string' && !('environment' in receiver);
+  const waiting: Assessed[] = [];
+  let before = last?.verdict;
+  let newest: Assessed | undefined;
+  let seenAt = 0;
+  /** The failures of the newest change, and the time of the last one while its next attempt is still to come. */
+  let failures = 0;
+  let failedAt: number | undefined;
+  let running = 0;
+  let told: string | undefined;
+
+  const next = async () => {
+    // An address gets one document at a time, so that the documents arrive in order.
+    if (running >= (isCommand ? commandsAtOnce : 1)) return;
+    const look = waiting.shift();
+    if (look === undefined) return;
+    running += 1;
+    const failure = await deliver(receiver, look, variables);
+    running -= 1;
+    if (failure !== undefined && failure.why !== told) tell(bad('command-failed', `onChange: ${failure.why}`).problem);
+    told = failure?.why;
+    if (look === newest && failure === undefined) last?.keep(verdictOf(look));
+    if (look === newest && failure !== undefined && failure.isFinal !== true) {
+      failures += 1;
+      failedAt = seenAt;
+    }
+    void next();
+  };
+  const send = (look: Assessed) => {
+    failedAt = undefined;
+    waiting.push(look);
+    if (waiting.length > mostWaiting) waiting.shift();
+    void next();
+  };
+  return look => {
+    seenAt = look.now;
+    const verdict = verdictOf(look);
+    if (before === undefined) {
+      // The first known verdict does not count as a change.
+      if (look.assessment.verdict.level === 'unknown') return;
+      before = verdict;
+      last?.keep(verdict);
+    } else if (before !== verdict) {
+      [before, newest, failures] = [verdict, look, 0];
+      send(look);
+    } else if (newest !== undefined && failedAt !== undefined) {
+      // The clock may have been set back.
+      if (Math.abs(seenAt - failedAt) >= retryMs(failures, isCommand)) send(newest);
+    }
+  };
+}
+
+function verdictOf({assessment: {verdict}}: Assessed): string {
+  return `${verdict.level} ${verdict.writable} ${verdict.primary}`;
+}
+
+async function deliver(receiver: ChangeReceiver, look: Assessed, variables: Variables): Promise<Failure | undefined> {
+  const document = statusDocument(look.snapshot, look.assessment, look.now);
+  if (typeof receiver !== 'string' && !('environment' in receiver)) {
+    const failure = await runWith(receiver, `${JSON.stringify(document)}\n`);
+    return failure && {why: `${receiver[0]} ${failure.why}`};
+  }
+  const url = await readAddress(receiver, variables);
+  if (!url.ok) return {why: url.problem.message};
+  // Chat programs display the field `text`.
+  const text = `${document.cluster}: ${document.verdict.level.toUpperCase()}. ${document.verdict.summary}`;
+  const failure = await call({url: url.value, body: JSON.stringify({text, ...document})});
+  const name = typeof receiver === 'string' ? placeName(receiver) : `the address in ${placeName(receiver)}`;
+  return failure && {...failure, why: `${name} ${failure.why}`};
+}

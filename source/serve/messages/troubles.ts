@@ -1,0 +1,59 @@
+import type {Assessment, Finding} from '../../cluster/assessment.ts';
+import type {Memory, Trouble} from './memory.ts';
+
+type Troubles = Memory['troubles'];
+
+/** A finding that was told is remembered this long after it has gone, so that one that flaps is told once. */
+const toldKeptMs = 30 * 60_000;
+const untoldKeptMs = 5 * 60_000;
+
+/** The findings that are more than information, the worst first. */
+export function troublesIn({findings}: Assessment): readonly Finding[] {
+  return findings.filter(({severity}) => severity !== 'info');
+}
+
+/** The severity is part of the key, so that a warning is told again when it becomes critical. */
+export function keyOf({code, node, severity}: Finding): string {
+  return `${severity} ${code} ${node ?? ''}`;
+}
+
+/** Notes which findings have appeared and which have gone. */
+export function followTroubles(before: Troubles, assessment: Assessment, at: number): Troubles {
+  const present = troublesIn(assessment).map((finding): [string, Trouble] => {
+    const known = before[keyOf(finding)];
+    const isStill = known !== undefined && known.goneAt === undefined;
+    const times = (known?.times ?? 0) + 1;
+    return [keyOf(finding), isStill ? known : {node: finding.node, since: at, times, told: known?.told}];
+  });
+  const gone = Object.entries(before).flatMap(([key, trouble]): [string, Trouble][] => {
+    const {goneAt = at, told} = trouble;
+    return at - goneAt < (told === undefined ? untoldKeptMs : toldKeptMs) ? [[key, {...trouble, goneAt}]] : [];
+  });
+  return Object.fromEntries([...gone, ...present]);
+}
+
+/** The present findings that no message has covered, if `isDue` holds for them. */
+export function untold(
+  troubles: Troubles,
+  assessment: Assessment,
+  isDue: (trouble: Trouble, finding: Finding) => boolean,
+): readonly Finding[] {
+  return troublesIn(assessment).filter(finding => {
+    const trouble = troubles[keyOf(finding)];
+    return trouble !== undefined && trouble.told === undefined && isDue(trouble, finding);
+  });
+}
+
+/** Notes that a message has covered the present findings. */
+export function asTold(troubles: Troubles, told: NonNullable<Trouble['told']>): Troubles {
+  const marked = (trouble: Trouble) =>
+    trouble.goneAt === undefined ? {...trouble, told: trouble.told ?? told} : trouble;
+  return Object.fromEntries(Object.entries(troubles).map(([key, trouble]) => [key, marked(trouble)]));
+}
+
+/** Forgets the findings of an incident that is over, so that the next incident tells them again. */
+export function withoutGone(troubles: Troubles): Troubles {
+  return Object.fromEntries(
+    Object.entries(troubles).filter(([, {goneAt, told}]) => goneAt === undefined || told === 'warning'),
+  );
+}

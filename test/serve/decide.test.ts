@@ -1,0 +1,233 @@
+import {expect, test} from 'vitest';
+import {type Assessed, assess} from '../../source/cluster/assess.ts';
+import {failed} from '../../source/cluster/sample.ts';
+import type {Snapshot} from '../../source/cluster/snapshot.ts';
+import {decide, decideAlarm} from '../../source/serve/messages/decide.ts';
+import {afterPause, emptyMemory, type Memory, memorySchema} from '../../source/serve/messages/memory.ts';
+import type {Draft} from '../../source/serve/messages/message.ts';
+import {scenarios} from '../../source/simulator/scenarios/scenarios.ts';
+import {overSsh} from '../cluster/over-ssh.ts';
+import {play, type Second} from '../cluster/play.ts';
+import {troubledLife} from '../simulator/troubled-life.ts';
+
+type Sent = Draft & {second: number; text: string};
+type Options = {
+  /** What pgaf sees instead. */
+  seen?: (snapshot: Snapshot, second: number, now: number) => Snapshot;
+  /** pgaf does not run from the first of these seconds until the second. */
+  away?: readonly [number, number];
+};
+
+function messagesIn(seconds: readonly Second[], {seen, away = [0, 0]}: Options = {}): readonly Sent[] {
+  let memory = emptyMemory;
+  return seconds.flatMap(each => {
+    const {second, now} = each;
+    if (second >= away[0] && second < away[1]) return [];
+    if (second === away[1]) memory = afterPause(memorySchema.parse(JSON.parse(JSON.stringify(memory))));
+    const snapshot = seen?.(each.snapshot, second, now) ?? each.snapshot;
+    const decision = decide(
+      memory,
+      {snapshot, assessment: snapshot === each.snapshot ? each : assess(snapshot, now), now},
+      now,
+    );
+    memory = decision.memory;
+    return decision.drafts.map(draft => ({...draft, second, text: draft.lines.join('\n')}));
+  });
+}
+
+/** Continues until the second `end` with a cluster that stays as it is. */
+function heldUntil(end: number, seconds: readonly Second[]): readonly Second[] {
+  const last = seconds.at(-1);
+  if (last === undefined) throw new Error('there are seconds');
+  const later = (index: number) => ({...last, second: last.second + index + 1, now: last.now + (index + 1) * 1000});
+  return [...seconds, ...Array.from({length: end - last.second}, (_, index) => later(index))];
+}
+
+const kinds = (sent: readonly Draft[]) => sent.map(({kind}) => kind);
+const lockedBetween =
+  (from: number, to: number): NonNullable<Options['seen']> =>
+  (snapshot, second) =>
+    second >= from && second < to ? {...snapshot, lockedBy: 'ada@laptop'} : snapshot;
+
+const powerCut = play(['5 poweroff vm1', '100 poweron vm1'], 200, overSsh);
+const withoutWrites = powerCut.filter(({writesPossible}) => !writesPossible).length;
+
+test('a power cut is told at once with cause and remedy, again when writes are back, and at its end', () => {
+  const sent = messagesIn(powerCut);
+  expect(kinds(sent)).toEqual(['begin', 'better', 'end']);
+  const [begin, better, end] = sent;
+  expect(begin).toMatchObject({urgency: 'urgent', title: 'writes are down'});
+  expect(begin?.second).toBeLessThanOrEqual(5 + 5);
+  expect(begin?.text).toMatch(/^CHANGING: .*\nCause: .*vm1.*\nWhat to do: \S/);
+  expect(better?.text).toMatch(/The primary has moved from pg_node1 to pg_node[23]\.\nStill wrong: .*vm1/);
+  expect(end?.title).toMatch(/^the incident is over, after about 5\d s without writes$/);
+  expect(Math.abs((end?.secondsWithoutWrites ?? 0) - withoutWrites)).toBeLessThanOrEqual(3);
+  expect(new Set(sent.map(({thread}) => thread)).size).toBe(1);
+});
+
+test('a restart at any moment of an incident repeats and loses nothing', () => {
+  for (let from = 2; from < 125; from += 4) {
+    const sent = messagesIn(powerCut, {away: [from, from + 6]});
+    expect(kinds(sent), `away from second ${from}`).toEqual(['begin', 'better', 'end']);
+  }
+});
+
+test('a first start in the middle of an outage tells it, and counts from what the monitor knows', () => {
+  const sent = messagesIn(powerCut, {away: [0, 40]});
+  expect(kinds(sent)).toEqual(['begin', 'better', 'end']);
+  expect(sent[0]?.second).toBeLessThan(44);
+  expect(sent[1]?.secondsWithoutWrites).toBeGreaterThan(30);
+});
+
+test('the end of an outage that pgaf has missed comes from the events of the monitor', () => {
+  const sent = messagesIn(powerCut, {away: [20, 150]});
+  expect(kinds(sent)).toEqual(['begin', 'end']);
+  expect(Math.abs((sent[1]?.secondsWithoutWrites ?? 0) - withoutWrites)).toBeLessThanOrEqual(3);
+});
+
+test('a whole failover that pgaf has missed is told afterwards', () => {
+  const sent = messagesIn(powerCut, {away: [3, 150]});
+  expect(kinds(sent)).toEqual(['missed']);
+  expect(sent[0]?.text).toMatch(/from pg_node1 to pg_node[23]\.\nWrites resumed 9\d s ago, after at least/);
+});
+
+test('an outage that needs help is told as worse, and is recalled after 5 minutes and then every 15', () => {
+  const sent = messagesIn(heldUntil(1350, play(['1 maintenance on pg_node2', '60 poweroff vm1'], 140, overSsh)));
+  const urgent = sent.filter(({urgency}) => urgency === 'urgent');
+  const reminders = urgent.filter(({kind}) => kind === 'reminder');
+  const last = urgent.findLast(({kind}) => kind === 'worse');
+  expect(last?.text).toMatch(/^DOWN: /);
+  expect(reminders.map(({second}) => second - (last?.second ?? 0))).toEqual([300, 1200]);
+  expect(reminders[0]).toMatchObject({
+    title: 'writes are still down',
+    text: expect.stringContaining('So far about 5 min'),
+  });
+});
+
+const switchover = play(['5 failover'], 100, overSsh);
+
+test('a switchover is one quiet message with its operator, also where pgaf did not run it', () => {
+  const sent = messagesIn(switchover, {seen: lockedBetween(5, 9)});
+  expect(sent).toMatchObject([{kind: 'planned', urgency: 'quiet', title: 'planned action by ada@laptop'}]);
+  expect(sent[0]?.text).toMatch(
+    /^HEALTHY: .*\nThe primary has moved from pg_node1 to .*\nAbout \d s without writes\.$/,
+  );
+  expect(messagesIn(switchover)).toMatchObject([{kind: 'planned', title: expect.stringContaining('without pgaf')}]);
+});
+
+test('a maintenance is one quiet message, and its end is another', () => {
+  const seconds = play(['5 maintenance on pg_node1', '400 maintenance off pg_node1'], 500, overSsh);
+  const seen: Options['seen'] = (snapshot, second, now) =>
+    (second < 100 ? lockedBetween(5, 10) : lockedBetween(400, 404))(snapshot, second, now);
+  const sent = messagesIn(seconds, {seen});
+  expect(kinds(sent)).toEqual(['planned', 'planned']);
+  expect(sent[0]?.text).toMatch(/Note: .*maintenance/);
+});
+
+test('a planned action that gets stuck is an urgent incident that names its operator', () => {
+  const seconds = play(['4 kill pg_node3', '6 failover', '90 start pg_node3'], 200, overSsh);
+  const sent = messagesIn(seconds, {seen: lockedBetween(4, 60)});
+  expect(sent[0]).toMatchObject({kind: 'begin', urgency: 'urgent'});
+  expect(sent[0]?.second).toBeLessThan(30);
+  expect(sent[0]?.text).toContain('This began during an action of ada@laptop.');
+  expect(kinds(sent)).not.toContain('planned');
+  expect(sent.at(-1)?.kind).toBe('end');
+});
+
+test('a lock does not hide a power cut, nor a node that has crashed during the action', () => {
+  expect(messagesIn(powerCut, {seen: lockedBetween(2, 200)})[0]).toMatchObject({urgency: 'urgent', second: 15});
+  const crash = messagesIn(play(['5 kill pg_node2'], 120, overSsh), {seen: lockedBetween(3, 10)});
+  expect(crash).toMatchObject([{kind: 'begin', text: expect.stringContaining('ada@laptop')}]);
+});
+
+test('a node that comes and goes is one incident', () => {
+  const steps = (period: number) =>
+    [0, 1, 2, 3, 4].flatMap(turn => [`${5 + turn * period} stop pg_node2`, `${20 + turn * period} start pg_node2`]);
+  expect(kinds(messagesIn(play(steps(40), 300, overSsh)))).toEqual(['begin', 'end']);
+  // After the first end pgaf has learned, and waits for a quarter of an hour of calm.
+  const slow = messagesIn(heldUntil(1500, play(steps(120), 540, overSsh)));
+  expect(kinds(slow)).toEqual(['begin', 'end', 'worse', 'end']);
+  expect(new Set(slow.map(({thread}) => thread)).size).toBe(1);
+});
+
+test('a cluster that pgaf cannot see is a message of its own, and is not called down', () => {
+  const lost = {kind: 'timeout', message: 'no answer'} as const;
+  const blind = (snapshot: Snapshot, second: number, now: number): Snapshot => {
+    if (second < 5 || second >= 60) return snapshot;
+    const gone = failed<never>(undefined, lost, now, 'test');
+    const hosts = snapshot.hosts.map(host => ({...host, link: gone, containers: gone, postgres: gone}));
+    return {...snapshot, hosts, monitor: gone};
+  };
+  const sent = messagesIn(play([], 100), {seen: blind});
+  expect(sent).toMatchObject([
+    {kind: 'begin', title: 'pgaf cannot see whether writes work', urgency: 'urgent'},
+    {kind: 'end', title: 'the incident is over', secondsWithoutWrites: 0},
+  ]);
+});
+
+test('a warning that flaps is told once, and is cleared half an hour after it has gone', () => {
+  const [full, empty] = [play(['1 disk vm2 86'], 5).at(-1), play([], 5).at(-1)];
+  if (full === undefined || empty === undefined) throw new Error('there are seconds');
+  let memory = emptyMemory;
+  const sent = Array.from({length: 6000}, (_, second) => {
+    const {snapshot, now, ...assessment} = second < 3600 && second % 600 < 100 ? full : empty;
+    const decision = decide(memory, {snapshot, assessment, now}, second * 1000);
+    memory = decision.memory;
+    return decision.drafts.map(({kind, title}) => [second, kind, title]);
+  });
+  expect(sent.flat()).toEqual([
+    [30, 'warning', expect.stringMatching(/disk/)],
+    [3100 + 1800, 'cleared', 'the warnings are gone'],
+  ]);
+});
+
+test.each(scenarios.filter(({answer}) => answer !== undefined))('$name gives one to three messages', scenario => {
+  const steps = scenario.steps.map(step => `${step.at} ${step.do}`);
+  const sent = messagesIn(play([`0 load ${scenario.load ?? 25}`, ...steps], 150, overSsh));
+  expect(sent.length).toBeGreaterThan(0);
+  expect(sent.length).toBeLessThanOrEqual(3);
+  expect(sent[0]?.text).toContain('What to do: ');
+});
+
+test('under random faults, each long outage is told, each incident ends, and messages stay rare', () => {
+  const hours = 1;
+  let memory: Memory = emptyMemory;
+  const sent: Draft[] = [];
+  let [down, healthy] = [0, 0];
+  for (const {at, snapshot, assessment, lately} of troubledLife(5, hours, overSsh)) {
+    const look: Assessed = {snapshot, assessment, now: at};
+    const decision = decide(memory, look, at);
+    memory = decision.memory;
+    sent.push(...decision.drafts);
+    down = assessment.verdict.writable === false ? down + 1 : 0;
+    healthy = assessment.verdict.level === 'healthy' ? healthy + 1 : 0;
+    const last = sent.findLast(({thread}) => thread.startsWith('incident'));
+    if (down > 47) expect(last?.urgency, lately.join('\n')).toBe('urgent');
+    if (healthy > 122) expect(last?.urgency, lately.join('\n')).not.toBe('urgent');
+    if (healthy > 902) expect(last?.isOpen, lately.join('\n')).not.toBe(true);
+    if (decision.drafts.some(({title}) => title === 'writes are down')) expect(assessment.verdict.writable).toBe(false);
+  }
+  expect(kinds(sent)).toEqual(expect.arrayContaining(['begin', 'worse', 'better']));
+  expect(sent.length).toBeLessThan(25 * hours);
+  expect(JSON.stringify(memory).length).toBeLessThan(10_000);
+});
+
+test('a failed backup is told once a night, and so is its end', () => {
+  const problem = {kind: 'command-failed', message: 'the backup has failed', remedy: 'make room'} as const;
+  let memory = emptyMemory;
+  const sent = (
+    [
+      [0, undefined],
+      [1, problem],
+      [2, problem],
+      [25, problem],
+      [49, undefined],
+      [73, undefined],
+    ] as const
+  ).flatMap(([hour, each]) => {
+    const decision = decideAlarm(memory, 'backup', each, hour * 3_600_000);
+    memory = decision.memory;
+    return decision.drafts.map(({kind}) => `${hour} ${kind}`);
+  });
+  expect(sent).toEqual(['1 warning', '25 warning', '49 cleared']);
+});

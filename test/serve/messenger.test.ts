@@ -1,0 +1,198 @@
+import {readFileSync, writeFileSync} from 'node:fs';
+import {join} from 'node:path';
+import {expect, onTestFinished, test, vi} from 'vitest';
+import type {Receiver} from '../../source/config/receivers.ts';
+import {messageOf} from '../../source/serve/messages/message.ts';
+import {openMessenger} from '../../source/serve/messages/messenger.ts';
+import {send} from '../../source/serve/messages/send.ts';
+import {play} from '../cluster/play.ts';
+import {temporaryFolder} from '../robot/driver/console-program.ts';
+import {openAlerts, openNtfy, openPagerDuty, openSlack, openWebhook, routingKey} from './receivers.ts';
+
+/** The first message is due before second 12, the one about writes before second 80, and the last before second 190. */
+const seconds = play(['5 poweroff vm1', '100 poweron vm1'], 190);
+const patience = {timeout: 60_000, interval: 5};
+
+/** A messenger whose clocks are those of the simulated cluster. `skew` sets the clock of its machine. */
+function start(notify: readonly Receiver[], variables = {}, file = join(temporaryFolder(), 'orders.json'), from = 0) {
+  const log: string[] = [];
+  let [second, skewMs] = [from, 0];
+  const messenger = openMessenger({name: 'orders', notify}, file, {
+    now: () => (seconds[0]?.now ?? 0) + second * 1000 + skewMs,
+    elapsed: () => (second - from) * 1000,
+    ...{variables, typed: text => text, log: line => log.push(line)},
+  });
+  onTestFinished(messenger.close);
+  return {
+    ...{log, file, messenger},
+    skew(milliseconds: number) {
+      skewMs = milliseconds;
+    },
+    until(end: number) {
+      for (const {snapshot, now, ...assessment} of seconds.slice(second, end)) {
+        second += 1;
+        messenger.see({snapshot, assessment, now});
+      }
+    },
+    logs: (words: string) => vi.waitFor(() => expect(log.join('\n')).toContain(words), patience),
+    /** Waits until the stored state knows of every delivery. */
+    stores: (count: number) =>
+      vi.waitFor(
+        () => expect(JSON.parse(readFileSync(file, 'utf8')).outbox[0].deliveredTo).toHaveLength(count),
+        patience,
+      ),
+  };
+}
+
+const webhookAt = (address: string): Receiver => ({kind: 'webhook', address});
+
+test('each receiver gets an incident in its own format, and PagerDuty has no alert left at the end', async () => {
+  const [slack, ntfy, pagerduty, webhook] = await Promise.all([
+    openSlack(),
+    openNtfy(),
+    openPagerDuty(),
+    openWebhook(),
+  ]);
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, 'ntfy'), `${ntfy.url}\n`);
+  const heard = join(folder, 'heard');
+  const {until, stores, log, file} = start(
+    [
+      {kind: 'slack', address: {environment: 'SLACK'}},
+      {kind: 'ntfy', address: {file: join(folder, 'ntfy')}, token: {environment: 'TOKEN'}},
+      {kind: 'pagerduty', address: pagerduty.url, key: {environment: 'KEY'}},
+      webhookAt(webhook.url),
+      {kind: 'command', argv: ['sh', '-c', '{ echo "$PGAF_TITLE"; cat; } >>"$0"', heard]},
+    ],
+    {SLACK: slack.url, TOKEN: 'tk_S3cret', KEY: routingKey},
+  );
+  until(12);
+  await stores(5);
+  expect(slack.got[0]?.text).toMatch(/^orders: writes are down\nCHANGING: /);
+  expect(ntfy.got).toMatchObject([{topic: 'S3cret-topic', title: 'orders: writes are down', priority: 5}]);
+  expect(ntfy.requests[0]?.headers.authorization).toBe('Bearer tk_S3cret');
+  expect(pagerduty.got).toMatchObject([{routing_key: routingKey, payload: {severity: 'critical', source: 'orders'}}]);
+  const [title, document = ''] = readFileSync(heard, 'utf8').split('\n');
+  expect([title, JSON.parse(document)]).toEqual(['orders: writes are down', webhook.got[0]]);
+  until(80);
+  await stores(5);
+  expect(openAlerts(pagerduty.got)).toEqual([expect.not.stringMatching(/writes$/)]);
+  expect(`${log}${readFileSync(file, 'utf8')}`).not.toContain('S3cret');
+  until(190);
+  await Promise.all([slack.has(3), ntfy.has(3), webhook.has(3), pagerduty.has(5)]);
+  expect(webhook.got.map(({kind}) => kind)).toEqual(['begin', 'better', 'end']);
+  expect(openAlerts(pagerduty.got)).toEqual([]);
+});
+
+test('a receiver that hangs delays no other, and one that was down gets only the present state', async () => {
+  const [hanging, down, well] = await Promise.all([openWebhook(), openWebhook(), openWebhook()]);
+  hanging.behave('hanging');
+  down.behave('down');
+  const {until, logs, log, messenger} = start([hanging, down, well].map(({url}) => webhookAt(url)));
+  until(12);
+  await Promise.all([well.has(1), logs('cannot be reached: ECONNRESET; pgaf tries again')]);
+  until(80);
+  await well.has(2);
+  expect(messenger.undeliveredSeconds()).toBe(0);
+  await vi.waitFor(() => expect(down.requests).toHaveLength(2), patience);
+  down.behave('up');
+  let second = 90;
+  await vi.waitFor(() => {
+    second = Math.min(second + 1, 99);
+    until(second);
+    expect(down.got).toHaveLength(1);
+  }, patience);
+  expect(down.got[0]).toMatchObject({kind: 'better', id: well.got[1]?.id});
+  expect(log.filter(line => line.includes('tries again'))).toHaveLength(1);
+  expect(hanging.requests).toHaveLength(1);
+  hanging.requests[0]?.socket.destroy();
+});
+
+test('after a crash, only the receiver that lacks a message gets it, with the state of now', async () => {
+  const [failing, well, added] = await Promise.all([openWebhook(), openWebhook(), openWebhook()]);
+  failing.behave(503);
+  const first = start([webhookAt(failing.url), webhookAt(well.url)]);
+  first.until(12);
+  await Promise.all([first.stores(1), first.logs('answered with status 503')]);
+  failing.behave('up');
+  const second = start(
+    [failing, well, added].map(({url}) => webhookAt(url)),
+    {},
+    first.file,
+    39,
+  );
+  second.until(40);
+  await second.stores(3);
+  expect([failing, well, added].map(({got}) => got.map(({id}) => id))).toEqual(Array(3).fill([well.got[0]?.id]));
+  expect(failing.got[0]?.text).toMatch(/^This message is 3\d s late\. The cluster is now CHANGING: failover to/);
+});
+
+test.each([-3_600_000, 86_400_000])(
+  'a clock that jumps by %i ms changes no message, also over a restart',
+  async skewMs => {
+    const webhook = await openWebhook();
+    const first = start([webhookAt(webhook.url)]);
+    first.until(12);
+    await first.stores(1);
+    first.skew(skewMs);
+    first.until(80);
+    await first.stores(1);
+    expect(webhook.got.map(({kind}) => kind)).toEqual(['begin', 'better']);
+    expect(webhook.got[1]?.secondsWithoutWrites).toBeLessThan(60);
+    const {savedAt} = JSON.parse(readFileSync(first.file, 'utf8'));
+    expect(savedAt.machine - savedAt.steady).toBe(skewMs);
+  },
+);
+
+test('messages continue if the state cannot be written or is damaged, and the log says so once', async () => {
+  const webhook = await openWebhook();
+  const {until, log} = start([webhookAt(webhook.url)], {}, '/dev/null/serve/orders.json');
+  until(12);
+  await webhook.has(1);
+  until(80);
+  await webhook.has(2);
+  expect(log.filter(line => line.includes('cannot be written'))).toHaveLength(1);
+
+  const file = join(temporaryFolder(), 'orders.json');
+  writeFileSync(file, '{"format":1,"mem');
+  const damaged = start([webhookAt(webhook.url)], {}, file);
+  damaged.until(12);
+  await webhook.has(3);
+  expect(damaged.log[0]).toContain('it is damaged');
+});
+
+test('while no receiver takes a message, the time is counted, and the log has no secret', async () => {
+  const {until, logs, log, messenger} = start(
+    [
+      {kind: 'slack', address: {environment: 'REFUSED'}},
+      {kind: 'slack', address: {environment: 'NO_ADDRESS'}},
+      {kind: 'ntfy', address: {environment: 'UNSET'}},
+    ],
+    {REFUSED: 'http://S3cret:S3cret@127.0.0.1:1/S3cret', NO_ADDRESS: 'S3cret'},
+  );
+  until(12);
+  await logs('slack (the variable REFUSED) cannot be reached: ECONNREFUSED');
+  await logs('slack: the variable NO_ADDRESS has no http or https address in it');
+  await logs('ntfy: the variable UNSET is not set');
+  until(42);
+  expect(messenger.undeliveredSeconds()).toBe(30);
+  expect(log.join()).not.toContain('S3cret');
+});
+
+test('names from outside stay text: no mention, no link, no control character, no password, no oversized body', async () => {
+  const [slack, ntfy, pagerduty] = await Promise.all([openSlack(), openNtfy(), openPagerDuty()]);
+  const name = '<!channel> @everyone <https://a.example|db> [x](https://a.example) & \u001b[2J\nx';
+  const lines = [`pgaf restart db@vm2 after postgres://app:S3cret@db/orders`, ...Array(9).fill('ü'.repeat(5000))];
+  const draft = {thread: 'x', kind: 'begin', urgency: 'urgent', isOpen: true, title: name, lines} as const;
+  const message = messageOf(draft, 'c'.repeat(100), 0);
+  const receivers: readonly Receiver[] = [
+    {kind: 'slack', address: slack.url},
+    {kind: 'ntfy', address: ntfy.url},
+    {kind: 'pagerduty', address: pagerduty.url, key: {environment: 'KEY'}},
+  ];
+  for (const receiver of receivers) expect(await send(receiver, message, {KEY: routingKey})).toBeUndefined();
+  const text = slack.got[0]?.text ?? '';
+  expect(text).toContain('&lt;!channel&gt;');
+  expect(text).toContain('pgaf restart db@vm2');
+  expect(text).not.toMatch(/@everyone|:\/\/|\]\(|\u001b|S3cret/);
+});
