@@ -44,6 +44,7 @@ const raiseOwnLabs = [
   'test/lab/*.lab.test.ts',
   'test/backup/*.lab.test.ts',
   'test/bootstrap/{bootstrap,interrupted,quick-failover,rebuild,released,ubuntu}.lab.test.ts',
+  'test/router/{rules,own-router}.lab.test.ts',
 ];
 
 /** unit: what starts no program, which is all of `npm run test:quick`; programs: servers on loopback, shells, terminals; robot: the built console in a PTY; lab: the real cluster, a lab for each worker; own-lab: files that raise a lab of their own. */

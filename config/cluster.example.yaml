@@ -37,6 +37,7 @@ clusters:
     #   hba: ['hostssl all all 10.8.0.0/16 scram-sha-256']
     #   database: {name: orders, user: orders, from: [10.0.0.0/8]}
     #   databases: [{name: billing, user: billing}]   # of further applications
+    #   router: {port: 5000, readPort: 5001} # an HAProxy on each VM, for drivers that take one host; see docs/router.md
     #   locale: en_US.UTF-8                  # how new databases sort; default C.UTF-8
     #   shmSize: 2g                          # /dev/shm; default: half of the memory
     #   memory: 4g                           # limit of each container

@@ -1,6 +1,7 @@
 import type {Problem} from '../cluster/problem.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
 import type {Address, Receiver} from './receivers.ts';
+import type {RouterPorts, RouterSettings} from './router-settings.ts';
 import type {FailoverChoice} from './schema/failover-schema.ts';
 
 /** What the configuration file says, with the SSH settings of every host resolved through ssh_config. */
@@ -84,6 +85,7 @@ export type BootstrapSettings = {
   database?: ApplicationDatabase;
   /** The databases of further applications. */
   databases?: readonly ApplicationDatabase[];
+  router?: RouterSettings | undefined;
   /** How new databases sort and compare text: `de_DE.UTF-8`. */
   locale?: string;
   /** Folders of the hosts that the data nodes see at the same path; absolute. */
@@ -149,6 +151,8 @@ export type HostConfiguration = {
   clusterAddress?: string;
   node?: NodeConfiguration;
   monitor?: MonitorConfiguration;
+  /** Present where `bootstrap.router` puts a router on this host. */
+  router?: RouterPorts & {container: string};
   /** The paths of the certificates on this host, if they differ from `bootstrap.certificates`. */
   certificates?: Partial<Certificates>;
 };

@@ -17,6 +17,7 @@ import {type ConfigurationPlaces, findConfiguration} from './find-configuration.
 import {type ParsedConfiguration, parseConfiguration} from './parsing/parse-configuration.ts';
 import {readTextFile} from './read-text-file.ts';
 import {addressOf, receiversOf} from './receivers.ts';
+import {routerContainer} from './router-settings.ts';
 import type {ClusterEntry, HostEntry} from './schema/configuration-schema.ts';
 import {type Selection, selectCluster} from './select-cluster.ts';
 import {type GivenHost, type ResolutionContext, resolveHost} from './ssh-config/resolve-host.ts';
@@ -174,7 +175,10 @@ async function resolveHosts(
     }
     hosts.push(...withItsNodes(outcome.value, entry.hosts[index]?.nodes?.map(nodeOf) ?? []));
   }
-  return good(hosts);
+  const {port, readPort} = entry.bootstrap?.router ?? {};
+  if (port === undefined || readPort === undefined) return good(hosts);
+  const router = {container: routerContainer(entry), port, readPort};
+  return good(hosts.map(host => ((host.node ?? host.monitor) ? {...host, router} : host)));
 }
 
 function clusterOf(entry: ClusterEntry): ClusterConfiguration {

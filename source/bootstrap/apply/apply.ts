@@ -1,5 +1,6 @@
 import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {routerContainer} from '../../config/router-settings.ts';
 import {type Proof, provenCommand, refusalIn} from '../../docker/proven-command.ts';
 import {couldNotReadConfiguration, readingTries} from '../../docker/unread-configuration.ts';
 import type {CommandResult, HostConnection} from '../../ssh/host-connection.ts';
@@ -64,14 +65,16 @@ export async function applyPlan(
 async function causeOf(
   problem: Problem,
   step: BootstrapStep,
-  {monitor, nodes}: DesiredCluster,
+  {name, monitor, nodes}: DesiredCluster,
   adapters: ApplyAdapters,
 ): Promise<Problem> {
   const [lost] = lostHost(step.host, adapters);
   if (lost !== undefined) return lost;
   const inside =
     'argv' in step && step.argv.includes('exec')
-      ? [monitor, ...nodes].find(({container}) => step.argv.includes(container))
+      ? [monitor, ...nodes, {host: step.host, container: routerContainer({name})}].find(({container}) =>
+          step.argv.includes(container),
+        )
       : undefined;
   const trouble = inside && (await containerTroubles(adapters)(inside));
   const message = trouble === undefined ? problem.message : `${problem.message}; ${trouble.words}`;
@@ -109,6 +112,7 @@ async function applyStep(
     );
   }
   if (step.kind === 'server') return runOnHost(host, argv, settleDeadlineMs, step.input);
+  if (step.kind === 'router') return runOnHost(host, argv, startDeadlineMs, step.secret);
   const proof = step.kind === 'command' ? step.proof : undefined;
   const ran = await runOnHost(
     host,

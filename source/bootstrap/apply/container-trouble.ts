@@ -15,7 +15,7 @@ const ofSupervisor =
 /** Returns a function that asks Docker why a container does not come up. Restarts are counted from the first call. */
 export function containerTroubles(
   adapters: Pick<ApplyAdapters, 'host' | 'docker'>,
-): (container: DesiredContainer) => Promise<Trouble | undefined> {
+): (container: Pick<DesiredContainer, 'host' | 'container'>) => Promise<Trouble | undefined> {
   const first = new Map<string, {restarts: number; since: string}>();
   return async ({host, container}) => {
     const docker = async (...words: readonly string[]) => {

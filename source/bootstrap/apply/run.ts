@@ -107,7 +107,10 @@ export async function carryOut(
   }
   const note: ApplyAdapters['note'] = (step, state) => {
     isPullRefused =
-      step.kind === 'pull' && state === 'failed' && surveys.every(({registry}) => registry?.kind !== 'has-it');
+      step.kind === 'pull' &&
+      step.image === cluster.image &&
+      state === 'failed' &&
+      surveys.every(({registry}) => registry?.kind !== 'has-it');
     audit.note(step, state);
     following.note?.(step, state);
   };
@@ -153,10 +156,10 @@ async function applyInTwo(
     ownDocker: adapters.ownDocker,
     now: adapters.elapsed,
   };
-  const steps = plan.steps.filter(({kind}) => kind !== 'setting');
+  const steps = plan.steps.filter(({kind}) => kind !== 'setting' && kind !== 'router');
   const first = await applyPlan(cluster, {...plan, steps}, applying);
   if (!first.ok) return first;
-  const late: readonly BootstrapStep['kind'][] = ['setting', 'server', 'application', 'database'];
+  const late: readonly BootstrapStep['kind'][] = ['setting', 'server', 'application', 'database', 'router'];
   const {plan: found} = await look(work);
   const rest = {...found, steps: found.steps.filter(({kind}) => late.includes(kind))};
   if (!(await agrees(rest))) return bad('cancelled', 'the additional changes were not confirmed', {remedy: resumes});

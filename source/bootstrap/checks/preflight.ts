@@ -2,8 +2,8 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
 import {certificateMistakes} from '../files/certificates.ts';
 import {type BootstrapChoices, noChoices} from '../files/choices.ts';
-import {clusterOfFile, composeFile, isFileOf, signature} from '../files/compose-file.ts';
-import {isOwn} from '../files/compose-project.ts';
+import {clusterOfFile, composeFile, isFileOf} from '../files/compose-file.ts';
+import {isOwn, signature} from '../files/compose-project.ts';
 import {type DesiredCluster, type DesiredContainer, folderOn} from '../files/desired-cluster.ts';
 import {secretsFileName} from '../files/secrets.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
@@ -16,6 +16,7 @@ import {imageCheck} from './image-check.ts';
 import {memoryCheck} from './memory-check.ts';
 import {nameCheck} from './name-check.ts';
 import {peersCheck} from './peers-check.ts';
+import {routerChecks} from './router-checks.ts';
 import {softwareChecks} from './software-check.ts';
 
 const mostSkewSeconds = 2;
@@ -102,6 +103,7 @@ function dockerChecks(
     imageCheck(cluster, survey, others),
     ...softwareChecks(cluster, survey, others),
     ...snapChecks(cluster, survey),
+    ...routerChecks(cluster, survey),
   ];
 }
 

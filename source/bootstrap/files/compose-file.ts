@@ -1,16 +1,16 @@
 import {createHash} from 'node:crypto';
 import {parse, Scalar, stringify} from 'yaml';
+import {type RouterSettings, routerContainer} from '../../config/router-settings.ts';
 import {gatePath} from '../../docker/container-inspection.ts';
 import {uriHost} from '../../monitor/connection/connection-string.ts';
 import {certificateMounts, sslOptions, sslParameters} from './certificates.ts';
-import {madeOfLabel, projectName} from './compose-project.ts';
+import {madeOfLabel, projectName, signature} from './compose-project.ts';
 import {shmSizeOn} from './container-memory.ts';
 import {type DesiredCluster, type DesiredContainer, type DesiredNode, folderOn} from './desired-cluster.ts';
 import {passwordMount} from './password-file.ts';
+import {clusterRouterService, routerOn} from './router/cluster-routers.ts';
+import {routerFiles} from './router/router-service.ts';
 import {secretsFileName} from './secrets.ts';
-
-/** The text that marks a file as written by pgaf. A later bootstrap overwrites only files that contain it. */
-export const signature = 'written by `pgaf bootstrap`';
 
 /** Removes the marker of an unfinished monitor once the monitor admits nodes. Otherwise gate.sh would delete its data (`made_here`). */
 const monitorIsComplete = 'if grep -q autoctl_node "$PGDATA/pg_hba.conf"; then rm -f "$HOME/pgdata-is-being-made"; fi';
@@ -30,9 +30,16 @@ export const home = '/var/lib/postgres';
  */
 export function composeFile(cluster: DesiredCluster, host: string): string {
   const nodes = cluster.nodes.filter(node => node.host === host);
+  const {router} = cluster.settings;
   const services = {
     ...(cluster.monitor.host === host ? {[cluster.monitor.container]: monitorService(cluster)} : {}),
     ...Object.fromEntries(nodes.map(node => [node.container, nodeService(cluster, node)])),
+    ...(router && {
+      [routerContainer(cluster)]: {
+        ...clusterRouterService(cluster, router, host),
+        labels: {[madeOfLabel]: routerLabel(cluster, router, host)},
+      },
+    }),
   };
   const volumes = Object.fromEntries(
     [cluster.monitor, ...nodes].flatMap(({host: place, container, storage}) =>
@@ -45,7 +52,11 @@ export function composeFile(cluster: DesiredCluster, host: string): string {
     services,
     ...(Object.keys(volumes).length === 0 ? {} : {volumes}),
   };
-  return head + stringify(scalars(content), {lineWidth: 0});
+  return head + composeText(content);
+}
+
+export function composeText(content: object): string {
+  return stringify(scalars(content), {lineWidth: 0});
 }
 
 /** Quotes strings so that both versions of Compose read them as written. Compose v1 takes `on` for true, and `1_000` for a number. */
@@ -97,6 +108,12 @@ export function clusterOfFile(text: string): string | undefined {
 export function labelsOf(cluster: DesiredCluster, container: string): Labels {
   const node = cluster.nodes.find(each => each.container === container);
   return (node === undefined ? monitorService(cluster) : nodeService(cluster, node)).labels;
+}
+
+/** The label of a router that is made from the present files. */
+export function routerLabel(cluster: DesiredCluster, router: RouterSettings, host: string): string {
+  const files = routerFiles(routerOn(cluster, router, host));
+  return hashOf(JSON.stringify([clusterRouterService(cluster, router, host), [...files]]));
 }
 
 /** The beginning of every Compose command on a host: program, project, folder and file. */

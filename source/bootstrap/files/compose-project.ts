@@ -1,5 +1,8 @@
 import type {DesiredCluster} from './desired-cluster.ts';
 
+/** The text that marks a file as written by pgaf. A later bootstrap overwrites only files that contain it. */
+export const signature = 'written by `pgaf bootstrap`';
+
 /** The label with a hash of the service that a container was made from. */
 export const madeOfLabel = 'pgaf.made-of';
 

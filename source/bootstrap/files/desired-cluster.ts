@@ -39,6 +39,12 @@ export type FoundAccess = {
   kept: readonly ApplicationDatabase[];
   /** The lines of initdb that trust every account of a VM stay: something there may depend on them. */
   keepsLoopback: boolean;
+  /** The addresses and networks that the routers admit. */
+  routed?: readonly string[];
+  /** An option allows the bootstrap to recreate running routers. */
+  mayStopRouters?: boolean;
+  /** The lines of routers that stay, although the configuration has none. */
+  routerLines?: readonly string[];
 };
 
 /** The default folder for a cluster's files, if the SSH user may write there. */

@@ -1,5 +1,7 @@
 import type {ApplicationDatabase} from '../../config/configuration.ts';
 import {type DesiredCluster, type DesiredContainer, databasesOf} from './desired-cluster.ts';
+import {routerRole} from './router/cluster-routers.ts';
+import {localSource} from './router/router-service.ts';
 import {receiveFunction} from './write-file.ts';
 
 const begin = '# begin: written by pgaf bootstrap';
@@ -19,9 +21,11 @@ export function hbaLines(cluster: DesiredCluster, {container}: DesiredContainer)
     return sources(cluster, [...cluster.nodes, ...(cluster.access?.strangers ?? []).map(address => ({address}))]).map(
       from => `${type} pg_auto_failover autoctl_node ${from} ${authentication}`,
     );
-  const application = [...describedAccess(cluster), ...(cluster.access?.kept ?? [])].flatMap(({name, user, from}) =>
-    from.map(each => `${type} "${name}" "${user}" ${each} scram-sha-256`),
-  );
+  const databases = [...describedAccess(cluster), ...(cluster.access?.kept ?? [])];
+  const application = [
+    ...databases.flatMap(({name, user, from}) => from.map(each => `${type} "${name}" "${user}" ${each} scram-sha-256`)),
+    ...routerLines(cluster, databases, type),
+  ];
   // On one machine the health checks come by loopback, which needs a password.
   const isLocal = /^(localhost$|127\.|::1$)/.test(cluster.monitor.address);
   if (network === 'host' && hba.length === 0 && application.length === 0 && !isLocal) return [];
@@ -34,6 +38,30 @@ export function hbaLines(cluster: DesiredCluster, {container}: DesiredContainer)
     ...application,
     ...hba.map(line => line.trim()),
   ];
+}
+
+const routerMark = ' # router';
+
+export function isRouterLine(line: string): boolean {
+  return line.endsWith(routerMark);
+}
+
+/** The lines for the routers' checks, and for their clients, who have the address of a router. */
+function routerLines(
+  cluster: DesiredCluster,
+  databases: readonly ApplicationDatabase[],
+  type: string,
+): readonly string[] {
+  const {settings, monitor, nodes, access} = cluster;
+  if (settings.router === undefined) return access?.routerLines ?? [];
+  const routers = sources(cluster, [...nodes.filter(({host}) => host !== monitor.host), {address: localSource}]);
+  const lines = [
+    // A VM that once had the monitor still has pg_autoctl's line, which trusts the health check from there.
+    ...routers.map(from => `host all pgautofailover_monitor ${from} reject`),
+    ...sources(cluster, [monitor, ...nodes]).map(from => `${type} postgres ${routerRole} ${from} scram-sha-256`),
+    ...databases.flatMap(({name, user}) => routers.map(from => `${type} "${name}" "${user}" ${from} scram-sha-256`)),
+  ];
+  return [...new Set(lines)].map(line => line + routerMark);
 }
 
 /** The configured databases and their client networks. `samenet` covers only a node's own network, so those of the other VMs are added. */

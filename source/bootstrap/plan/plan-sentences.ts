@@ -72,6 +72,8 @@ function groupOf(step: BootstrapStep): string {
       return `${step.host} ${step.title}`;
     case 'setting':
       return step.timeouts === undefined ? step.kind : 'timeouts';
+    case 'router':
+      return step.summary;
     default:
       return step.kind;
   }
@@ -125,6 +127,8 @@ function sentenceOf(first: BootstrapStep, steps: readonly BootstrapStep[], allHo
       return `Write ${paths()} for the application on ${hosts}${first.keepsPassword ? ', with the same password' : ''}.`;
     case 'command':
       return `On ${first.host}: ${first.title}.`;
+    case 'router':
+      return first.summary.replace('HOSTS', hosts);
     case 'setting':
       if (first.timeouts !== undefined) return `${timeoutsSentence(steps)} ${first.timeouts.effect}`;
       return `Set ${fewNames(each(step => (step.kind === 'setting' ? [`${step.what} to ${step.to}${step.from === 'not known yet' ? '' : ` (was ${step.from})`}`] : [])))}.`;

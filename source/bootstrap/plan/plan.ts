@@ -11,6 +11,8 @@ import {
 } from '../files/desired-cluster.ts';
 import {gateScript} from '../files/gate-script.ts';
 import {mountedPasswordsCommand, passwordFileCommand} from '../files/password-file.ts';
+import {routerOn} from '../files/router/cluster-routers.ts';
+import {routerFiles} from '../files/router/router-service.ts';
 import {type FreshSecrets, keptSecrets, type Secrets, sameSecrets, secretsFileName} from '../files/secrets.ts';
 import {asEncryptedNow} from '../survey/encryption.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
@@ -23,6 +25,7 @@ import {failoverSteps} from './failover-steps.ts';
 import {imageSteps} from './image-steps.ts';
 import {leavingSteps, type MadeNode, registeringSteps} from './monitor-rebuild.ts';
 import {type Renewal, renewalsOf} from './renewals.ts';
+import {routerSteps} from './router-steps.ts';
 import {folderSteps, formationSteps, hbaSteps, type Part, parameterSteps} from './server-steps.ts';
 import type {BootstrapStep, WaitsFor} from './step.ts';
 
@@ -58,8 +61,11 @@ export function planBootstrap(
   const stuck = neverStarted(cluster, surveys, monitor);
   const secrets: Secrets = keptSecrets(surveys.map(survey => survey.secrets)) ?? fresh;
   const asks = cluster.settings.authentication !== 'trust';
+  const found = {surveys, monitor, docker};
+  const primary = primaryAmong(cluster, monitor, withoutMonitor);
+  const routers = routerSteps(cluster, primary, found, fresh);
   // The image comes first, so that no Compose file names an image that is missing or unfit.
-  steps.push(...imageSteps(cluster, surveys, dockerOn));
+  steps.push(...imageSteps(cluster, surveys, dockerOn), ...routers.steps.filter(({kind}) => kind !== 'router'));
   for (const host of hostsOf(cluster)) {
     for (const [name, content] of filesOf(wanted, host)) {
       const before = surveyOf(host)?.files.get(name);
@@ -80,7 +86,6 @@ export function planBootstrap(
     if (isKept) exists.push(`${host}: ${path}`);
     else steps.push({kind: 'secrets', host, path, secrets});
   }
-  const found = {surveys, monitor, docker};
   steps.push(...folderSteps(cluster, found));
   const add = (part: Part) => {
     exists.push(...part.exists);
@@ -141,7 +146,6 @@ export function planBootstrap(
     }
   }
   steps.push(...registeringSteps(cluster, monitor, withoutMonitor, dockerOn));
-  const primary = primaryAmong(cluster, monitor, withoutMonitor);
   const others = cluster.nodes.filter(node => node !== primary);
   const isMade = (node: DesiredNode) => withoutMonitor.some(each => each.node === node);
   if (primary !== undefined) {
@@ -174,12 +178,13 @@ export function planBootstrap(
     else steps.push(step);
   }
   add(failoverSteps(cluster, found));
+  add({...routers, steps: routers.steps.filter(({kind}) => kind === 'router')});
   steps.push(...strayRemovals(surveys, monitor, dockerOn));
   return {
     exists,
     steps,
     renewals: renewalsOf(wanted, surveys, monitor).filter(({container}) => !stuck.includes(container)),
-    drift: driftOf(cluster, surveys, monitor),
+    drift: [...driftOf(cluster, surveys, monitor), ...routers.drift],
   };
 }
 
@@ -201,8 +206,10 @@ function takesWrites({postgres}: MadeNode): boolean {
 
 /** The files of a host by name. */
 function filesOf(cluster: DesiredCluster, host: string): ReadonlyMap<string, string> {
+  const {router} = cluster.settings;
   return new Map([
     ['gate.sh', gateScript],
+    ...(router === undefined ? [] : routerFiles(routerOn(cluster, router, host))),
     ['docker-compose.yml', composeFile(cluster, host)],
   ]);
 }

@@ -53,6 +53,8 @@ export type BootstrapStep =
    * command.
    */
   | {kind: 'command'; host: string; title: string; argv: readonly string[]; serves?: string; proof?: Proof}
+  /** A command for a router, which runs once the nodes are up. Steps of one `summary` share that sentence, with their hosts for HOSTS. `secret`: its input. */
+  | {kind: 'router'; host: string; summary: string; title: string; argv: readonly string[]; secret?: string}
   /** Runs when every node has joined. `timeouts`: it sets those of a failover in one container; `effect` says what all such steps do together. */
   | {
       kind: 'setting';
@@ -104,6 +106,7 @@ export function titleOf(step: BootstrapStep): string {
         ? `${step.host}: update ${step.path}; the application's password stays the same`
         : `${step.host}: write the connection settings of the application to ${step.path}, readable only by its owner`;
     case 'command':
+    case 'router':
       return `${step.host}: ${step.title}`;
     case 'setting':
       return `${step.what}: ${step.from} -> ${step.to}`;
@@ -118,6 +121,7 @@ export function withoutSecrets(step: BootstrapStep): object {
   if (step.kind === 'password') return {kind: step.kind, host: step.host, role: step.role, argv: step.argv};
   if (step.kind === 'pgpass') return {kind: step.kind, host: step.host, container: step.container, argv: step.argv};
   if (step.kind === 'restore') return {kind: step.kind, host: step.host, container: step.container, argv: step.argv};
+  if (step.kind === 'router') return {kind: step.kind, host: step.host, title: step.title, argv: step.argv};
   if (step.kind === 'command') {
     const {proof: _proof, ...shown} = step;
     return shown;

@@ -5,15 +5,17 @@ import type {DesiredCluster, FoundAccess} from '../files/desired-cluster.ts';
 import {accessIn, describedAccess, linesIn} from '../files/host-based-access.ts';
 import type {HostSurvey} from './host/facts.ts';
 import {numbersOf} from './registered-addresses.ts';
+import {routerAccess} from './router-access.ts';
 
 /** The cluster with what its pg_hba.conf needs beside the configuration, so that a bootstrap locks nobody out by surprise. */
 export function withFoundAccess(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
   monitor: MonitorReading | undefined,
-  {rolling, removeAccess}: Pick<BootstrapChoices, 'rolling' | 'removeAccess'>,
+  choices: Pick<BootstrapChoices, 'rolling' | 'removeAccess'>,
 ): DesiredCluster {
   const {nodes, settings} = cluster;
+  const {rolling, removeAccess} = choices;
   const isOlder = surveys.some(({containers}) => [...containers.values()].some(({isCurrent}) => isCurrent === false));
   const access: FoundAccess = {
     networks: otherNetworks(
@@ -26,7 +28,11 @@ export function withFoundAccess(
     kept: [],
     keepsLoopback: isOlder && !rolling,
   };
-  if (removeAccess === true) return {...cluster, access};
+  const withRouters = (found: FoundAccess): DesiredCluster => ({
+    ...cluster,
+    access: {...found, ...routerAccess(cluster, found, surveys, choices)},
+  });
+  if (removeAccess === true) return withRouters(access);
   const described = describedAccess({...cluster, access});
   const lines = nodes.flatMap(({host, container}) =>
     linesIn(surveys.find(each => each.host === host)?.servers.get(container)?.hba ?? ''),
@@ -41,7 +47,7 @@ export function withFoundAccess(
   const kept = [...Map.groupBy(undescribed, ({name, user}) => `${name} ${user}`).values()].flatMap(rules =>
     rules.slice(0, 1).map(({name, user}) => ({name, user, from: [...new Set(rules.map(({from}) => from))]})),
   );
-  return {...cluster, access: {...access, kept}};
+  return withRouters({...access, kept});
 }
 
 /** The networks of the VMs with these addresses, sorted; none where they are all in one. */

@@ -7,12 +7,14 @@ import {
   type HostConfiguration,
   type Storage,
 } from '../../config/configuration.ts';
+import {routerContainer, routerSchema} from '../../config/router-settings.ts';
 import {applicationFileName, applicationValue} from '../files/application.ts';
 import {certificatesIn} from '../files/certificates.ts';
 import {home, isFileOf} from '../files/compose-file.ts';
 import {recordOf, type Service, serviceIn} from '../files/compose-services.ts';
 import {shmSizeOn} from '../files/container-memory.ts';
-import {accessIn, linesIn} from '../files/host-based-access.ts';
+import {accessIn, isRouterLine, linesIn} from '../files/host-based-access.ts';
+import {routerKey} from '../files/router/cluster-routers.ts';
 import {sslOf, strengthOf} from './encryption.ts';
 import {otherNetworks} from './found-access.ts';
 import type {HostSurvey} from './host/facts.ts';
@@ -42,9 +44,11 @@ export function readBack(
   const servers = nodes.flatMap(({survey, container}) => survey.servers.get(container) ?? []);
   const encryptions = nodes.flatMap(({survey, container}) => survey.containers.get(container)?.encryption ?? []);
   const [ssl = sslIn(first.service)] = encryptions.map(sslOf).toSorted((a, b) => strengthOf(a) - strengthOf(b));
+  const router = routerSchema().safeParse(serviceOf(first.survey.host, routerContainer(configuration))[routerKey]).data;
   const bootstrap: BootstrapSettings = {
     ...containerSettings(first.service, first.survey),
     ...accessSettings(servers, surveys, monitor),
+    ...(router && {router}),
     ssl,
     numberSyncStandbys:
       monitor === undefined || monitor.nodes.length < 3
@@ -128,7 +132,9 @@ function accessSettings(
   surveys: readonly HostSurvey[],
   monitor: MonitorReading | undefined,
 ): Pick<BootstrapSettings, 'hba' | 'database' | 'databases'> {
-  const lines = [...new Set(servers.flatMap(({hba}) => linesIn(hba)))].filter(line => !isForCluster.test(line));
+  const lines = [...new Set(servers.flatMap(({hba}) => linesIn(hba)))].filter(
+    line => !isForCluster.test(line) && !isRouterLine(line),
+  );
   const ownedIn = (line: string) => {
     const access = accessIn(line);
     const isOwner = servers.some(

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import {defaultBootstrap} from '../configuration.ts';
+import {routerSchema} from '../router-settings.ts';
 import {failoverSchema} from './failover-schema.ts';
 import {isHbaLine} from './hba-line.ts';
 import {parameterMistake, parameterText} from './server-parameters.ts';
@@ -69,6 +70,9 @@ export function bootstrapSchema() {
         .array(database())
         .optional()
         .describe('The same for further applications. Each gets a file application-NAME.env on the hosts.'),
+      router: routerSchema()
+        .optional()
+        .describe('An HAProxy on each VM, for drivers that take only one host. `router: {}` has the usual ports.'),
       locale: z
         .string()
         .regex(/^(C|[a-z]{2,3}_[A-Z]{2})\.UTF-8$/, {error: 'expected a locale with UTF-8, such as en_US.UTF-8'})

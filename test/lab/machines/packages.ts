@@ -17,6 +17,8 @@ const packageOfCommand: ReadonlyArray<readonly [command: string, debianPackage: 
   ['apt-ftparchive', 'apt-utils'],
   ['python3', 'python3'],
   ['tmux', 'tmux'],
+  ['haproxy', 'haproxy'],
+  ['psql', 'postgresql-client'],
   ['docker-registry', 'docker-registry'],
   ['sudo', 'sudo'],
   ['fish', 'fish'],

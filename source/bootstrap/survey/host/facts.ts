@@ -72,10 +72,24 @@ export type HostSurvey = {
   hasPasswordFile?: boolean;
   /** The text of the applications' settings files, by name. They contain passwords, and must never be shown. */
   applications: ReadonlyMap<string, string>;
+  /** Absent if the configuration has no router, and the host has no files of one. */
+  router?: RouterSurvey;
   /** The `address:port` of other containers to which packets get no answer. A refused connection counts as an answer. */
   cutOff: readonly string[];
   /** How this host resolves the addresses of all hosts, including its own. Empty if unknown. */
   peers: readonly PeerView[];
+};
+
+export type RouterSurvey = {
+  container: ContainerSurvey | undefined;
+  /** Undefined if the host does not have the router's image. */
+  imageId: string | undefined;
+  /** What a router needs and that image lacks. */
+  lacks: readonly string[];
+  /** The text of router.env. It has a password, and must never be shown. */
+  login: string | undefined;
+  /** The ports in its present haproxy.cfg. */
+  ports: readonly number[];
 };
 
 /** A container that the configuration does not name. The system identifier of its data tells apart clusters that have the same name. */

@@ -1,6 +1,7 @@
 import {bad, type Outcome, type Problem} from '../../../cluster/problem.ts';
 import {problemOf} from '../../../cluster/sample.ts';
 import type {HostConfiguration} from '../../../config/configuration.ts';
+import {routerContainer} from '../../../config/router-settings.ts';
 import {dockerProblem} from '../../../docker/docker-problem.ts';
 import {identityOutside} from '../../../docker/identify.ts';
 import {parseIdentity} from '../../../docker/node-identity.ts';
@@ -8,6 +9,7 @@ import type {CommandResult, HostConnection} from '../../../ssh/host-connection.t
 import {isApplicationFile} from '../../files/application.ts';
 import type {DesiredCluster, DesiredContainer} from '../../files/desired-cluster.ts';
 import {passwordFileName} from '../../files/password-file.ts';
+import {routerFileNames} from '../../files/router/router-service.ts';
 import {parseSecrets, secretsFileName} from '../../files/secrets.ts';
 import {containerOf, encryptionOf, registrationOf} from '../container.ts';
 import {lookIntoContainer, lookIntoImage, surveySoftware} from '../image/software.ts';
@@ -19,6 +21,7 @@ import {type FolderSurvey, surveyFolder} from './folder.ts';
 import {listenerOn} from './listener.ts';
 import {projectOn} from './project-on-host.ts';
 import {type HiddenFile, readHostFile} from './read-host-file.ts';
+import {surveyRouter} from './router.ts';
 import type {Run} from './run-on-host.ts';
 import {surveyStorage} from './storage.ts';
 
@@ -97,9 +100,10 @@ export async function surveyHost(
     const former = await inspect(cluster.monitor.container);
     if (former !== undefined) containers.set(cluster.monitor.container, former);
   };
-  const [certificates, strays] = await Promise.all([
+  const [certificates, strays, router] = await Promise.all([
     image === undefined ? undefined : surveyCertificates(cluster, name, docker, run),
     straysOf(cluster, docker, run),
+    surveyRouter(cluster, files, docker, run),
     ...here.map(look),
     ...(cluster.monitor.host === name ? [] : [lookForFormerMonitor()]),
   ]);
@@ -119,6 +123,7 @@ export async function surveyHost(
     image,
     containers,
     ...strays,
+    ...router,
     volumes,
     servers,
     certificates,
@@ -214,7 +219,10 @@ async function straysOf(
   // Somebody else's project has the same name: its volumes look like those of the cluster.
   const isShared = containers.some(each => !each.isOwn);
   const strays = containers.filter(
-    each => each.isOwn && described.every(({container}) => container !== each.container),
+    each =>
+      each.isOwn &&
+      each.container !== routerContainer(cluster) &&
+      described.every(({container}) => container !== each.container),
   );
   return {
     strays: await Promise.all(
@@ -248,7 +256,7 @@ async function filesOf(
   };
   const names = folder?.names ?? [];
   const [files, secrets, applications] = await Promise.all([
-    read(fileNames),
+    read([...fileNames, ...routerFileNames.filter(name => names.includes(name))]),
     read([secretsFileName]),
     read(names.filter(isApplicationFile)),
   ]);

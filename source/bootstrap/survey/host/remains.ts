@@ -1,11 +1,13 @@
 import {bad, type Problem} from '../../../cluster/problem.ts';
 import {problemOf} from '../../../cluster/sample.ts';
 import type {HostConfiguration} from '../../../config/configuration.ts';
+import {routerContainer} from '../../../config/router-settings.ts';
 import type {HostConnection} from '../../../ssh/host-connection.ts';
 import {isApplicationFile} from '../../files/application.ts';
 import {isFileOf} from '../../files/compose-file.ts';
 import type {DesiredCluster} from '../../files/desired-cluster.ts';
 import {passwordFileName} from '../../files/password-file.ts';
+import {routerFileNames, routerLoginFile} from '../../files/router/router-service.ts';
 import {secretsFileName} from '../../files/secrets.ts';
 import {surveyFolder} from './folder.ts';
 import {projectOn} from './project-on-host.ts';
@@ -30,7 +32,8 @@ export type Remains = {
 /** Whether a bootstrap may have written a file of this name into its folder. A write that was killed leaves NAME.new. */
 function isOwnFile(file: string): boolean {
   const name = file.replace(/\.new$/, '');
-  return ['gate.sh', secretsFileName, passwordFileName, composeFileName].includes(name) || isApplicationFile(name);
+  const names = ['gate.sh', secretsFileName, passwordFileName, composeFileName, routerLoginFile, ...routerFileNames];
+  return names.includes(name) || isApplicationFile(name);
 }
 
 const composeFileName = 'docker-compose.yml';
@@ -65,7 +68,8 @@ export async function remainsOn(
   const text = typeof file === 'string' ? file : undefined;
   const isOurs = text !== undefined && isFileOf(cluster, text);
   const described = [cluster.monitor, ...cluster.nodes];
-  const isDescribed = (container: string) => described.some(each => each.container === container);
+  const isDescribed = (container: string) =>
+    container === routerContainer(cluster) || described.some(each => each.container === container);
   const own = project.containers.filter(each => each.isOwn).map(each => each.container);
   const strangers = project.containers.filter(each => !each.isOwn).map(each => each.container);
   const containers = own.filter(isDescribed);

@@ -1,0 +1,79 @@
+import {signature} from '../compose-project.ts';
+
+/**
+ * router.sh starts HAProxy, and beside it one psql for each node. Each psql keeps its connection, so a node without a free connection still answers,
+ * and its log gets no line for a check. The statement needs no privileges.
+ */
+export const checkScript = String.raw`#!/bin/sh
+# Starts HAProxy, and asks every node twice a second what it is. router.lua reads the answers. This file is ${signature}.
+state=${'$'}{PGAF_STATE:-/tmp}
+PATH=$PATH:/usr/sbin:/usr/local/sbin
+
+# "router.sh wait" ends when the router knows the primary.
+if [ "$1" = wait ]; then
+  left=120
+  until grep -qs '^[0-9.]*|[^|]' "$state/status"; do
+    left=$((left - 1))
+    [ "$left" -gt 0 ] || { echo "the router finds no primary: $(cut -d '|' -f 4 "$state/status")" >&2; exit 1; }
+    sleep 0.5
+  done
+  exit 0
+fi
+
+question="select 'answer', system_identifier,
+  case when pg_is_in_recovery() then 'standby' when current_setting('transaction_read_only')::bool then 'read-only' else 'primary' end,
+  case when pg_is_in_recovery() then greatest((pg_control_checkpoint()).timeline_id, (pg_control_recovery()).min_recovery_end_timeline)
+    else ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int end,
+  case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end - '0/0',
+  case when pg_is_in_recovery() then (select count(pid) from pg_stat_wal_receiver) else (select count(*) from pg_stat_get_wal_senders()) end
+from pg_control_system()"
+connection='application_name=pgaf-router connect_timeout=3 tcp_user_timeout=3000 keepalives_idle=2 keepalives_interval=1 target_session_attrs=any'
+
+# The time is that since the boot, which never jumps. The last bar shows that the line is complete.
+note() {
+  read -r now _ </proc/uptime
+  printf '%s|%s|\n' "$now" "$2" >"$state/node-$1"
+}
+
+# Notes the lines of one psql. The exit status says why it has ended.
+listen() {
+  problem= answered=
+  while read -r line; do
+    case $line in
+      answer\|*) note "$1" "$line"; answered=yes ;;
+      *) problem=${'$'}{problem:-$line} ;;
+    esac
+  done
+  [ -z "$answered" ] || return 0
+  problem=${'$'}{problem##*failed: }
+  case $problem in
+    *'too many '*|*'slots are reserved'*) note "$1" "full|$problem"; return 1 ;;
+    *password*|*authentication*|*pg_hba*|*'does not exist'*|*'permission denied'*) note "$1" "refused|$problem"; return 2 ;;
+    *FATAL*|*ERROR*) note "$1" "silent|$problem"; return 3 ;;
+    *) note "$1" "silent|$problem"; return 4 ;;
+  esac
+}
+
+# PostgreSQL logs each login that it refuses, so those are repeated seldom. A server that starts is asked often, but not for long.
+ask() {
+  refusals=0
+  while :; do
+    printf '%s \\watch 0.5\n' "$question" | psql -XAtqw -v ON_ERROR_STOP=1 -h "$2" -p "$3" -d "$connection" 2>&1 | listen "$1"
+    case $? in
+      0) refusals=0 ;;
+      1) sleep 2 ;;
+      2) sleep 15 ;;
+      3) refusals=$((refusals + 1)); if [ "$refusals" -gt 40 ]; then sleep 3; else sleep 0.5; fi ;;
+      *) sleep 0.5 ;;
+    esac
+  done
+}
+
+for node in $PGAF_NODES; do
+  place=${'$'}{node#*=}
+  ask "${'$'}{node%%=*}" "${'$'}{place%:*}" "${'$'}{place##*:}" &
+done
+trap 'exit 0' TERM INT
+haproxy -db -f "$(dirname "$0")/haproxy.cfg" &
+wait $!
+`;

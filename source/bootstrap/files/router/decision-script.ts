@@ -1,0 +1,195 @@
+import {signature} from '../compose-project.ts';
+
+/**
+ * router.lua runs inside HAProxy, and turns the answers of the nodes into its choice of a server. HAProxy's own checks cannot do that: each of them
+ * sees one node, and an old primary that is cut off looks like a good one. No byte of a client passes through this script.
+ */
+export const decisionScript = String.raw`-- Chooses the nodes for writes and reads from the answers that router.sh notes. This file is ${signature}.
+local folder = os.getenv('PGAF_STATE') or '/tmp'
+-- An older answer counts as no answer.
+local silentSeconds = 4
+-- A standby that is further behind gets no new connections.
+local lagSeconds = 5
+
+local nodes = {}
+for name in os.getenv('PGAF_NODES'):gmatch('(%S+)=%S+') do table.insert(nodes, {name = name}) end
+local chosen = {at = -math.huge, writes = {}, reads = {}}
+-- The positions of the primary in the last seconds, oldest first.
+local marks = {}
+
+local function firstLine(path)
+  local file = io.open(path)
+  if not file then return '' end
+  local line = file:read('l')
+  file:close()
+  return line or ''
+end
+
+local function uptime() return tonumber(firstLine('/proc/uptime'):match('%S+')) end
+
+local function those(list, holds)
+  local found = {}
+  for _, each in ipairs(list) do if holds(each) then table.insert(found, each) end end
+  return found
+end
+
+local function names(list)
+  local found = {}
+  for _, node in ipairs(list) do table.insert(found, node.name) end
+  return table.concat(found, ',')
+end
+
+-- A node keeps its last answer while it is silent, so that an old primary stays out when its successor fails.
+-- 'links' is the number of standbys of a primary, and 1 for a standby that streams.
+local function read(node, now)
+  local at, kind, text = firstLine(folder .. '/node-' .. node.name):match('^([%d.]+)|(%a+)|(.*)|$')
+  if at then
+    local system, role, timeline, position, links = text:match('^(%S+)|([%a-]+)|(%d+)|(%d+)|(%d+)$')
+    node.at, node.answer, node.problem = tonumber(at), system and role or kind, not system and text or nil
+    if system then
+      node.system, node.role, node.timeline = system, role, tonumber(timeline)
+      node.position, node.links = tonumber(position), tonumber(links)
+    end
+  end
+  node.state = node.at and now - node.at <= silentSeconds and node.answer or 'silent'
+end
+
+local function inState(state) return those(nodes, function(node) return node.state == state end) end
+
+local function isStreaming(node) return node.state == 'standby' and node.links > 0 end
+
+-- The cluster is the one that most nodes belong to.
+local function markStrangers()
+  local known = those(nodes, function(node) return node.state == node.role end)
+  for _, node in ipairs(known) do
+    local same = those(known, function(other) return other.system == node.system end)
+    if #same * 2 <= #known then node.state = 'other-cluster' end
+  end
+end
+
+-- Returns the newest timeline. A standby that follows nobody may be on a dead branch, so it does not count.
+local function markReplaced()
+  local newest = 0
+  for _, node in ipairs(nodes) do
+    if node.role and node.state ~= 'other-cluster' and (node.role ~= 'standby' or node.links > 0) then
+      newest = math.max(newest, node.timeline)
+    end
+  end
+  for _, node in ipairs(nodes) do
+    node.isReplaced = node.role and node.role ~= 'standby' and node.timeline < newest
+    if node.isReplaced and (node.state == 'primary' or node.state == 'read-only') then node.state = 'replaced' end
+  end
+  return newest
+end
+
+local function findPrimary(newest)
+  local writable = inState('primary')
+  if #writable == 0 then
+    -- A node without a free connection cannot say what it is. It is the primary if it was so before, or if all others stream.
+    local full = those(inState('full'), function(node) return node == chosen.primary and not node.isReplaced end)
+    if #full == 0 and #those(nodes, isStreaming) == #nodes - 1 then full = inState('full') end
+    return full[1]
+  end
+  -- Somebody has promoted a standby by hand, and the other standbys still follow the old primary.
+  local isAlone = writable[1].links == 0
+    and #those(inState('replaced'), function(node) return node.links > 0 end) > 0
+    and #those(nodes, function(node) return isStreaming(node) and node.timeline < newest end) > 0
+  if #writable == 1 and not isAlone then return writable[1] end
+  for _, node in ipairs(writable) do node.state = 'second-primary' end
+end
+
+-- A position at the end of a WAL page may be inside a record, which no standby can replay yet.
+local function notePosition(primary, now)
+  if marks.node ~= primary then marks = {node = primary} end
+  if primary.state == 'primary' and primary.position % 8192 ~= 0 then table.insert(marks, {at = now, position = primary.position}) end
+  while marks[2] and now - marks[2].at >= lagSeconds do table.remove(marks, 1) end
+end
+
+local function serverOf(backend, node) return core.backends[backend].servers[node.name] end
+
+-- The router beside the monitor sends through the routers of the other VMs. Only such a server has a check of HAProxy.
+local function isRouter(server) return server:get_stats().check_status end
+
+-- If the router of a node's VM is down, another router leads to that node.
+local function waysTo(backend, wanted)
+  local function isUp(node) return not serverOf(backend, node):get_stats().status:match('^[DM]') end
+  local ways = those(wanted, isUp)
+  if #ways > 0 or #wanted == 0 then return ways end
+  return those(nodes, function(node) return isRouter(serverOf(backend, node)) and isUp(node) end)
+end
+
+local startedAt = uptime()
+
+local function decide(now)
+  for _, node in ipairs(nodes) do read(node, now) end
+  -- The first node that answers may be an old primary, so the others get their time too.
+  if now - startedAt < silentSeconds and #those(nodes, function(node) return not node.at end) > 0 then return false end
+  markStrangers()
+  local primary = findPrimary(markReplaced())
+  if primary then notePosition(primary, now) end
+  for _, node in ipairs(inState('standby')) do
+    if primary and node.links == 0 then node.state = 'not-streaming'
+    elseif marks[1] and node.position < marks[1].position then node.state = 'lagging' end
+  end
+  local readers = inState('standby')
+  if #readers == 0 then readers = {primary} end
+  chosen = {at = now, primary = primary, readers = readers, writes = waysTo('writes', {primary}), reads = waysTo('reads', readers)}
+  -- Silence alone closes no session: a primary that is only slow keeps its clients.
+  for _, node in ipairs(nodes) do
+    local isOut = node ~= primary and (node.isReplaced or node.state == 'other-cluster')
+    local isReadOnly = node ~= primary and node.role and node.role ~= 'primary'
+    -- Another router closes such sessions itself, but not if its VM has lost power.
+    if isOut or (isReadOnly and not isRouter(serverOf('writes', node))) then serverOf('writes', node):shut_sess() end
+    if isOut then serverOf('reads', node):shut_sess() end
+  end
+  return true
+end
+
+local function say(level, text) print(os.date('!%Y-%m-%d %H:%M:%S UTC ') .. level .. ': ' .. text); io.stdout:flush() end
+
+local logged = {}
+local function sayOnce(subject, level, text)
+  if logged[subject] ~= text then say(level, text) end
+  logged[subject] = text
+end
+
+local function report()
+  local states = {}
+  for _, node in ipairs(nodes) do
+    table.insert(states, node.name .. '=' .. node.state)
+    local isWell = node.state == 'primary' or node.state == 'standby'
+    sayOnce(node, isWell and 'info' or 'warning', node.name .. ': ' .. node.state .. (node.problem and ': ' .. node.problem or ''))
+  end
+  local writes = #chosen.writes > 0 and chosen.primary.name or ''
+  local reads = #chosen.reads > 0 and names(chosen.readers) or ''
+  sayOnce('writes', writes == '' and 'warning' or 'info', 'writes go to ' .. (writes == '' and 'no node' or writes))
+  sayOnce('reads', reads == '' and 'warning' or 'info', 'reads go to ' .. (reads == '' and 'no node' or reads))
+  local file = assert(io.open(folder .. '/status.new', 'w'))
+  file:write(table.concat({chosen.at, writes, reads, table.concat(states, ' ')}, '|'), '\n')
+  file:close()
+  os.rename(folder .. '/status.new', folder .. '/status')
+end
+
+core.register_task(function()
+  while true do
+    local isDone, problem = pcall(function() if decide(uptime()) then report() end end)
+    if not isDone then sayOnce('script', 'error', tostring(problem)) end
+    core.msleep(200)
+  end
+end)
+
+-- Gives a new connection its server, in turn. Without a recent choice it gets none, and HAProxy closes it.
+local turn = 0
+core.register_action('choose', {'tcp-req'}, function(connection, backend)
+  local ways = uptime() - chosen.at <= silentSeconds and chosen[backend] or {}
+  if backend == 'reads' then turn = turn + 1 end
+  if #ways > 0 then connection:set_var('sess.server', ways[turn % #ways + 1].name) end
+end, 1)
+
+local strangerAt = -math.huge
+core.register_action('stranger', {'tcp-req'}, function(connection)
+  if uptime() - strangerAt < 60 then return end
+  strangerAt = uptime()
+  say('warning', 'refused a connection from ' .. connection.f:src() .. ', which is not an address of the application')
+end)
+`;

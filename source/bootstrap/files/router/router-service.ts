@@ -1,0 +1,113 @@
+import type {RouterPorts} from '../../../config/router-settings.ts';
+import {uriHost} from '../../../monitor/connection/connection-string.ts';
+import {signature} from '../compose-project.ts';
+import {checkScript} from './check-script.ts';
+import {decisionScript} from './decision-script.ts';
+
+/** One router: on a VM of the cluster, or on the machine of the application. */
+export type Router = RouterPorts & {
+  /** The address that it listens on, as HAProxy writes it. Empty for all IPv4 addresses. */
+  listens: string;
+  /** The addresses and networks of its clients. */
+  admits: readonly string[];
+  nodes: readonly RoutedNode[];
+};
+
+/** `way`: straight to the node, to the node on the router's own VM, or through the router on the node's VM. */
+export type RoutedNode = {name: string; address: string; port: number; way: 'direct' | 'local' | 'router'};
+
+/** The file with the user and the password of the check. Only its owner may read it. */
+export const routerLoginFile = 'router.env';
+
+/** The address from which a router connects to the node of its own VM. No line of initdb or pg_auto_failover trusts it. */
+export const localSource = '127.0.0.2';
+
+export const routerFileNames = ['haproxy.cfg', 'router.lua', 'router.sh'] as const;
+
+/** The files that the router's container reads, by name. `folder` is their place in the container. */
+export function routerFiles(router: Router, folder = '/pgaf'): ReadonlyMap<string, string> {
+  const [configuration, decision, check] = routerFileNames;
+  return new Map([
+    [configuration, haproxyConfiguration(router, folder)],
+    [decision, decisionScript],
+    [check, checkScript],
+  ]);
+}
+
+/** The router as a service of Compose, without its image. */
+export function routerService({nodes}: Pick<Router, 'nodes'>, container: string) {
+  return {
+    container_name: container,
+    network_mode: 'host',
+    restart: 'unless-stopped',
+    read_only: true,
+    cap_drop: ['ALL'],
+    tmpfs: ['/tmp'],
+    env_file: [routerLoginFile],
+    environment: {
+      PGAF_NODES: nodes.map(({name, address, port}) => `${name}=${address}:${port}`).join(' '),
+      // PostgreSQL frees the connection of a router whose machine has lost power.
+      PGOPTIONS: '-c tcp_keepalives_idle=10 -c tcp_keepalives_interval=5 -c tcp_keepalives_count=3',
+    },
+    volumes: routerFileNames.map(name => `./${name}:/pgaf/${name}:ro`),
+    entrypoint: ['/bin/sh', '/pgaf/router.sh'],
+    logging: {driver: 'json-file', options: {'max-size': '10m', 'max-file': '2'}},
+  };
+}
+
+/** The text of router.env: variables of libpq. */
+export function routerLogin(login: {database: string; user: string; password: string; sslMode: string}): string {
+  const {database, user, password, sslMode} = login;
+  return `PGDATABASE=${database}\nPGUSER=${user}\nPGPASSWORD=${password}\nPGSSLMODE=${sslMode}\n`;
+}
+
+function haproxyConfiguration(router: Router, folder: string): string {
+  return `# One port leads to the primary, and one to the standbys. router.lua chooses the node. This file is ${signature}.
+global
+  lua-load ${folder}/router.lua
+  # One thread, so that router.lua can close any session.
+  nbthread 1
+  maxconn 4000
+  # A second router on the same port fails, instead of getting half of the clients.
+  noreuseport
+
+defaults
+  mode tcp
+  timeout connect 3s
+  retries 0
+  # An idle connection of a pool stays open. Keepalives find a peer that is gone.
+  timeout client 24d
+  timeout server 24d
+  timeout client-fin 30s
+  option tcpka
+  clitcpka-idle 30s
+  clitcpka-intvl 10s
+  clitcpka-cnt 3
+  srvtcpka-idle 10s
+  srvtcpka-intvl 5s
+  srvtcpka-cnt 4
+  # Only router.lua chooses a server. A name that does not resolve does not stop the router.
+  default-server weight 0 init-addr libc,none
+${section('writes', router.port, router)}${section('reads', router.readPort, router)}`;
+}
+
+function section(name: 'writes' | 'reads', port: number, {listens, admits, nodes}: Router): string {
+  const server = ({address, way, ...node}: RoutedNode) => {
+    if (way === 'local') return `127.0.0.1:${node.port} source ${localSource}`;
+    return way === 'direct'
+      ? `${uriHost(address)}:${node.port}`
+      : `${uriHost(address)}:${port} check inter 500ms fall 2 rise 1`;
+  };
+  return `
+listen ${name}
+  bind ${listens}:${port}${listens === '[::]' ? ' v4v6' : ''}
+${admits.map(network => `  acl application src ${network}\n`).join('')}  tcp-request inspect-delay 10s
+  tcp-request content lua.stranger unless application
+  tcp-request content reject unless application
+  # A client of PostgreSQL speaks first. A connection that only tests the port does not reach a node.
+  tcp-request content reject unless { req.len gt 0 }
+  tcp-request content lua.choose ${name}
+  tcp-request content reject unless { var(sess.server) -m found }
+  use-server %[var(sess.server)] if TRUE
+${nodes.map(node => `  server ${node.name} ${server(node)}\n`).join('')}`;
+}

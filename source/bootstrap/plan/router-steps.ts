@@ -1,0 +1,138 @@
+import {createHmac} from 'node:crypto';
+import {type RouterSettings, routerContainer} from '../../config/router-settings.ts';
+import {fewNames} from '../../text/words.ts';
+import {applicationPassword} from '../files/application.ts';
+import {composeCommand, routerLabel} from '../files/compose-file.ts';
+import {madeOfLabel} from '../files/compose-project.ts';
+import {type DesiredCluster, type DesiredNode, folderOn} from '../files/desired-cluster.ts';
+import {buildWords, dockerfile, ownImageNamed} from '../files/own-image.ts';
+import {routerHosts, routerRole} from '../files/router/cluster-routers.ts';
+import {routerFileNames, routerLogin, routerLoginFile} from '../files/router/router-service.ts';
+import {type FreshSecrets, scramVerifier} from '../files/secrets.ts';
+import {writeCommand} from '../files/write-file.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
+import {dockerOn, type Part, type SurveyedServers, serverOf} from './server-steps.ts';
+import type {BootstrapStep} from './step.ts';
+
+type RouterPart = Part & {drift: readonly string[]};
+type RouterStep = BootstrapStep & {kind: 'router'};
+
+/** The steps that add, renew or remove the routers. None of them touches a node. A running router is stopped only with an option. */
+export function routerSteps(
+  cluster: DesiredCluster,
+  primary: DesiredNode | undefined,
+  found: SurveyedServers,
+  fresh: FreshSecrets,
+): RouterPart {
+  const {router} = cluster.settings;
+  const surveys = routerHosts(cluster).flatMap(name => found.surveys.filter(({host}) => host === name));
+  if (router === undefined || primary === undefined) return removal(cluster, surveys, found);
+  const derived = (purpose: string) => createHmac('sha256', fresh.replicationPassword).update(purpose).digest();
+  const [kept] = surveys.flatMap(survey => applicationPassword(survey.router?.login ?? '') ?? []);
+  const password = kept ?? derived(routerRole).toString('hex').slice(0, 32);
+  const login = routerLogin({database: 'postgres', user: routerRole, password, sslMode: 'prefer'});
+  const runs = (survey: HostSurvey) => survey.router?.container?.state === 'running';
+  const isCurrent = ({host, router: made}: HostSurvey) =>
+    made?.container?.labels?.[madeOfLabel] === routerLabel(cluster, router, host) &&
+    made.container.imageId === made.imageId &&
+    made.login === login;
+  const mayStop = cluster.access?.mayStopRouters === true;
+  const due = surveys.filter(survey => !runs(survey) || (!isCurrent(survey) && mayStop));
+  const old = surveys.filter(survey => !due.includes(survey) && !isCurrent(survey)).map(({host}) => host);
+  const hasRole = serverOf(found, primary)?.roles.includes(routerRole) === true;
+  const verifier = scramVerifier(password, derived('salt').subarray(0, 16));
+  return {
+    exists: surveys.filter(survey => runs(survey) && isCurrent(survey)).map(({host}) => `${host}: the router runs`),
+    steps: [
+      ...due.flatMap(survey => imageSteps(cluster, router, survey, found)),
+      ...(hasRole && due.length === 0 ? [] : [roleStep(primary, verifier, found)]),
+      ...due.flatMap(survey => startSteps(cluster, router, survey, login, found)),
+    ],
+    drift:
+      old.length === 0
+        ? []
+        : [
+            `the router on ${fewNames(old)} has older settings, and may not know every node: \`pgaf bootstrap --rolling\` recreates it, which closes its connections`,
+          ],
+  };
+}
+
+/** Gets the router's image where it is not that of the cluster. */
+function imageSteps(
+  cluster: DesiredCluster,
+  {image = cluster.image}: RouterSettings,
+  {host, router}: HostSurvey,
+  found: SurveyedServers,
+): readonly BootstrapStep[] {
+  if (image === cluster.image || router?.imageId !== undefined) return [];
+  const [docker, own] = [dockerOn(found.docker, host), ownImageNamed(image)];
+  return own === undefined
+    ? [{kind: 'pull', host, image, argv: [...docker, 'pull', image]}]
+    : [{kind: 'build', host, image, argv: [...docker, ...buildWords(own)], input: dockerfile}];
+}
+
+/** The role's own settings keep its statements out of the log, whatever the server logs. */
+function roleStep({host, container, port}: DesiredNode, verifier: string, {docker}: SurveyedServers): RouterStep {
+  const psql = ['psql', '-X', '-q', '-v', 'ON_ERROR_STOP=1', '-p', String(port), '-d', 'postgres'];
+  const quiet = ["log_statement = 'none'", 'log_duration = off', 'log_min_duration_statement = -1'];
+  return {
+    ...{kind: 'router', host, summary: `Let the routers log in as ${routerRole}, a role without privileges.`},
+    title: `let the routers log in as ${routerRole}`,
+    argv: [...dockerOn(docker, host), 'exec', '-i', container, ...psql],
+    secret: [
+      `select 'create role ${routerRole}' where not exists (select from pg_roles where rolname = '${routerRole}') \\gexec`,
+      `alter role ${routerRole} login password '${verifier}';`,
+      ...quiet.map(setting => `alter role ${routerRole} set ${setting};`),
+      '',
+    ].join('\n'),
+  };
+}
+
+function startSteps(
+  cluster: DesiredCluster,
+  {port, readPort}: RouterSettings,
+  {host, compose = ['docker', 'compose'], router}: HostSurvey,
+  login: string,
+  {docker}: SurveyedServers,
+): readonly RouterStep[] {
+  const container = routerContainer(cluster);
+  const path = `${folderOn(cluster, host)}/${routerLoginFile}`;
+  const runs = router?.container?.state === 'running';
+  const summary = runs
+    ? 'Recreate the router on HOSTS. That closes its connections.'
+    : `Start the router on HOSTS: port ${port} for writes, ${readPort} for reads.`;
+  const step = (title: string, argv: readonly string[]): RouterStep => ({kind: 'router', host, summary, title, argv});
+  const write = step(`write ${path}, readable only by its owner`, writeCommand(path, login, '077'));
+  const up = [...composeCommand(cluster, host, compose), 'up', '-d', '--force-recreate', container];
+  return [
+    ...(router?.login === login ? [] : [{...write, secret: login}]),
+    step(`${runs ? 'recreate' : 'start'} ${container}`, up),
+    step(`wait until ${container} knows the primary`, [
+      ...dockerOn(docker, host),
+      ...['exec', container, 'sh', '/pgaf/router.sh', 'wait'],
+    ]),
+  ];
+}
+
+/** An application may still use a router that is not in the configuration any more. So only an option removes it. */
+function removal(cluster: DesiredCluster, surveys: readonly HostSurvey[], {docker}: SurveyedServers): RouterPart {
+  const left = surveys.filter(({router}) => router !== undefined);
+  if (cluster.access?.routerLines !== undefined) {
+    const hosts = fewNames(left.map(({host}) => host));
+    const line = `the router on ${hosts} is not in the configuration: \`pgaf bootstrap --remove-access\` removes it, and locks out its clients`;
+    return {exists: [], steps: [], drift: [line]};
+  }
+  const summary = 'Remove the router on HOSTS. That closes its connections.';
+  const steps = left.flatMap(({host, router}): readonly RouterStep[] => {
+    const container = routerContainer(cluster);
+    const files = [...routerFileNames, routerLoginFile].map(name => `${folderOn(cluster, host)}/${name}`);
+    const argv = [...dockerOn(docker, host), 'rm', '--force', container];
+    return [
+      ...(router?.container?.isCurrent === undefined
+        ? []
+        : [{kind: 'router' as const, host, summary, title: `remove ${container}`, argv}]),
+      {kind: 'router', host, summary, title: 'delete the files of the router', argv: ['rm', '-f', ...files]},
+    ];
+  });
+  return {exists: [], steps, drift: []};
+}

@@ -1,0 +1,47 @@
+import {routerContainer} from '../../../config/router-settings.ts';
+import type {DesiredCluster} from '../../files/desired-cluster.ts';
+import {routerLoginFile} from '../../files/router/router-service.ts';
+import {containerOf} from '../container.ts';
+import type {HostSurvey, RouterSurvey} from './facts.ts';
+import {readHostFile} from './read-host-file.ts';
+import type {Run} from './run-on-host.ts';
+
+/** Prints what a router needs and an image lacks, one a line. */
+const lacksScript = [
+  'PATH=$PATH:/usr/sbin:/usr/local/sbin',
+  'command -v psql >/dev/null || echo psql',
+  'haproxy -vv 2>/dev/null | grep -q +LUA || echo "HAProxy with Lua"',
+].join('; ');
+
+/** Looks at the router of a host, where one is configured or its files are left. */
+export async function surveyRouter(
+  cluster: DesiredCluster,
+  {folder, files}: Pick<HostSurvey, 'folder' | 'files'>,
+  docker: readonly string[],
+  run: Run,
+): Promise<Pick<HostSurvey, 'router'>> {
+  const {router} = cluster.settings;
+  if (router === undefined && folder?.names.includes(routerLoginFile) !== true) return {};
+  const image = router?.image ?? cluster.image;
+  const [found, login, inspected] = await Promise.all([
+    containerOf(cluster, routerContainer(cluster), docker, run),
+    readHostFile(`${folder?.path}/${routerLoginFile}`, run),
+    run([...docker, 'image', 'inspect', '--format', '{{.ID}}', image]),
+  ]);
+  const container = found.ok ? found.value : undefined;
+  const imageId = inspected.ok && inspected.value.exitCode === 0 ? inspected.value.stdout.trim() : undefined;
+  const isTried = router === undefined || imageId === undefined || container?.imageId === imageId;
+  const looked = isTried
+    ? undefined
+    : await run(
+        [...docker, 'run', '--rm', '--network', 'none', '--entrypoint', 'sh', image, '-c', lacksScript],
+        60_000,
+      );
+  const survey: RouterSurvey = {
+    ...{container, imageId},
+    lacks: looked?.ok === true ? looked.value.stdout.split('\n').filter(line => line !== '') : [],
+    login: typeof login === 'string' ? login : undefined,
+    ports: [...(files.get('haproxy.cfg') ?? '').matchAll(/^ +bind \S*:(\d+)/gm)].map(([, port]) => Number(port)),
+  };
+  return {router: survey};
+}

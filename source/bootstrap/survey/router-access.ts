@@ -1,0 +1,52 @@
+import {BlockList, isIP, isIPv6} from 'node:net';
+import {isRoutable} from '../../config/router-settings.ts';
+import type {BootstrapChoices} from '../files/choices.ts';
+import {type DesiredCluster, databasesOf, type FoundAccess} from '../files/desired-cluster.ts';
+import {isRouterLine, linesIn} from '../files/host-based-access.ts';
+import type {HostSurvey} from './host/facts.ts';
+import {numbersOf} from './registered-addresses.ts';
+
+/** Whom the routers admit, and what stays of a router that is not in the configuration any more. */
+export function routerAccess(
+  cluster: DesiredCluster,
+  {kept}: FoundAccess,
+  surveys: readonly HostSurvey[],
+  {rolling, removeAccess = false}: Pick<BootstrapChoices, 'rolling' | 'removeAccess'>,
+): Pick<FoundAccess, 'routed' | 'routerLines' | 'mayStopRouters'> {
+  const {router} = cluster.settings;
+  if (router === undefined) {
+    if (removeAccess || surveys.every(survey => survey.router === undefined)) return {};
+    const lines = surveys.flatMap(({servers}) => [...servers.values()].flatMap(({hba}) => linesIn(hba)));
+    return {routerLines: [...new Set(lines.filter(isRouterLine))]};
+  }
+  const numbers = ({address}: {address: string}) => numbersOf(surveys, address).filter(each => isIP(each) !== 0);
+  const machines = [cluster.monitor, ...cluster.nodes].flatMap(numbers);
+  const words: Readonly<Record<string, readonly string[]>> = {
+    all: ['0.0.0.0/0', '::/0'],
+    samehost: machines,
+    samenet: surveys.flatMap(({networks = []}) => networks).filter(each => machines.includes(addressOf(each))),
+  };
+  const from = router.from ?? [...databasesOf(cluster.settings), ...kept].flatMap(database => database.from);
+  const networks = from.filter(isRoutable).flatMap(each => words[each] ?? [each]);
+  const local = machines.every(address => contains(networks, address)) ? ['127.0.0.1', '::1'] : [];
+  // The router on the monitor's VM is a client of the others.
+  const routed = [...networks, ...local, ...numbers(cluster.monitor)];
+  return {
+    routed: [...new Set(routed)].sort((a, b) => a.localeCompare(b, 'en')),
+    mayStopRouters: rolling || removeAccess,
+  };
+}
+
+function addressOf(network: string): string {
+  return network.split('/')[0] ?? '';
+}
+
+function contains(networks: readonly string[], address: string): boolean {
+  const family = (text: string) => (isIPv6(text) ? 'ipv6' : 'ipv4');
+  const list = new BlockList();
+  for (const network of networks) {
+    const [first = '', bits = isIPv6(first) ? 128 : 32] = network.split('/');
+    list.addSubnet(first, Number(bits), family(first));
+  }
+  return list.check(address, family(address));
+}

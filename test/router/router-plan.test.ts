@@ -1,0 +1,171 @@
+import {describe, expect, test} from 'vitest';
+import {routerChecks} from '../../source/bootstrap/checks/router-checks.ts';
+import {noChoices} from '../../source/bootstrap/files/choices.ts';
+import {composeFile, routerLabel} from '../../source/bootstrap/files/compose-file.ts';
+import {serviceIn} from '../../source/bootstrap/files/compose-services.ts';
+import {hbaBlock, hbaLines} from '../../source/bootstrap/files/host-based-access.ts';
+import {routerOn} from '../../source/bootstrap/files/router/cluster-routers.ts';
+import {routerLogin} from '../../source/bootstrap/files/router/router-service.ts';
+import {planSentences} from '../../source/bootstrap/plan/plan-sentences.ts';
+import {planLines} from '../../source/bootstrap/plan/plan-text.ts';
+import {routerSteps} from '../../source/bootstrap/plan/router-steps.ts';
+import {withoutSecrets} from '../../source/bootstrap/plan/step.ts';
+import {withFoundAccess} from '../../source/bootstrap/survey/found-access.ts';
+import type {HostSurvey, RouterSurvey} from '../../source/bootstrap/survey/host/facts.ts';
+import {readBack} from '../../source/bootstrap/survey/read-back.ts';
+import type {BootstrapSettings} from '../../source/config/configuration.ts';
+import {usualRouterPorts as router} from '../../source/config/router-settings.ts';
+import {bareServer, clusterOf, hosts, madeHost, orders, withSettings} from '../bootstrap/fixtures.ts';
+
+const database = {name: 'shop', user: 'shopper', from: ['10.0.5.0/24']};
+const fresh = {monitorPassword: 'm', replicationPassword: 'r', applicationPassword: 'a'};
+const password = 'keptKeptKeptKeptKept';
+const noRouter: RouterSurvey = {container: undefined, imageId: 'sha256:1', lacks: [], login: undefined, ports: []};
+const without = hosts.map(host => ({
+  ...madeHost(host),
+  networks: [`10.0.0.1${host.at(-1)}/24`, '172.17.0.1/16'],
+  router: noRouter,
+}));
+
+function described(more: Partial<BootstrapSettings> = {}, surveys: readonly HostSurvey[] = without, choices = {}) {
+  const cluster = withSettings({authentication: 'scram-sha-256', database, router, ...more});
+  return withFoundAccess(cluster, surveys, undefined, {...noChoices, ...choices});
+}
+
+/** The hosts after a bootstrap with routers. */
+const routed: readonly HostSurvey[] = without.map(survey => {
+  const cluster = described();
+  const labels = {'pgaf.made-of': routerLabel(cluster, router, survey.host)};
+  const container = {
+    id: 'r',
+    image: orders.image,
+    imageId: 'sha256:1',
+    state: 'running',
+    project: 'orders',
+    isCurrent: false,
+    labels,
+  };
+  const databases = new Map([['shop', {owner: 'shopper', isSuperuser: false}]]);
+  const servers = cluster.nodes
+    .filter(({host}) => host === survey.host)
+    .map(
+      node =>
+        [
+          node.container,
+          {...bareServer, databases, roles: ['pgaf_router'], hba: hbaBlock(hbaLines(cluster, node))},
+        ] as const,
+    );
+  return {
+    ...survey,
+    listeningPorts: [5000, 5001],
+    files: new Map([['docker-compose.yml', composeFile(cluster, survey.host)]]),
+    servers: new Map(servers),
+    router: {
+      ...noRouter,
+      container,
+      ports: [5000, 5001],
+      login: routerLogin({database: 'postgres', user: 'pgaf_router', password, sslMode: 'prefer'}),
+    },
+  };
+});
+
+function plan(more: Partial<BootstrapSettings>, surveys: readonly HostSurvey[], choices = {}) {
+  const cluster = described(more, surveys, choices);
+  const part = routerSteps(cluster, cluster.nodes[0], {surveys, monitor: undefined, docker: new Map()}, fresh);
+  return {...part, said: planSentences(part, hosts), cluster};
+}
+
+describe('the plan', () => {
+  test('adds a role and the routers, and shows no password', () => {
+    const part = plan({}, without);
+    expect(part.said).toEqual([
+      'Let the routers log in as pgaf_router, a role without privileges.',
+      'Start the router on every host: port 5000 for writes, 5001 for reads.',
+    ]);
+    expect(JSON.stringify([part.steps.map(withoutSecrets), planLines({...part, renewals: []})])).not.toMatch(
+      /PGPASSWORD|SCRAM/,
+    );
+  });
+
+  test('changes no service of a node', () => {
+    const service = (more: Partial<BootstrapSettings>) => serviceIn(composeFile(described(more), 'vm1'), 'pg_node1');
+    expect(service({})).toEqual(service({router: undefined}));
+  });
+
+  test('is empty afterwards, and a new router gets the password of the others', () => {
+    expect(plan({}, routed)).toMatchObject({steps: [], drift: []});
+    expect(JSON.stringify(plan({}, [...routed.slice(0, 2), ...without.slice(2)]).steps)).toContain(
+      `PGPASSWORD=${password}`,
+    );
+  });
+
+  test('recreates a running router only with an option', () => {
+    const other = {router: {...router, port: 5100}};
+    expect(plan(other, routed)).toMatchObject({steps: [], drift: [expect.stringContaining('--rolling')]});
+    expect(plan(other, routed, {rolling: true}).said).toContain(
+      'Recreate the router on every host. That closes its connections.',
+    );
+  });
+
+  test('keeps routers and their lines of pg_hba.conf until --remove-access', () => {
+    const linesOf = ({cluster}: {cluster: ReturnType<typeof described>}) =>
+      hbaLines(cluster, cluster.nodes[0] ?? cluster.monitor);
+    const [kept, removed] = [
+      plan({router: undefined}, routed),
+      plan({router: undefined}, routed, {removeAccess: true}),
+    ];
+    expect([kept.steps, linesOf(kept)]).toEqual([[], linesOf(plan({}, routed))]);
+    expect(removed.said).toEqual(['Remove the router on every host. That closes its connections.']);
+    expect(linesOf(removed).join()).not.toContain('router');
+  });
+
+  test('builds an image of pgaf that only the router uses', () => {
+    const surveys = without.map(survey => ({...survey, router: {...noRouter, imageId: undefined}}));
+    expect(plan({router: {...router, image: 'pgaf-postgres:17'}}, surveys).said[0]).toMatch(
+      /^Build pgaf-postgres:17 on every host/,
+    );
+  });
+});
+
+test('the settings are read back without the addresses of the routers', () => {
+  const {bootstrap} = readBack(clusterOf({}), routed, undefined) ?? {};
+  expect(bootstrap).toMatchObject({router, hba: [], databases: [database]});
+});
+
+test.each([
+  [['10.0.5.0/24'], ['10.0.0.13', '10.0.5.0/24']],
+  [['samenet'], ['::1', '10.0.0.11/24', '10.0.0.12/24', '10.0.0.13', '10.0.0.13/24', '127.0.0.1']],
+])('with from %j a router admits %j', (from, admits) => {
+  expect(routerOn(described({database: {...database, from}}), router, 'vm1').admits).toEqual(admits);
+});
+
+test('only the router beside the monitor sends through other routers', () => {
+  const ways = (host: string) => routerOn(described(), router, host).nodes.map(({way}) => way);
+  expect([ways('vm1'), ways('vm3')]).toEqual([
+    ['local', 'direct', 'direct'],
+    ['router', 'router', 'local'],
+  ]);
+});
+
+test.each<[Partial<BootstrapSettings>, Partial<HostSurvey>, string]>([
+  [{authentication: 'trust'}, {}, 'without a password'],
+  [{hba: ['host all all 10.0.0.0/24 trust']}, {}, 'without a password'],
+  [{network: 'bridge'}, {}, 'network: host'],
+  [{database: {...database, from: ['app.example.com']}}, {}, 'by the name app.example.com'],
+  [{router: {port: 5432, readPort: 5001}}, {}, 'port 5432'],
+  [{router: {port: 5001, readPort: 5001}}, {}, 'port 5001'],
+  [{}, {listeningPorts: [5000]}, 'port 5000'],
+  [{}, {router: {...noRouter, lacks: ['HAProxy with Lua']}}, 'lacks HAProxy with Lua'],
+  [{}, {...routed[0], containers: new Map()}, 'the monitor moves'],
+])('a router is refused with %j', (settings, survey, words) => {
+  const [check] = routerChecks(described(settings), {...madeHost('vm3'), ...survey});
+  expect([check?.result, JSON.stringify(check)]).toEqual(['fail', expect.stringContaining(words)]);
+});
+
+test('the ports of a running router are its own', () => {
+  expect(routed.flatMap(survey => routerChecks(described(), survey)).map(({result}) => result)).toEqual([
+    'pass',
+    'pass',
+    'pass',
+  ]);
+});

@@ -1,0 +1,110 @@
+import {beforeAll, expect, test} from 'vitest';
+import {parseRouterStatus} from '../../source/docker/router-status.ts';
+import {installPackages} from '../lab/machines/packages.ts';
+import {answer, stagedRouter} from './staged-router.ts';
+
+// The router's rules in a real HAProxy. What PostgreSQL really answers is tested in router.lab.test.ts.
+
+beforeAll(() => installPackages(() => undefined));
+
+const healthy = {a: answer('primary', {links: 2}), b: answer('standby'), c: answer('standby')};
+const refusedConnection = 'Connection refused';
+const full = 'FATAL:  remaining connection slots are reserved for non-replication superuser connections';
+
+async function healthyRouter() {
+  const router = await stagedRouter(healthy);
+  await router.sees('a=primary b=standby c=standby');
+  return router;
+}
+
+test('writes go to the primary, reads to each standby in turn, and pgaf reads that from the status', async () => {
+  const router = await healthyRouter();
+  expect(await router.open().ask()).toBe('a');
+  expect([await router.open('readPort').ask(), await router.open('readPort').ask()].sort()).toEqual(['b', 'c']);
+  expect(parseRouterStatus(`0|${router.status()}`)).toMatchObject({value: {writes: 'a', reads: ['b', 'c']}});
+  expect(await router.open('port', '127.0.0.9').ask()).toBe('closed');
+  await expect.poll(router.log, {timeout: 30_000}).toContain('refused a connection from 127.0.0.9');
+  expect(router.log()).not.toMatch(/WARNING|ALERT|error/);
+});
+
+test('a promotion ends the sessions of an old primary that still says it is one, and it never gets writes again', async () => {
+  const router = await healthyRouter();
+  const session = router.open();
+  expect(await session.ask()).toBe('a');
+  router.say({b: answer('read-only', {timeline: 2, links: 0}), c: refusedConnection});
+  await session.closed;
+  expect(await router.open().ask()).toBe('closed');
+  router.say({b: answer('primary', {timeline: 2, links: 0})});
+  await router.sees('a=replaced b=primary');
+  expect([await router.open().ask(), await router.open('readPort').ask()]).toEqual(['b', 'b']);
+  router.say({b: refusedConnection});
+  await router.sees('a=replaced b=silent');
+  expect(await router.open().ask()).toBe('closed');
+});
+
+test('a check that hangs stops new connections, and keeps the open ones until the node is read-only', async () => {
+  const router = await healthyRouter();
+  const session = router.open();
+  await session.ask();
+  router.say({a: 'hang'});
+  await router.sees('a=silent');
+  expect([await router.open().ask(), await session.ask()]).toEqual(['closed', 'a']);
+  expect(await router.open('readPort').ask()).toMatch(/b|c/);
+  router.say({a: answer('read-only')});
+  await session.closed;
+});
+
+test('a primary without a free connection stays the primary, also for a router that starts then', async () => {
+  const router = await healthyRouter();
+  router.say({a: full, c: refusedConnection});
+  await router.sees('a=full b=standby c=silent');
+  expect(await router.open().ask()).toBe('a');
+  const fresh = await stagedRouter({...healthy, a: full});
+  await fresh.sees('a=full b=standby c=standby');
+  expect(await fresh.open().ask()).toBe('a');
+});
+
+test('a standby that lags or does not stream gets no new reads, and keeps its queries', async () => {
+  const router = await healthyRouter();
+  router.say({c: answer('standby', {links: 0})});
+  await router.sees('c=not-streaming');
+  const query = router.open('readPort');
+  expect(await query.ask()).toBe('b');
+  router.say({a: answer('primary', {position: 2001})});
+  await router.sees('b=lagging');
+  expect([await router.open('readPort').ask(), await query.ask()]).toEqual(['a', 'b']);
+});
+
+test.each([
+  [
+    'a standby was promoted by hand',
+    {b: answer('primary', {timeline: 2, links: 0})},
+    'a=replaced b=second-primary c=standby',
+    'closed',
+  ],
+  ['two primaries have one timeline', {b: answer('primary')}, 'a=second-primary b=second-primary', 'closed'],
+  [
+    'a node of another cluster has a newer timeline',
+    {b: answer('primary', {timeline: 9, system: '8'})},
+    'a=primary b=other-cluster',
+    'a',
+  ],
+  [
+    'a standby is left on a dead timeline',
+    {b: answer('standby', {timeline: 2, links: 0})},
+    'a=primary b=not-streaming',
+    'a',
+  ],
+  [
+    'a standby streams a newer timeline',
+    {b: refusedConnection, c: answer('standby', {timeline: 2})},
+    'a=replaced b=silent',
+    'closed',
+  ],
+  ['both standbys are gone', {b: refusedConnection, c: refusedConnection}, 'a=primary b=silent c=silent', 'a'],
+  ['the primary refuses the check', {a: 'FATAL:  password authentication failed'}, 'a=refused', 'closed'],
+])('%s', async (_what, others, states, writes) => {
+  const router = await stagedRouter({...healthy, ...others});
+  await router.sees(states);
+  expect(await router.open().ask()).toBe(writes);
+});

@@ -1,0 +1,91 @@
+import {spawn} from 'node:child_process';
+import {once} from 'node:events';
+import {existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs';
+import {type AddressInfo, connect, createServer, type Server, type Socket} from 'node:net';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {onTestFinished} from 'vitest';
+import {routerFiles, routerService} from '../../source/bootstrap/files/router/router-service.ts';
+import {waitUntil} from '../lab/wait.ts';
+import {freePort} from '../ssh/sshd.ts';
+
+/** Stands for psql: it repeats what the test has written for its node. `hang` prints nothing, and any other text is its last error. */
+const psql = `#!/bin/sh
+while read -r line <"$PGAF_STATE/says-$7"; do
+  case $line in answer*) echo "$line";; hang) ;; *) echo "psql: error: connection failed: $line"; exit 2;; esac
+  sleep 0.2
+done
+`;
+
+export const answer = (role: string, {timeline = 1, position = 1001, links = 1, system = '700'} = {}) =>
+  `answer|${system}|${role}|${timeline}|${position}|${links}`;
+
+async function listening(onSocket?: (socket: Socket) => void): Promise<Server & {port: number}> {
+  const server = createServer(onSocket).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  return Object.assign(server, {port: (server.address() as AddressInfo).port});
+}
+
+/** The real router.sh, router.lua and HAProxy on loopback, in front of servers that answer with their names. */
+export async function stagedRouter(first: Record<string, string>, admits = ['127.0.0.1']) {
+  const folder = mkdtempSync(join(tmpdir(), 'pgaf-router-'));
+  const nodes = await Promise.all(
+    Object.keys(first).map(async name => {
+      const server = await listening(socket =>
+        socket.on('data', () => socket.write(name)).on('error', () => undefined),
+      );
+      return {name, address: '127.0.0.1', port: server.port, way: 'direct' as const, server};
+    }),
+  );
+  const say = (lines: Record<string, string>) => {
+    for (const {name, port} of nodes.filter(node => node.name in lines)) {
+      writeFileSync(join(folder, 'next'), `${lines[name]}\n`);
+      renameSync(join(folder, 'next'), join(folder, `says-${port}`));
+    }
+  };
+  say(first);
+  const router = {port: await freePort(), readPort: await freePort(), listens: '127.0.0.1', admits, nodes};
+  for (const [name, text] of routerFiles(router, folder)) writeFileSync(join(folder, name), text);
+  writeFileSync(join(folder, 'psql'), psql, {mode: 0o755});
+  const env = {...routerService(router, 'router').environment, PGAF_STATE: folder, PATH: `${folder}:/usr/bin:/bin`};
+  // Like a container, the namespace ends all of its processes with the first one.
+  const inside = ['unshare', '--pid', '--fork', '--kill-child', 'sh', join(folder, 'router.sh')];
+  const program = spawn('setpriv', ['--pdeathsig', 'KILL', ...inside], {env});
+  let log = '';
+  for (const stream of [program.stdout, program.stderr])
+    stream.on('data', chunk => {
+      log += chunk;
+    });
+  const sockets: Socket[] = [];
+  onTestFinished(async () => {
+    const closed = program.exitCode === null ? once(program, 'close') : undefined;
+    program.kill('SIGKILL');
+    await closed;
+    for (const socket of sockets) socket.destroy();
+    for (const {server} of nodes) server.close();
+    rmSync(folder, {recursive: true});
+  });
+  const status = () => (existsSync(join(folder, 'status')) ? readFileSync(join(folder, 'status'), 'utf8').trim() : '');
+  /** A session through the router. `ask` gives the name of its node, or `closed`. */
+  const open = (kind: 'port' | 'readPort' = 'port', localAddress = '127.0.0.1') => {
+    const socket = connect({host: '127.0.0.1', port: router[kind], localAddress}).on('error', () => undefined);
+    sockets.push(socket);
+    const closed = new Promise<string>(resolve => socket.on('close', () => resolve('closed')));
+    const ask = () => {
+      const named = new Promise<string>(resolve => socket.once('data', name => resolve(String(name))));
+      socket.write('?');
+      return Promise.race([named, closed]);
+    };
+    return {ask, closed};
+  };
+  const sees = async (words: string) => {
+    await waitUntil(
+      `the router sees ${words}`,
+      60_000,
+      () => program.exitCode !== null || status().includes(words),
+      50,
+    );
+    if (program.exitCode !== null) throw new Error(`the router has ended: ${log}`);
+  };
+  return {say, open, sees, status, log: () => log};
+}
