@@ -35,6 +35,7 @@ export const symptoms: Readonly<Record<string, readonly string[]>> = {
     'no-candidate',
   ],
   'A switchover or a failover does not end': ['R07', 'R13', 'R14', 'R41', 'R42', 'stuck-transition', 'wait'],
+  'The application cannot connect to its one address': ['router-down', 'router-disagrees'],
   'The application cannot log in': ['logins-refused', 'connections', 'certificate-expires', 'application-fails'],
   'The application logs in, and its writes fail': [
     'read-only',

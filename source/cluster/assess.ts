@@ -1,6 +1,7 @@
 import {resultOf, type Steps} from '../scheduling/steps.ts';
 import {gatherEvidence, type NodeEvidence} from './analysis/evidence.ts';
 import {replicationLag, replicationRow, timelineOf} from './analysis/lag.ts';
+import {assessRouter} from './analysis/routers.ts';
 import {type GroupSituation, situationsOf} from './analysis/situation.ts';
 import {writeProof} from './analysis/writable.ts';
 import type {Assessment, Finding, Found, NodeAssessment, Verdict} from './assessment.ts';
@@ -46,7 +47,9 @@ export function* assessInSteps(snapshot: Snapshot, now: number): Steps<Assessmen
   yield;
   const verdict = plainVerdict(verdictOf(evidence, situations, findings));
   const unexplained = unexplainedFindings(verdict, findings).map(written);
-  return orNothingCreated(snapshot, {verdict, nodes, findings: [...unexplained, ...findings]}, now);
+  const routers = evidence.snapshot.hosts.flatMap(host => assessRouter(host, evidence) ?? []);
+  const assessment = {verdict, nodes, ...(routers.length > 0 && {routers}), findings: [...unexplained, ...findings]};
+  return orNothingCreated(snapshot, assessment, now);
 }
 
 /** Sorts the nodes by group if the formation has several groups. Otherwise the nodes keep the order of the configuration. */

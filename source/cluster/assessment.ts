@@ -1,6 +1,7 @@
 import type {FindingCode} from './codes/finding-code.ts';
 import type {Lsn} from './lsn.ts';
 import type {Problem} from './problem.ts';
+import type {RouterAssessment} from './readings/router-reading.ts';
 import type {Move, Remedy} from './remedies/remedy.ts';
 import type {ReplicationState} from './replication-state.ts';
 
@@ -8,6 +9,8 @@ import type {ReplicationState} from './replication-state.ts';
 export type Assessment = {
   verdict: Verdict;
   nodes: readonly NodeAssessment[];
+  /** Absent if the configuration has no router. */
+  routers?: readonly RouterAssessment[];
   /** The findings, worst first. */
   findings: readonly Finding[];
 };

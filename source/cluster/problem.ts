@@ -49,6 +49,7 @@ export type ProblemKind =
   | 'monitor-schema'
   | 'formation-unknown'
   | 'postgres-down'
+  | 'router-hangs'
   | 'no-free-connection'
   | 'query'
   // pgaf itself

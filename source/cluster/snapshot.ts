@@ -4,6 +4,7 @@ import type {ClusterTime} from './cluster-clock.ts';
 import type {Lsn} from './lsn.ts';
 import type {ArchiveBackups, LocalBackups} from './readings/backup-readings.ts';
 import type {ContainerChecks} from './readings/container-checks.ts';
+import type {RouterReading} from './readings/router-reading.ts';
 import type {SeldomReading, ServerActivity} from './readings/server-readings.ts';
 import type {ReplicationState} from './replication-state.ts';
 import type {Sample} from './sample.ts';
@@ -61,6 +62,9 @@ export type HostSnapshot = {
   /** The configured containers of this host. */
   node: {container: string; port: number} | undefined;
   monitor: {container: string; port: number} | undefined;
+  router?: {container: string; port: number; readPort: number};
+  /** Where the router sends. Absent until its container runs. */
+  routing?: Sample<RouterReading> | undefined;
   /** The SSH connection to the host. Undefined while the first attempt is still under way. */
   link: Sample<HostLink> | undefined;
   containers: Sample<readonly Container[]> | undefined;

@@ -31,6 +31,7 @@ export function statusDocument(snapshot: Snapshot, assessment: Assessment, taken
       numberSyncStandbys: reading?.formation.numberSyncStandbys ?? null,
       synchronousStandbyNames: reading?.synchronousStandbyNames ?? null,
     },
+    ...(assessment.routers && {routers: assessment.routers}),
     hosts: snapshot.hosts.map(host => ({
       name: host.name,
       address: host.address,

@@ -49,6 +49,15 @@ export function findContainer(
   });
 }
 
+/** The hosts whose router a word names: `router`, the name of its container, or one of these with `@HOST`. */
+export function routersNamed(word: string, hosts: readonly HostConfiguration[]): readonly HostConfiguration[] {
+  return hosts.filter(
+    ({name, router}) =>
+      router !== undefined &&
+      ['router', router.container].some(each => word === each || word === containerAt(each, name)),
+  );
+}
+
 function describe({container, host, role}: SessionContainer, nodes: readonly KnownNode[]): string {
   const node = nodes.find(each => each.host === host && each.container === container);
   const what = role === 'monitor' ? 'the monitor' : node === undefined ? undefined : `node ${node.name}`;

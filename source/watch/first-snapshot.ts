@@ -20,6 +20,7 @@ export function firstSnapshot(cluster: ClusterConfiguration, readOnly: boolean):
       address: host.ssh.address,
       ...(host.docker.join(' ') === 'docker' ? {} : {docker: host.docker}),
       ...placesIn(host),
+      ...(host.router && {router: host.router}),
       link: undefined,
       containers: undefined,
       postgres: undefined,

@@ -1,3 +1,4 @@
+import {containerOfRouter} from '../cluster/analysis/routers.ts';
 import {current, problemOf} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 
@@ -15,7 +16,13 @@ export function isSettled(snapshot: Snapshot): boolean {
     const hasLooks =
       (host.node === undefined || (host.nodeDisk !== undefined && host.nodeSetup !== undefined)) &&
       (host.monitor === undefined || (host.monitorDisk !== undefined && host.monitorSetup !== undefined));
-    return host.containers !== undefined && (host.node === undefined || host.postgres !== undefined) && hasLooks;
+    const hasRouting = containerOfRouter(host)?.state !== 'running' || host.routing !== undefined;
+    return (
+      host.containers !== undefined &&
+      (host.node === undefined || host.postgres !== undefined) &&
+      hasLooks &&
+      hasRouting
+    );
   });
   const monitorHost = snapshot.hosts.find(host => host.monitor !== undefined);
   const monitorAway = monitorHost?.link !== undefined && 'error' in monitorHost.link;

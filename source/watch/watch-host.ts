@@ -4,6 +4,7 @@ import type {HostConfiguration} from '../config/configuration.ts';
 import {type DiskWatch, watchDisk} from '../docker/container-disk.ts';
 import {watchContainers} from '../docker/docker.ts';
 import {identify} from '../docker/identify.ts';
+import {watchRouter} from '../docker/router-status.ts';
 import {searchOwners} from '../docker/search-owners.ts';
 import {lookIntoNode} from '../postgres/node-look.ts';
 import {watchPostgres} from '../postgres/postgres.ts';
@@ -53,7 +54,7 @@ export function watchHost(
     change({link});
   });
   const watches: {refresh(): void; close(): void; lookAgain?(): Promise<void>}[] = [];
-  const {docker, node, monitor} = configuration;
+  const {docker, node, monitor, router} = configuration;
   const sessions = hostSessions(change);
   const monitorOptions = () =>
     monitor && {host: connection, docker, container: monitor.container, port: monitor.port, clock: environment};
@@ -86,13 +87,26 @@ export function watchHost(
     change(placesIn(configuration));
     watch();
   });
+  let routing: {close(): void} | undefined;
+  const followRouter = (containers: readonly Container[]) => {
+    const container = containers.find(({name, state}) => name === router?.container && state === 'running')?.name;
+    if (container !== undefined)
+      routing ??= watchRouter({host: connection, docker, container}, environment, sample => change({routing: sample}));
+    else if (routing !== undefined) {
+      routing.close();
+      routing = undefined;
+      change({routing: undefined});
+    }
+  };
   const watch = () => {
     const owners = searchOwners(connection, docker, [node ?? [], monitor ?? []].flat());
     const onContainers = (sample: Sample<readonly Container[]>) => {
       change({containers: sample});
       const present = current(sample);
       identifier?.see(present ?? []);
-      if (present !== undefined) void names.see(present);
+      if (present === undefined) return;
+      followRouter(present);
+      void names.see(present);
     };
     const containers = watchContainers(connection, docker, onContainers, environment, owners, environment.once);
     watches.push(containers);
@@ -181,6 +195,7 @@ export function watchHost(
       closed = true;
       unsubscribe();
       sessions.use({});
+      routing?.close();
       identifier?.close();
       for (const each of watches) each.close();
     },

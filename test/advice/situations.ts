@@ -10,6 +10,7 @@ import type {
   Snapshot,
 } from '../../source/cluster/snapshot.ts';
 import type {World} from '../../source/simulator/model/world.ts';
+import {withRouters} from '../snapshots/routers.ts';
 import {accessRules, parameter, type SetupChanges, setupReading} from '../snapshots/setup.ts';
 import {applicationSituations} from './application-situations.ts';
 import type {Staged} from './staged.ts';
@@ -20,6 +21,11 @@ const refused =
 
 /** For every finding there is one: a new code without a situation is an error of types. */
 export const situations: Readonly<Record<FindingCode, Staged>> = {
+  'router-down': {steps: [], seen: withRouters({vm2: 'exited'})},
+  'router-disagrees': {
+    steps: [],
+    seen: withRouters({vm2: {writes: undefined, reads: [], nodes: [{name: 'pg_node1', state: 'silent'}]}}),
+  },
   R03: {steps: ['5 kill pg_node2', '5 kill pg_node3']},
   R04: {steps: ['5 kill pg_node2', '5 kill pg_node3', '7 priority pg_node2 60']},
   R05: {steps: ['5 kill pg_node3', '8 poweroff vm1'], holds: /lost for good/},

@@ -11,7 +11,7 @@ export const performTimesOut: readonly number[] = [6, 12];
 export const lossOnTheWay =
   'if a machine fails in these seconds, even that of a standby or the monitor, writes may stop until it is back';
 
-/** How long an action waits for a reporting standby to follow the new primary. No action waits for a standby that needs a base backup. */
+/** How long an action waits for a reporting standby, or a router, to follow the new primary. No action waits for a standby that needs a base backup. */
 const followSeconds = 20;
 
 /**
@@ -44,7 +44,14 @@ export function anotherPrimary(
   const follower = isAlone(primary) ? followerOf(reading, primary) : undefined;
   if (follower !== undefined)
     return {state: 'pending', waitingFor: `${follower.name} to follow ${primary.name}: ${statesOf(follower)}`};
-  const message = `${primary.name} is the primary on the monitor, timeline ${primary.timeline}`;
+  const behind = (now.assessment.routers ?? [])
+    .filter(({state, writes}) => state === 'running' && writes !== primary.name)
+    .map(({host}) => host)
+    .join(' and ');
+  if (behind !== '' && primary.stateAgeSeconds <= followSeconds)
+    return {state: 'pending', waitingFor: `the router on ${behind} to send writes to ${primary.name}`};
+  const late = behind === '' ? '' : `. The router on ${behind} does not send writes to it`;
+  const message = `${primary.name} is the primary on the monitor, timeline ${primary.timeline}${late}`;
   return {
     state: 'done',
     message: isAlone(primary)

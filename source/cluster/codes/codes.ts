@@ -5,6 +5,7 @@ import type {ExplainedCode} from './explained-code.ts';
 import {hostCodes} from './hosts.ts';
 import {monitorCodes} from './monitor.ts';
 import {nodeCodes} from './nodes.ts';
+import {routerCodes} from './routers.ts';
 import {serverCodes} from './servers.ts';
 import {settingCodes} from './settings.ts';
 import {setupCodes} from './setup.ts';
@@ -17,7 +18,7 @@ export const codeTopics: ReadonlyArray<{title: string; codes: readonly Explained
   {title: 'The monitor', codes: monitorCodes},
   {title: 'Nodes and containers', codes: nodeCodes},
   {title: 'Nodes that do not start or connect', codes: startCodes},
-  {title: 'The application', codes: applicationCodes},
+  {title: 'The application', codes: [...applicationCodes, ...routerCodes]},
   {title: 'PostgreSQL and its clients', codes: serverCodes},
   {title: 'How the servers are set up', codes: setupCodes},
   {title: 'Hosts, Docker and disks', codes: hostCodes},

@@ -93,6 +93,8 @@ export const findingCodes = [
   'read-only',
   'replay-paused',
   'sequence-runs-out',
+  'router-disagrees',
+  'router-down',
   'single',
   'slot-keeps-wal',
   'small-shared-memory',

@@ -20,6 +20,7 @@ import {pastFindings} from './past-findings.ts';
 import {reachFindings} from './reach-findings.ts';
 import {withReasons} from './reason-findings.ts';
 import {replicationFindings} from './replication-findings.ts';
+import {routerFindings} from './router-findings.ts';
 import {serverFindings} from './server-findings.ts';
 import {settingsFindings} from './settings-findings.ts';
 import {slotFindings} from './slot-findings.ts';
@@ -45,6 +46,7 @@ const rules: readonly Rule[] = [
   ofNodes(wrongClusterFindings),
   ofNodes(identityFindings),
   ofGroups(nodeFindings),
+  routerFindings,
   ofGroups(latentFlawFindings),
   monitorFlawFindings,
   ofGroups(pastFindings),

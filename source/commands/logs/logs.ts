@@ -15,6 +15,7 @@ import {fileInput, streamInput} from '../../logs/saved/saved-log.ts';
 import {logLevels} from '../../logs/severity.ts';
 import {secondsSince} from '../../logs/since.ts';
 import {dockerLogInput, postgresLogInput} from '../../logs/sources/container-inputs.ts';
+import {routersNamed} from '../../session/find-container.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {openHost} from '../../ssh/keep-connected.ts';
 import {isLightByEnvironment} from '../../terminal/background.ts';
@@ -199,7 +200,10 @@ async function findContainers(
   if (others.length === 0) return {cluster: cluster.value, containers: all};
   const found = new Set<FoundContainer>();
   for (const name of others) {
-    const ofHost = all.filter(({host}) => host.name === name);
+    const routers = routersNamed(name, cluster.value.hosts);
+    const ofHost = all.filter(
+      ({host, container}) => host.name === name || (routers.includes(host) && container === host.router?.container),
+    );
     const one = ofHost.length > 0 ? undefined : await findByName(name, cluster.value, answerMs);
     if (one?.ok === false) {
       const remedy = `${one.problem.remedy ?? ''}; for a saved log, type its path: ./${name}`;
@@ -214,7 +218,9 @@ async function findContainers(
 
 function containersOf({hosts}: ClusterConfiguration): readonly FoundContainer[] {
   return hosts.flatMap(host => {
-    const names = [host.node?.container, host.monitor?.container].filter(name => name !== undefined);
+    const names = [host.node?.container, host.monitor?.container, host.router?.container].filter(
+      name => name !== undefined,
+    );
     return [...new Set(names)].map(container => ({host, container}));
   });
 }

@@ -1,5 +1,6 @@
 import type {Assessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
+import {routerRows} from '../../cluster/readings/router-reading.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {findingLines} from '../../cluster/verdict/finding-text.ts';
@@ -20,6 +21,9 @@ export function statusText(snapshot: Snapshot, assessment: Assessment, width = N
     monitorLine(snapshot),
     '',
     ...nodeTable(assessment.nodes, width),
+    ...routerRows(assessment.routers ?? []).map(
+      ({hosts, words}) => `  router on ${hosts}: ${words.replaceAll('→', '->')}`,
+    ),
     ...hostLines(snapshot),
     ...findingLines(assessment.findings),
   ]

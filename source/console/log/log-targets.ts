@@ -6,7 +6,7 @@ import {current, type Sample} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {HostConfiguration} from '../../config/configuration.ts';
 import {compareClocks} from '../../logs/compare-clocks.ts';
-import {findContainer} from '../../session/find-container.ts';
+import {findContainer, routersNamed} from '../../session/find-container.ts';
 
 /** A container whose logs are shown. `name` is the name of its node, or else of the container. */
 export type LogTarget = {name: string; host: string; container: string};
@@ -16,8 +16,8 @@ export function allTargets(
   hosts: readonly HostConfiguration[],
   nodes: readonly Pick<NodeAssessment, 'name' | 'host' | 'container'>[],
 ): readonly LogTarget[] {
-  const targets = hosts.flatMap(({name: host, node, monitor}) =>
-    [...new Set([node?.container, monitor?.container])]
+  const targets = hosts.flatMap(({name: host, node, monitor, router}) =>
+    [...new Set([node?.container, monitor?.container, router?.container])]
       .filter(container => container !== undefined)
       .map(container => {
         const known = nodes.find(each => each.host === host && each.container === container);
@@ -45,7 +45,7 @@ export function renamedContainers(
   });
 }
 
-/** Resolves typed words into containers. A word is a node, a container, a host, `monitor`, or `all`. */
+/** Resolves typed words into containers. A word is a node, a container, a host, `monitor`, `router`, or `all`. */
 export function namedTargets(
   words: readonly string[],
   hosts: readonly HostConfiguration[],
@@ -54,6 +54,11 @@ export function namedTargets(
   const all = allTargets(hosts, nodes);
   const found = new Set<LogTarget>();
   for (const word of words) {
+    const routers = routersNamed(word, hosts);
+    for (const target of all)
+      if (routers.some(({name, router}) => name === target.host && router?.container === target.container))
+        found.add(target);
+    if (routers.length > 0) continue;
     const one = findContainer(word, hosts, nodes);
     if (!one.ok && word !== 'all') return one;
     const isMeant = ({host, container}: LogTarget) =>

@@ -19,6 +19,7 @@ import {
 import {useConsole} from '../hooks.tsx';
 import {fittingCharts, LagCharts} from './lag-charts.tsx';
 import {NodeTable, nodeTableHeight} from './node-table.tsx';
+import {RouterLines, routerLineCount} from './router-lines.tsx';
 
 /** With at least this many rows, each part of the screen gets a heading. With fewer, a blank row separates the parts. */
 const roomyHeight = 24;
@@ -35,8 +36,9 @@ export const ClusterScreen = memo((): ReactNode => {
   const chosen = useConsole(chosenIndex);
   const tableRows = Math.min(useConsole(nodeTableHeight), Math.max(2, height - leastFindings - 1));
   const heading = height >= roomyHeight ? 1 : 0;
+  const routerRows = Math.min(useConsole(routerLineCount), Math.max(0, height - tableRows - leastFindings - 3));
   const gap = height - tableRows < 5 ? 0 : 1;
-  const room = height - tableRows - gap;
+  const room = height - tableRows - routerRows - gap;
   const list = useMemo(
     () => findingList(findings, chosen, columns, room, heading),
     [findings, chosen, columns, room, heading],
@@ -45,6 +47,11 @@ export const ClusterScreen = memo((): ReactNode => {
   return (
     <>
       <NodeTable height={tableRows} />
+      {routerRows > 0 && (
+        <Area rows={routerRows}>
+          <RouterLines />
+        </Area>
+      )}
       <Part title="FINDINGS" top={gap}>
         <Findings list={list} chosen={chosen === undefined ? undefined : findings[chosen]} />
       </Part>

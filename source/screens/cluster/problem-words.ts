@@ -28,6 +28,7 @@ export const problemWords: Readonly<Record<ProblemKind, string>> = {
   'monitor-tls': 'mon tls',
   'monitor-schema': 'mon schema',
   'formation-unknown': 'formation',
+  'router-hangs': 'hangs',
   'postgres-down': 'no postgres',
   'no-free-connection': 'no connection free',
   query: 'psql error',

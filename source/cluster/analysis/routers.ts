@@ -1,0 +1,29 @@
+import type {RouterAssessment, RouterReading} from '../readings/router-reading.ts';
+import {current, problemOf} from '../sample.ts';
+import type {Container, HostSnapshot} from '../snapshot.ts';
+import type {Evidence} from './evidence.ts';
+
+/** A router is asked every second. An older answer does not describe the present. */
+const currentMs = 5000;
+
+/** The present answer of a host's router. */
+export function routerReading({routing}: HostSnapshot, now: number): RouterReading | undefined {
+  return routing !== undefined && now - routing.at <= currentMs ? current(routing) : undefined;
+}
+
+export function containerOfRouter({containers, router}: HostSnapshot): Container | undefined {
+  return current(containers)?.find(({name}) => name === router?.container);
+}
+
+/** The router of a host, if the configuration has one. */
+export function assessRouter(host: HostSnapshot, {now, nodeOn}: Evidence): RouterAssessment | undefined {
+  if (host.router === undefined) return undefined;
+  const reading = routerReading(host, now);
+  const container = containerOfRouter(host);
+  const place = {host: host.name, ...host.router, writes: null, reads: []};
+  if ((nodeOn(host)?.gone ?? null) !== null) return {...place, state: 'down'};
+  if (current(host.containers) !== undefined && container?.state !== 'running')
+    return {...place, state: container === undefined ? 'missing' : 'down'};
+  if (reading !== undefined) return {...place, state: 'running', writes: reading.writes ?? null, reads: reading.reads};
+  return {...place, state: problemOf(host.routing)?.kind === 'router-hangs' ? 'down' : 'unknown'};
+}

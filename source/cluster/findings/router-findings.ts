@@ -1,0 +1,116 @@
+import type {Evidence} from '../analysis/evidence.ts';
+import {assessRouter, containerOfRouter, routerReading} from '../analysis/routers.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
+import {stopsSome} from '../application/served.ts';
+import type {Found} from '../assessment.ts';
+import type {RouterAssessment, RouterReading} from '../readings/router-reading.ts';
+import {advice, inCase, look, onHost, type Remedy} from '../remedies/remedy.ts';
+import {problemOf} from '../sample.ts';
+import type {HostSnapshot} from '../snapshot.ts';
+
+/** A router needs about a second to follow a new primary, and pgaf another one to see that. */
+const followSeconds = 8;
+
+/** Routers that are down, or do not send writes to the primary. Only the applications that use such a router fail. */
+export function routerFindings(evidence: Evidence, [situation]: readonly GroupSituation[]): readonly Found[] {
+  const primary = situation?.group.primary;
+  const isSettled = primary?.proof.writable === true && (primary.stateAge ?? followSeconds) >= followSeconds;
+  const registered = evidence.nodes.flatMap(({row}) =>
+    row === undefined || row.assignedState === 'dropped' ? [] : row.name,
+  );
+  const routers = evidence.snapshot.hosts.flatMap(host => {
+    const router = assessRouter(host, evidence);
+    return router === undefined ? [] : [{host, router}];
+  });
+  const missing = routers.filter(({router}) => router.state === 'missing').map(({host}) => host.name);
+  const working = routers.find(({router}) => router.writes !== null && router.writes === primary?.name)?.host;
+  return [
+    ...routers.flatMap(({host, router}) => {
+      if (router.state === 'down') return [downFinding(host, router, working, evidence)];
+      const reading = router.state === 'running' ? routerReading(host, evidence.now) : undefined;
+      if (reading === undefined || !isSettled) return [];
+      return reading.writes === primary.name
+        ? blindFindings(router, reading, registered)
+        : [wrongFinding(router, reading, primary.name)];
+    }),
+    ...(missing.length === 0 || registered.length === 0 ? [] : [missingFinding(missing)]),
+  ];
+}
+
+function downFinding(
+  host: HostSnapshot,
+  router: RouterAssessment,
+  working: HostSnapshot | undefined,
+  evidence: Evidence,
+): Found {
+  const {container, port} = router;
+  const title = `the router on ${host.name} is down: an application that connects to ${host.address}:${port} cannot write`;
+  const found = {code: 'router-down', node: null, title} as const;
+  if ((evidence.nodeOn(host)?.gone ?? null) !== null)
+    return {
+      ...found,
+      severity: 'warning',
+      evidence: [`nothing on ${host.name} answers`],
+      remedy: `Until ${host.name} is back, give that application the address of another router${working === undefined ? '' : `: ${working.address}:${port}`}`,
+    };
+  const state = containerOfRouter(host)?.state;
+  const verb = state === 'paused' ? 'unpause' : state === 'running' ? 'restart' : 'start';
+  const cause = look(host.name, `docker logs --tail 20 ${container}`);
+  return {
+    ...found,
+    ...stopsSome,
+    evidence: [state === 'running' ? (problemOf(host.routing)?.message ?? '') : `its container is ${state}`],
+    remedy:
+      state === 'restarting' ? advice`Read why it exits: ${cause}` : [onHost(host.name, `docker ${verb} ${container}`)],
+  };
+}
+
+function missingFinding(hosts: readonly string[]): Found {
+  return {
+    ...{code: 'router-down', severity: 'warning', node: null},
+    title: `the configuration has a router, but ${hosts.join(', ')} ${hosts.length === 1 ? 'has' : 'have'} no container for it`,
+    evidence: [],
+    remedy: 'Create it, which stops no node: `pgaf bootstrap`',
+  };
+}
+
+function wrongFinding(router: RouterAssessment, reading: RouterReading, primary: string): Found {
+  const state = reading.nodes.find(({name}) => name === primary)?.state;
+  return {
+    ...{code: 'router-disagrees', node: null, ...stopsSome},
+    title: `the router on ${router.host} sends writes to ${reading.writes ?? 'no node'}, but ${primary} is the primary`,
+    evidence: [`it sees ${reading.nodes.map(({name, state}) => `${name} as ${state}`).join(', ')}`],
+    remedy: remedyFor(router, primary, state),
+  };
+}
+
+/** A router that cannot follow a failover to one of the standbys. */
+function blindFindings(
+  router: RouterAssessment,
+  {nodes}: RouterReading,
+  registered: readonly string[],
+): readonly Found[] {
+  const stateOf = (node: string) => nodes.find(({name}) => name === node)?.state;
+  const node = registered.find(name => stateOf(name) === undefined || stateOf(name) === 'refused');
+  if (node === undefined) return [];
+  return [
+    {
+      ...{code: 'router-disagrees', severity: 'warning', node: null},
+      title: `the router on ${router.host} would not follow a failover to ${node}`,
+      evidence: [
+        stateOf(node) === undefined ? 'it does not know that node' : 'that node refuses the login of its check',
+      ],
+      remedy: remedyFor(router, node, stateOf(node)),
+    },
+  ];
+}
+
+function remedyFor({host, container}: RouterAssessment, node: string, state: string | undefined): Remedy {
+  const log = look(host, `docker logs --tail 20 ${container}`);
+  if (state === undefined) return 'Give the routers the present list of nodes: `pgaf bootstrap --rolling`';
+  if (state === 'refused')
+    return advice`Read why the login fails: ${log}. \`pgaf bootstrap\` writes the lines of pg_hba.conf again`;
+  if (state === 'replaced')
+    return advice`The router has seen a newer timeline than that of ${node}. If that other node is stopped for good, let the router forget it: ${inCase(onHost(host, `docker restart ${container}`))}`;
+  return advice`Read what the router says of ${node}: ${log}`;
+}

@@ -1,0 +1,43 @@
+/** What a router says of itself. The names are those of the nodes. */
+export type RouterReading = {
+  /** The node that gets new connections for writes; undefined if the router refuses them. */
+  writes: string | undefined;
+  reads: readonly string[];
+  /** What the router takes each node for: `primary`, `standby`, `silent`, … docs/router.md lists the words. */
+  nodes: readonly {name: string; state: string}[];
+};
+
+/** A router as the console and `status --json` show it. It is `down` only with evidence, and `unknown` while pgaf cannot ask. */
+export type RouterAssessment = {
+  host: string;
+  container: string;
+  port: number;
+  readPort: number;
+  state: 'running' | 'down' | 'missing' | 'unknown';
+  writes: string | null;
+  reads: readonly string[];
+};
+
+/** Groups the routers that do the same, and says that in words: `:5000 → pg_node1`. */
+export function routerRows(
+  routers: readonly RouterAssessment[],
+): readonly {hosts: string; words: string; isWell: boolean}[] {
+  const wordsOf = ({state, port, readPort, writes, reads}: RouterAssessment) =>
+    ({
+      running: `:${port} → ${writes ?? 'no node'}  :${readPort} → ${reads.join(', ') || 'no node'}`,
+      down: 'down',
+      missing: 'not created',
+      unknown: 'not known',
+    })[state];
+  const hostsOf = (same: readonly RouterAssessment[]) => {
+    const names = same.map(({host}) => host).join(' ');
+    if (same.length === 1) return names;
+    if (same.length === routers.length) return `all ${same.length}`;
+    return names.length <= 16 ? names : `${same.length} of ${routers.length}`;
+  };
+  return [...Map.groupBy(routers, wordsOf)].map(([words, same]) => ({
+    hosts: hostsOf(same),
+    words,
+    isWell: same.every(({writes}) => writes !== null),
+  }));
+}

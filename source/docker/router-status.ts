@@ -1,0 +1,69 @@
+import {bad, good, type Outcome} from '../cluster/problem.ts';
+import type {RouterReading} from '../cluster/readings/router-reading.ts';
+import {failed, type Sample} from '../cluster/sample.ts';
+import type {AdapterClock} from '../scheduling/back-off.ts';
+import type {HostConnection} from '../ssh/host-connection.ts';
+import {dockerExec} from './docker.ts';
+import {keepRunning} from './keep-running.ts';
+
+/** Answers each line of its input with the time and the status that router.lua has written. It starts no program, and ends with its input. */
+export const routerStatusScript =
+  'while read -r _; do status=; read -r now _ </proc/uptime; [ ! -f /tmp/status ] || read -r status </tmp/status; echo "$now|$status"; done';
+
+/** A router whose status is older than this refuses connections. */
+const hangsSeconds = 4;
+
+/** Parses a line of `routerStatusScript`. Returns undefined for any other line, and for a router that has just started. */
+export function parseRouterStatus(line: string): Outcome<RouterReading> | undefined {
+  const [, now, at, writes, reads = '', nodes = ''] =
+    /^([\d.]+)\|([\d.]+)\|([\w.-]*)\|([\w.,-]*)\|([\w.= -]*)$/.exec(line) ?? [];
+  if (writes === undefined) return undefined;
+  if (Number(now) - Number(at) > hangsSeconds) return bad('router-hangs', 'HAProxy has stopped choosing nodes');
+  return good({
+    writes: writes === '' ? undefined : writes,
+    reads: reads.split(',').filter(name => name !== ''),
+    nodes: [...nodes.matchAll(/([\w.-]+)=([\w-]+)/g)].map(([, name = '', state = '']) => ({name, state})),
+  });
+}
+
+/** Asks a running router once a second where it sends. */
+export function watchRouter(
+  {host, docker, container}: {host: HostConnection; docker: readonly string[]; container: string},
+  clock: AdapterClock,
+  listener: (sample: Sample<RouterReading>) => void,
+): {close(): void} {
+  const source = `${container}@${host.name}`;
+  let asking: NodeJS.Timeout | undefined;
+  const tell = (outcome: Outcome<RouterReading>) => {
+    const at = clock.now();
+    listener(outcome.ok ? {value: outcome.value, at, source} : failed(undefined, outcome.problem, at, source));
+  };
+  const kept = keepRunning({
+    ...{host, clock, deadlineMs: 10_000, settledAfterMs: 5000, stdin: true},
+    argv: async () => good(dockerExec(docker, container, ['sh', '-c', routerStatusScript], {interactive: true})),
+    started(process) {
+      let rest = '';
+      process.stdout.on('data', (chunk: Buffer) => {
+        const lines = (rest + chunk.toString()).split('\n');
+        rest = lines.pop()?.slice(-4096) ?? '';
+        const outcome = parseRouterStatus(lines.at(-1) ?? '');
+        if (outcome !== undefined) tell(outcome);
+      });
+      const ask = () => process.write('\n');
+      asking = setInterval(ask, 1000);
+      ask();
+    },
+    ended({problem, stderr}) {
+      clearInterval(asking);
+      tell(
+        problem === undefined ? bad('command-failed', stderr.trim() || 'the router has ended') : {ok: false, problem},
+      );
+    },
+  });
+  return {
+    close() {
+      clearInterval(asking);
+      kept.close();
+    },
+  };
+}

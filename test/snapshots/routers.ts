@@ -1,0 +1,35 @@
+import type {RouterReading} from '../../source/cluster/readings/router-reading.ts';
+import {current} from '../../source/cluster/sample.ts';
+import type {Container, Snapshot} from '../../source/cluster/snapshot.ts';
+
+/** What a router says while pg_node1 is the primary of three nodes. */
+export const usualRouting: RouterReading = {
+  writes: 'pg_node1',
+  reads: ['pg_node2', 'pg_node3'],
+  nodes: ['primary', 'standby', 'standby'].map((state, index) => ({name: `pg_node${index + 1}`, state})),
+};
+
+/** Gives every host a router. `others` has the hosts, as vm1 to vm3, whose router says something else, is in another state, or is missing. */
+export function withRouters(others: Readonly<Record<string, RouterReading | Container['state'] | 'missing'>> = {}) {
+  return (snapshot: Snapshot): Snapshot => ({
+    ...snapshot,
+    hosts: snapshot.hosts.map(host => {
+      const router = {container: 'orders_router', port: 5000, readPort: 5001};
+      const other = others[`vm${host.name.at(-1)}`] ?? usualRouting;
+      const [first, ...rest] = current(host.containers) ?? [];
+      if (first === undefined || host.containers === undefined || other === 'missing') return {...host, router};
+      const state = typeof other === 'string' ? other : 'running';
+      const containers = {
+        ...host.containers,
+        value: [first, ...rest, {...first, id: 'router', name: router.container, state}],
+      };
+      const at = host.postgres?.at ?? containers.at;
+      return {
+        ...host,
+        router,
+        containers,
+        ...(typeof other !== 'string' && {routing: {value: other, at, source: 'router'}}),
+      };
+    }),
+  });
+}
