@@ -1,6 +1,7 @@
 import {applicationFileName, isApplicationFile} from '../bootstrap/files/application.ts';
 import {surveyFolder} from '../bootstrap/survey/host/folder.ts';
 import {type HiddenFile, readHostFile} from '../bootstrap/survey/host/read-host-file.ts';
+import {containerOfRouter} from '../cluster/analysis/routers.ts';
 import type {Problem} from '../cluster/problem.ts';
 import {latest, problemOf} from '../cluster/sample.ts';
 import type {HostSnapshot, MonitorReading, Snapshot} from '../cluster/snapshot.ts';
@@ -35,6 +36,8 @@ export type HostFacts = {
   storage: NodeStorage | undefined;
   /** The port of the host that leads to that node, where Docker publishes one. */
   published?: number;
+  /** The host's router runs. */
+  hasRouter?: boolean;
 };
 
 const deadlineMs = 8000;
@@ -54,7 +57,11 @@ export async function findConnection(
       : hostFacts(configuration, host, connection, database);
   });
   const [facts, uris] = await Promise.all([Promise.all(found), urisOf(configuration, hosts, connectionTo)]);
-  const withPorts = facts.map(each => ({...each, ...publishedPort(hosts.find(({name}) => name === each.host))}));
+  const withPorts = facts.map(each => {
+    const host = hosts.find(({name}) => name === each.host);
+    const hasRouter = host !== undefined && containerOfRouter(host)?.state === 'running';
+    return {...each, ...publishedPort(host), ...(hasRouter && {hasRouter})};
+  });
   return {hosts: withPorts, monitor: latest(monitor)?.value, ...uris};
 }
 

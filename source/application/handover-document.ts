@@ -1,6 +1,6 @@
 import {urlVariables} from '../bootstrap/files/application.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
-import {type Handover, urlsOf} from './handover.ts';
+import {type Handover, routerUrl, urlsOf} from './handover.ts';
 import {tryCommand} from './handover-text.ts';
 import type {KnownBackup} from './last-backup.ts';
 
@@ -16,6 +16,10 @@ export function handoverDocument(
   return {
     ...{cluster: configuration.name, formation: configuration.formation},
     ...{writes, reads, readsWithLibpq16: `${reads}&load_balance_hosts=random`},
+    routers: handover.routers.map(({address, port, readPort}) => ({
+      writes: routerUrl(handover, address, port, showPassword ? password : undefined),
+      reads: routerUrl(handover, address, readPort, showPassword ? password : undefined),
+    })),
     ...{database, user: user ?? null, sslMode, nodes},
     ...{tryCommand: tryCommand(configuration, handover), passwordKnown: password !== undefined},
     ...(showPassword ? {password: password ?? null} : {}),

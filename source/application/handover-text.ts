@@ -2,7 +2,7 @@ import {urlVariables} from '../bootstrap/files/application.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
 import {pastedCommand} from '../ssh/quote.ts';
-import {type Handover, urlsOf} from './handover.ts';
+import {type Handover, routerUrl, urlsOf} from './handover.ts';
 import {type KnownBackup, lastBackupText} from './last-backup.ts';
 import type {NodeStorage} from './node-storage.ts';
 
@@ -16,9 +16,14 @@ export function handoverLines(
 ): readonly string[] {
   const {file, password, data, notes} = handover;
   const urls = urlsOf(handover, showPassword ? password : undefined);
+  const routed = routerLines(handover, showPassword ? password : undefined);
   const rows: readonly (readonly [string, readonly string[]])[] = [
+    ...(routed.length === 0 ? [] : [['Router', routed] as const]),
     ['Writes', [urls.writes]],
     ['Reads', [urls.reads, 'libpq 16 or newer: add &load_balance_hosts=random to use all standbys']],
+    ...(routed.length > 0
+      ? []
+      : [['One host', ['for a driver that takes no list of hosts: pgaf connect --router']] as const]),
     ['Try it', [tryCommand(configuration, handover)]],
     [
       'Password',
@@ -41,6 +46,17 @@ export function handoverLines(
     values.map((value, index) => `${(index === 0 ? name : '').padEnd(width)}  ${value}`),
   );
   return notes.length === 0 ? lines : [...lines, '', ...notes];
+}
+
+function routerLines(handover: Handover, password: string | undefined): readonly string[] {
+  const [first, ...others] = handover.routers;
+  if (first === undefined) return [];
+  const also = others.length === 0 ? '' : `; also on ${others.map(({address}) => address).join(', ')}`;
+  return [
+    routerUrl(handover, first.address, first.port, password),
+    `for every driver; reads on port ${first.readPort}${also}`,
+    'if that VM fails, so does this address: pgaf connect --router avoids that',
+  ];
 }
 
 /** A command to try the connection: psql in a node's container with the host's settings file, or else psql with the connection string. */

@@ -14,6 +14,8 @@ import type {NodeStorage} from './node-storage.ts';
 /** The connection details of a cluster for the developers of an application. */
 export type Handover = {
   nodes: DatabaseAddress['nodes'];
+  /** The routers that run on the VMs. The one beside the monitor is last, because it sends through the others. */
+  routers: readonly {address: string; port: number; readPort: number}[];
   database: string;
   /** undefined: not known, as on a cluster that pgaf did not create. */
   user: string | undefined;
@@ -28,7 +30,7 @@ export type Handover = {
 };
 
 /** Stands for a user that is not known. */
-const anyUser = 'USER';
+export const anyUser = 'USER';
 
 /** What an application needs to connect. `pgaf connect`, `:connect`, `:uri` and the end of a bootstrap all show this. */
 export function handoverOf(configuration: ClusterConfiguration, facts: ConnectionFacts, database?: string): Handover {
@@ -51,6 +53,12 @@ export function handoverOf(configuration: ClusterConfiguration, facts: Connectio
   const sslMode = file?.sslMode ?? uri?.sslMode ?? 'prefer';
   return {
     nodes,
+    routers: hosts
+      .filter(({name}) => facts.hosts.some(({host, hasRouter}) => host === name && hasRouter))
+      .toSorted((a, b) => Number(a.monitor !== undefined) - Number(b.monitor !== undefined))
+      .flatMap(({ssh, clusterAddress: address = ssh.address, router}) =>
+        router ? [{address, port: router.port, readPort: router.readPort}] : [],
+      ),
     database:
       file?.database ??
       described?.name ??
@@ -97,6 +105,19 @@ export function urlsOf({nodes, database, user = anyUser, sslMode}: Handover, pas
     writes: clusterUrl(to, {target_session_attrs: sessions.writes, ...others}),
     reads: clusterUrl(to, {target_session_attrs: sessions.reads, ...others}),
   };
+}
+
+/** A connection string with one host, for drivers that take no list. */
+export function routerUrl(
+  {database, user = anyUser, sslMode}: Handover,
+  address: string,
+  port: number,
+  password?: string,
+): string {
+  return clusterUrl(
+    {nodes: [{address, port}], database, user, ...(password !== undefined && {password})},
+    {sslmode: sslMode},
+  );
 }
 
 type Place = DatabaseAddress['nodes'][number];

@@ -3,6 +3,9 @@ import {type Handover, handoverOf} from '../application/handover.ts';
 import {handoverDocument} from '../application/handover-document.ts';
 import {handoverLines} from '../application/handover-text.ts';
 import type {KnownBackup} from '../application/last-backup.ts';
+import {ownRouter} from '../application/own-router.ts';
+import {bad} from '../cluster/problem.ts';
+import {latest} from '../cluster/sample.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {safeLine} from '../text/safe-line.ts';
 import {collect} from '../watch/collect.ts';
@@ -10,7 +13,9 @@ import type {Collector} from '../watch/collector.ts';
 import {answerMs} from '../watch/settled.ts';
 import {newestKnown} from './backup/newest-backup.ts';
 import {unreachableStatus} from './command-line/exit-status.ts';
+import {routerFolder, writeRouter} from './connect-router.ts';
 import type {CommandIo} from './io/command-io.ts';
+import {complain} from './io/endings.ts';
 
 /** `pgaf connect`: prints what an application needs to connect to the cluster. The exit status is 69 when no host is reachable. */
 export async function connect(
@@ -20,18 +25,30 @@ export async function connect(
     showPassword,
     readOnly,
     database,
-  }: {json: boolean; showPassword: boolean; readOnly: boolean; database?: string | undefined},
+    router = false,
+  }: {router?: boolean; json: boolean; showPassword: boolean; readOnly: boolean; database?: string | undefined},
   io: CommandIo,
 ): Promise<number> {
   const collector = collect(configuration, {now: Date.now, random: Math.random, ask: io.ask, readOnly});
   try {
     await collector.settled(answerMs);
     const handover = await currentHandover(configuration, collector, database);
+    const isReached = collector.snapshot().hosts.some(({link}) => link !== undefined && 'value' in link);
+    if (router) {
+      const made = isReached
+        ? ownRouter(configuration, handover, latest(collector.snapshot().monitor)?.value)
+        : bad('not-connected', 'no host can be reached, so pgaf does not know the nodes', {
+            remedy: '`pgaf config check` says why',
+          });
+      const written = made.ok ? writeRouter(routerFolder(configuration.name), made.value, handover) : made;
+      if (!written.ok) return complain(written.problem, isReached ? 1 : unreachableStatus, io);
+      (json ? io.stderr : io.stdout)(`${[...written.value, ...handover.notes].map(safeLine).join('\n')}\n`);
+      if (!json) return 0;
+    }
     const newest = await newestKnown(configuration);
     if (json)
       io.stdout(`${JSON.stringify(handoverDocument(configuration, handover, showPassword, newest), null, 2)}\n`);
     else io.stdout(`${shownLines(configuration, handover, newest, showPassword).join('\n')}\n`);
-    const isReached = collector.snapshot().hosts.some(({link}) => link !== undefined && 'value' in link);
     return isReached ? 0 : unreachableStatus;
   } finally {
     await collector.close();

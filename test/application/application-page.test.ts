@@ -1,11 +1,15 @@
 import {type ChildProcess, execFileSync, spawn} from 'node:child_process';
+import {once} from 'node:events';
 import {existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {connect, createServer, type Socket} from 'node:net';
 import {homedir, tmpdir} from 'node:os';
 import path from 'node:path';
+import {pipeline} from 'node:stream';
 import {fileURLToPath} from 'node:url';
 import {beforeAll, describe, expect, onTestFinished, test, vi} from 'vitest';
 import {applicationFile} from '../../source/bootstrap/files/application.ts';
 import {orders} from '../bootstrap/fixtures.ts';
+import {freePort} from '../ssh/sshd.ts';
 import {type Server, serverPrograms, startPrimary} from './postgres-pair.ts';
 
 const page = readFileSync(fileURLToPath(new URL('../../docs/application.md', import.meta.url)), 'utf8');
@@ -75,7 +79,7 @@ describe('the example of docs/application.md', () => {
       const holder = await primary.client();
       const before = await count(holder);
       await holder.query('begin; lock table orders in share mode');
-      const program = start(how, [primary, standby]);
+      const program = start(how, language === 'js' ? [await oneAddress(primary, standby)] : [primary, standby]);
       onTestFinished(() => void program.child.kill('SIGKILL'));
       await program.until('its insert waits for the lock', async () => {
         const waiting =
@@ -114,8 +118,22 @@ async function count(client: Awaited<ReturnType<Server['client']>>): Promise<num
   return rows[0].count;
 }
 
+/** Stands for a router that is too early: it leads to the standby as soon as the primary is gone. */
+async function oneAddress(primary: Server, standby: Server): Promise<{port: number}> {
+  const server = createServer(client => {
+    const join = (socket: Socket) => pipeline(client, socket, client, () => undefined);
+    const first = connect(primary.port, '127.0.0.1');
+    const joinStandby = () => join(connect(standby.port, '127.0.0.1'));
+    first.once('error', joinStandby).once('connect', () => join(first.off('error', joinStandby)));
+  });
+  onTestFinished(() => void server.close());
+  const port = await freePort();
+  await once(server.listen(port, '127.0.0.1'), 'listening');
+  return {port};
+}
+
 /** Starts an example with what a bootstrap writes for the application of a cluster of these servers. */
-function start({argv, stdin = ''}: {argv: readonly string[]; stdin?: string}, servers: readonly Server[]) {
+function start({argv, stdin = ''}: {argv: readonly string[]; stdin?: string}, servers: readonly {port: number}[]) {
   const nodes = orders.nodes.slice(0, servers.length).map((node, index) => {
     return {...node, address: '127.0.0.1', port: servers[index]?.port ?? 0};
   });

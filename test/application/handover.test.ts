@@ -38,11 +38,27 @@ const textOf = (configuration: ClusterConfiguration, facts: ConnectionFacts) =>
 describe('a cluster with a database of pgaf', () => {
   const facts = factsOf({application: fileOf()});
 
+  test('begins with the address of a router that runs, and not with the one beside the monitor', () => {
+    const cluster = clusterOf({database});
+    const router = {container: 'orders_router', port: 5000, readPort: 5001};
+    const routed = {...cluster, hosts: cluster.hosts.toReversed().map(host => ({...host, router}))};
+    const hosts = facts.hosts.map(each => ({...each, hasRouter: each.host !== 'vm2'}));
+    expect(
+      textOf(routed, {...facts, hosts})
+        .split('\n')
+        .slice(0, 2),
+    ).toEqual([
+      'Router       postgresql://shopper@10.0.0.11:5000/shop?sslmode=require',
+      '             for every driver; reads on port 5001; also on 10.0.0.13',
+    ]);
+  });
+
   test('shows URLs, a command to try, where the password is, the data and the last backup', () => {
     expect(textOf(clusterOf({database}), facts).split('\n')).toEqual([
       `Writes       postgresql://shopper@${everyNode}/shop?target_session_attrs=read-write&sslmode=require&connect_timeout=3`,
       `Reads        postgresql://shopper@${everyNode}/shop?target_session_attrs=prefer-standby&sslmode=require&connect_timeout=3`,
       '             libpq 16 or newer: add &load_balance_hosts=random to use all standbys',
+      'One host     for a driver that takes no list of hosts: pgaf connect --router',
       'Try it       ssh -t root@10.0.0.11 docker exec -it --env-file /opt/pgaf/application.env pg_node1 psql',
       'Password     pgaf connect --show-password',
       'Variables    DATABASE_URL, DATABASE_READ_URL and PG* in /opt/pgaf/application.env on vm1, vm2, vm3',

@@ -158,14 +158,19 @@ export const commands = {
     exits: exitMeanings.sessions,
   },
   connect: {
-    usage: 'connect [--database NAME] [--show-password] [--json]',
+    usage: 'connect [--database NAME] [--show-password] [--router] [--json]',
     help: 'show what an application needs to connect (URLs, password, variables), and where the data is',
     options: {
       database: text('NAME', 'the database of an application other than the first'),
       showPassword: toggle("show the password of the application's user too"),
+      router: toggle("write a router for the application's machine into the folder CLUSTER-router"),
       json,
     },
-    examples: [['pgaf connect'], ['pgaf connect --show-password']],
+    examples: [
+      ['pgaf connect'],
+      ['pgaf connect --show-password'],
+      ['pgaf connect --router', 'one address for any driver'],
+    ],
     exits: exitMeanings.connect,
   },
   logs: {

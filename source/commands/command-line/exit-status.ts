@@ -64,7 +64,7 @@ export const exitMeanings = {
     wrongUsage,
     badConfiguration,
   ],
-  connect: [[0, 'printed'], ...commonExits],
+  connect: [[0, 'printed'], [1, 'the router could not be written'], ...commonExits],
   logs: [
     [0, 'every log was read'],
     [1, 'some logs were not read'],

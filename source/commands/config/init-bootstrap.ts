@@ -4,6 +4,7 @@ import {isLoopback} from '../../bootstrap/survey/host/peers.ts';
 import {failoverPresets, outageSeconds} from '../../cluster/analysis/failover-timeouts.ts';
 import {type BootstrapSettings, defaultBootstrap} from '../../config/configuration.ts';
 import type {BootstrapDraft} from '../../config/configuration-text.ts';
+import {usualRouterPorts} from '../../config/router-settings.ts';
 import {hostPath, isPlainName} from '../../config/schema/bootstrap-schema.ts';
 import {hostNamePattern} from '../../config/schema/configuration-schema.ts';
 import type {ChosenMonitor, FoundHost} from './found-host.ts';
@@ -42,6 +43,7 @@ export async function askForBootstrap(
   const numberSyncStandbys = await askForStandbys(ask, hosts.filter(({nodes}) => nodes.length > 0).length);
   const failover = hosts.filter(({nodes}) => nodes.length > 0).length > 1 && (await askForQuickFailover(ask));
   const database = await askForDatabase(ask, name);
+  const hasRouter = database !== undefined && hosts.length > 1 && (await askForRouter(ask));
   const version = await oneOf(
     ask,
     'Version of PostgreSQL',
@@ -60,6 +62,7 @@ export async function askForBootstrap(
       numberSyncStandbys,
       ...(failover && {failover: 'quick'}),
       database: database === undefined ? undefined : {...database, ...user},
+      ...(hasRouter && {router: usualRouterPorts}),
     },
   };
 }
@@ -161,6 +164,13 @@ async function askForDatabase(ask: Questions, cluster: string): Promise<Bootstra
       : 'expected addresses or networks, such as 10.0.5.7 or 10.0.5.0/24',
   );
   return {name, user: name, from: places === sameNetwork ? undefined : networksIn(places)};
+}
+
+function askForRouter(ask: Questions): Promise<boolean> {
+  ask.say(
+    `\nA driver that takes only one host, such as node-postgres, needs a router.\nIts port ${usualRouterPorts.port} always leads to the primary, and ${usualRouterPorts.readPort} to the standbys.\n`,
+  );
+  return ask.yes('A router on each VM?', false);
 }
 
 /** Parses a list of addresses and networks into the CIDR form of pg_hba.conf; undefined when an entry is invalid. */

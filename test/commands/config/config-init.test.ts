@@ -86,6 +86,7 @@ describe('a cluster that does not exist yet', () => {
       'Quick failover? [y/N]:',
       'Database of the application (- for none) [orders]:',
       'Where the application runs [in the network of the VMs]:',
+      'A router on each VM? [y/N]:',
       'Version of PostgreSQL (15, 17) [15]:',
       'Change the image, the authentication, TLS or the database user? [y/N]:',
     ]);
@@ -101,6 +102,7 @@ describe('a cluster that does not exist yet', () => {
       ...{'Database of': ['Orders', 'shop'], 'Where the application': ['there', '10.0.5.7, 10.1.0.0/16']},
       'Database user': 'shopper',
       'Quick failover': 'y',
+      'A router': 'y',
     });
     expect(written().cluster).toMatchObject({
       image: 'registry.example.com/pgaf:2',
@@ -108,6 +110,7 @@ describe('a cluster that does not exist yet', () => {
         ...{authentication: 'md5', ssl: 'verify-full', numberSyncStandbys: 0, failover: 'quick'},
         certificates: {authority: '/etc/ssl/ca.pem', certificate: '/etc/pgaf/server.crt', key: '/etc/pgaf/server.key'},
         database: {name: 'shop', user: 'shopper', from: ['10.0.5.7/32', '10.1.0.0/16']},
+        router: {port: 5000, readPort: 5001},
       },
     });
     expect(said).toContain('expected one of scram-sha-256, md5, trust');

@@ -1,0 +1,56 @@
+import {chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync} from 'node:fs';
+import {join} from 'node:path';
+import {type Handover, routerUrl} from '../application/handover.ts';
+import {type OwnRouter, ownRouterMark} from '../application/own-router.ts';
+import {projectName} from '../bootstrap/files/compose-project.ts';
+import {routerLoginFile} from '../bootstrap/files/router/router-service.ts';
+import {bad, good, type Outcome} from '../cluster/problem.ts';
+
+/** The folder of `pgaf connect --router`, in the working directory. */
+export function routerFolder(cluster: string): string {
+  return `${projectName(cluster) || 'pgaf'}-router`;
+}
+
+/** Writes the files of the application's own router, and returns the lines that say what to do with them. A login that a person has typed in stays. */
+export function writeRouter(
+  folder: string,
+  {files, router}: OwnRouter,
+  handover: Handover,
+): Outcome<readonly string[]> {
+  const login = join(folder, routerLoginFile);
+  const keepsLogin = handover.password === undefined && existsSync(login);
+  try {
+    const [compose, present] = [join(folder, 'docker-compose.yml'), existsSync(folder) ? readdirSync(folder) : []];
+    if (present.length > 0 && !(existsSync(compose) && readFileSync(compose, 'utf8').startsWith(ownRouterMark)))
+      return bad('configuration', `${folder} has files that pgaf did not write`, {
+        remedy: 'run the command in another folder',
+      });
+    mkdirSync(folder, {recursive: true});
+    for (const [name, text] of files) {
+      if (name === routerLoginFile && keepsLogin) continue;
+      const path = join(folder, name);
+      writeFileSync(`${path}.new`, text, {mode: 0o600});
+      // The user in the container reads the other files, whatever the umask is.
+      if (name !== routerLoginFile) chmodSync(`${path}.new`, 0o644);
+      renameSync(`${path}.new`, path);
+    }
+  } catch (error) {
+    return bad('command-failed', `${folder} cannot be written: ${error instanceof Error ? error.message : error}`);
+  }
+  const steps = [
+    ...(handover.password !== undefined || keepsLogin
+      ? []
+      : [`Write the application's user and password into ${login}.`]),
+    `Copy ${folder} to the application's machine, if that is another one.`,
+    'In that folder, type: docker compose up -d --force-recreate',
+  ];
+  return good([
+    `Wrote a router into ${folder}. The cluster was not changed.`,
+    ...steps.map((step, index) => `${index + 1}. ${step}`),
+    '',
+    `Writes  ${routerUrl(handover, '127.0.0.1', router.port)}`,
+    `Reads   ${routerUrl(handover, '127.0.0.1', router.readPort)}`,
+    '',
+    "Do this again after a node is added or moved, or the application's password has changed.",
+  ]);
+}

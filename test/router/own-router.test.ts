@@ -1,0 +1,63 @@
+import {mkdtempSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {expect, onTestFinished, test} from 'vitest';
+import {type Handover, handoverOf} from '../../source/application/handover.ts';
+import {ownRouter} from '../../source/application/own-router.ts';
+import {writeRouter} from '../../source/commands/connect-router.ts';
+import {clusterOf} from '../bootstrap/fixtures.ts';
+import {monitorNode, monitorReading} from '../snapshots/snapshot.ts';
+
+const configuration = clusterOf({});
+
+function made(monitor = monitorReading(), more: Partial<Handover> = {}) {
+  const handover = {
+    ...handoverOf(configuration, {hosts: [], monitor, formationUri: undefined, monitorUri: undefined}),
+    ...more,
+  };
+  return {handover, outcome: ownRouter(configuration, handover, monitor)};
+}
+
+function written(folder: string, more: Partial<Handover> = {}) {
+  const {handover, outcome} = made(undefined, more);
+  return outcome.ok ? writeRouter(folder, outcome.value, handover) : outcome;
+}
+
+function temporary(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'pgaf-own-router-'));
+  onTestFinished(() => rmSync(folder, {recursive: true}));
+  return folder;
+}
+
+test('the router listens only on loopback, and only its owner reads the password', () => {
+  const folder = temporary();
+  const said = written(folder, {user: 'shopper', password: 'secretSecretSecret'});
+  expect(said).toMatchObject({
+    value: expect.arrayContaining([expect.stringMatching(/^Writes +postgresql:\/\/shopper@127.0.0.1:5000\//)]),
+  });
+  expect(JSON.stringify(said)).not.toContain('secretSecret');
+  expect(readFileSync(join(folder, 'haproxy.cfg'), 'utf8').match(/bind .*/g)).toEqual([
+    'bind 127.0.0.1:5000',
+    'bind 127.0.0.1:5001',
+  ]);
+  expect(['router.env', 'router.lua'].map(name => statSync(join(folder, name)).mode & 0o777)).toEqual([0o600, 0o644]);
+});
+
+test('a second run keeps a login that a person has written', () => {
+  const folder = temporary();
+  written(folder);
+  writeFileSync(join(folder, 'router.env'), 'PGUSER=mine\n');
+  expect([written(folder).ok, readFileSync(join(folder, 'router.env'), 'utf8')]).toEqual([true, 'PGUSER=mine\n']);
+});
+
+test('a folder with the files of somebody else is refused', () => {
+  const folder = temporary();
+  writeFileSync(join(folder, 'docker-compose.yml'), 'services: {}\n');
+  expect(written(folder)).toMatchObject({problem: {message: expect.stringContaining('files that pgaf did not write')}});
+});
+
+test('names from the monitor do not reach the files unless they are plain, and a strange address is refused', () => {
+  const named = made(monitorReading([monitorNode(1, {name: 'a b\n$(id)'}), monitorNode(2)])).outcome;
+  expect(named).toMatchObject({value: {router: {nodes: [{name: 'node1'}, {name: 'node2'}]}}});
+  expect(made(monitorReading([monitorNode(1, {host: 'unix@/run/x'})])).outcome.ok).toBe(false);
+});

@@ -1,0 +1,75 @@
+import {readFileSync, writeFileSync} from 'node:fs';
+import {join} from 'node:path';
+import {expect} from 'vitest';
+import {parseDocument} from 'yaml';
+import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
+import {primaryOf} from '../lab/clients/witness.ts';
+import type {Lab} from '../lab/lab.ts';
+import {waitUntil} from '../lab/wait.ts';
+
+export type RoutedLab = ReturnType<typeof routedLab>;
+
+/** A lab's cluster with an application of its own, routers and quick failovers. The lab's own configuration stays as it is. */
+export function routedLab(lab: Lab) {
+  const file = join(lab.directory, 'routed.yaml');
+  const login = {user: 'shopper', database: 'shop', password: ''};
+  const pgaf = (...argv: string[]) => ended(spawnPgaf(lab.directory, '--config', file, ...argv));
+  const configure = (more: object) => {
+    const document = parseDocument(readFileSync(lab.configFile, 'utf8'));
+    for (const [key, value] of Object.entries(more)) document.setIn(['clusters', 0, 'bootstrap', key], value);
+    writeFileSync(file, document.toString());
+  };
+  const bootstrap = async (more: object, ...options: string[]) => {
+    configure(more);
+    const {exitCode, stderr} = await pgaf('bootstrap', '--yes', ...options);
+    expect(exitCode, stderr).toBe(0);
+    return stderr;
+  };
+  const asSuperuser = async (sql: string, database = 'postgres') => {
+    const {host, container} = await primaryOf(lab);
+    const {exitCode, stdout, stderr} = await lab.dockerExec(host, container, [
+      'psql',
+      '-XAtq',
+      '-d',
+      database,
+      '-c',
+      sql,
+    ]);
+    expect(exitCode, stderr).toBe(0);
+    return stdout.trim();
+  };
+  const container = `${lab.name}_router`;
+  const settings = {database: {name: login.database, user: login.user}, failover: 'quick', router: {}};
+  /** `pg_node1|pg_node2,pg_node3`: where a router sends writes and reads. */
+  const sends = async (host: string) =>
+    (await lab.exec(host, ['docker', 'exec', container, 'cut', '-d|', '-f2,3', '/tmp/status'])).stdout.trim();
+  return {
+    ...{file, login, container, settings, pgaf, bootstrap, asSuperuser, sends},
+    addressOf: (host: string) => lab.hosts().find(({name}) => name === host)?.address ?? '',
+    async add() {
+      const said = await bootstrap(settings);
+      const {stdout} = await lab.exec('vm1', ['sed', '-n', 's/^PGPASSWORD=//p', '/opt/pgaf/application.env']);
+      login.password = stdout.trim();
+      await asSuperuser(
+        `create table if not exists rows (id text primary key); grant all on rows to ${login.user}`,
+        login.database,
+      );
+      return said;
+    },
+    async untilRoutersKnow(primary: string, hosts = ['vm1', 'vm2', 'vm3']) {
+      for (const host of hosts)
+        await waitUntil(`the router on ${host} knows ${primary}`, 120_000, async () =>
+          (await sends(host)).startsWith(`${primary}|`),
+        );
+    },
+    /** Leaves the lab as other tests expect it. */
+    async remove() {
+      await lab.restore();
+      const said = await bootstrap({failover: 'standard'}, '--remove-access');
+      await asSuperuser(`drop database if exists ${login.database} with (force)`);
+      await asSuperuser(`drop role if exists ${login.user}, pgaf_router`);
+      for (const {name} of lab.hosts()) await lab.exec(name, ['rm', '-f', '/opt/pgaf/application.env']);
+      return said;
+    },
+  };
+}
