@@ -88,6 +88,8 @@ export const symptoms: Readonly<Record<string, readonly string[]>> = {
     'R50',
     'no-backup',
     'no-alerts',
+    'no-base-backup',
+    'backup-failed-trial',
   ],
   'Writes work, and the next restart would cause trouble': [
     'would-not-start',

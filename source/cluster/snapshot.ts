@@ -26,7 +26,7 @@ export type Snapshot = {
   newestBackup?: number | null;
   /** More about the backups on this machine, if there is one. */
   localBackups?: LocalBackups | undefined;
-  /** Only while the primary archives its WAL with pgBackRest. */
+  /** Only while the primary archives its WAL, and only where somebody looks for local backups. */
   archiveBackups?: Sample<ArchiveBackups> | undefined;
   /** The configuration names nobody who is told about an incident. */
   hasNoReceiver?: true;

@@ -16,6 +16,7 @@ import {firstSnapshot, withoutMonitor} from './first-snapshot.ts';
 import {HeadStart} from './head-start.ts';
 import {monitorOptions} from './monitor-options.ts';
 import {isIdentified, isSettled, until} from './settled.ts';
+import {watchArchive} from './watch-archive.ts';
 import {watchBackups} from './watch-backups.ts';
 import {watchHost} from './watch-host.ts';
 import {watchLogin} from './watch-login.ts';
@@ -130,6 +131,9 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
       isEmpty.promise,
     );
 
+  const archive = lastBackup && watchArchive(hosts, environment.now, archiveBackups => change({archiveBackups}));
+  if (archive !== undefined) listeners.add(() => archive.see(snapshot));
+
   const stopLogins =
     cluster.application && watchLogin(cluster.application.url.environment, environment, login => change({login}));
 
@@ -191,6 +195,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
       over.resolve();
       monitorFirst.close();
       stopBackups?.();
+      archive?.close();
       stopLogins?.();
       refusals?.close();
       for (const host of hosts) host.stop();

@@ -137,6 +137,21 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
     seen: snapshot => ({...snapshot, cluster: {...snapshot.cluster, environment: 'production'}, hasNoReceiver: true}),
   },
   'no-backup': {steps: [], seen: snapshot => ({...snapshot, newestBackup: null})},
+  'no-base-backup': {
+    steps: [],
+    seen: snapshot => {
+      const value = {tool: 'pgbackrest', stanza: 'orders', newestAt: null, status: 'no valid backups'} as const;
+      return {...snapshot, newestBackup: null, archiveBackups: {value, at: 0, source: 'pgbackrest'}};
+    },
+  },
+  'backup-failed-trial': {
+    steps: [],
+    seen: snapshot => ({
+      ...snapshot,
+      newestBackup: 0,
+      localBackups: {failed: {name: '2026-01-15T031247Z', reason: 'base.tar has changed since the backup was taken'}},
+    }),
+  },
   'postgres-down': {steps: ['5 poweroff vm1']},
   'not-fenced': {steps: ['5 poweroff vm1']},
   configuration: {

@@ -6,7 +6,8 @@ import {parse, stringify} from 'yaml';
 import {plainEnvironment, run, searchPath} from '../lab/command.ts';
 import {type Lab, raiseLab} from '../lab/lab.ts';
 import {removeLab} from '../lab/machines/remove.ts';
-import {consoleProgram} from '../robot/driver/console-program.ts';
+import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
+import {consoleProgram, openConsole, temporaryFolder} from '../robot/driver/console-program.ts';
 
 // Follows docs/archiving.md on three machines of its own. Every command, the image and the settings are those of the page.
 const name = `archive-${process.pid}`;
@@ -16,6 +17,7 @@ let lab: Lab;
 /** Where the person works: the configuration, and the commands `pgaf` and `ssh`. */
 let place = '';
 
+closeRobotsAfterEach();
 beforeAll(async () => {
   lab = await raiseLab({name, bare: true, owner: process.pid});
   place = join(lab.directory, 'person');
@@ -96,7 +98,20 @@ test(
     const {bootstrap, ...others} = parse(settings);
     const {clusters} = parse(readFileSync(join(place, 'pgaf.yaml'), 'utf8'));
     writeCluster({...clusters[0], ...others, bootstrap: {...clusters[0].bootstrap, ...bootstrap}});
-    await type(examples('Turn archiving on', 'sh').join('\n'));
+    const turnOn = examples('Turn archiving on', 'sh');
+    await type(turnOn.slice(0, -1).join('\n'));
+    const robot = openConsole({
+      configuration: join(place, 'pgaf.yaml'),
+      home: temporaryFolder(),
+      columns: 200,
+      rows: 50,
+    });
+    await robot.waitFor(/the archive has no backup[\s\S]*--stanza=orders\S* stanza-create/, 2 * minutes);
+    expect(await type('ssh db-1 ls -A /mnt/archive')).toBe('');
+    await type(turnOn.slice(-1).join('\n'));
+    await robot.waitFor('backup of pgBackRest', 3 * minutes);
+    expect(robot.screen()).not.toContain('has no backup');
+    await robot.close();
 
     await query("create table sold (what text); insert into sold values ('before')");
     await type('pgaf switchover');

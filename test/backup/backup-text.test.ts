@@ -1,7 +1,7 @@
 import {expect, onTestFinished, test, vi} from 'vitest';
 import {backupLines} from '../../source/commands/backup/backup-text.ts';
 import {transferProgress} from '../../source/commands/io/transfer-progress.ts';
-import {description} from './description.ts';
+import {description, failedTrial, passedTrial} from './description.ts';
 
 test('the list of backups says how old and how large each is, and whether it was checked', () => {
   const backup = {name: '2026-01-15T031247Z', folder: '/backups/2026-01-15T031247Z', description};
@@ -10,6 +10,14 @@ test('the list of backups says how old and how large each is, and whether it was
     'name                age  size    pg_verifybackup  of                                       trial',
     '2026-01-15T031247Z  2 h  977 kB  checked          orders, PostgreSQL 15.18, from pg_node2  not tried',
     'my copy             2 h  977 kB  not checked      orders, PostgreSQL 15.18, from pg_node2  not tried',
+  ]);
+});
+
+test('the list of backups says how each trial has ended', () => {
+  const backups = [passedTrial, failedTrial].map(trial => ({name: 'one', folder: '', description, trial}));
+  expect(backupLines(backups, Date.parse(passedTrial.triedAt) + 7_200_000).slice(1)).toEqual([
+    expect.stringMatching(/pg_node2 {2}passed 2 h ago, in 41 s$/),
+    expect.stringMatching(/pg_node2 {2}FAILED 2 h ago$/),
   ]);
 });
 

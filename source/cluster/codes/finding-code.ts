@@ -75,6 +75,8 @@ export const findingCodes = [
   'next-failover-blocks',
   'no-alerts',
   'no-backup',
+  'no-base-backup',
+  'backup-failed-trial',
   'no-candidate',
   'no-cause',
   'no-reports',

@@ -91,11 +91,31 @@ export const settingCodes: readonly ExplainedCode[] = [
     code: 'no-backup',
     name: 'this machine has no backup of the cluster',
     meaning:
-      'pgaf looks for backups that `pgaf backup` stored here. Standbys do not replace a backup: they copy a `DROP TABLE` within milliseconds.',
+      'pgaf looks for backups that `pgaf backup` stored here, and asks pgBackRest if `archive_command` calls it. A backup does not count if it has failed its trial, or is older than a week. Standbys do not replace a backup: they copy a `DROP TABLE` within milliseconds.',
     effect: 'Writes work. Nobody can restore a table that was deleted by mistake.',
     whatToDo: [
-      'Take one, and repeat it every night: `pgaf backup`',
-      'If the configuration turns on `archive_mode`, pgaf does not expect backups here',
+      'Take one: `pgaf backup`',
+      'To have one every night, write `backup.schedule` in the configuration, and keep `pgaf serve` running',
+      'If another machine or another program takes the backups, look there',
+    ],
+  },
+  {
+    code: 'no-base-backup',
+    name: 'WAL is archived, but the archive has no backup',
+    meaning:
+      'pgBackRest has no backup of this cluster. A restore begins with a backup, and replays the archived WAL on it.',
+    effect: 'Writes work. Nothing can be restored from the archive.',
+    whatToDo: ['Take a full backup on the primary, with the command that the finding shows', 'Repeat it every week'],
+  },
+  {
+    code: 'backup-failed-trial',
+    name: 'a backup has failed its trial',
+    meaning:
+      'A file of the backup is damaged, or PostgreSQL did not start on a copy of it. No newer backup has passed a trial since.',
+    effect: 'Writes work. pgaf does not count this backup, and a restore of `latest` takes an older one.',
+    whatToDo: [
+      'Take another one, and try it: `pgaf backup`, then `pgaf backup try`',
+      'If a file has changed since the backup was taken, check the disk that holds the backups',
     ],
   },
   {

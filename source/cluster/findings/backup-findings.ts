@@ -1,27 +1,79 @@
 import {duration} from '../../text/duration.ts';
+import {quoteWord} from '../../text/quoting.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
+import {archivingPrimary} from '../readings/archiving-primary.ts';
+import {latest, problemOf} from '../sample.ts';
 
 /** A backup that is older than this many seconds gets a finding, because few users can afford to lose that much data. */
 const oldSeconds = 7 * 86_400;
+/** A backup of pgBackRest may be a day older, because many take one every week. */
+const oldInArchiveSeconds = 8 * 86_400;
 
-/** Reports a cluster without a recent backup. Standbys do not replace a backup, because they replicate every mistake. */
-export function backupFindings({snapshot, nodes, now}: Evidence): readonly Found[] {
-  const {newestBackup} = snapshot;
-  if (newestBackup === undefined || nodes.every(({row}) => row === undefined)) return [];
-  const age = newestBackup === null ? undefined : (now - newestBackup) / 1000;
-  if (age !== undefined && age < oldSeconds) return [];
+/** Reports a cluster without a recent backup that works. Standbys do not replace a backup, because they replicate every mistake. */
+export function backupFindings(evidence: Evidence): readonly Found[] {
+  const {snapshot, nodes} = evidence;
+  if (snapshot.newestBackup === undefined || nodes.every(({row}) => row === undefined)) return [];
+  return [...failedTrial(evidence), ...missingBackup(evidence)];
+}
+
+function failedTrial({snapshot}: Evidence): readonly Found[] {
+  const failed = snapshot.localBackups?.failed;
+  if (failed === undefined) return [];
   return [
     {
-      code: 'no-backup',
-      severity: 'info',
-      node: null,
-      title:
-        age === undefined
-          ? 'this machine has no backup of the cluster'
-          : `the newest backup on this machine is ${duration(age)} old`,
-      evidence: ['standbys do not replace a backup: they copy a DROP TABLE within milliseconds'],
-      remedy: 'Take one: `pgaf backup`',
+      ...{code: 'backup-failed-trial', severity: 'info', node: null},
+      title: `the backup ${failed.name} has failed its trial`,
+      evidence: [failed.reason],
+      remedy: 'Take another one, and try it: `pgaf backup`, then `pgaf backup try`',
     },
   ];
+}
+
+function missingBackup({snapshot, now}: Evidence): readonly Found[] {
+  const {newestBackup, archiveBackups} = snapshot;
+  const primary = archivingPrimary(snapshot);
+  if (primary !== undefined && archiveBackups === undefined) return [];
+  const archive = latest(archiveBackups)?.value;
+  const age = typeof newestBackup === 'number' ? (now - newestBackup) / 1000 : undefined;
+  const hasLocal = age !== undefined && age < oldSeconds;
+  if (archive?.tool === 'pgbackrest') {
+    const {stanza, newestAt, status} = archive;
+    const run = (words: string) =>
+      `\`pgaf exec ${primary?.node?.container ?? 'PRIMARY'} -- pgbackrest ${quoteWord(`--stanza=${stanza}`)} ${words}\``;
+    const backup = run('--type=full backup');
+    if (newestAt === null)
+      return [
+        {
+          ...{code: 'no-base-backup', severity: 'warning', node: null},
+          title: 'the archive has no backup: its WAL alone restores nothing',
+          evidence: [`pgbackrest info, stanza ${stanza}: ${status}`],
+          remedy: status.startsWith('missing stanza')
+            ? `Create the archive, and take a backup: ${run('stanza-create')}, then ${backup}`
+            : `Take one: ${backup}`,
+        },
+      ];
+    const seconds = (now - newestAt) / 1000;
+    if (hasLocal || seconds < oldInArchiveSeconds) return [];
+    const evidence = ['a restore has to replay all WAL since then'];
+    return [noBackup(`the newest backup of pgBackRest is ${duration(seconds)} old`, evidence, `Take one: ${backup}`)];
+  }
+  if (hasLocal) return [];
+  const unknown = problemOf(archiveBackups)?.message ?? (archive && 'archive_command does not call pgBackRest');
+  return [
+    noBackup(
+      age === undefined
+        ? 'this machine has no backup of the cluster'
+        : `the newest backup on this machine is ${duration(age)} old`,
+      [
+        'standbys do not replace a backup: they copy a DROP TABLE within milliseconds',
+        ...(unknown === undefined ? [] : [`pgaf cannot tell whether the archive has a backup: ${unknown}`]),
+      ],
+      'Take one: `pgaf backup`',
+    ),
+  ];
+}
+
+function noBackup(title: string, evidence: readonly string[], remedy: string): Found {
+  return {code: 'no-backup', severity: 'info', node: null, title, evidence, remedy};
 }

@@ -8,11 +8,14 @@ export type LocalBackups = {
   failed?: {name: string; reason: string};
 };
 
-/** What pgBackRest says about the archive of the primary. */
-export type ArchiveBackups = {
-  stanza: string;
-  /** When its newest backup of this cluster ended, in milliseconds since 1970; null: it has none. */
-  newestAt: number | null;
-  /** The status of the stanza in pgBackRest's words, such as `no valid backups`. */
-  status: string;
-};
+/** What is known about the backups in the archive of the primary. pgaf can ask only pgBackRest. */
+export type ArchiveBackups =
+  | {tool: 'other'; newestAt?: undefined}
+  | {
+      tool: 'pgbackrest';
+      stanza: string;
+      /** When its newest backup of this cluster ended, in milliseconds since 1970; null: it has none. */
+      newestAt: number | null;
+      /** The status of the stanza, such as `no valid backups`. */
+      status: string;
+    };

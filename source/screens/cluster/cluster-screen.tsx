@@ -17,6 +17,7 @@ import {
   leastHeight,
 } from '../finding/finding-layout.ts';
 import {useConsole} from '../hooks.tsx';
+import {backupWords} from './backup-words.ts';
 import {fittingCharts, LagCharts} from './lag-charts.tsx';
 import {NodeTable, nodeTableHeight} from './node-table.tsx';
 import {RouterLines, routerLineCount} from './router-lines.tsx';
@@ -44,6 +45,8 @@ export const ClusterScreen = memo((): ReactNode => {
     [findings, chosen, columns, room, heading],
   );
   const findingRows = heading + Math.max(1, heightOf(list.shown)) + (list.rest === undefined ? 0 : 1);
+  const backups = useConsole(({snapshot, now}) => backupWords(snapshot, now));
+  const backupRows = backups !== undefined && room - findingRows > leastEvents + 1 + heading ? 1 : 0;
   return (
     <>
       <NodeTable height={tableRows} />
@@ -54,9 +57,14 @@ export const ClusterScreen = memo((): ReactNode => {
       )}
       <Part title="FINDINGS" top={gap}>
         <Findings list={list} chosen={chosen === undefined ? undefined : findings[chosen]} />
+        {backupRows > 0 && (
+          <Line left={1} tone="dim">
+            {backups}
+          </Line>
+        )}
       </Part>
       <Spacer />
-      <History free={room - findingRows} heading={heading} />
+      <History free={room - findingRows - backupRows} heading={heading} />
     </>
   );
 });

@@ -1,6 +1,10 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import {cluster, now} from '../example-cluster.ts';
+import type {ArchiveBackups} from '../../../source/cluster/readings/backup-readings.ts';
+import type {Snapshot} from '../../../source/cluster/snapshot.ts';
+import {cluster, failedSample, now, sample} from '../example-cluster.ts';
+
+const day = 86_400_000;
 
 test.each([
   ['none was found', null, ['no-backup']],
@@ -10,5 +14,31 @@ test.each([
 ])('a cluster without a backup is said always, and is healthy all the same: %s', (_, newestBackup, codes) => {
   const {findings, verdict} = assess({...cluster({}), ...(newestBackup === undefined ? {} : {newestBackup})}, now);
   expect(findings.map(({code}) => code).filter(code => code === 'no-backup')).toEqual(codes);
+  expect(verdict.level).toBe('healthy');
+});
+
+const inArchive = (newestAt: number | null, status = 'ok') =>
+  sample<ArchiveBackups>({tool: 'pgbackrest', stanza: 'orders', newestAt, status});
+
+test.each<[string, Partial<Snapshot>, RegExp]>([
+  ['pgBackRest has one', {archiveBackups: inArchive(now - 7.5 * day)}, /^$/],
+  ['that of pgBackRest is old', {archiveBackups: inArchive(now - 30 * day)}, /^no-backup .*pgBackRest is 30 d old/],
+  [
+    'pgBackRest has none',
+    {archiveBackups: inArchive(null), newestBackup: now},
+    /^no-base-backup .*--stanza=orders.* --type=full/,
+  ],
+  ['the archive was never created', {archiveBackups: inArchive(null, 'missing stanza path')}, /stanza-create/],
+  ['another program archives', {archiveBackups: sample({tool: 'other'})}, /^no-backup .*does not call pgBackRest/],
+  ['pgBackRest fails', {archiveBackups: failedSample('timeout', 'it hangs')}, /^no-backup .*cannot tell.*it hangs/],
+  [
+    'a trial has failed',
+    {newestBackup: now, localBackups: {failed: {name: 'one', reason: 'why'}}},
+    /^backup-failed-trial/,
+  ],
+])('archived WAL alone is no backup, and the cluster is healthy all the same: %s', (_, more, expected) => {
+  const {findings, verdict} = assess({...cluster({}), newestBackup: null, ...more}, now);
+  const said = findings.map(({code, title, evidence, remedy}) => [code, title, ...evidence, remedy].join(' '));
+  expect(said.join('\n')).toMatch(expected);
   expect(verdict.level).toBe('healthy');
 });

@@ -1,0 +1,92 @@
+import {bad, good, type Outcome} from '../cluster/problem.ts';
+import type {ArchiveBackups} from '../cluster/readings/backup-readings.ts';
+import {asOwner, containerOwner} from '../docker/container-owner.ts';
+import {dataScript} from '../docker/data-directory.ts';
+import {dockerExec} from '../docker/docker.ts';
+import type {HostConnection} from '../ssh/host-connection.ts';
+import {type JsonObject, number, parseJson, record, records, text} from '../text/json.ts';
+import {findServingServer} from './serving-server.ts';
+
+/** The exit status of the script where archive_command does not call pgBackRest. */
+const withoutStatus = 20;
+
+/**
+ * Prints the system identifier, and then what `pgbackrest info` says about the stanza and the repositories that archive_command names. The words of
+ * that command are only read, never run. `info` takes no lock, and writes neither to the repository nor to a log.
+ */
+export const archiveScript = `
+${dataScript}
+${findServingServer}
+command=$(psql -XAtc "select setting from pg_settings where name = 'archive_command'") || exit 1
+case $command in *pgbackrest*archive-push*) ;; *) exit ${withoutStatus} ;; esac
+psql -XAtc 'select system_identifier from pg_control_system()' || exit 1
+set -f
+set --
+option=
+for word in $(printf %s "$command" | tr -d "\\"'"); do
+  [ -z "$option" ] || word=$option=$word
+  option=
+  case $word in
+    --stanza | --config | --config-path | --config-include-path | --repo*-path) option=$word ;;
+    --stanza=* | --config=* | --config-path=* | --config-include-path=* | --repo*-path=* | --repo*-type=*) set -- "$@" "$word" ;;
+  esac
+done
+exec timeout -s KILL 25 pgbackrest "$@" --log-level-file=off --output=json info`.trim();
+
+const deadlineMs = 30_000;
+
+/** Asks pgBackRest in the container of a primary for its backups. */
+export async function readArchiveBackups(
+  host: HostConnection,
+  docker: readonly string[],
+  {container, port, pgdata}: {container: string; port: number; pgdata?: string | undefined},
+  signal: AbortSignal,
+): Promise<Outcome<ArchiveBackups>> {
+  const owner = await containerOwner(host, docker, container, {deadlineMs, pgdata});
+  if (!owner.ok) return owner;
+  const environment = {
+    ...{PGUSER: '', PGPORT: String(owner.value.port ?? port), PGDATABASE: 'postgres'},
+    ...{PGAPPNAME: 'pgaf', PGCONNECT_TIMEOUT: '5', LC_ALL: 'C'},
+  };
+  const argv = dockerExec(docker, container, ['sh', '-c', archiveScript], asOwner(owner.value, environment));
+  const ran = await host.run(argv, {deadlineMs, signal});
+  if (!ran.ok) return ran;
+  const {exitCode, stdout, stderr} = ran.value;
+  if (exitCode === withoutStatus) return good({tool: 'other'});
+  if (exitCode === 0) return parseArchiveBackups(stdout);
+  const [reason] = stderr.trim().split('\n');
+  return bad('command-failed', `pgbackrest info failed in ${container}: ${reason || 'no answer'}`, {detail: stderr});
+}
+
+/** The status of a stanza that pgBackRest could not read. It exits with 0 then, and lists no backup. */
+const unreadStatus = 99;
+
+/** Parses the output of `archiveScript`. Only a backup of the database with this system identifier counts. */
+export function parseArchiveBackups(output: string): Outcome<ArchiveBackups> {
+  const [identifier = '', ...lines] = output.split('\n');
+  // pgBackRest may print a warning first.
+  const stanzas = records(parseJson(lines.find(line => line.startsWith('[')) ?? ''));
+  // JSON has the identifier as a number, which loses its last digits. Both sides lose the same ones.
+  const isOurs = (database: JsonObject) => database['system-id'] === Number(identifier);
+  const stanza = stanzas.length === 1 ? stanzas[0] : stanzas.find(({db}) => records(db).some(isOurs));
+  const name = text(stanza?.name);
+  if (stanza === undefined || name === undefined)
+    return bad('command-failed', 'pgbackrest info did not describe the archive of this cluster', {detail: output});
+  const databases = records(stanza.db).filter(isOurs);
+  const ends = records(stanza.backup).flatMap(({database, timestamp}) => {
+    const {id, 'repo-key': repository} = record(database);
+    const counts = databases.some(each => each.id === id && each['repo-key'] === repository);
+    return counts ? (number(record(timestamp).stop) ?? []) : [];
+  });
+  const status = record(stanza.status);
+  const unread = [...records(stanza.repo).map(each => record(each.status)), status].find(
+    ({code}) => code === unreadStatus,
+  );
+  if (ends.length === 0 && unread !== undefined)
+    return bad('command-failed', `pgBackRest cannot read its repository: ${text(unread.message) ?? '?'}`);
+  const isForeign = databases.length === 0 && records(stanza.db).length > 0;
+  return good({
+    ...{tool: 'pgbackrest', stanza: name, newestAt: ends.length === 0 ? null : Math.max(...ends) * 1000},
+    status: isForeign ? 'it holds the data of another cluster' : (text(status.message) ?? '?'),
+  });
+}

@@ -1,0 +1,158 @@
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import fc from 'fast-check';
+import {beforeEach, expect, onTestFinished, test} from 'vitest';
+import type {BackupDescription} from '../../source/backup/description.ts';
+import {findBackup} from '../../source/backup/find-backup.ts';
+import {markInUse} from '../../source/backup/in-use.ts';
+import {isChecked} from '../../source/backup/list-backups.ts';
+import {deleteOld, outdatedBackups} from '../../source/backup/schedule/delete-old.ts';
+import type {Trial} from '../../source/backup/trial.ts';
+import {description, failedTrial, passedTrial} from './description.ts';
+
+const writer = {machine: 'here', process: 4711};
+let parent = '';
+beforeEach(() => {
+  parent = mkdtempSync(join(tmpdir(), 'pgaf-backups-'));
+  onTestFinished(() => rmSync(parent, {recursive: true}));
+});
+
+function described(day: number, more: Partial<BackupDescription> = {}): BackupDescription {
+  const files = description.files.map(file => ({...file, bytes: 4}));
+  return {
+    ...description,
+    files,
+    startedAt: new Date(Date.UTC(2026, 0, day)).toISOString(),
+    scheduledAs: `${day}`,
+    ...more,
+  };
+}
+
+/** Stores a backup of the schedule, whose name is its day. */
+function store(day: number, more: Partial<BackupDescription> = {}, trial?: Trial): string {
+  const folder = join(parent, `${day}`);
+  mkdirSync(folder);
+  for (const {name} of description.files) writeFileSync(join(folder, name), 'data');
+  writeFileSync(join(folder, 'backup.json'), JSON.stringify(described(day, more)));
+  if (trial !== undefined) writeFileSync(join(folder, 'trial.json'), JSON.stringify(trial));
+  return folder;
+}
+
+async function leftAfter(taken: number, keep: number, {runs = true, now = Date.now()} = {}): Promise<string> {
+  await deleteOld(parent, `${taken}`, keep, {writer, runs: () => runs, now: () => now});
+  return readdirSync(parent).toSorted().join(' ');
+}
+
+test('the newest checked backups stay, and the older ones are deleted', async () => {
+  for (const day of [1, 2, 3, 4]) store(day);
+  expect(await leftAfter(4, 2)).toBe('3 4');
+});
+
+test.each<[string, () => void]>([
+  ['is not checked', () => store(3, {verifiedAt: null})],
+  ['has failed its trial', () => store(3, {}, failedTrial)],
+  ['has a file that is too short', () => truncateSync(join(store(3), 'base.tar'), 1)],
+  ['has lost a file', () => rmSync(join(store(3), 'pg_wal.tar'))],
+])('a backup that %s neither causes a deletion nor counts', async (_what, third) => {
+  store(1);
+  store(2);
+  third();
+  expect(await leftAfter(3, 1)).toBe('1 2 3');
+  store(4);
+  expect(await leftAfter(4, 2)).toBe('2 3 4');
+});
+
+test('the last backup that has passed a trial stays until a newer one has passed', async () => {
+  store(1, {}, passedTrial);
+  store(2);
+  store(3);
+  expect(await leftAfter(3, 1)).toBe('1 3');
+  store(4, {}, passedTrial);
+  expect(await leftAfter(4, 1)).toBe('4');
+});
+
+test.each<[string, () => void]>([
+  ['a person or an earlier version took', () => store(1, {scheduledAs: undefined})],
+  ['is of another cluster', () => store(1, {cluster: 'stock'})],
+  ['is of another formation', () => store(1, {formation: 'other'})],
+  ['is of an earlier cluster with the same name', () => store(1, {systemIdentifier: '1'})],
+  [
+    'is of a later format',
+    () => writeFileSync(join(store(1), 'backup.json'), JSON.stringify({...described(1), format: 2})),
+  ],
+  ['has a file of somebody else', () => writeFileSync(join(store(1), 'notes.txt'), '')],
+  ['was taken while the clock was ahead', () => store(1, {startedAt: '2036-01-01T00:00:00.000Z'})],
+])('a backup stays that %s', async (_what, first) => {
+  first();
+  store(2);
+  store(3);
+  expect(await leftAfter(3, 1)).toBe('1 3');
+  expect(readdirSync(join(parent, '1'))).toContain('base.tar');
+});
+
+test('a copy, a renamed backup, a link and any other folder stay', async () => {
+  cpSync(store(1), join(parent, 'copy'), {recursive: true});
+  renameSync(store(2), join(parent, 'moved'));
+  symlinkSync('moved', join(parent, '2'));
+  mkdirSync(join(parent, 'photos'));
+  store(3);
+  expect(await leftAfter(3, 1)).toBe('2 3 copy moved photos');
+});
+
+test('a backup stays while it is tried or restored', async () => {
+  const release = await markInUse(store(1), writer);
+  store(2);
+  const machine = {writer, runs: () => true, now: Date.now};
+  expect(await deleteOld(parent, '2', 1, machine)).toEqual([
+    expect.stringMatching(/1 is outdated, but stays: it is being tried/),
+  ]);
+  await release();
+  expect(await leftAfter(2, 1)).toBe('2');
+});
+
+test('the mark of a dead process keeps nothing, and that of another machine keeps a backup for a week', async () => {
+  await markInUse(store(1), writer);
+  await markInUse(store(2), {...writer, machine: 'there'});
+  store(3);
+  expect(await leftAfter(3, 1, {runs: false})).toBe('2 3');
+  expect(await leftAfter(3, 1, {runs: false, now: Date.now() + 8 * 86_400_000})).toBe('3');
+});
+
+test('whatever is stored, as many good backups stay as are wanted, and the one that was just taken', () => {
+  const kinds = fc.record({isVerified: fc.boolean(), trial: fc.constantFrom(undefined, passedTrial, failedTrial)});
+  fc.assert(
+    fc.property(fc.array(kinds, {minLength: 1}), fc.integer({min: 1, max: 4}), fc.nat(), (all, keep, place) => {
+      const backups = all.map(({isVerified, trial}, index) => ({
+        ...{name: `${20 - index}`, folder: '', ...(trial && {trial})},
+        description: described(20 - index, isVerified ? {} : {verifiedAt: null}),
+      }));
+      const taken = backups[place % backups.length];
+      if (taken === undefined) throw new Error('there is at least one');
+      const outdated = outdatedBackups(backups, taken, keep);
+      const left = backups.filter(each => !outdated.includes(each));
+      expect(left).toContain(taken);
+      expect(left.filter(isChecked).length).toBeGreaterThanOrEqual(Math.min(keep, backups.filter(isChecked).length));
+    }),
+  );
+});
+
+test('`latest` skips a backup that has failed its trial, which can still be named', async () => {
+  store(2, {}, failedTrial);
+  expect(await findBackup('latest', parent, 'orders')).toMatchObject({
+    problem: {message: expect.stringMatching(/failed its trial/)},
+  });
+  store(1);
+  expect(await findBackup('latest', parent, 'orders')).toMatchObject({value: {name: '1'}});
+  expect(await findBackup('2', parent, 'orders')).toMatchObject({value: {trial: failedTrial}});
+});

@@ -1,0 +1,181 @@
+import {afterEach, beforeEach, expect, onTestFinished, test, vi} from 'vitest';
+import {runSchedule, type ScheduleWork} from '../../source/backup/schedule/run-schedule.ts';
+import type {StoredBackup} from '../../source/backup/stored-backup.ts';
+import {bad, good} from '../../source/cluster/problem.ts';
+import {cronMistake, cronTimes, isTimeZone} from '../../source/config/cron.ts';
+import {description, failedTrial, passedTrial} from './description.ts';
+
+const [minute, hour] = [60_000, 3_600_000];
+beforeEach(() => void vi.useFakeTimers({now: Date.parse('2026-01-15T12:00Z')}));
+afterEach(() => void vi.useRealTimers());
+
+const clock = () => new Date().toISOString().slice(8, 16);
+
+function backupAt(time: number, isVerified = true): StoredBackup {
+  const at = new Date(time).toISOString();
+  const times = {startedAt: at, endedAt: at, verifiedAt: isVerified ? at : null};
+  return {name: at.slice(8, 16), folder: '', description: {...description, ...times}};
+}
+
+/** A schedule for every night at 02:30. `done` lists its work, and `told` every change of an alarm. */
+function start(stored: StoredBackup[], change: (usual: ScheduleWork) => Partial<ScheduleWork> = () => ({})) {
+  const [done, told]: [string[], string[]] = [[], []];
+  const alarms = new Map<string, string | undefined>();
+  const closing = new AbortController();
+  const usual: ScheduleWork = {
+    ...{nextBackup: cronTimes('30 2 * * *', 'UTC'), nextTrial: undefined, signal: closing.signal},
+    list: async () => stored,
+    async take() {
+      done.push(`${clock()} take`);
+      const taken = backupAt(Date.now());
+      stored.unshift(taken);
+      return good(taken);
+    },
+    async tryOut(backup) {
+      done.push(`${clock()} try`);
+      backup.trial = {...passedTrial, triedAt: new Date().toISOString()};
+      return good(undefined);
+    },
+    deleteOld: async () => void done.push('delete'),
+    alarm(topic, problem) {
+      if (alarms.get(topic) !== problem?.message) told.push(`${clock()} ${problem?.message ?? `${topic} works`}`);
+      alarms.set(topic, problem?.message);
+    },
+    log: () => undefined,
+    now: Date.now,
+    sleep: (milliseconds, signal) =>
+      new Promise(resolve => {
+        const end = () => {
+          clearTimeout(timer);
+          signal.removeEventListener('abort', end);
+          resolve();
+        };
+        const timer = setTimeout(end, milliseconds);
+        signal.addEventListener('abort', end);
+      }),
+  };
+  void runSchedule({...usual, ...change(usual)});
+  onTestFinished(() => closing.abort());
+  return {done, told};
+}
+
+const lastNight = () => backupAt(Date.parse('2026-01-15T02:30Z'));
+
+test('a backup is taken every night, and nobody is told', async () => {
+  const {done, told} = start([lastNight()]);
+  await vi.advanceTimersByTimeAsync(48 * hour);
+  expect([done, told]).toEqual([['16T02:30 take', 'delete', '17T02:30 take', 'delete'], []]);
+});
+
+test('a cluster without a backup gets one at once, and its trial comes before any deletion', async () => {
+  const {done, told} = start([], () => ({nextTrial: cronTimes('0 4 * * sat', 'UTC')}));
+  await vi.advanceTimersByTimeAsync(48 * hour);
+  expect(done.join()).toBe(
+    '15T12:00 take,15T12:00 try,delete,16T02:30 take,delete,17T02:30 take,delete,17T04:00 try,delete',
+  );
+  expect(told).toEqual([]);
+});
+
+test('three nights without pgaf give one message and one backup', async () => {
+  const {done, told} = start([backupAt(Date.parse('2026-01-12T02:30Z'))]);
+  await vi.advanceTimersByTimeAsync(hour);
+  expect(done).toEqual(['15T12:00 take', 'delete']);
+  expect(told).toEqual([
+    '15T12:00 the backup that was due at 2026-01-13 02:30 UTC was missed',
+    '15T12:00 backup works',
+  ]);
+});
+
+test('a backup from the future does not put off the next one', async () => {
+  const {done} = start([backupAt(Date.parse('2036-01-01')), lastNight()]);
+  await vi.advanceTimersByTimeAsync(24 * hour);
+  expect(done).toEqual(['16T02:30 take', 'delete']);
+});
+
+test('a backup that fails is told once a day, is repeated less and less often, and deletes nothing', async () => {
+  const attempts: string[] = [];
+  const {done, told} = start([lastNight()], ({take}) => ({
+    take: async () => (attempts.push(clock()) < 10 ? bad('internal', 'the disk is full') : take()),
+  }));
+  await vi.advanceTimersByTimeAsync(48 * hour);
+  expect(attempts.join(' ')).toBe(
+    '16T02:30 16T02:30 16T02:35 16T03:05 16T05:05 16T11:05 16T17:05 16T23:05 17T02:30 17T08:30',
+  );
+  expect(done).toEqual(['17T08:30 take', 'delete']);
+  expect(told).toEqual([
+    '16T02:30 the backup failed on 2026-01-16: the disk is full',
+    '17T02:30 the backup failed on 2026-01-17: the disk is full',
+    '17T08:30 backup works',
+  ]);
+});
+
+test.each([
+  [1, 0],
+  [2, 2],
+])('a backup that switchovers interrupt %d times is taken again, with %d messages', async (failures, messages) => {
+  let attempts = 0;
+  const {done, told} = start([], ({take}) => ({
+    take: async () => (++attempts <= failures ? {...bad('closed', 'the primary changed'), isChanging: true} : take()),
+  }));
+  await vi.advanceTimersByTimeAsync(hour);
+  expect([done.length, told.length]).toEqual([2, messages]);
+});
+
+test('a failed trial is told, and the next backup is tried at once', async () => {
+  const {done, told} = start([{...lastNight(), trial: failedTrial}]);
+  await vi.advanceTimersByTimeAsync(24 * hour);
+  expect(done).toEqual(['16T02:30 take', '16T02:30 try', 'delete']);
+  expect(told).toEqual([
+    '15T12:00 the backup 15T02:30 has failed its trial: base.tar has changed',
+    '16T02:30 trial works',
+  ]);
+});
+
+test('a backup that could not be checked is tried until that works, and is not taken again', async () => {
+  const {done, told} = start([backupAt(Date.now() - minute, false)], ({tryOut}) => ({
+    tryOut: async backup => (clock() < '15T12:20' ? bad('command-failed', 'vm2 has no room') : tryOut(backup)),
+  }));
+  await vi.advanceTimersByTimeAsync(2 * hour);
+  expect(done).toEqual(['15T12:35 try', 'delete']);
+  expect(told).toEqual([
+    '15T12:00 the newest backup could not be tried on 2026-01-15: vm2 has no room',
+    '15T12:35 trial works',
+  ]);
+});
+
+test('a backup that hangs until after the next one is due is told', async () => {
+  const {told} = start([lastNight()], () => ({take: () => new Promise(() => undefined)}));
+  await vi.advanceTimersByTimeAsync(48 * hour);
+  expect(told).toEqual(['17T02:45 a backup was missed: the backup that began at 2026-01-16 02:30 UTC still runs']);
+});
+
+test('a folder that cannot be listed does not cause one backup after another', async () => {
+  const {done} = start([], () => ({list: async () => []}));
+  await vi.advanceTimersByTimeAsync(24 * hour);
+  expect(done).toEqual(['15T12:00 take', '16T02:30 take']);
+});
+
+test.each([
+  ['the night without 02:30', '2026-03-28T12:00Z', ['2026-03-29T01:00', '2026-03-30T00:30']],
+  ['the night that has 02:30 twice', '2026-10-24T12:00Z', ['2026-10-25T00:30', '2026-10-26T01:30']],
+])('a schedule in a time zone runs once in %s', (_what, from, expected) => {
+  const next = cronTimes('30 2 * * *', 'Europe/Berlin');
+  const first = next(Date.parse(from));
+  expect([first, next(first)].map(time => new Date(time).toISOString().slice(0, 16))).toEqual(expected);
+});
+
+test.each([
+  ['30 2 * * *', undefined],
+  ['@weekly', undefined],
+  ['nightly', 'it needs five fields'],
+  ['02:30', 'it needs five fields'],
+  ['* * * * * *', 'it needs five fields'],
+  ['0 25 * * *', 'Invalid value for hour: 25'],
+  ['0 0 30 2 *', 'this day never comes'],
+])('what is wrong with the schedule %s: %s', (line, mistake) => {
+  expect(cronMistake(line)).toBe(mistake);
+});
+
+test('a time zone has to exist', () => {
+  expect(['UTC', 'Asia/Kolkata', 'Europe/Bonn'].map(isTimeZone)).toEqual([true, true, false]);
+});
