@@ -24,6 +24,7 @@ clusters:
     #   (or an address that gets the same as JSON: https://example.com/hook; or {environment: PGAF_HOOK}, a variable that holds it)
     # bell: false                            # the console rings no bell when the verdict changes
     # windowTitle: false                     # the console does not show the verdict in the title of its window
+    # backup: {schedule: '30 2 * * *', keep: 7, try: '0 4 * * sun'}   # `pgaf serve` takes and tries backups, see docs/backup.md
     # How `pgaf bootstrap` creates it. Every key has a default. Without `bootstrap:` a cluster that exists keeps its settings.
     # bootstrap:
     #   folder: /opt/pgaf                    # on each host: the Compose file, the start script, the passwords; without root ~/pgaf/orders

@@ -45,7 +45,7 @@ function missingBackup({snapshot, now}: Evidence): readonly Found[] {
     if (newestAt === null)
       return [
         {
-          ...{code: 'no-base-backup', severity: 'warning', node: null},
+          ...{code: 'no-base-backup', severity: 'info', node: null},
           title: 'the archive has no backup: its WAL alone restores nothing',
           evidence: [`pgbackrest info, stanza ${stanza}: ${status}`],
           remedy: status.startsWith('missing stanza')
