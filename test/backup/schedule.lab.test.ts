@@ -8,32 +8,46 @@ import type {StoredBackup} from '../../source/backup/stored-backup.ts';
 import {ended, startPgafAt} from '../commands/run-pgaf.ts';
 import {primaryOf} from '../lab/clients/witness.ts';
 import {labOfShape} from '../lab/shared-lab.ts';
+import {sql} from '../lab/truth/trouble.ts';
 import {waitUntil} from '../lab/wait.ts';
 import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
 import {openConsole, temporaryFolder} from '../robot/driver/console-program.ts';
+import {openWebhook} from '../serve/receivers.ts';
 import {startServe} from '../serve/run-serve.ts';
 
-// The tests follow each other: the later ones use the backup that the schedule has left.
 const lab = labOfShape('three');
 const minutes = 60_000;
+/** psql would take this name for a connection string. */
+const oddName = `host=it's odd`;
 let [folder, config] = ['', ''];
 
 closeRobotsAfterEach();
-beforeAll(() => {
+beforeAll(async () => {
   [folder, config] = [join(lab().directory, `backups-${process.pid}`), join(lab().directory, 'scheduled.yaml')];
+  const primary = await primaryOf(lab());
+  await sql(lab(), primary, `create database "${oddName}"`);
+  const psql = ['env', `PGDATABASE=${oddName}`, 'psql', '-Xc', 'create table one (); create table two ()'];
+  expect(await lab().dockerExec(primary.host, primary.container, psql)).toMatchObject({exitCode: 0});
 });
-afterAll(() => lab().restore());
+afterAll(async () => {
+  await lab().restore();
+  await sql(lab(), await primaryOf(lab()), `drop database "${oddName}" with (force)`);
+});
 
-function configure(backup: object): void {
+function configure(backup: object, webhook?: string): void {
   const document = parseDocument(readFileSync(lab().configFile, 'utf8'));
   document.setIn(['clusters', 0, 'backup'], {folder, ...backup});
+  if (webhook !== undefined) document.setIn(['clusters', 0, 'notify'], [{webhook}]);
   writeFileSync(config, String(document));
 }
 
 const start = (...argv: readonly string[]) => startPgafAt(temporaryFolder(), '--config', config, ...argv);
 const stored = async () => (await listBackups(folder)).backups;
 
+/** The newest backup. It takes one if no earlier test has left one. */
 async function newest(): Promise<StoredBackup> {
+  configure({});
+  if ((await stored()).length === 0) expect(await ended(start('backup'))).toMatchObject({exitCode: 0});
   const [backup] = await stored();
   if (backup === undefined) throw new Error('no backup is stored');
   return backup;
@@ -89,7 +103,6 @@ test(
     );
     expect((await stored()).some(({trial}) => trial?.result === 'passed')).toBe(true);
     expect(await serve.stop()).toMatchObject({exitCode: 0});
-    console.log(serve.output());
     await lab().fault('load', 0);
     expect(readdirSync(folder).filter(name => name.endsWith('.partial'))).toEqual([]);
     await noContainerIsLeft();
@@ -97,12 +110,13 @@ test(
   15 * minutes,
 );
 
-test('a trial counts the tables of the application, and the console shows it', async () => {
-  configure({});
+test('a trial counts the tables of every database, and the console shows it', async () => {
+  await newest();
+  const tables = Number(await sql(lab(), await primaryOf(lab()), 'select count(*) from pg_stat_user_tables'));
   const {exitCode, stdout, stderr} = await ended(start('backup', 'try', '--json'));
   expect([exitCode, stderr]).toEqual([0, expect.stringContaining('has passed its trial')]);
   const {trial} = JSON.parse(stdout);
-  expect(trial).toMatchObject({result: 'passed', databases: 2, tables: 1});
+  expect(trial).toMatchObject({result: 'passed', databases: 2, tables: tables + 2});
   expect(trial.host).not.toBe((await primaryOf(lab())).host);
   expect(await containers()).toEqual([]);
   const robot = openConsole({configuration: config, home: temporaryFolder()});
@@ -154,6 +168,7 @@ test.each([
   ['foreign', 'none', /the data is of another cluster/],
 ] as const)('a %s backup fails its trial, and is not counted', async (name, damage, reason) => {
   const known = async () => JSON.parse((await ended(start('connect', '--json'))).stdout).lastBackup.place;
+  await newest();
   await damagedCopy(name, damage);
   expect(await known()).toBe(join(folder, name));
   expect(await ended(start('backup', 'try'))).toMatchObject({exitCode: 1, stderr: expect.stringMatching(reason)});
@@ -162,7 +177,22 @@ test.each([
   await noContainerIsLeft();
 });
 
-test('pgaf serve tells of the failed trial', async () => {
-  configure({try: '@weekly'});
-  await startServe(temporaryFolder(), config).says(/the backup foreign has failed its trial/);
-});
+test(
+  'a receiver is told of a failed trial, and that the trial of a new backup has passed',
+  async () => {
+    await newest();
+    await damagedCopy('rotten', 'on this disk');
+    const receiver = await openWebhook();
+    configure({try: '* * * * *'}, receiver.url);
+    startServe(temporaryFolder(), config);
+    const told = () => receiver.got.filter(({thread}) => thread.includes('alarm-')).map(({title}) => title);
+    await waitUntil('the failure is told', 4 * minutes, () => told().length > 0);
+    expect(await ended(start('backup'))).toMatchObject({exitCode: 0});
+    await waitUntil('its end is told', 4 * minutes, () => told().length > 1);
+    expect(told()).toEqual([
+      expect.stringMatching(/the backup rotten has failed its trial: .*base\.tar has changed/),
+      expect.stringContaining('trial works again'),
+    ]);
+  },
+  10 * minutes,
+);

@@ -38,7 +38,9 @@ test.each<[string, Partial<Snapshot>, RegExp]>([
   ],
 ])('archived WAL alone is no backup, and the cluster is healthy all the same: %s', (_, more, expected) => {
   const {findings, verdict} = assess({...cluster({}), newestBackup: null, ...more}, now);
-  const said = findings.filter(({code}) => code.includes('backup')).map(({code, title, evidence, remedy}) => [code, title, ...evidence, remedy].join(' '));
+  const said = findings
+    .filter(({code}) => code.includes('backup'))
+    .map(({code, title, evidence, remedy}) => [code, title, ...evidence, remedy].join(' '));
   expect(said.join('\n')).toMatch(expected);
   expect(verdict.level).toBe('healthy');
 });
