@@ -97,7 +97,10 @@ it('a container that only runs its node is dropped, registered again on its file
     await command.done(drop, {node: 'pg_node2'});
     await keys.done(rejoin, {node: 'pg_node2'});
     await healthy();
+    // A dialog shows every command in full. These need more than 35 rows, in which the console refuses to ask.
+    keys.robot.resize(120, 50);
     await keys.done(reclone, {node: 'pg_node2'});
+    keys.robot.resize(120, 35);
     await healthy();
   });
   await healthy();
