@@ -192,24 +192,35 @@ test.skipIf(shortLabs)(
 test.skipIf(shortLabs)('the query for which the replay of a standby waits is named', async () => {
   const [standby] = lab.nodes.filter(({name}) => name !== shop.primary.name);
   if (standby === undefined) throw new Error('the lab has a standby');
+  // PostgreSQL would otherwise end the query after 30 s.
+  await sql(lab, standby, 'alter system set max_standby_streaming_delay = -1');
+  await sql(lab, standby, 'select pg_reload_conf()');
   const read = shop
-    .inData(`PGAPPNAME=report psql -p ${standby.port} -d till -c 'begin; table till; select pg_sleep(25)'`, standby)
+    .inData(`PGAPPNAME=report psql -p ${standby.port} -d till -c 'begin; table till; select pg_sleep(600)'`, standby)
     .catch(String);
-  await waitUntil(
-    'the query runs',
-    patience,
-    async () => (await sql(lab, standby, "select count(*) from pg_stat_activity where wait_event = 'PgSleep'")) === '1',
-  );
-  await shop.admin(
-    'till',
-    'alter table till add more int',
-    'insert into till select g, repeat(md5(g::text), 20) from generate_series(1, 40000) g',
-  );
-  const {stdout} = await pgaf('status');
-  expect(stdout).toMatch(
-    new RegExp(`the replay waits for session \\d+ of \\S+ \\(report\\)[\\s\\S]*terminate ${standby.name} \\d+`),
-  );
-  await read;
+  try {
+    await waitUntil(
+      'the query runs',
+      patience,
+      async () =>
+        (await sql(lab, standby, "select count(*) from pg_stat_activity where wait_event = 'PgSleep'")) === '1',
+    );
+    await shop.admin(
+      'till',
+      'alter table till add more int',
+      'insert into till select g, repeat(md5(g::text), 20) from generate_series(1, 40000) g',
+    );
+    await expect
+      .poll(async () => (await pgaf('status')).stdout, {timeout: patience})
+      .toMatch(
+        new RegExp(`the replay waits for session \\d+ of \\S+ \\(report\\)[\\s\\S]*terminate ${standby.name} \\d+`),
+      );
+  } finally {
+    await sql(lab, standby, 'alter system reset max_standby_streaming_delay');
+    await sql(lab, standby, 'select pg_reload_conf()');
+    await sql(lab, standby, "select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'report'");
+    await read;
+  }
 });
 
 test.skipIf(shortLabs)('each signal works from the keyboard and by command', async () => {
