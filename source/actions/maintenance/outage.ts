@@ -49,7 +49,7 @@ export const outageBegin: ActionKind = {
   }),
 };
 
-/** Ends a planned outage: starts the node, waits until it is secondary, puts it back into the quorum, and raises number-sync-standbys to 1. */
+/** Ends a planned outage: starts the node, waits until it is secondary, puts it back into the quorum, and raises number-sync-standbys again. */
 export const outageEnd: ActionKind = {
   id: 'outage-end',
   usage: 'outage end NODE',
@@ -191,12 +191,12 @@ function endPlan(situation: Situation, name = ''): Plan {
     reading === undefined || node === undefined
       ? []
       : standbysOf(reading, primaryOf(reading, node.group)).filter(each => each === node || each.replicationQuorum);
-  const one = setSyncStandbys.of({value: String(usualSyncStandbys)});
+  const wanted = Math.min(formerSyncStandbys(situation), standbys.length - 1);
   return {
     meaning: [
       `${name} starts and catches up with the primary; commits and elections wait for it again`,
       standbys.length > 1
-        ? `number-sync-standbys is ${usualSyncStandbys} again; for more: :set sync-standbys N`
+        ? `number-sync-standbys is ${wanted} again; for another value: :set sync-standbys N`
         : 'number-sync-standbys stays as it is: there is no other standby in the quorum',
     ],
     steps: [
@@ -206,8 +206,8 @@ function endPlan(situation: Situation, name = ''): Plan {
       ...(standbys.length > 1
         ? stepsOf(
             situation,
-            one,
-            now => (monitorOf(now)?.formation.numberSyncStandbys ?? 0) >= usualSyncStandbys && settled(now),
+            setSyncStandbys.of({value: String(wanted)}),
+            now => (monitorOf(now)?.formation.numberSyncStandbys ?? 0) >= wanted && settled(now),
           )
         : []),
     ],
@@ -215,6 +215,15 @@ function endPlan(situation: Situation, name = ''): Plan {
     usualSeconds: 15,
     budgetSeconds: 300,
   };
+}
+
+/** The value of number-sync-standbys before the outage, according to the monitor's events. They do not have a value that the monitor chose itself. */
+function formerSyncStandbys(situation: Situation): number {
+  const present = monitorOf(situation)?.formation.numberSyncStandbys ?? 0;
+  const set = situation.snapshot.events.map(({description}) =>
+    Number(/after updating number_sync_standbys to (\d+)/.exec(description)?.[1]),
+  );
+  return [...set, present].findLast(value => value > 0) ?? usualSyncStandbys;
 }
 
 /** docker start does nothing to a container that runs; then only the wait is needed. */

@@ -4,6 +4,7 @@ import {coldStart} from '../../../source/actions/procedures/cold-start.ts';
 import {coldStop} from '../../../source/actions/procedures/cold-stop.ts';
 import {rollingRestart} from '../../../source/actions/procedures/rolling-restart.ts';
 import type {Container, HostSnapshot, MonitorNode, Snapshot} from '../../../source/cluster/snapshot.ts';
+import {events} from '../../screens/fixtures/events.ts';
 import {at, container, host, monitorNode, monitorReading, postgresReading, snapshot} from '../../snapshots/snapshot.ts';
 import {type Changes, checksOf, cluster, dead, sentenceOf, situationOf} from '../situation.ts';
 
@@ -78,6 +79,22 @@ describe('ending a planned outage', () => {
       "SET lock_timeout = '2s'; LOCK TABLE pgautofailover.node; SELECT pgautofailover.set_node_replication_quorum('default', 'pg_node3', true)",
       "SET lock_timeout = '2s'; LOCK TABLE pgautofailover.node; SELECT pgautofailover.set_formation_number_sync_standbys('default', 1)",
     ]);
+  });
+
+  it.each([
+    [[2, 0], 2],
+    [[2, 1, 0], 1],
+    [[3, 0], 2],
+    [[0], 1],
+  ])('with three standbys, after number-sync-standbys was set to %j, sets it to %d', (values, expected) => {
+    const nodes = [monitorNode(1), monitorNode(2), monitorNode(3, out), monitorNode(4)];
+    const formation = {name: 'default', kind: 'pgsql', databaseName: 'postgres', numberSyncStandbys: 0} as const;
+    const set = values.flatMap(value =>
+      events.slice(0, 1).map(event => ({...event, description: `after updating number_sync_standbys to ${value} for`})),
+    );
+    const of = snapshot({monitor: {value: monitorReading(nodes, {formation}), at, source: 'monitor'}, events: set});
+    const {steps} = outageEnd.of({node: 'pg_node3'}).plan(situationOf(of));
+    expect(steps.at(-1)?.argv.at(-1)).toContain(`set_formation_number_sync_standbys('default', ${expected})`);
   });
 
   it('takes a node out of maintenance on the way', () => {
