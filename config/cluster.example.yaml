@@ -13,6 +13,7 @@
 #   - webhook: https://alerts.example.com/pgaf
 #   - command: [sh, -c, 'echo "$PGAF_TEXT" | mail -s "$PGAF_TITLE" team@example.com']
 # heartbeat: {environment: PGAF_HEARTBEAT} # called once a minute while the watch works
+# listen: 127.0.0.1:9532                   # where `pgaf serve` answers /metrics, /status and /healthz, or off; see docs/metrics.md
 clusters:
   - name: orders
     # production puts PROD into the header and asks for typed confirmations.

@@ -1,3 +1,4 @@
+import type {Assessed} from './assess.ts';
 import type {Assessment} from './assessment.ts';
 import {formatLsn} from './lsn.ts';
 import {current, latest, problemOf} from './sample.ts';
@@ -76,6 +77,17 @@ export function statusDocument(snapshot: Snapshot, assessment: Assessment, taken
       title: finding.title,
       evidence: [...finding.evidence],
       remedy: finding.remedy,
+    })),
+  };
+}
+
+/** The document of `pgaf status --all --json`: each cluster as `status --json` shows it, with its environment. */
+export function clustersDocument(clusters: readonly Assessed[], takenAt: number) {
+  return {
+    takenAt: new Date(takenAt).toISOString(),
+    clusters: clusters.map(({snapshot, assessment, now}) => ({
+      environment: snapshot.cluster.environment ?? null,
+      ...statusDocument(snapshot, assessment, now),
     })),
   };
 }

@@ -12,6 +12,8 @@ export type Configuration = {
   console: ConsoleSettings;
   /** `pgaf serve` calls this address while its watch works. */
   heartbeat?: Address;
+  /** Where `pgaf serve` answers HTTP, as it is written. */
+  listen?: string;
 };
 
 /** The user's preferences for the console. They apply to all clusters. */

@@ -117,6 +117,7 @@ export async function openConfiguration(options: LoadOptions): Promise<Outcome<O
   const actions = content.clusters.flatMap(cluster => cluster.actions.map(({name}) => name));
   return good({
     ...{file, clusters, console: {theme, mouse, keys, ...(actions.length === 0 ? {} : {actions})}},
+    ...(content.listen === undefined ? {} : {listen: String(content.listen)}),
     ...(content.heartbeat === undefined ? {} : {heartbeat: addressOf(content.heartbeat, folders)}),
   });
 }

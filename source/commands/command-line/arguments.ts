@@ -62,6 +62,8 @@ export function flagsOf<Own extends Options>(
   for (const {key, typed, value} of given) {
     const option = taken[key];
     if (option === undefined) return wrongUsage(`${['pgaf', ...fixedWords(usage)].join(' ')} takes no ${typed}`);
+    if (option.type === 'string' && option.form?.[0](String(value)) === false)
+      return wrongUsage(`${typed} must be ${option.form[1]}`);
     if (option.type === 'number' && option.range?.[0](Number(value)) === false)
       return wrongUsage(
         `${option.shortFlag === undefined ? typed : `-${option.shortFlag}`} must be ${option.range[1]}`,

@@ -9,6 +9,7 @@ import {
   count,
   follow,
   json,
+  listen,
   logOptions,
   type Options,
   sessionOptions,
@@ -128,9 +129,10 @@ export const commands = {
     exits: exitMeanings.replay,
   },
   serve: {
-    usage: 'serve [--test]',
+    usage: 'serve [--listen ADDRESS] [--test]',
     help: 'watch every cluster without a terminal, and send messages about incidents',
     options: {
+      listen,
       test: toggle('send one message to each receiver, and end'),
     },
     examples: [['pgaf serve'], ['pgaf serve --test', 'see that the messages arrive']],

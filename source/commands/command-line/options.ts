@@ -1,4 +1,5 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {defaultListen, listenForms, parseListen} from '../../config/listen-address.ts';
 
 /** A flag in the format of the meow parser, plus its texts for help and completion. */
 export type CommandOption = {
@@ -8,12 +9,15 @@ export type CommandOption = {
   help: string;
 } & (
   | {type: 'boolean'; default: boolean}
-  | {type: 'string'; default?: never}
+  | {type: 'string'; default?: never; form?: Form}
   | {type: 'number'; default?: number; range?: Range}
 );
 
 /** A test for the allowed values of a number, and their description for the error message. */
 type Range = readonly [holds: (value: number) => boolean, words: string];
+
+/** The same for a text. */
+type Form = readonly [holds: (value: string) => boolean, words: string];
 
 /** Options by their names in camel case. */
 export type Options = Readonly<Record<string, CommandOption>>;
@@ -45,6 +49,10 @@ export const timeout = {
   ...number('SECONDS', 'how long to wait for hosts that are slow to answer'),
   default: 15,
   range: upTo(3600, ' of seconds'),
+};
+export const listen = {
+  ...text('ADDRESS', `where to answer /metrics, /status and /healthz, or off; default: ${defaultListen}`),
+  form: [value => parseListen(value) !== undefined, listenForms] satisfies Form,
 };
 export const count = {
   ...number('N', 'show the newest N entries'),

@@ -2,8 +2,10 @@ import {once} from 'node:events';
 import {good, type Outcome, problemLine} from '../../cluster/problem.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {Configuration} from '../../config/configuration.ts';
+import {defaultListen, parseListen} from '../../config/listen-address.ts';
 import {stateFolder} from '../../config/own-files.ts';
 import {startHeartbeat} from '../../serve/heartbeat.ts';
+import {createListener} from '../../serve/metrics/listener.ts';
 import {type Companion, startService} from '../../serve/service.ts';
 import {askNobody} from '../../ssh/ask.ts';
 import {safeLine} from '../../text/safe-line.ts';
@@ -36,6 +38,7 @@ export async function serve(flags: Flags<'serve'>): Promise<number> {
     withNames: cluster => withNamesOfNow(cluster, 'watch', askNobody),
     lastBackup: newestKnown,
   });
+  const listener = createListener(service, {now: Date.now, log});
 
   async function use(configuration: Configuration): Promise<Outcome<void>> {
     const {file, clusters, heartbeat} = configuration;
@@ -44,6 +47,7 @@ export async function serve(flags: Flags<'serve'>): Promise<number> {
     log(`watching ${fewNames(clusters.map(({name}) => name))}, as configured in ${file}`);
     // A receiver that cannot work does not stop the watch, because the others may work.
     for (const problem of await receiverProblems(configuration, process.env)) log(problemLine(problem));
+    listener.use(parseListen(flags.listen ?? configuration.listen ?? defaultListen) ?? 'off');
     stopHeartbeat?.();
     stopHeartbeat =
       heartbeat === undefined
@@ -71,6 +75,7 @@ export async function serve(flags: Flags<'serve'>): Promise<number> {
   } finally {
     await work;
     stopHeartbeat?.();
+    listener.close();
     await service.close();
   }
 }

@@ -2,7 +2,7 @@ import {assess} from '../../cluster/assess.ts';
 import {isProduction} from '../../cluster/environment.ts';
 import {current} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
-import {statusDocument} from '../../cluster/status-document.ts';
+import {clustersDocument} from '../../cluster/status-document.ts';
 import type {OpenedCluster} from '../../config/load-configuration.ts';
 import {connectionSlots, Slots} from '../../scheduling/slots.ts';
 import {clusterColumns, clusterRow} from '../../screens/overview/cluster-columns.ts';
@@ -53,15 +53,11 @@ export async function statusOfAll(
     : exitStatus(worst.sample.assessment.verdict.level);
 }
 
-/** Each cluster as `status --json` shows it, with its environment. */
 function documentOf(clusters: readonly Looked[], now: number) {
-  return {
-    takenAt: new Date(now).toISOString(),
-    clusters: clusters.map(({configuration, snapshot, at}) => ({
-      environment: configuration.environment ?? null,
-      ...statusDocument(snapshot, assess(snapshot, at), at),
-    })),
-  };
+  return clustersDocument(
+    clusters.map(({snapshot, at}) => ({snapshot, assessment: assess(snapshot, at), now: at})),
+    now,
+  );
 }
 
 function textOf(clusters: readonly Looked[], now: number): string {

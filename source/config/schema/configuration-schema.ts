@@ -3,6 +3,7 @@ import {defaultImage} from '../configuration.ts';
 import {backupSchema} from './backup-schema.ts';
 import {bootstrapSchema, certificatesSchema, hostPath} from './bootstrap-schema.ts';
 import {consoleSchema} from './console-schema.ts';
+import {listenSchema} from './listen-schema.ts';
 import {messagesSchema, notifySchema} from './notify-schema.ts';
 import {variableName} from './variable-name.ts';
 
@@ -23,6 +24,7 @@ export const configurationSchema = z
   .strictObject({
     clusters: z.array(cluster()).min(1).describe('The clusters. --cluster NAME chooses one.'),
     ...messagesSchema(),
+    listen: listenSchema(),
     ...consoleSchema(),
   })
   .meta({

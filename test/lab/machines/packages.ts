@@ -2,8 +2,10 @@ import {accessSync, constants, existsSync, rmSync, writeFileSync} from 'node:fs'
 import {must, plainEnvironment, run, searchPath} from '../command.ts';
 import {withLock} from '../lock.ts';
 
+type Packages = ReadonlyArray<readonly [command: string, debianPackage: string]>;
+
 /** Debian's package for each command that the lab runs. */
-const packageOfCommand: ReadonlyArray<readonly [command: string, debianPackage: string]> = [
+const packageOfCommand: Packages = [
   ['dockerd', 'docker.io'],
   ['docker', 'docker.io'],
   ['iptables', 'iptables'],
@@ -25,11 +27,11 @@ const packageOfCommand: ReadonlyArray<readonly [command: string, debianPackage: 
   ['tcsh', 'tcsh'],
 ];
 
-/** Installs the Debian packages that are missing. Starts no service: the machine has no dockerd or sshd more than before. */
-export async function installPackages(say: (line: string) => void): Promise<void> {
+/** Installs the Debian packages that are missing. Starts no service: the machine has no dockerd or sshd more than before. `more`: what a single test needs. */
+export async function installPackages(say: (line: string) => void, more: Packages = []): Promise<void> {
   if (process.getuid?.() !== 0) throw new Error('the lab makes network namespaces and mounts: run it as root');
   await withLock('packages', async () => {
-    const missing = await missingPackages();
+    const missing = await missingPackages(more);
     if (missing.length === 0) return;
     say(`installing ${missing.join(' ')}`);
     await withoutStartingServices(async () => {
@@ -52,9 +54,10 @@ export function proxies(): Record<string, string> {
   return set;
 }
 
-async function missingPackages(): Promise<string[]> {
+async function missingPackages(more: Packages): Promise<string[]> {
   const missing = new Set<string>();
-  for (const [command, debianPackage] of packageOfCommand) if (!isInstalled(command)) missing.add(debianPackage);
+  for (const [command, debianPackage] of [...packageOfCommand, ...more])
+    if (!isInstalled(command)) missing.add(debianPackage);
   if (!isInstalled('docker-compose') && !(await hasComposePlugin())) missing.add('docker-compose');
   return [...missing];
 }

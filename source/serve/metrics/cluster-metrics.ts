@@ -1,0 +1,145 @@
+import type {Assessed} from '../../cluster/assess.ts';
+import type {Level, NodeAssessment} from '../../cluster/assessment.ts';
+import {current, type Sample} from '../../cluster/sample.ts';
+import type {HostSnapshot} from '../../cluster/snapshot.ts';
+
+/** A value with its own labels. A value that is not known is null or undefined, and is left out. */
+export type Reading = readonly [value: number | boolean | null | undefined, labels?: Readonly<Record<string, string>>];
+
+/** A gauge of each cluster. */
+export type ClusterMetric = {
+  name: string;
+  help: string;
+  labels?: readonly string[];
+  read(of: Assessed): readonly Reading[];
+};
+
+const levels: readonly Level[] = ['healthy', 'degraded', 'changing', 'blocked', 'down', 'unknown'];
+
+/** The monitor and PostgreSQL are read every second, and disks twice a minute. A reading stays in the snapshot until the next attempt has failed. */
+const freshMs = 10_000;
+const freshDiskMs = 90_000;
+
+/** Names and labels are a promise, like the fields of `status --json`. docs/metrics.md lists them. */
+export const clusterMetrics: readonly ClusterMetric[] = [
+  {
+    name: 'pgaf_verdict',
+    help: 'The level of the verdict: 1 for the present one, 0 for the others.',
+    labels: ['level'],
+    read: ({assessment}) => levels.map(level => [level === assessment.verdict.level, {level}]),
+  },
+  ofCluster('pgaf_writable', 'Whether the application can write.', ({assessment}) => assessment.verdict.writable),
+  ofCluster(
+    'pgaf_tolerated_failures',
+    'How many more nodes can fail while writes continue.',
+    ({assessment}) => assessment.verdict.toleratesFailures,
+  ),
+  ofCluster('pgaf_monitor_reachable', 'Whether pgaf can read the monitor.', ({snapshot, now}) =>
+    snapshot.monitor === undefined ? undefined : fresh(snapshot.monitor, now) !== undefined,
+  ),
+  {
+    name: 'pgaf_finding',
+    help: 'A present finding. `pgaf explain CODE` says what to do.',
+    labels: ['code', 'severity', 'node'],
+    read: ({assessment}) =>
+      assessment.findings.map(({code, severity, node}) => [1, {code, severity, node: node ?? ''}]),
+  },
+  {
+    name: 'pgaf_host_reachable',
+    help: 'Whether pgaf has an SSH connection to the host.',
+    labels: ['host'],
+    read: ({snapshot}) => snapshot.hosts.map(({name, link}) => [link && current(link) !== undefined, {host: name}]),
+  },
+  {
+    name: 'pgaf_node_state',
+    help: 'The reported and the assigned state of a node on the monitor.',
+    labels: ['node', 'reported', 'assigned'],
+    read: ({assessment}) =>
+      assessment.nodes.flatMap(({name, statesCurrent, reportedState: reported, assignedState: assigned}) =>
+        statesCurrent && reported !== null && assigned !== null ? [[1, {node: name, reported, assigned}]] : [],
+      ),
+  },
+  ofNodes('pgaf_node_writable', 'Whether the node accepts writes.', node => node.writable),
+  ofNodes('pgaf_node_report_age_seconds', 'The time since the node last reported to the monitor.', node =>
+    node.statesCurrent ? node.reportAgeSeconds : undefined,
+  ),
+  ofNodes('pgaf_node_lag_bytes', 'The WAL that a standby has not replayed.', node => node.lagBytes),
+  ofNodes('pgaf_node_lag_seconds', 'The time by which the replay of a standby is behind.', node => node.lagSeconds),
+  // PostgreSQL's reading has the timeline 0 where it is not known.
+  ofNodes(
+    'pgaf_node_timeline',
+    'The timeline of the node.',
+    (_, host, now) => fresh(host?.postgres, now)?.timeline || undefined,
+  ),
+  ofNodes(
+    'pgaf_node_connections',
+    'The connections of clients.',
+    (_, host, now) => fresh(host?.postgres, now)?.activity?.connections?.used,
+  ),
+  ofNodes(
+    'pgaf_node_max_connections',
+    'The connections that clients may have, without those for superusers.',
+    (_, host, now) => fresh(host?.postgres, now)?.activity?.connections?.allowed,
+  ),
+  ofDisks(
+    'pgaf_node_disk_free_bytes',
+    'The free space for the data, or for the WAL if that has its own disk.',
+    'freeBytes',
+  ),
+  ofDisks('pgaf_node_disk_size_bytes', 'The size of that disk.', 'totalBytes'),
+  ofCluster(
+    'pgaf_backup_checked_timestamp_seconds',
+    'When the newest checked backup on this machine was taken.',
+    ({snapshot}) => seconds(snapshot.localBackups?.checkedAt),
+  ),
+  ofCluster('pgaf_backup_tried_timestamp_seconds', 'When a backup last passed its trial.', ({snapshot}) =>
+    seconds(snapshot.localBackups?.tried?.at),
+  ),
+  ofCluster(
+    'pgaf_backup_restore_seconds',
+    'How long the restore of that trial took.',
+    ({snapshot}) => snapshot.localBackups?.tried?.seconds,
+  ),
+  ofCluster('pgaf_archive_backup_timestamp_seconds', 'When the newest backup of pgBackRest ended.', ({snapshot}) =>
+    seconds(current(snapshot.archiveBackups)?.newestAt),
+  ),
+];
+
+function ofCluster(name: string, help: string, value: (of: Assessed) => Reading[0]): ClusterMetric {
+  return {name, help, read: of => [[value(of)]]};
+}
+
+function ofNodes(
+  name: string,
+  help: string,
+  value: (node: NodeAssessment, host: HostSnapshot | undefined, now: number) => Reading[0],
+): ClusterMetric {
+  return {
+    ...{name, help, labels: ['node']},
+    read: of => of.assessment.nodes.map(node => [value(node, hostOf(of, node), of.now), {node: node.name}]),
+  };
+}
+
+function ofDisks(name: string, help: string, field: 'freeBytes' | 'totalBytes'): ClusterMetric {
+  return {
+    ...{name, help, labels: ['node', 'holds']},
+    read: of =>
+      of.assessment.nodes.flatMap(node => {
+        const host = hostOf(of, node);
+        const disks = current(host?.link) && fresh(host?.nodeDisk, of.now, freshDiskMs);
+        return disks?.filesystems.map((disk): Reading => [disk[field], {node: node.name, holds: disk.holds}]) ?? [];
+      }),
+  };
+}
+
+function hostOf({snapshot}: Assessed, node: NodeAssessment): HostSnapshot | undefined {
+  return snapshot.hosts.find(({name}) => name === node.host);
+}
+
+function fresh<T>(sample: Sample<T> | undefined, now: number, withinMs = freshMs): T | undefined {
+  return sample !== undefined && now - sample.at <= withinMs ? current(sample) : undefined;
+}
+
+function seconds(milliseconds: number | null | undefined): number | undefined {
+  return typeof milliseconds === 'number' ? milliseconds / 1000 : undefined;
+}
