@@ -2,6 +2,10 @@ import {readFile} from 'node:fs/promises';
 import {dirname, join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {bad, errorText, good, type Outcome, type Problem} from '../cluster/problem.ts';
+import type {ClusterConfiguration} from '../config/configuration.ts';
+import type {ConfigurationFile} from '../config/schema/configuration-schema.ts';
+import {selectCluster} from '../config/select-cluster.ts';
+import {installServiceOn} from './serve/install-on-host.ts';
 import {findConfiguration} from '../config/find-configuration.ts';
 import {type LoadOptions, loadConfiguration, optionsReader} from '../config/load-configuration.ts';
 import {parseConfiguration} from '../config/parsing/parse-configuration.ts';
@@ -26,6 +30,8 @@ type InstallOn = {
   host: string;
   cluster: string | undefined;
   archive: string | undefined;
+  /** Also installs the service of `pgaf serve` there. */
+  serve?: boolean;
   load: LoadOptions;
   /** The file that runs as `pgaf`. */
   program: URL;
@@ -51,7 +57,7 @@ export async function installOn(given: InstallOn, io: CommandIo): Promise<number
     const before = survey.value.installed;
     if (before?.name === archiveName(archive.value)) {
       io.stdout(`${given.host} has this version already: pgaf ${safeLine(before.version)}\n`);
-      return await sendConfiguration(host, given, io);
+      return await configure(host, survey.value, given, io);
     }
     const outcome = await installArchive(
       host,
@@ -73,31 +79,41 @@ export async function installOn(given: InstallOn, io: CommandIo): Promise<number
       `start it: ssh -t ${given.host} ${inPath ? 'pgaf' : command}`,
     ];
     io.stdout(`${lines.map(safeLine).join('\n')}\n`);
-    return await sendConfiguration(host, given, io);
+    return await configure(host, survey.value, given, io);
   } finally {
     await host.close();
   }
 }
 
-/** Copies the configuration of the clusters that include this host, so that pgaf on the host can use it. Returns the exit status. */
-async function sendConfiguration(
-  connection: HostConnection,
-  {host, cluster, load}: InstallOn,
-  io: CommandIo,
-): Promise<number> {
-  const loaded = await loadConfiguration(load);
-  // There is no configuration to copy. An invalid configuration would have ended the command earlier.
-  if (!loaded.ok) return 0;
-  const {file} = loaded.value;
-  const clusters = loaded.value.clusters.filter(({name, hosts}) =>
-    cluster === undefined ? hosts.some(each => each.name === host) : name === cluster,
-  );
-  if (clusters.length === 0) return 0;
+/** Copies the configuration, and installs the service if that is wanted. Returns the exit status. */
+async function configure(host: HostConnection, {prefix}: InstallTarget, given: InstallOn, io: CommandIo): Promise<number> {
+  const loaded = await loadConfiguration(given.load);
+  // Without --serve, no configuration is needed. An invalid one would have ended the command earlier.
+  if (!loaded.ok) return given.serve === true ? complain(loaded.problem, configurationStatus, io) : 0;
+  const {file, clusters} = loaded.value;
   const text = await readTextFile(file, file);
   const parsed = text.ok ? parseConfiguration(text.value, file) : text;
-  const brought = parsed.ok
-    ? await bringConfiguration(connection, portableConfiguration(parsed.value.content, clusters))
-    : parsed;
+  if (!parsed.ok) return complain(parsed.problem, 1, io);
+  const {content} = parsed.value;
+  const chosen = clusters.filter(({name}) => (given.cluster ?? name) === name);
+  const ofHost = chosen.filter(({hosts}) => given.cluster !== undefined || hosts.some(({name}) => name === given.host));
+  const status = ofHost.length === 0 ? 0 : await sendConfiguration(host, content, ofHost, io);
+  if (status !== 0 || given.serve !== true) return status;
+  const selected = selectCluster(loaded.value, {cluster: given.cluster ?? chosen[0]?.name});
+  if (!selected.ok) return complain(selected.problem, configurationStatus, io);
+  const configuration = {...loaded.value, clusters: chosen};
+  const command = `${prefix}/bin/pgaf`;
+  return installServiceOn(host, {configuration, content, command, variables: given.load.environment}, io);
+}
+
+/** Copies the configuration of these clusters, so that a console on the host can use it. Returns the exit status. */
+async function sendConfiguration(
+  host: HostConnection,
+  content: ConfigurationFile,
+  clusters: readonly ClusterConfiguration[],
+  io: CommandIo,
+): Promise<number> {
+  const brought = await bringConfiguration(host, portableConfiguration({...content, heartbeat: undefined}, clusters));
   if (!brought.ok) return complain(brought.problem, 1, io);
   const lines = brought.value.isWritten
     ? [

@@ -95,7 +95,12 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
         statusOf(await replayCommand(recordingFolder(stateFolder(process.env), name), flags)),
       );
     }),
-  async serve(flags) {
+  async serve(flags, _, {given}) {
+    if (flags.install && flags.test) return refuse('--install cannot be combined with --test', 'use --test first');
+    if (flags.install) {
+      const {installService, thisMachine} = await import('./serve/install-service.ts');
+      return installService(flags, given, thisMachine(program), processIo());
+    }
     if (flags.test) return (await import('./serve/test-messages.ts')).testMessages(flags, processIo());
     return (await import('./serve/serve.ts')).serve(flags);
   },
@@ -150,12 +155,12 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
   'config init': flags => configure('config init', flags),
   'config check': flags => configure('config check', flags),
   'config schema': flags => configure('config schema', flags),
-  async 'install-on'({cluster, archive, config}, [host]) {
+  async 'install-on'({cluster, archive, serve, config}, [host]) {
     if (host === undefined)
       return refuse('pgaf install-on needs the name of one host', 'for example: pgaf install-on db-1');
     const {ownPlaces} = await import('../config/load-configuration.ts');
     return (await import('./install-on.ts')).installOn(
-      {host, cluster, archive, load: ownPlaces(config), program},
+      {host, cluster, archive, serve, load: ownPlaces(config), program},
       processIo(),
     );
   },

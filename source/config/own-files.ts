@@ -16,15 +16,15 @@ function ownFolder(given: string | undefined, inHome: string): string {
 }
 
 /**
- * Writes a small file that only its owner can read. It renames a temporary file, so that an interruption leaves no half file.
+ * Writes a small file, by default one that only its owner can read. It renames a temporary file, so that an interruption leaves no half file.
  * Returns the reason if it fails.
  */
-export function replaceFile(file: string, text: string): string | undefined {
+export function replaceFile(file: string, text: string, mode = 0o600): string | undefined {
   const partial = `${file}.${process.pid}.partial`;
   try {
     mkdirSync(dirname(file), {recursive: true, mode: 0o700});
     // `wx` follows no link that somebody has put there.
-    writeFileSync(partial, text, {mode: 0o600, flag: 'wx'});
+    writeFileSync(partial, text, {mode, flag: 'wx'});
     renameSync(partial, file);
     return undefined;
   } catch (error) {

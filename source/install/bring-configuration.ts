@@ -7,14 +7,18 @@ import type {HostConnection} from '../ssh/host-connection.ts';
 
 /**
  * The configuration of these clusters for use on another machine. Address, port and user from ssh_config are written into it. Key files, jump hosts,
- * `onChange` and password commands are left out, because they work only on this machine.
+ * `onChange` and password commands are left out, because they work only on this machine. `receiversThere` gives the `notify` of each cluster. By default it
+ * is empty, because this machine sends the messages.
  */
-export function portableConfiguration(content: ConfigurationFile, clusters: readonly ClusterConfiguration[]): string {
+export function portableConfiguration(content: ConfigurationFile, clusters: readonly ClusterConfiguration[],
+ receiversThere = ({notify, onChange}: ClusterConfiguration): ClusterEntry['notify'] => (notify ?? onChange) === undefined ? undefined : [],
+): string {
   const portable = content.clusters.flatMap(({onChange: _, ...entry}): readonly ClusterEntry[] => {
     const cluster = clusters.find(({name}) => name === entry.name);
-    return cluster === undefined ? [] : [{...entry, hosts: entry.hosts.map(host => portableHost(host, cluster))}];
+    if (cluster === undefined) return [];
+    return [{...entry, notify: receiversThere(cluster), hosts: entry.hosts.map(host => portableHost(host, cluster))}];
   });
-  const body = stringify({...content, clusters: portable}, {lineWidth: 0, aliasDuplicateObjects: false});
+  const body = stringify({...content, notify: undefined, clusters: portable}, {lineWidth: 0, aliasDuplicateObjects: false});
   const sum = createHash('sha256').update(body).digest('hex').slice(0, 16);
   return `# Written by \`pgaf install-on\`, which replaces this file unless you change it: ${sum}\n${body}`;
 }
@@ -35,9 +39,9 @@ function portableHost(
   };
 }
 
-/** A script that stores a configuration. Its argument is the size of its input. It prints `written` or `kept`, and the file. */
+/** A script that stores a configuration. Its arguments are the size of its input and the name of the file. It prints `written` or `kept`, and the file. */
 const bringScript = [
-  'set -e; umask 077; folder=$XDG_CONFIG_HOME; [ -n "$folder" ] || folder=$HOME/.config; file=$folder/pgaf/config.yaml',
+  'set -e; umask 077; folder=$XDG_CONFIG_HOME; [ -n "$folder" ] || folder=$HOME/.config; file=$folder/pgaf/$2',
   'if [ -e "$file" ] && [ "$(tail -n +2 "$file" | sha256sum | cut -c 1-16)" != "$(head -n 1 "$file" | sed "s/.* //")" ]; then',
   '  cat >/dev/null; echo "kept $file"; exit',
   'fi',
@@ -50,8 +54,9 @@ const bringScript = [
 export async function bringConfiguration(
   host: HostConnection,
   text: string,
+  name = 'config.yaml',
 ): Promise<Outcome<{file: string; isWritten: boolean}>> {
-  const answer = await host.run(['sh', '-c', bringScript, 'configuration', String(Buffer.byteLength(text))], {
+  const answer = await host.run(['sh', '-c', bringScript, 'configuration', String(Buffer.byteLength(text)), name], {
     deadlineMs: 60_000,
     stdin: text,
   });

@@ -119,3 +119,30 @@ test(
   },
   10 * minutes,
 );
+
+test(
+  'one line in the configuration and `pgaf serve` lead to a message about a failover',
+  async () => {
+    const notify = `notify: [{command: [sh, -c, 'printf "%s\\n%s\\n" "$PGAF_TITLE" "$PGAF_TEXT" >>messages']}]`;
+    await lab.exec('laptop', ['sh', '-c', 'cat >>/home/oncall/pgaf.yaml'], {input: `${notify}\n`});
+    const hasMessage = async (pattern: RegExp) => pattern.test(await output('laptop', 'cat messages'));
+    expect(await output('laptop', `${pgaf} serve --test`)).toContain('has accepted the message');
+    expect(await hasMessage(/^orders: this is a test of pgaf$/m)).toBe(true);
+    // The primary has to be on a VM without the monitor.
+    await output('laptop', `${pgaf} switchover --to pg_node1 --yes`);
+
+    // The laptop has no systemd, so pgaf prints the command.
+    const [, command] = /^ {2}(\S+ \S+ serve --config \S+)$/m.exec((await typed('laptop', `${pgaf} serve --install`)).stdout) ?? [];
+    expect(command).toBeDefined();
+    const robot = openRobot({command: 'ssh', args: ['-F', join(lab.directory, 'ssh_config'), '-tt', 'laptop', `exec ${command}`]});
+    await robot.waitFor(/orders: healthy/, 2 * minutes);
+    await lab.fault('poweroff', vms[0]);
+    await waitUntil('a message says that writes are down', minutes, () => hasMessage(/^orders: writes are down$/m));
+    await waitUntil('a message names the new primary', 3 * minutes, () =>
+      hasMessage(/^orders: writes work again, after about .*\n.*\nThe primary has moved from pg_node1 to pg_node[23]\.$/m),
+    );
+    console.log(await output('laptop', 'cat messages'));
+    await lab.fault('poweron', vms[0]);
+  },
+  10 * minutes,
+);

@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import {tmpdir} from 'node:os';
-import {join} from 'node:path';
+import {dirname, join} from 'node:path';
 import {afterAll, afterEach, beforeAll, describe, expect, test} from 'vitest';
 import {installOn} from '../../source/commands/install-on.ts';
 import type {CommandIo} from '../../source/commands/io/command-io.ts';
@@ -60,14 +60,14 @@ describe.skipIf(!ready)('install-on, for a user without root', () => {
     sshd = await startSshd([`ForceCommand PATH=${folder}:/usr/bin:/bin exec sh -c "$SSH_ORIGINAL_COMMAND"`]);
   });
   afterEach(() => {
-    for (const path of [prefix(), brought()]) rmSync(path, {recursive: true, force: true});
+    for (const path of [prefix(), dirname(brought())]) rmSync(path, {recursive: true, force: true});
   });
   afterAll(async () => {
     await sshd.remove();
     rmSync(folder, {recursive: true, force: true});
   });
 
-  async function install(file: string) {
+  async function install(file: string, more: object = {}, serve = false) {
     const configuration = join(folder, 'pgaf.yaml');
     const {port, userKey, settings} = sshd;
     const host = {
@@ -79,7 +79,7 @@ describe.skipIf(!ready)('install-on, for a user without root', () => {
     };
     writeFileSync(
       configuration,
-      JSON.stringify({clusters: [{name: 'orders', hosts: [{...host, node: {container: 'a'}}]}]}),
+      JSON.stringify({clusters: [{name: 'orders', hosts: [{...host, node: {container: 'a'}}]}], ...more}),
     );
     let stdout = '';
     let stderr = '';
@@ -96,10 +96,10 @@ describe.skipIf(!ready)('install-on, for a user without root', () => {
     };
     const load = {
       ...{file: configuration, workingDirectory: folder, homeDirectory: folder, accountHome: folder},
-      ...{environment: {}, localUser: settings.user, sshConfigFile: '/dev/null'},
+      ...{environment: {KEY: "it's S3cret"}, localUser: settings.user, sshConfigFile: '/dev/null'},
     };
     const program = new URL('file:///nowhere/dist/program.js');
-    const status = await installOn({host: 'vm2', cluster: undefined, archive: file, load, program}, io);
+    const status = await installOn({host: 'vm2', cluster: undefined, archive: file, serve, load, program}, io);
     return {status, stdout, stderr};
   }
 
@@ -120,6 +120,25 @@ describe.skipIf(!ready)('install-on, for a user without root', () => {
     });
     expect(installedVersion()).toBe('1.0');
     expect(existsSync(join(prefix(), 'share/man/man1/pgaf.1'))).toBe(true);
+  });
+
+  test('--serve installs the service there, with its secrets in variables and in no file or argument', async () => {
+    const node = `#!/bin/sh\n[ "$2" = serve ] || exec echo 1.0\nshift; echo "$*"; printf '%s\\n' "$KEY" "$PGAF_SECRET_1" >"$HOME/.local/got"\n`;
+    writeFileSync(join(folder, 'slack'), 'http://127.0.0.1:1/S3cret\n');
+    const pagerduty = {pagerduty: {environment: 'KEY'}, url: 'http://127.0.0.1:1/v2/enqueue'};
+    const notify = [{slack: {file: 'slack'}}, pagerduty, {command: ['true']}];
+    const {status, stdout, stderr} = await install(await archive(folder, '1.0', node), {notify}, true);
+    const served = join(dirname(brought()), 'serve.yaml');
+    expect({status, stderr}).toMatchObject({status: 0});
+    expect(stdout).toContain('warning: vm2 belongs to orders. If it fails, no message about that failure is sent');
+    expect(stdout).toContain(`vm2: serve --install --config ${served}\n`);
+    expect(readFileSync(join(prefix(), 'got'), 'utf8')).toBe("it's S3cret\nhttp://127.0.0.1:1/S3cret\n");
+    const receiversIn = (file: string) => {
+      const parsed = parseConfiguration(readFileSync(file, 'utf8'), file);
+      return parsed.ok ? parsed.value.content.clusters[0]?.notify : parsed.problem;
+    };
+    expect(receiversIn(served)).toEqual([{slack: {environment: 'PGAF_SECRET_1'}}, pagerduty]);
+    expect(receiversIn(brought())).toEqual([]);
   });
 
   test('copies nothing when the version is there, and replaces another one', async () => {

@@ -1,5 +1,7 @@
 import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
+import {createInterface} from 'node:readline';
+import {setImmediate} from 'node:timers/promises';
 import {stringify} from 'yaml';
 import {machineTimer} from '../../source/scheduling/timer.ts';
 import {serveCluster} from '../../source/simulator/embedded/serve-cluster.ts';
@@ -9,7 +11,7 @@ import {scenarioNamed} from '../../source/simulator/scenarios/scenarios.ts';
 
 /**
  * Simulated clusters in one process: the folder for the configuration and the keys, how many, and what is broken in them, such as `3:poweroff vm1`. Writes
- * `ready` when all can be reached. A line on standard input breaks or repairs something too.
+ * `ready` when all can be reached. A line on standard input breaks or repairs something too, and `3:step 60` skips a minute.
  */
 const [folder = '', count = '2', ...faults] = process.argv.slice(2);
 const scenario = scenarioNamed('healthy');
@@ -51,15 +53,16 @@ const clusters = await Promise.all(
 const play = (line: string) => {
   const [at = '', fault = ''] = line.split(':');
   const cluster = clusters[Number(at) - 1];
+  const [, seconds] = /^step (\d+)$/.exec(fault) ?? [];
+  if (cluster !== undefined && seconds !== undefined) return cluster.world.advance(Number(seconds) * 1000);
   const outcome = cluster && runCommand(cluster.world, fault.trim());
   if (outcome?.ok !== true) throw new Error(`not possible: ${line}`);
 };
 for (const fault of faults) play(fault);
-process.stdin.on('data', data => {
-  for (const line of String(data)
-    .split('\n')
-    .filter(each => each !== ''))
-    play(line);
-});
 writeFileSync(join(folder, 'pgaf.yaml'), stringify({clusters: clusters.map(({configuration}) => configuration)}));
 process.stdout.write('ready\n');
+for await (const line of createInterface(process.stdin)) {
+  play(line);
+  // The servers answer between two long steps.
+  await setImmediate();
+}

@@ -129,13 +129,15 @@ export const commands = {
     exits: exitMeanings.replay,
   },
   serve: {
-    usage: 'serve [--listen ADDRESS] [--test]',
+    usage: 'serve [--listen ADDRESS] [--test] [--install]',
     help: 'watch every cluster without a terminal, and send messages about incidents',
     options: {
       listen,
       test: toggle('send one message to each receiver, and end'),
+      install: toggle('write and start a systemd unit: of the system for root, else of the user'),
+      force: toggle('with --install: install it although a connection or a receiver does not work'),
     },
-    examples: [['pgaf serve'], ['pgaf serve --test', 'see that the messages arrive']],
+    examples: [['pgaf serve'], ['pgaf serve --test', 'see that the messages arrive'], ['pgaf serve --install', 'keep it running']],
     exits: exitMeanings.serve,
   },
   explain: {
@@ -285,12 +287,13 @@ export const commands = {
     exits: exitMeanings.printed,
   },
   'install-on': {
-    usage: 'install-on HOST [--archive FILE]',
+    usage: 'install-on HOST [--archive FILE] [--serve]',
     help: 'install or update pgaf on a host over SSH; the host needs neither Node nor root',
     options: {
       archive: text('FILE', 'install this archive, written by `npm run package`, instead of the running program'),
+      serve: toggle('also install `pgaf serve` there as a service, with the secrets of its receivers'),
     },
-    examples: [['pgaf install-on db-1']],
+    examples: [['pgaf install-on db-1'], ['pgaf install-on ops-1 --serve', 'let a machine outside the cluster send the messages']],
     exits: exitMeanings.installOn,
   },
   completion: {

@@ -36,3 +36,13 @@ export async function receiverProblems(
   });
   return [...read, ...(silent.length > 0 ? [nobody] : [])].flatMap(each => (each.ok ? [] : [each.problem]));
 }
+
+/** The names of all variables that the service reads because the configuration names them. */
+export function variablesNamed(configuration: Configuration): readonly string[] {
+  const ofClusters = configuration.clusters.flatMap(({application, hosts}) => [
+    application?.url ?? [],
+    ...hosts.map(({monitor}) => monitor?.password ?? []),
+  ]);
+  const all = [...messageSecrets(configuration), ...ofClusters.flat()];
+  return [...new Set(all.flatMap(each => ('environment' in each ? each.environment : [])))];
+}

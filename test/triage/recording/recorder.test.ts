@@ -1,6 +1,7 @@
 import {join} from 'node:path';
 import {expect, test, vi} from 'vitest';
 import {openRecorder} from '../../../source/triage/recording/recorder.ts';
+import {ObservationReader} from '../../../source/triage/recording/recording.ts';
 import {packLinesSoon, readRecording, recordedSince} from '../../../source/triage/recording/recording-files.ts';
 import {play} from '../../cluster/play.ts';
 import {temporaryFolder} from '../../robot/driver/console-program.ts';
@@ -47,4 +48,22 @@ test('a folder that cannot be written does not disturb the console', () => {
   const {see, end} = openRecorder('/dev/null/recordings', () => second.now, 7);
   see({snapshot: second.snapshot, assessment: second, now: second.now});
   expect(end).not.toThrow();
+});
+
+test('a console and pgaf serve that record at the same time give one recording, with each event once', () => {
+  const recorded = (owners: readonly number[]) => {
+    const folder = temporaryFolder();
+    for (const owner of owners) {
+      const {see, end} = openRecorder(folder, () => seconds[0]?.now ?? 0, owner);
+      for (const {snapshot, now, ...assessment} of seconds.slice(owner)) see({snapshot, assessment, now: now + owner});
+      end();
+    }
+    const reader = new ObservationReader();
+    const all = recordedSince(folder, 0).flatMap(line => reader.read(line) ?? []);
+    const levels = all.map(({level}) => level).filter((level, index, each) => level !== each[index - 1]);
+    return {levels, events: all.at(-1)?.snapshot.events.map(({id}) => id)};
+  };
+  const alone = recorded([0]);
+  expect(alone.levels.length).toBeGreaterThan(1);
+  expect(recorded([0, 43])).toEqual(alone);
 });

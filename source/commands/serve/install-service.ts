@@ -1,0 +1,175 @@
+import {spawn} from 'node:child_process';
+import {existsSync, readFileSync} from 'node:fs';
+import {homedir, userInfo} from 'node:os';
+import {dirname, join} from 'node:path';
+import {fileURLToPath} from 'node:url';
+import {bad, type Outcome} from '../../cluster/problem.ts';
+import type {Configuration} from '../../config/configuration.ts';
+import {personalConfiguration} from '../../config/find-configuration.ts';
+import {replaceFile, stateFolder} from '../../config/own-files.ts';
+import type {Variables} from '../../config/receivers.ts';
+import {claimant} from '../../serve/claim.ts';
+import {enableLingering, type RunProgram, scopeOptions, startUnit} from '../../serve/start-unit.ts';
+import {lastingPath, ownMark, parseVariables, unitName, unitText, variablesText} from '../../serve/systemd-unit.ts';
+import {pastedCommand} from '../../ssh/quote.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {fewNames} from '../../text/words.ts';
+import type {CommandLine, Flags} from '../command-line/arguments.ts';
+import {configurationStatus, refusedStatus} from '../command-line/exit-status.ts';
+import type {CommandIo} from '../io/command-io.ts';
+import {complain} from '../io/endings.ts';
+import {loadServed, receiverProblems, variablesNamed} from './served-clusters.ts';
+
+/** The machine on which the service is installed. */
+export type ServiceMachine = {
+  hasSystemd: boolean;
+  user: string;
+  home: string;
+  /** The folder for the units of the system. Only root has it. */
+  systemUnits: string | undefined;
+  /** The words that start pgaf. */
+  program: readonly string[];
+  variables: Variables;
+  run: RunProgram;
+};
+
+export function thisMachine(program: URL): ServiceMachine {
+  const {uid, username: user} = userInfo();
+  return {
+    // This is the test of sd_booted(3).
+    hasSystemd: existsSync('/run/systemd/system'),
+    ...{user, home: homedir(), systemUnits: uid === 0 ? '/etc/systemd/system' : undefined},
+    program: [process.execPath, fileURLToPath(program)].map(lastingPath),
+    ...{variables: process.env, run: runProgram},
+  };
+}
+
+const outsideAdvice =
+  'Run it on a machine that is always on and is not part of the cluster: a VM that fails cannot report its own failure.';
+
+/** The variables that decide where pgaf finds its programs and its files. */
+const usualVariables = ['PATH', 'XDG_CONFIG_HOME', 'XDG_STATE_HOME', 'XDG_DATA_HOME', 'XDG_CACHE_HOME'];
+
+/** `pgaf serve --install`: checks that the service can work, and then writes and starts its unit. Root gets a unit of the system. */
+export async function installService(
+  flags: Flags<'serve'>,
+  given: CommandLine['given'],
+  machine: ServiceMachine,
+  io: CommandIo,
+): Promise<number> {
+  const loaded = await loadServed(flags);
+  if (!loaded.ok) return complain(loaded.problem, configurationStatus, io);
+  const {file, clusters} = loaded.value;
+  const say = (...lines: readonly string[]) => io.stdout(`${lines.map(safeLine).join('\n')}\n`);
+  const options = given
+    .filter(({key}) => !['install', 'force', 'config'].includes(key))
+    .flatMap(({typed, value}) => (typeof value === 'boolean' ? [typed] : [typed, String(value)]));
+  const argv = [...machine.program, 'serve', '--config', file, ...options];
+  if (!machine.hasSystemd) {
+    const names = variablesNamed(loaded.value);
+    say(
+      'This machine does not run systemd, so nothing was installed. Let its service manager keep this command running:',
+      `  ${pastedCommand(argv)}`,
+      ...(names.length === 0 ? [] : [`It needs these variables: ${names.join(', ')}`]),
+      outsideAdvice,
+    );
+    return 1;
+  }
+
+  const folder = dirname(personalConfiguration({homeDirectory: machine.home, environment: machine.variables}));
+  const scope = machine.systemUnits === undefined ? 'user' : 'system';
+  const unitFile = join(machine.systemUnits ?? join(dirname(folder), 'systemd/user'), unitName);
+  const variablesFile = join(folder, 'serve.env');
+  const before = textOf(unitFile);
+  if (before !== '' && !before.startsWith(ownMark)) {
+    const foreign = bad('configuration', `${unitFile} was not written by pgaf`, {remedy: 'delete or rename it'});
+    return complain(foreign.problem, refusedStatus, io);
+  }
+  const named = [...usualVariables, ...variablesNamed(loaded.value)].flatMap(name => {
+    const value = machine.variables[name];
+    return value === undefined ? [] : [[name, value] as const];
+  });
+  const variables = {...parseVariables(textOf(variablesFile)), HOME: machine.home, ...Object.fromEntries(named)};
+  const canWork = await checkAsService(loaded.value, flags, variables, machine, io);
+  if (!canWork && !flags.force) {
+    const remedy = 'correct this and type the command again, or add --force to install it as it is';
+    return complain(bad('configuration', 'nothing was installed', {remedy}).problem, refusedStatus, io);
+  }
+  const lingering = scope === 'user' ? await enableLingering(machine.user, machine.run) : undefined;
+  if (lingering?.ok === false) return complain(lingering.problem, refusedStatus, io);
+
+  const text = unitText({scope, argv, directory: dirname(file), variablesFile});
+  const watcher = () => claimant(stateFolder(variables), clusters[0]?.name ?? '');
+  const started =
+    write(variablesFile, variablesText(variables)) ??
+    write(unitFile, text, 0o644) ??
+    (await startUnit(scope, {run: machine.run, watcher, sleep: io.sleep}));
+  if (!started.ok) return complain(started.problem, 1, io);
+  const [systemctl, journalctl] = ['systemctl', 'journalctl'].map(name => [name, ...scopeOptions(scope)].join(' '));
+  const [former, present] = [before, text].map(each => /^ExecStart=.*? (serve .*)$/m.exec(each)?.[1]);
+  say(
+    `pgaf serve watches ${fewNames(clusters.map(({name}) => name))} now, and starts again after a crash or a reboot.`,
+    ...(former === undefined || former === present ? [] : [`It replaces the service that ran: pgaf ${former}`]),
+    `  see it:     ${systemctl} status pgaf`,
+    `  its log:    ${journalctl} -u pgaf -f`,
+    `  reload it:  ${systemctl} reload pgaf`,
+    `  remove it:  ${systemctl} disable --now pgaf && ${pastedCommand(['rm', unitFile, variablesFile])}`,
+    outsideAdvice,
+  );
+  return 0;
+}
+
+/** Tries every connection as the service will: with its variables, without an ssh-agent, and without anybody to answer a question. */
+async function checkAsService(
+  configuration: Configuration,
+  {cluster}: Flags,
+  variables: Readonly<Record<string, string>>,
+  {program, run}: ServiceMachine,
+  io: CommandIo,
+): Promise<boolean> {
+  const problems = await receiverProblems(configuration, variables);
+  for (const problem of problems) complain(problem, 0, io);
+  io.stdout('trying every connection as the service will: without a terminal and without your ssh-agent\n');
+  const only = cluster === undefined ? [] : ['--cluster', cluster];
+  const {isOk, output} = await run([...program, 'config', 'check', '--config', configuration.file, ...only], variables);
+  if (!isOk) {
+    io.stderr(`${output.trimEnd().split('\n').map(safeLine).join('\n')}\n`);
+    io.stderr('A service needs an SSH key without a passphrase (`identityFile`), and each host in known_hosts.\n');
+  }
+  return isOk && problems.length === 0;
+}
+
+function textOf(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    // If the file exists and cannot be read, writing it fails too, and says why.
+    return '';
+  }
+}
+
+function write(file: string, text: string, mode?: number): Outcome<never> | undefined {
+  const why = replaceFile(file, text, mode);
+  return why === undefined ? undefined : bad('command-failed', `${file} cannot be written: ${why}`);
+}
+
+const programMs = 600_000;
+
+export function runProgram(
+  [program = '', ...words]: readonly string[],
+  variables?: Readonly<Record<string, string>>,
+): ReturnType<RunProgram> {
+  // A session of its own has no terminal on which it could ask.
+  const child = spawn(program, words, {env: variables, detached: true, stdio: 'pipe', timeout: programMs});
+  child.stdin.destroy();
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.setEncoding('utf8').on('data', chunk => {
+      output += chunk;
+    });
+  }
+  return new Promise(resolve => {
+    child.on('error', error => resolve({isOk: false, output: error.message}));
+    child.on('close', code => resolve({isOk: code === 0, output}));
+  });
+}

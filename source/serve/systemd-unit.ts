@@ -1,0 +1,68 @@
+export const unitName = 'pgaf.service';
+
+/** The first line of the files that pgaf writes. It replaces no file without this line. */
+export const ownMark = '# Written by `pgaf serve --install`';
+
+export type UnitParts = {
+  /** `system`: systemd starts it as root. `user`: the user's own instance of systemd starts it. */
+  scope: 'system' | 'user';
+  argv: readonly string[];
+  directory: string;
+  /** The file with the variables. They include secrets, and everybody can read a unit. */
+  variablesFile: string;
+};
+
+/** The text of the unit (systemd.service(5)). */
+export function unitText({scope, argv, directory, variablesFile}: UnitParts): string {
+  const isSystem = scope === 'system';
+  return [
+    `${ownMark}, which replaces this file. For changes of your own, use \`systemctl edit\`.`,
+    '[Unit]',
+    'Description=pgaf: watches PostgreSQL clusters and sends messages about incidents',
+    // The systemd of a user does not have this target.
+    ...(isSystem ? ['Wants=network-online.target', 'After=network-online.target'] : []),
+    'StartLimitIntervalSec=0',
+    '',
+    '[Service]',
+    'Type=exec',
+    ...(isSystem ? ['User=root'] : []),
+    `WorkingDirectory=${withoutSpecifiers(directory)}`,
+    `EnvironmentFile=${withoutSpecifiers(variablesFile)}`,
+    `ExecStart=${argv.map(unitWord).join(' ')}`,
+    'ExecReload=/bin/sh -c "kill -HUP $$MAINPID"',
+    'Restart=always',
+    'RestartSec=5',
+    // Only pgaf gets SIGTERM, so that it can close its connections and finish a message.
+    'KillMode=mixed',
+    'UMask=0077',
+    '',
+    '[Install]',
+    `WantedBy=${isSystem ? 'multi-user' : 'default'}.target`,
+    '',
+  ].join('\n');
+}
+
+function withoutSpecifiers(text: string): string {
+  return text.replaceAll('%', '%%');
+}
+
+function unitWord(word: string): string {
+  if (/^[\w/.:=@+-]+$/.test(word)) return word;
+  return JSON.stringify(withoutSpecifiers(word).replaceAll('$', '$$$$'));
+}
+
+/** The text of an `EnvironmentFile` (systemd.exec(5)). */
+export function variablesText(variables: Readonly<Record<string, string>>): string {
+  const lines = Object.entries(variables).map(([name, value]) => `${name}="${value.replaceAll(/["\\$`]/g, '\\$&')}"`);
+  return `${[`${ownMark}, which keeps the lines NAME="value" that you add.`, ...lines].join('\n')}\n`;
+}
+
+export function parseVariables(text: string): Readonly<Record<string, string>> {
+  const found = [...text.matchAll(/^(\w+)=(?:"((?:[^"\\]|\\[\s\S])*)"|([^\s"'\\]*))$/gm)];
+  return Object.fromEntries(found.map(([, name, quoted, plain]) => [name, plain ?? quoted?.replaceAll(/\\(["\\$`])/g, '$1')]));
+}
+
+/** `pgaf install-on` deletes the folder of an old version, so a unit names the link to the present one. */
+export function lastingPath(path: string): string {
+  return path.replace(/\/lib\/pgaf\/[0-9a-f]{16}\//, '/lib/pgaf/current/');
+}

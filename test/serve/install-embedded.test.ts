@@ -1,0 +1,134 @@
+import {execFileSync, spawnSync} from 'node:child_process';
+import {appendFileSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync} from 'node:fs';
+import {dirname, join} from 'node:path';
+import {expect, onTestFinished, test} from 'vitest';
+import {flagsOf, readCommandLine} from '../../source/commands/command-line/arguments.ts';
+import {commands} from '../../source/commands/command-line/command-list.ts';
+import {installService, runProgram, type ServiceMachine} from '../../source/commands/serve/install-service.ts';
+import {claimCluster} from '../../source/serve/claim.ts';
+import type {RunProgram} from '../../source/serve/start-unit.ts';
+import {lastingPath, parseVariables, variablesText} from '../../source/serve/systemd-unit.ts';
+import {askNobody} from '../../source/ssh/ask.ts';
+import {consoleProgram, temporaryFolder, unreachableConfiguration} from '../robot/driver/console-program.ts';
+import {manyClusters} from '../simulator/many-clusters.ts';
+
+const hasAnalyze = spawnSync('systemd-analyze', ['--version']).status === 0;
+const secret = 'http://127.0.0.1:1/S3cret?a=$b"c';
+
+/** A machine in a temporary folder whose systemctl and loginctl are played here. The check of the connections passes, unless `check` runs it. */
+function machineWith(more: Partial<ServiceMachine> & {check?: RunProgram; mayLinger?: boolean; starts?: boolean} = {}) {
+  const home = temporaryFolder();
+  const {check = async () => ({isOk: true, output: ''}), mayLinger = true, starts = true} = more;
+  const ran: string[] = [];
+  let lingers = false;
+  const run: RunProgram = async (argv, variables) => {
+    if (argv.includes('check')) return check(argv, variables);
+    ran.push(argv.join(' '));
+    lingers ||= mayLinger && argv.includes('enable-linger');
+    if (starts && argv.includes('restart')) {
+      const claim = await claimCluster(join(home, 'state/pgaf'), 'orders');
+      if (claim.kind === 'held') onTestFinished(claim.release);
+    }
+    return {isOk: true, output: argv[0] === 'loginctl' ? `Linger=${lingers ? 'yes' : 'no'}\n` : `${process.pid}\n`};
+  };
+  const variables = {PATH: process.env.PATH, XDG_STATE_HOME: join(home, 'state'), SLACK: secret, SSH_AUTH_SOCK: join(home, 'agent')};
+  const machine: ServiceMachine = {
+    ...{hasSystemd: true, user: 'ada', home, systemUnits: undefined, variables, run},
+    program: [consoleProgram.node, consoleProgram.bundle],
+    ...more,
+  };
+  // The name of this folder needs quotes in a unit.
+  mkdirSync(join(home, 'my 100% $place'));
+  const config = unreachableConfiguration(join(home, 'my 100% $place'));
+  appendFileSync(config, 'notify: [{slack: {environment: SLACK}}]\n');
+  return {
+    ...{home, ran, variables, unit: join(machine.systemUnits ?? join(home, '.config/systemd/user'), 'pgaf.service')},
+    async install(file = config, ...argv: string[]) {
+      const line = readCommandLine(['serve', '--install', '--config', file, ...argv]);
+      const flags = line.ok ? flagsOf(line.value, commands.serve) : line;
+      if (!line.ok || !flags.ok) throw new Error('the command line is right');
+      let output = '';
+      const write = (text: string) => {
+        output += text;
+      };
+      const io = {stdout: write, stderr: write, ask: askNobody, signal: new AbortController().signal, sleep: async () => {}};
+      const status = await installService(flags.value, line.value.given, machine, io);
+      return {status, output};
+    },
+  };
+}
+
+test('a user gets a lingering unit without secrets, and learns how to see and remove it', async () => {
+  const {install, ran, unit, home} = machineWith();
+  const {status, output} = await install(undefined, '--cluster', 'orders');
+  expect(status, output).toBe(0);
+  expect(ran.filter(line => !line.includes(' show'))).toEqual([
+    'loginctl --no-ask-password enable-linger ada',
+    'systemctl --user daemon-reload',
+    'systemctl --user enable pgaf.service',
+    'systemctl --user restart pgaf.service',
+  ]);
+  expect(output).toMatch(/systemctl --user status pgaf[\s\S]*disable --now pgaf && rm .*\n.*not part of the cluster/);
+  expect(readFileSync(unit, 'utf8')).toContain(` serve --config "${home}/my 100%% $$place/unreachable.yaml" --cluster orders\n`);
+  expect(output + readFileSync(unit, 'utf8')).not.toContain('S3cret');
+  const file = join(home, '.config/pgaf/serve.env');
+  expect(statSync(file).mode & 0o777).toBe(0o600);
+  expect(execFileSync('sh', ['-c', '. "$0"; printf %s "$SLACK$SSH_AUTH_SOCK"', file], {env: {}, encoding: 'utf8'})).toBe(secret);
+});
+
+test.skipIf(!hasAnalyze).each(['user', 'system'])('systemd-analyze accepts the unit of the %s', async scope => {
+  const {install, unit, home} = machineWith(scope === 'system' ? {systemUnits: temporaryFolder()} : {});
+  expect((await install()).status).toBe(0);
+  const env = {PATH: process.env.PATH, HOME: home, XDG_RUNTIME_DIR: home};
+  const verified = spawnSync('systemd-analyze', [`--${scope}`, 'verify', unit], {env, encoding: 'utf8'});
+  expect(verified).toMatchObject({status: 0, stdout: '', stderr: ''});
+});
+
+test('a second installation keeps the secrets that this shell does not have', async () => {
+  const {install, variables} = machineWith();
+  await install();
+  Reflect.deleteProperty(variables, 'SLACK');
+  expect(await install()).toMatchObject({status: 0});
+  const awkward = {A: 'a\\"\n$`b', B: ''};
+  expect(parseVariables(`${variablesText(awkward)}C=c\n`)).toEqual({...awkward, C: 'c'});
+});
+
+test('a key with a passphrase and an unknown host key are found before anything is installed', async () => {
+  const {config} = await manyClusters(2);
+  appendFileSync(config, 'notify: []\n');
+  const key = join(dirname(config), 'c01.key');
+  execFileSync('ssh-keygen', ['-q', '-p', '-P', '', '-N', 'a passphrase', '-a', '1', '-f', key]);
+  writeFileSync(join(dirname(config), 'c02.known_hosts'), '');
+  const {install, ran, unit} = machineWith({check: runProgram});
+  const {status, output} = await install(config);
+  expect(output).toMatch(/cluster c01[\s\S]*passphrase[\s\S]*cluster c02[\s\S]*host key[\s\S]*nothing was installed/);
+  expect({status, ran, isWritten: existsSync(unit)}).toEqual({status: 4, ran: [], isWritten: false});
+});
+
+test('it does not say that all is well without a secret, without lingering, or if the service does not watch', async () => {
+  expect(await machineWith({variables: {}}).install()).toMatchObject({
+    status: 4,
+    output: expect.stringContaining('the variable SLACK is not set'),
+  });
+  expect(await machineWith({mayLinger: false}).install()).toMatchObject({
+    status: 4,
+    output: expect.stringContaining('sudo loginctl enable-linger ada'),
+  });
+  expect(await machineWith({starts: false}).install()).toMatchObject({
+    status: 1,
+    output: expect.stringContaining('it has not begun to watch'),
+  });
+});
+
+test('a unit of somebody else stays, and a machine without systemd gets the command', async () => {
+  const {install, unit} = machineWith({systemUnits: temporaryFolder()});
+  writeFileSync(unit, '[Service]\n');
+  expect(await install()).toMatchObject({status: 4, output: expect.stringContaining('was not written by pgaf')});
+  const {status, output} = await machineWith({hasSystemd: false}).install();
+  expect(status).toBe(1);
+  expect(output).toMatch(/\n {2}\S+node \S+cli\.js serve --config '.*unreachable\.yaml'\nIt needs these variables: SLACK\n/);
+});
+
+test('a unit survives the update of a pgaf that install-on has copied', () => {
+  expect(lastingPath('/usr/local/lib/pgaf/0123456789abcdef/dist/cli.js')).toBe('/usr/local/lib/pgaf/current/dist/cli.js');
+});
