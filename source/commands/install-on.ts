@@ -3,13 +3,12 @@ import {dirname, join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {bad, errorText, good, type Outcome, type Problem} from '../cluster/problem.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
-import type {ConfigurationFile} from '../config/schema/configuration-schema.ts';
-import {selectCluster} from '../config/select-cluster.ts';
-import {installServiceOn} from './serve/install-on-host.ts';
 import {findConfiguration} from '../config/find-configuration.ts';
 import {type LoadOptions, loadConfiguration, optionsReader} from '../config/load-configuration.ts';
 import {parseConfiguration} from '../config/parsing/parse-configuration.ts';
 import {readTextFile} from '../config/read-text-file.ts';
+import type {ConfigurationFile} from '../config/schema/configuration-schema.ts';
+import {selectCluster} from '../config/select-cluster.ts';
 import {parseHop} from '../config/ssh-config/jump-chain.ts';
 import {resolveHost} from '../config/ssh-config/resolve-host.ts';
 import {bringConfiguration, portableConfiguration} from '../install/bring-configuration.ts';
@@ -24,6 +23,7 @@ import {configurationStatus, unreachableStatus, usageStatus} from './command-lin
 import {firstLink} from './config/try-connections.ts';
 import type {CommandIo} from './io/command-io.ts';
 import {complain} from './io/endings.ts';
+import {installServiceOn} from './serve/install-on-host.ts';
 
 /** The arguments of `pgaf install-on`. `archive` is installed instead of the running program. `load` says where to look for a configuration. */
 type InstallOn = {
@@ -86,7 +86,12 @@ export async function installOn(given: InstallOn, io: CommandIo): Promise<number
 }
 
 /** Copies the configuration, and installs the service if that is wanted. Returns the exit status. */
-async function configure(host: HostConnection, {prefix}: InstallTarget, given: InstallOn, io: CommandIo): Promise<number> {
+async function configure(
+  host: HostConnection,
+  {prefix}: InstallTarget,
+  given: InstallOn,
+  io: CommandIo,
+): Promise<number> {
   const loaded = await loadConfiguration(given.load);
   // Without --serve, no configuration is needed. An invalid one would have ended the command earlier.
   if (!loaded.ok) return given.serve === true ? complain(loaded.problem, configurationStatus, io) : 0;

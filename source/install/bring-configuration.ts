@@ -10,15 +10,21 @@ import type {HostConnection} from '../ssh/host-connection.ts';
  * `onChange` and password commands are left out, because they work only on this machine. `receiversThere` gives the `notify` of each cluster. By default it
  * is empty, because this machine sends the messages.
  */
-export function portableConfiguration(content: ConfigurationFile, clusters: readonly ClusterConfiguration[],
- receiversThere = ({notify, onChange}: ClusterConfiguration): ClusterEntry['notify'] => (notify ?? onChange) === undefined ? undefined : [],
+export function portableConfiguration(
+  content: ConfigurationFile,
+  clusters: readonly ClusterConfiguration[],
+  receiversThere = ({notify, onChange}: ClusterConfiguration): ClusterEntry['notify'] =>
+    (notify ?? onChange) === undefined ? undefined : [],
 ): string {
   const portable = content.clusters.flatMap(({onChange: _, ...entry}): readonly ClusterEntry[] => {
     const cluster = clusters.find(({name}) => name === entry.name);
     if (cluster === undefined) return [];
     return [{...entry, notify: receiversThere(cluster), hosts: entry.hosts.map(host => portableHost(host, cluster))}];
   });
-  const body = stringify({...content, notify: undefined, clusters: portable}, {lineWidth: 0, aliasDuplicateObjects: false});
+  const body = stringify(
+    {...content, notify: undefined, clusters: portable},
+    {lineWidth: 0, aliasDuplicateObjects: false},
+  );
   const sum = createHash('sha256').update(body).digest('hex').slice(0, 16);
   return `# Written by \`pgaf install-on\`, which replaces this file unless you change it: ${sum}\n${body}`;
 }

@@ -3,7 +3,7 @@ import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {ClusterEvent, MonitorMessage, MonitorReading} from '../cluster/snapshot.ts';
 import {containerRuns} from '../docker/docker.ts';
 import {backOffMs} from '../scheduling/back-off.ts';
-import {type PollSchedule, untilNextPoll} from '../scheduling/poll-schedule.ts';
+import {type PollSchedule, pollTurns, untilNextPoll} from '../scheduling/poll-schedule.ts';
 import {WakeUp} from '../scheduling/wake-up.ts';
 import type {MonitorConnection} from './connection/attempt.ts';
 import {connectUnproven} from './connection/connect.ts';
@@ -57,6 +57,7 @@ export function watchMonitor(
   const wake = new WakeUp();
   const memory: WayMemory = {};
   const cursor = new EventCursor();
+  const isTurn = pollTurns(options.schedule);
   let messages: MonitorMessage[] = [];
   let isAnother = false;
   let sample: Sample<MonitorReading> | undefined;
@@ -147,7 +148,7 @@ export function watchMonitor(
           fail(outcome.problem);
         }
         const tookMs = clock.now() - startedAt;
-        const rang = await wake.wait(untilNextPoll(options.schedule, clock.now(), tookMs) ?? periodMs - tookMs);
+        const rang = await untilNextRead(tookMs);
         const rest = shortestGapMs({workMs, events: newEvents}) - (clock.now() - startedAt);
         newEvents = 0;
         if (rang && lostCause === undefined && rest > 0) await pause(rest);
@@ -157,6 +158,12 @@ export function watchMonitor(
       return {reads, problem: monitorProblem(lostCause ?? error, target)};
     }
     return {reads, problem: monitorProblem(lostCause ?? new Error('the connection was closed'), target)};
+  };
+
+  /** Waits for the next poll. Returns whether a notification has ended the wait. */
+  const untilNextRead = async (tookMs: number): Promise<boolean> => {
+    const rang = await wake.wait(untilNextPoll(options.schedule, clock.now(), tookMs) ?? periodMs - tookMs);
+    return rang || isTurn() ? rang : untilNextRead(0);
   };
 
   /** Reads the monitor once. Returns undefined if it turns out to be another cluster's monitor, whose connection is then closed. */

@@ -13,7 +13,7 @@ import {keepRunning, type LastExit} from '../docker/keep-running.ts';
 import {identityLines, parseIdentity} from '../docker/node-identity.ts';
 import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
-import {type PollSchedule, untilNextPoll} from '../scheduling/poll-schedule.ts';
+import {type PollSchedule, pollTurns, untilNextPoll} from '../scheduling/poll-schedule.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
 import {asOwnerOnly, parseOwner} from './owner-only.ts';
 import {postgresProblem} from './postgres-problem.ts';
@@ -62,6 +62,8 @@ const firstAnswerMs = 8000;
 const answersPerSpace = 4;
 /** The catalog statement (`askSeldom`) runs after the first answer, and then after every fifth. */
 const answersPerSeldom = 5;
+/** Rounds are some seconds apart, and the catalog reading must stay current. */
+const roundsPerSeldom = 3;
 
 /** The psql command that prints the free disk space and the number of processes that the kernel has killed. */
 export const askAside = `\\! ${spaceLine}; ${killsLine}`;
@@ -125,8 +127,15 @@ export function watchPostgres(
     timer = setTimeout(giveUp, deadlineMs);
     // `askAside` is a psql meta-command, so it runs only after psql has printed the answer.
     const space = request % answersPerSpace === 0 ? `${askAside}\n` : '';
-    const seldom = (request - firstRequest) % answersPerSeldom === 0 ? askSeldom : '';
+    const every = options.schedule?.round?.() === undefined ? answersPerSeldom : roundsPerSeldom;
+    const seldom = (request - firstRequest) % every === 0 ? askSeldom : '';
     process?.write(executeStatement(request) + seldom + space);
+  };
+
+  const isTurn = pollTurns(options.schedule);
+  const askLater = (tookMs: number) => {
+    const waitMs = untilNextPoll(options.schedule, clock.now(), tookMs) ?? periodMs;
+    timer = setTimeout(() => (isTurn() ? ask(answerMs) : askLater(0)), waitMs);
   };
 
   const giveUp = () => {
@@ -173,7 +182,7 @@ export function watchPostgres(
     asked = undefined;
     clearTimeout(timer);
     const at = clock.now();
-    timer = setTimeout(() => ask(answerMs), untilNextPoll(options.schedule, at, at - askedAt) ?? periodMs);
+    askLater(at - askedAt);
     deliver({value: answer.reading, at, source, tookMs: at - askedAt});
   };
 

@@ -2,7 +2,10 @@
  * A source is polled this many milliseconds before each full second, at which the screen is drawn. Sources with the same schedule are polled
  * together. Their values then belong to one moment, and the program wakes once for all of them.
  */
-export type PollSchedule = {leadMs: number};
+export type PollSchedule = {leadMs: number; round?: PollRound | undefined};
+
+/** While this returns a number, each source is polled only once for each number. That saves processor time with many clusters at rest. */
+export type PollRound = () => number | undefined;
 
 const periodMs = 1000;
 /** The shortest time between a poll and the next drawing of the screen. It is enough for an answer on a local network. */
@@ -15,8 +18,8 @@ const shortestRestMs = 100;
 const quickMs = 100;
 
 /** The schedule of the host with this place in the configuration, from 0. */
-export function pollScheduleOf(place: number): PollSchedule {
-  return {leadMs: shortestLeadMs + Math.floor(place / hostsAtOnce) * betweenPollsMs};
+export function pollScheduleOf(place: number, round?: PollRound): PollSchedule {
+  return {leadMs: shortestLeadMs + Math.floor(place / hostsAtOnce) * betweenPollsMs, round};
 }
 
 /** Milliseconds from an answer until the next poll. undefined: the source keeps its own pace, because it has no schedule or is slow. */
@@ -24,4 +27,14 @@ export function untilNextPoll(schedule: PollSchedule | undefined, now: number, t
   if (schedule === undefined || tookMs > quickMs) return undefined;
   const wait = periodMs - ((now + schedule.leadMs) % periodMs);
   return wait < shortestRestMs ? wait + periodMs : wait;
+}
+
+/** Returns a function that one source calls when its next poll is due. It returns false if the source was already polled in this round. */
+export function pollTurns(schedule: PollSchedule | undefined): () => boolean {
+  let last: number | undefined;
+  return () => {
+    const before = last;
+    last = schedule?.round?.();
+    return last === undefined || last !== before;
+  };
 }

@@ -9,7 +9,7 @@ import {keepLastReading} from '../watch/last-reading.ts';
 import {claimCluster} from './claim.ts';
 import {stageOf} from './messages/conditions.ts';
 import {type MessengerEnvironment, openMessenger} from './messages/messenger.ts';
-import {type WatchEnvironment, watchCluster} from './watch-cluster.ts';
+import {type ClusterWatch, type WatchEnvironment, watchCluster} from './watch-cluster.ts';
 
 /** A cluster that `pgaf serve` watches. */
 export type ServedCluster = {
@@ -42,13 +42,15 @@ export type Service = {
 type Running = {
   served: ServedCluster;
   fingerprint: string;
-  tick(): void;
+  tick: ClusterWatch['tick'];
   flaw(): string | undefined;
   close(): Promise<void>;
 };
 
 /** A timer can end up to a millisecond early. */
 const pastSecondMs = 2;
+/** Up to this many clusters are polled every second, also while they are well. */
+const fewClusters = 10;
 /** The watch does not work if it has no assessment for this long, or if no receiver takes a message for this long. */
 const staleMs = 30_000;
 const undeliveredSeconds = 300;
@@ -62,8 +64,11 @@ export function startService(given: ServiceEnvironment): Service {
   // The sources are polled just before each full second.
   const nextTick = () => setTimeout(tick, 1000 - (environment.now() % 1000) + pastSecondMs);
   let timer = nextTick();
+  let second = 0;
   function tick(): void {
-    for (const each of running) each.tick();
+    second += 1;
+    // The rounds of the clusters begin in different seconds.
+    for (const [place, each] of running.entries()) each.tick(second + place, running.length > fewClusters);
     timer = nextTick();
   }
 

@@ -24,7 +24,8 @@ export function scopeOptions(scope: UnitParts['scope']): readonly string[] {
 
 /** Makes systemd keep the services of a user running without a login. Otherwise they end at logout, and do not start at boot. */
 export async function enableLingering(user: string, run: RunProgram): Promise<Outcome<void>> {
-  const lingers = async () => (await run(['loginctl', 'show-user', user, '--property=Linger'])).output.includes('Linger=yes');
+  const lingers = async () =>
+    (await run(['loginctl', 'show-user', user, '--property=Linger'])).output.includes('Linger=yes');
   if (await lingers()) return good(undefined);
   await run(['loginctl', '--no-ask-password', 'enable-linger', user]);
   if (await lingers()) return good(undefined);
@@ -38,7 +39,8 @@ export async function startUnit(scope: UnitParts['scope'], {run, watcher, sleep}
   const systemctl = ['systemctl', ...scopeOptions(scope)];
   for (const words of [['daemon-reload'], ['enable', unitName], ['restart', unitName]]) {
     const {isOk, output} = await run([...systemctl, ...words]);
-    if (!isOk) return bad('command-failed', `\`${[...systemctl, ...words].join(' ')}\` has failed`, {detail: output.trim()});
+    if (!isOk)
+      return bad('command-failed', `\`${[...systemctl, ...words].join(' ')}\` has failed`, {detail: output.trim()});
   }
   let other: string | undefined;
   for (let attempt = 0; attempt < startAttempts; attempt += 1) {
@@ -48,9 +50,13 @@ export async function startUnit(scope: UnitParts['scope'], {run, watcher, sleep}
     await sleep(attemptMs);
   }
   if (other !== undefined) {
-    return bad('command-failed', `the service is installed, but another pgaf serve (process ${other}) watches the clusters`, {
-      remedy: 'stop that one, and the service takes over',
-    });
+    return bad(
+      'command-failed',
+      `the service is installed, but another pgaf serve (process ${other}) watches the clusters`,
+      {
+        remedy: 'stop that one, and the service takes over',
+      },
+    );
   }
   return bad('command-failed', 'the service is installed, but it has not begun to watch', {
     remedy: `its log says why: ${['journalctl', ...scopeOptions(scope), '-u', 'pgaf'].join(' ')}`,

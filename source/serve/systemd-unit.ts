@@ -59,7 +59,9 @@ export function variablesText(variables: Readonly<Record<string, string>>): stri
 
 export function parseVariables(text: string): Readonly<Record<string, string>> {
   const found = [...text.matchAll(/^(\w+)=(?:"((?:[^"\\]|\\[\s\S])*)"|([^\s"'\\]*))$/gm)];
-  return Object.fromEntries(found.map(([, name, quoted, plain]) => [name, plain ?? quoted?.replaceAll(/\\(["\\$`])/g, '$1')]));
+  return Object.fromEntries(
+    found.map(([, name, quoted, plain]) => [name, plain ?? quoted?.replaceAll(/\\(["\\$`])/g, '$1')]),
+  );
 }
 
 /** `pgaf install-on` deletes the folder of an old version, so a unit names the link to the present one. */

@@ -7,21 +7,29 @@ import {snapshotOfMonitor} from '../watch/cluster-summary.ts';
 import {collect} from '../watch/collect.ts';
 import type {Collector, CollectorEnvironment} from '../watch/collector.ts';
 import {answerMs} from '../watch/settled.ts';
+import {stageOf} from './messages/conditions.ts';
 
-export type WatchEnvironment = Omit<CollectorEnvironment, 'readOnly' | 'once' | 'lastBackup' | 'wantsHolder'> & {
+export type WatchEnvironment = Omit<
+  CollectorEnvironment,
+  'readOnly' | 'once' | 'lastBackup' | 'wantsHolder' | 'round'
+> & {
   /** Looks up the present names of containers that the configuration selects by a pattern. */
   withNames(cluster: ClusterConfiguration): Promise<Outcome<ClusterConfiguration>>;
   lastBackup?(cluster: ClusterConfiguration): Promise<{at: number} | undefined>;
 };
 
 export type ClusterWatch = {
-  /** Assesses the cluster now. The service calls this once a second. */
-  tick(): void;
+  /** The service calls this once a second, with a number that counts up. With `mayRest`, a cluster that is well is polled less often. */
+  tick(second: number, mayRest: boolean): void;
   close(): Promise<void>;
 };
 
 /** The pause before pgaf looks again for containers whose names were unclear. */
 const againMs = 60_000;
+/** A cluster at rest is polled in the first second of a round, and assessed a second later. A longer round would make its readings count as old. */
+const roundSeconds = 3;
+/** A cluster rests after it has been well for this long, without news. */
+const calmSeconds = 10;
 
 /** Watches one cluster with the watchers of the console. `see` gets nothing until every source has answered or failed once. */
 export function watchCluster(
@@ -33,7 +41,10 @@ export function watchCluster(
   let collector: Collector | undefined;
   let snapshotOf: (() => Snapshot) | undefined;
   let timer: NodeJS.Timeout | undefined;
-  let isHealthy = true;
+  let isWell = true;
+  let calmFor = 0;
+  /** Undefined while the cluster does not rest. */
+  let round: number | undefined;
   let closed = false;
 
   const look = createThrottle(
@@ -41,11 +52,20 @@ export function watchCluster(
       const [snapshot, now] = [snapshotOf?.(), environment.now()];
       if (snapshot === undefined || closed) return;
       const assessment = assess(snapshot, now);
-      isHealthy = assessment.verdict.level === 'healthy';
-      see({snapshot, assessment, now});
+      const assessed = {snapshot, assessment, now};
+      isWell = stageOf(assessed) === 'well';
+      const wasResting = round !== undefined;
+      if (!isWell) wake();
+      // The readings of a cluster at rest may just be old. The next second has new ones.
+      if (isWell || !wasResting) see(assessed);
     },
     {intervalMs: 200, rest: 10},
   );
+
+  function wake(): void {
+    calmFor = 0;
+    round = undefined;
+  }
 
   async function begin(): Promise<void> {
     const named = await withNames(cluster);
@@ -59,18 +79,29 @@ export function watchCluster(
     collector = collect(named.value, {
       ...adapters,
       readOnly: cluster.readOnly,
-      wantsHolder: () => !isHealthy,
+      wantsHolder: () => !isWell,
+      round: () => round,
       ...(lastBackup && {lastBackup: () => lastBackup(cluster)}),
     });
     await collector.settled(answerMs);
     snapshotOf = collector.snapshot;
-    collector.subscribe(urgent => urgent && look.request());
+    collector.subscribe(urgent => {
+      if (!urgent) return;
+      if (round === undefined) look.request();
+      wake();
+    });
     look.request();
   }
 
   void begin();
   return {
-    tick: look.request,
+    tick(second, mayRest) {
+      calmFor = mayRest && snapshotOf !== undefined ? calmFor + 1 : 0;
+      const phase = second % roundSeconds;
+      if (calmFor < calmSeconds) round = undefined;
+      else if (phase === 0) round = second;
+      if (round === undefined || phase === roundSeconds - 1) look.request();
+    },
     async close() {
       closed = true;
       clearTimeout(timer);

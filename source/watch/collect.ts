@@ -71,8 +71,11 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   if (environment.once === true) monitorFirst.monitorSpoke();
   const turns = environment.turns ?? connectionSlots();
   const hosts = cluster.hosts.map((configuration, place) =>
-    watchHost(configuration, {...environment, turns, schedule: pollScheduleOf(place)}, monitorFirst, more =>
-      changeHost(place, more),
+    watchHost(
+      configuration,
+      {...environment, turns, schedule: pollScheduleOf(place, environment.round)},
+      monitorFirst,
+      more => changeHost(place, more),
     ),
   );
   const monitorHost = hosts.find(host => host.configuration.monitor !== undefined);
@@ -81,7 +84,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   const monitor =
     options &&
     watchMonitor(
-      {...options, schedule: pollScheduleOf(0), wantsHolder: environment.wantsHolder},
+      {...options, schedule: pollScheduleOf(0, environment.round), wantsHolder: environment.wantsHolder},
       ({reading, newEvents, newMessages: messages, isAnother, lockedBy}) => {
         monitorFirst.monitorSpoke();
         refusals?.see(reading);

@@ -4,6 +4,7 @@ import type {LocalBackups} from '../cluster/readings/backup-readings.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {KeptLock} from '../monitor/kept-lock.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
+import type {PollRound} from '../scheduling/poll-schedule.ts';
 import type {Slots} from '../scheduling/slots.ts';
 import type {Ask} from '../ssh/ask.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
@@ -61,6 +62,7 @@ export type CollectorEnvironment = AdapterClock & {
   turns?: Slots;
   /** With this function the snapshot has `lockedBy`. It returns whether a change of the holder is likely now, even without an event of the monitor. */
   wantsHolder?: () => boolean;
+  round?: PollRound;
   /** Read every source only once. No source then waits for the monitor, and as little as possible runs on the hosts. */
   once?: boolean;
 };

@@ -17,6 +17,7 @@ import {measureKeys} from './measure-keys.ts';
 import {measureNotification} from './measure-notification.ts';
 import {measureSavedLog} from './measure-saved-log.ts';
 import {measureScale} from './measure-scale.ts';
+import {measureServe} from './measure-serve.ts';
 import {measureSessions} from './measure-sessions.ts';
 import {measureStall} from './measure-stall.ts';
 import {measureStarts} from './measure-start.ts';
@@ -42,6 +43,7 @@ These run only when --only names them:
   flow          as fast, from a container, N in all (10 million): 2.5 GB on its host
   backfill      a million old lines, beside ssh
   clusters *    the list of 50 simulated clusters
+  serve *       pgaf serve with 50 simulated clusters, or --clusters N: at rest, and over a week of incidents
   saved *       a saved log of N lines (a million) and one of ten times as many, beside lnav
   day *         memory over a simulated day of incidents`;
 
@@ -59,6 +61,7 @@ const {values} = parseArgs({
     json: {type: 'boolean'},
     only: {type: 'string'},
     lines: {type: 'string'},
+    clusters: {type: 'string'},
     rate: {type: 'string'},
     help: {type: 'boolean'},
   },
@@ -90,6 +93,8 @@ try {
     );
   if (wanted.includes('scale')) measures.push(...(await begin('scale', measureScale)));
   if (wanted.includes('clusters')) measures.push(...(await begin('clusters', measureClusters)));
+  if (wanted.includes('serve'))
+    measures.push(...(await begin('serve', () => measureServe(Number(values.clusters ?? 50)))));
   if (wanted.includes('day')) measures.push(...(await begin('day', measureDay)));
   if (wanted.includes('saved'))
     measures.push(...(await begin('saved', () => measureSavedLog(Number(values.lines ?? 1_000_000)))));

@@ -132,14 +132,20 @@ test(
     await output('laptop', `${pgaf} switchover --to pg_node1 --yes`);
 
     // The laptop has no systemd, so pgaf prints the command.
-    const [, command] = /^ {2}(\S+ \S+ serve --config \S+)$/m.exec((await typed('laptop', `${pgaf} serve --install`)).stdout) ?? [];
+    const [, command] =
+      /^ {2}(\S+ \S+ serve --config \S+)$/m.exec((await typed('laptop', `${pgaf} serve --install`)).stdout) ?? [];
     expect(command).toBeDefined();
-    const robot = openRobot({command: 'ssh', args: ['-F', join(lab.directory, 'ssh_config'), '-tt', 'laptop', `exec ${command}`]});
+    const robot = openRobot({
+      command: 'ssh',
+      args: ['-F', join(lab.directory, 'ssh_config'), '-tt', 'laptop', `exec ${command}`],
+    });
     await robot.waitFor(/orders: healthy/, 2 * minutes);
     await lab.fault('poweroff', vms[0]);
     await waitUntil('a message says that writes are down', minutes, () => hasMessage(/^orders: writes are down$/m));
     await waitUntil('a message names the new primary', 3 * minutes, () =>
-      hasMessage(/^orders: writes work again, after about .*\n.*\nThe primary has moved from pg_node1 to pg_node[23]\.$/m),
+      hasMessage(
+        /^orders: writes work again, after about .*\n.*\nThe primary has moved from pg_node1 to pg_node[23]\.$/m,
+      ),
     );
     console.log(await output('laptop', 'cat messages'));
     await lab.fault('poweron', vms[0]);

@@ -165,6 +165,12 @@ test('a cluster that pgaf cannot see is a message of its own, and is not called 
   ]);
 });
 
+test('hosts that answer late after the start are no incident, but one that stays away is', () => {
+  const late = (until: number) => play(['0 freeze vm2 sshd', `${until} thaw`], 110);
+  expect(messagesIn(late(30))).toEqual([]);
+  expect(messagesIn(late(100))).toMatchObject([{kind: 'begin', second: 46}]);
+});
+
 test('a warning that flaps is told once, and is cleared half an hour after it has gone', () => {
   const [full, empty] = [play(['1 disk vm2 86'], 5).at(-1), play([], 5).at(-1)];
   if (full === undefined || empty === undefined) throw new Error('there are seconds');

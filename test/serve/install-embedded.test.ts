@@ -31,7 +31,12 @@ function machineWith(more: Partial<ServiceMachine> & {check?: RunProgram; mayLin
     }
     return {isOk: true, output: argv[0] === 'loginctl' ? `Linger=${lingers ? 'yes' : 'no'}\n` : `${process.pid}\n`};
   };
-  const variables = {PATH: process.env.PATH, XDG_STATE_HOME: join(home, 'state'), SLACK: secret, SSH_AUTH_SOCK: join(home, 'agent')};
+  const variables = {
+    PATH: process.env.PATH,
+    XDG_STATE_HOME: join(home, 'state'),
+    SLACK: secret,
+    SSH_AUTH_SOCK: join(home, 'agent'),
+  };
   const machine: ServiceMachine = {
     ...{hasSystemd: true, user: 'ada', home, systemUnits: undefined, variables, run},
     program: [consoleProgram.node, consoleProgram.bundle],
@@ -51,7 +56,13 @@ function machineWith(more: Partial<ServiceMachine> & {check?: RunProgram; mayLin
       const write = (text: string) => {
         output += text;
       };
-      const io = {stdout: write, stderr: write, ask: askNobody, signal: new AbortController().signal, sleep: async () => {}};
+      const io = {
+        stdout: write,
+        stderr: write,
+        ask: askNobody,
+        signal: new AbortController().signal,
+        sleep: async () => {},
+      };
       const status = await installService(flags.value, line.value.given, machine, io);
       return {status, output};
     },
@@ -69,11 +80,15 @@ test('a user gets a lingering unit without secrets, and learns how to see and re
     'systemctl --user restart pgaf.service',
   ]);
   expect(output).toMatch(/systemctl --user status pgaf[\s\S]*disable --now pgaf && rm .*\n.*not part of the cluster/);
-  expect(readFileSync(unit, 'utf8')).toContain(` serve --config "${home}/my 100%% $$place/unreachable.yaml" --cluster orders\n`);
+  expect(readFileSync(unit, 'utf8')).toContain(
+    ` serve --config "${home}/my 100%% $$place/unreachable.yaml" --cluster orders\n`,
+  );
   expect(output + readFileSync(unit, 'utf8')).not.toContain('S3cret');
   const file = join(home, '.config/pgaf/serve.env');
   expect(statSync(file).mode & 0o777).toBe(0o600);
-  expect(execFileSync('sh', ['-c', '. "$0"; printf %s "$SLACK$SSH_AUTH_SOCK"', file], {env: {}, encoding: 'utf8'})).toBe(secret);
+  expect(
+    execFileSync('sh', ['-c', '. "$0"; printf %s "$SLACK$SSH_AUTH_SOCK"', file], {env: {}, encoding: 'utf8'}),
+  ).toBe(secret);
 });
 
 test.skipIf(!hasAnalyze).each(['user', 'system'])('systemd-analyze accepts the unit of the %s', async scope => {
@@ -126,9 +141,13 @@ test('a unit of somebody else stays, and a machine without systemd gets the comm
   expect(await install()).toMatchObject({status: 4, output: expect.stringContaining('was not written by pgaf')});
   const {status, output} = await machineWith({hasSystemd: false}).install();
   expect(status).toBe(1);
-  expect(output).toMatch(/\n {2}\S+node \S+cli\.js serve --config '.*unreachable\.yaml'\nIt needs these variables: SLACK\n/);
+  expect(output).toMatch(
+    /\n {2}\S+node \S+cli\.js serve --config '.*unreachable\.yaml'\nIt needs these variables: SLACK\n/,
+  );
 });
 
 test('a unit survives the update of a pgaf that install-on has copied', () => {
-  expect(lastingPath('/usr/local/lib/pgaf/0123456789abcdef/dist/cli.js')).toBe('/usr/local/lib/pgaf/current/dist/cli.js');
+  expect(lastingPath('/usr/local/lib/pgaf/0123456789abcdef/dist/cli.js')).toBe(
+    '/usr/local/lib/pgaf/current/dist/cli.js',
+  );
 });

@@ -4,8 +4,12 @@ import {manyClusters} from '../simulator/many-clusters.ts';
 import {liveThroughNight} from './night.ts';
 
 // This takes four minutes of real time.
-test.runIf(wholeLabs)('the night of the lab test passes on the simulated cluster too', async () => {
-  const {config, play} = await manyClusters(1);
-  const {withoutWrites} = await liveThroughNight({config, power: (state, host) => play(`1:power${state} ${host}`)});
-  expect(withoutWrites).toBeGreaterThan(40);
-}, 900_000);
+test.runIf(wholeLabs)(
+  'the night of the lab test passes on the simulated cluster too',
+  async () => {
+    const {config, play} = await manyClusters(1);
+    const {withoutWrites} = await liveThroughNight({config, power: (state, host) => play(`1:power${state} ${host}`)});
+    expect(withoutWrites).toBeGreaterThan(40);
+  },
+  900_000,
+);

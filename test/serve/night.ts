@@ -43,7 +43,9 @@ export async function liveThroughNight({config, power}: Cluster): Promise<{toldA
   await heartbeat.has(1);
   expect(await pgaf('switchover', '--to', 'pg_node2', '--yes')).toMatchObject({exitCode: 0});
   await Promise.all([all(1), late.has(1)]);
-  expect(webhook.got, first.output()).toMatchObject([{urgency: 'quiet', title: expect.stringContaining('planned action by ')}]);
+  expect(webhook.got, first.output()).toMatchObject([
+    {urgency: 'quiet', title: expect.stringContaining('planned action by ')},
+  ]);
 
   late.behave('down');
   const cutAt = Date.now();

@@ -137,7 +137,11 @@ export const commands = {
       install: toggle('write and start a systemd unit: of the system for root, else of the user'),
       force: toggle('with --install: install it although a connection or a receiver does not work'),
     },
-    examples: [['pgaf serve'], ['pgaf serve --test', 'see that the messages arrive'], ['pgaf serve --install', 'keep it running']],
+    examples: [
+      ['pgaf serve'],
+      ['pgaf serve --test', 'see that the messages arrive'],
+      ['pgaf serve --install', 'keep it running'],
+    ],
     exits: exitMeanings.serve,
   },
   explain: {
@@ -293,7 +297,10 @@ export const commands = {
       archive: text('FILE', 'install this archive, written by `npm run package`, instead of the running program'),
       serve: toggle('also install `pgaf serve` there as a service, with the secrets of its receivers'),
     },
-    examples: [['pgaf install-on db-1'], ['pgaf install-on ops-1 --serve', 'let a machine outside the cluster send the messages']],
+    examples: [
+      ['pgaf install-on db-1'],
+      ['pgaf install-on ops-1 --serve', 'let a machine outside the cluster send the messages'],
+    ],
     exits: exitMeanings.installOn,
   },
   completion: {

@@ -55,9 +55,14 @@ export async function installServiceOn(host: HostConnection, served: Served, io:
     ...values.value.map(([name, value]) => `export ${name}=${singleQuoted(value)}`),
     `exec ${singleQuoted(command)} serve --install --config ${singleQuoted(file)} </dev/null`,
   ];
-  const answer = await host.run(['sh', '-s'], {stdin: `${script.join('\n')}\n`, deadlineMs: installMs, signal: io.signal});
+  const answer = await host.run(['sh', '-s'], {
+    stdin: `${script.join('\n')}\n`,
+    deadlineMs: installMs,
+    signal: io.signal,
+  });
   if (!answer.ok) return complain(answer.problem, 1, io);
-  const there = (output: string) => output.split('\n').flatMap(line => (line === '' ? [] : `${host.name}: ${safeLine(line)}\n`));
+  const there = (output: string) =>
+    output.split('\n').flatMap(line => (line === '' ? [] : `${host.name}: ${safeLine(line)}\n`));
   io.stdout(there(answer.value.stdout).join(''));
   io.stderr(there(answer.value.stderr).join(''));
   return answer.value.exitCode === 0 ? 0 : 1;
@@ -87,7 +92,8 @@ function addressThere(address: Address, configuration: Configuration): Address {
 /** A command is left out, because it is a program of this machine. */
 function entryThere(receiver: Receiver, configuration: Configuration): ReceiverEntry[] {
   if (receiver.kind === 'command') return [];
-  if (receiver.kind === 'pagerduty') return [{pagerduty: secretThere(receiver.key, configuration), url: receiver.address}];
+  if (receiver.kind === 'pagerduty')
+    return [{pagerduty: secretThere(receiver.key, configuration), url: receiver.address}];
   const token = receiver.token && secretThere(receiver.token, configuration);
   return [{[receiver.kind]: addressThere(receiver.address, configuration), token}];
 }

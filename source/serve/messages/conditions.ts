@@ -8,9 +8,10 @@ export type Stage = 'well' | 'degraded' | 'unseen' | 'outage';
 
 /**
  * Besides the stages: `writes` is well or degraded, and `no-proof` is the opposite. `stuck` is an outage that does not end without help, and `failure`
- * one that is no switchover. `partly-unseen`: some node still answers, so the network of this machine is not the cause.
+ * one that is no switchover. `partly-unseen`: some node still answers, so the network of this machine is not the cause. `starting`: the cluster has
+ * not been well since pgaf started.
  */
-export type Condition = Stage | 'writes' | 'no-proof' | 'stuck' | 'failure' | 'partly-unseen';
+export type Condition = Stage | 'writes' | 'no-proof' | 'stuck' | 'failure' | 'partly-unseen' | 'starting';
 
 export function stageOf({snapshot, assessment: {verdict, nodes, findings}}: Assessed): Stage {
   const {level, writable} = verdict;

@@ -20,7 +20,9 @@ export function decide(before: Memory, look: Assessed, at: number): Decision {
   // Hosts that wait for their bootstrap have no incident.
   if (look.assessment.verdict.isCreated === false && before.primary === null) return {memory: before, drafts: []};
   const stage = stageOf(look);
-  const since = Object.fromEntries(conditionsOf(look, stage).map(each => [each, before.since[each] ?? at]));
+  const isStarting = stage !== 'well' && (Object.keys(before.since).length === 0 || 'starting' in before.since);
+  const conditions = [...conditionsOf(look, stage), ...(isStarting ? ['starting'] : [])];
+  const since = Object.fromEntries(conditions.map(each => [each, before.since[each] ?? at]));
   const moment: Moment = {
     ...{look, at, stage},
     lasted: (condition, seconds) => at - (since[condition] ?? Number.POSITIVE_INFINITY) >= seconds * 1000,

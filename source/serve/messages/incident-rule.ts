@@ -1,5 +1,6 @@
 import type {Finding} from '../../cluster/assessment.ts';
 import {duration} from '../../text/duration.ts';
+import type {Stage} from './conditions.ts';
 import {type Incident, type Memory, noGap} from './memory.ts';
 import type {Draft} from './message.ts';
 import {type Moment, newIncident, type Step} from './moment.ts';
@@ -13,6 +14,8 @@ const usual = {outage: 2, failure: 2, stuck: 5, partlyUnseen: 5, unseen: 20};
 /** A planned action may stop writes for a moment, and may restart what pgaf reads. */
 const duringAction = {outage: 45, failure: 8, stuck: 10, partlyUnseen: 45, unseen: 45};
 const degradedSeconds = 5;
+/** After its start, pgaf may need this long to connect to many hosts. Only an outage is told sooner. */
+const startingSeconds = 45;
 /** An outage stays an outage for this long when pgaf loses sight of it. */
 const lostSightSeconds = 60;
 /** How long writes have to work, and how long the cluster has to be well, before a message says so. */
@@ -25,6 +28,13 @@ const relapseMs = 15 * 60_000;
 export function incidentRule(memory: Memory, moment: Moment): Step | undefined {
   const {incident} = memory;
   const {stage, lasted} = moment;
+  if (
+    stage !== 'outage' &&
+    !isRecovering(incident, stage) &&
+    lasted('starting', 0) &&
+    !lasted('starting', startingSeconds)
+  )
+    return undefined;
   const isPlanned = isExcused(memory, moment.at);
   const seconds = isPlanned ? duringAction : usual;
   if (stage === 'outage' || stage === 'unseen') {
@@ -52,6 +62,11 @@ export function incidentRule(memory: Memory, moment: Moment): Step | undefined {
   if (lasted('well', patience.well)) return ended(memory, incident, moment);
   const added = addedTroubles(memory, incident, moment);
   return added.length === 0 ? undefined : worsened(memory, 'degraded', moment, added);
+}
+
+/** Whether writes work again, and the last message has said otherwise. */
+function isRecovering(incident: Incident | undefined, stage: Stage): boolean {
+  return stage === 'degraded' && (incident?.stage === 'outage' || incident?.stage === 'unseen');
 }
 
 /** New findings during an incident. One about a node that is already in trouble is mostly a passing consequence, so it has to last longer. */

@@ -1,0 +1,35 @@
+import {expect, onTestFinished, test, vi} from 'vitest';
+import type {Assessed} from '../../source/cluster/assess.ts';
+import {good} from '../../source/cluster/problem.ts';
+import {loadCluster} from '../../source/config/load-cluster.ts';
+import {watchCluster} from '../../source/serve/watch-cluster.ts';
+import {askNobody} from '../../source/ssh/ask.ts';
+import {manyClusters} from '../simulator/many-clusters.ts';
+
+test('a cluster at rest is polled once a round, and every second again after a power cut', async () => {
+  const {config, play} = await manyClusters(1);
+  const cluster = await loadCluster({config});
+  if (!cluster.ok) throw new Error(cluster.problem.message);
+  const looks: Assessed[] = [];
+  const environment = {now: Date.now, random: Math.random, ask: askNobody, withNames: async () => good(cluster.value)};
+  const watch = watchCluster(cluster.value, environment, look => looks.push(look));
+  onTestFinished(watch.close);
+  const patience = {timeout: 120_000, interval: 250};
+  const polledAt = () => [looks.at(-1)?.snapshot.monitor?.at, looks.at(-1)?.snapshot.hosts[1]?.postgres?.at];
+  const seconds = (...numbers: number[]) => numbers.map(second => watch.tick(second, true));
+
+  // The round 0 begins and never ends, so the readings stand still while the assessments continue.
+  await vi.waitFor(() => {
+    seconds(0, 1, 2);
+    const now = looks.at(-1)?.now ?? 0;
+    for (const at of polledAt()) expect(now - (at ?? now)).toBeGreaterThan(2000);
+    expect(looks.at(-1)?.assessment.verdict.level).toBe('healthy');
+  }, patience);
+
+  play('1:poweroff vm1');
+  await vi.waitFor(() => {
+    seconds(0, 1, 2);
+    expect(looks.at(-1)?.assessment.verdict).toMatchObject({level: 'changing', writable: false});
+    for (const at of polledAt()) expect(Date.now() - (at ?? 0)).toBeLessThan(2000);
+  }, patience);
+});
