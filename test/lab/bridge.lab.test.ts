@@ -68,7 +68,7 @@ it('psql, a program, a shell and the logs reach the container that was meant', a
 it('bootstrap --plan leaves the cluster as it is, says how it could be taken over, and touches nothing', async () => {
   const record = recordContainers(lab());
   const {exitCode, stdout} = await pgaf('bootstrap', '--plan');
-  expect(stdout).toMatch(/pgaf did not create this cluster[\s\S]*shop_db1_1 and shop_db2_1 are on the same one/);
+  expect(stdout).toMatch(/shop_db1_1 and shop_db2_1 are on the same one[\s\S]*pgaf did not create this cluster/);
   expect(exitCode).toBe(4);
   expect(await record.end()).toEqual([]);
 });

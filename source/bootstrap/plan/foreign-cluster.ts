@@ -37,7 +37,7 @@ export function foreignCheck(containers: readonly ForeignContainer[]): readonly 
       'created-by-pgaf',
       'pgaf created this cluster',
       `pgaf did not create this cluster: ${names}`,
-      'leave it as it is: all other commands of pgaf work with it. The lines below say how `pgaf bootstrap` could take it over',
+      'leave it as it is: all other commands of pgaf work with it. The plan says how `pgaf bootstrap` could take it over',
     ),
   ];
 }
