@@ -1,5 +1,6 @@
+import {monitorRestartWords} from '../../cluster/analysis/failover-timeouts.ts';
 import type {ActionKind, Check, Plan, Request, Situation} from '../action.ts';
-import {isMonitor, monitorOf, nodeNamed, placeOf, primaryOf} from '../checks/cluster-facts.ts';
+import {isMonitor, monitorOf, nodeNamed, placeOf, primaryOf, settingsOf} from '../checks/cluster-facts.ts';
 import {isAlone} from '../checks/node-states.ts';
 import {noStalePidfile} from '../checks/stale-pidfile.ts';
 import {isRegistered, monitorIsThere, monitorStoppingGuards, stoppingGuards} from '../checks/stopping-guards.ts';
@@ -25,7 +26,8 @@ export const containerRestart: ActionKind = {
 function guards(situation: Situation, {node: name}: Request): readonly Check[] {
   const pidfile = noStalePidfile(placeOf(situation, name));
   if (pidfile.length > 0) return pidfile;
-  if (isMonitor(situation, name)) return monitorStoppingGuards(situation, 'for 10 to 30 s');
+  if (isMonitor(situation, name))
+    return monitorStoppingGuards(situation, `for ${monitorRestartWords(settingsOf(situation))}`);
   const reading = monitorOf(situation);
   if (reading === undefined) return [monitorIsThere(situation)];
   const node = nodeNamed(situation, name);

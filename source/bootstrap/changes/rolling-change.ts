@@ -1,7 +1,7 @@
 import type {Action, Check, Plan, Progress, Situation, Step} from '../../actions/action.ts';
 import {allOf, mayChange, monitorAnswers} from '../../actions/checks/availability.ts';
 import {worstFirst} from '../../actions/checks/check.ts';
-import {monitorOf, placeOf, primaryOf} from '../../actions/checks/cluster-facts.ts';
+import {monitorOf, placeOf, primaryOf, settingsOf} from '../../actions/checks/cluster-facts.ts';
 import {containerProof} from '../../actions/checks/container-proof.ts';
 import {withMonitor} from '../../actions/checks/guards.ts';
 import {formationIdentity} from '../../actions/checks/identity.ts';
@@ -11,6 +11,7 @@ import {containerOfPlace} from '../../actions/members/leaving.ts';
 import {both} from '../../actions/procedures/procedure.ts';
 import {type Restart, rollingGuards, rollingProgress, rollingSteps} from '../../actions/procedures/rolling.ts';
 import {survivesRecreation} from '../../actions/setup/copy-guards.ts';
+import {monitorRestartWords} from '../../cluster/analysis/failover-timeouts.ts';
 import {composeCommand} from '../files/compose-file.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {Renewal} from '../plan/renewals.ts';
@@ -98,7 +99,9 @@ function plan(situation: Situation, {monitor, nodes}: Parts): Plan {
     meaning: [
       ...(monitor === undefined
         ? []
-        : ['the monitor is down for 10 to 30 s: writes continue, but there is no failover during that time']),
+        : [
+            `the monitor is down for ${monitorRestartWords(settingsOf(situation))}: writes continue, but there is no failover during that time`,
+          ]),
       ...(nodes.length === 0 ? [] : ['each standby is recreated while it is in maintenance']),
       ...(switches
         ? [

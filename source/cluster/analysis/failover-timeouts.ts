@@ -104,6 +104,12 @@ export function outageWords(settings: MonitorSettings): string {
   return `about ${duration(outageSeconds(monitorTimeouts(settings)))}`;
 }
 
+/** `10 to 30 s`: the time without failovers when the monitor restarts. Its grace period follows the restart itself. */
+export function monitorRestartWords({startupGracePeriod}: MonitorSettings): string {
+  const grace = Math.round(startupGracePeriod / 1000);
+  return `${grace} to ${grace + 20} s`;
+}
+
 /** `after 20 s`: when a primary without monitor and standby may stop PostgreSQL (R19). The node that is first counts. */
 export function fencingWords({hosts}: Snapshot): string {
   const known = hosts.flatMap(({nodeSetup}) => latest(nodeSetup)?.value.partitionSeconds ?? []);
