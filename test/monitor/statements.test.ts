@@ -41,6 +41,7 @@ const confirmed: Readonly<Record<string, RegExp>> = {
   'actions/settings/set-sync-standbys.ts': /^set_formation_/,
   'actions/primary/switchover.ts': /^perform_failover$/,
   'bootstrap/files/gate-script.ts': /^update_node_metadata$/,
+  'bootstrap/plan/failover-steps.ts': /^$/,
   'bootstrap/plan/monitor-rebuild.ts': /^remove_node$/,
   'bootstrap/plan/plan.ts': /^$|^set_/,
   'bootstrap/plan/server-steps.ts': /^create_formation$/,

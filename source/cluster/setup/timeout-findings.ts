@@ -66,5 +66,5 @@ function repairOf({snapshot}: Evidence, node: Server, timeouts: FailoverTimeouts
     return advice`Set it as pg_autoctl does, ${inCase(setParameters(node, [[name, '30s']]))}. Then: ${inCase(act('reload', node.name))}`;
   const onMonitor = (statement: string) => inCase(monitorPsqlCommand(snapshot, statement, 'case'));
   const longer = takeoverSeconds({...timeouts, [name]: seconds}) - takeoverSeconds(timeouts);
-  return advice`Let a failover wait ${longer} s longer, ${onMonitor(`alter system set pgautofailover.${name} = '${seconds}s'`)}. Then, ${onMonitor('select pg_reload_conf()')}`;
+  return advice`Let a failover wait ${longer} s longer, ${onMonitor(`alter system set pgautofailover.primary_demote_timeout = '${seconds}s'`)}. Then, ${onMonitor('select pg_reload_conf()')}`;
 }
