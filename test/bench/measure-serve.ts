@@ -1,3 +1,4 @@
+import {spawn} from 'node:child_process';
 import {once} from 'node:events';
 import {appendFileSync, mkdtempSync, rmSync} from 'node:fs';
 import {createServer} from 'node:http';
@@ -5,8 +6,9 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {createInterface} from 'node:readline';
 import {setTimeout as delay} from 'node:timers/promises';
-import {spawnPgaf} from '../commands/run-pgaf.ts';
+import * as z from 'zod';
 import {waitUntil} from '../lab/wait.ts';
+import {consoleProgram} from '../robot/driver/console-program.ts';
 import {openManyClusters} from '../simulator/many-clusters.ts';
 import {localCpuSeconds, localMemory} from './process-usage.ts';
 import type {Measure} from './report.ts';
@@ -22,7 +24,8 @@ const faults = [
   'stop pg_node3',
   'poweroff vm3',
 ];
-const warmSeconds = 10;
+/** A cluster begins to rest after 10 s. */
+const warmSeconds = 15;
 /** Long enough for what pgaf does only twice a minute. */
 const restSeconds = 30;
 /** An incident lasts this long in real time after pgaf has seen it, so that its message is sent. */
@@ -42,29 +45,33 @@ export async function measureServe(count: number): Promise<Measure[]> {
     request.resume().on('end', () => response.end());
   });
   await once(receiver.listen(0, '127.0.0.1'), 'listening');
-  const address = receiver.address();
-  const port = typeof address === 'object' ? address?.port : undefined;
+  const place = receiver.address();
+  const port = typeof place === 'object' ? place?.port : undefined;
   appendFileSync(clusters.config, `notify: [{webhook: 'http://127.0.0.1:${port}/'}]\n`);
-  const serve = spawnPgaf(folder, 'serve', '--config', clusters.config, '--listen', '0');
+  const serve = spawn(
+    consoleProgram.node,
+    [consoleProgram.bundle, 'serve', '--config', clusters.config, '--listen', '0'],
+    {
+      env: {PATH: process.env.PATH, HOME: folder, NODE_OPTIONS: process.env.NODE_OPTIONS},
+      stdio: ['ignore', 'pipe', 'inherit'],
+    },
+  );
   try {
-    const {pid, stdout, stderr} = serve;
-    if (pid === undefined || stdout === null) throw new Error('pgaf serve has not started');
-    stderr?.pipe(process.stderr);
-    const healthy = new Set<string>();
-    let origin = '';
+    const {pid, stdout} = serve;
+    if (pid === undefined) throw new Error('pgaf serve has not started');
+    let address: string | undefined;
     createInterface(stdout).on('line', line => {
-      const [, name, level] = / (c\d+): (healthy|degraded|changing|blocked|down|unknown): /.exec(line) ?? [];
-      if (name !== undefined) healthy[level === 'healthy' ? 'add' : 'delete'](name);
-      origin = /\/healthz at (\S+)/.exec(line)?.[1] ?? origin;
+      address ??= /\/healthz at (\S+)/.exec(line)?.[1];
     });
-    const untilHealthy = (wanted: number) =>
-      waitUntil(`${wanted} clusters are healthy`, patienceMs, () => healthy.size === wanted);
+    const origin = await waitUntil('pgaf serve listens', patienceMs, () => address);
+    const untilWell = (wanted: number) =>
+      waitUntil(`${wanted} clusters are well`, patienceMs, async () => (await wellClusters(origin)) === wanted, 1000);
     const everywhere = (fault: (index: number) => string) => {
       for (let index = 0; index < count; index += 1) clusters.play(`${index + 1}:${fault(index)}`);
     };
     const megabytes = () => localMemory([pid]).resident / 1e6;
 
-    await untilHealthy(count);
+    await untilWell(count);
     await delay(warmSeconds * 1000);
     const before = {cpu: localCpuSeconds([pid]), at: performance.now()};
     await delay(restSeconds * 1000);
@@ -75,10 +82,10 @@ export async function measureServe(count: number): Promise<Measure[]> {
     const days: number[] = [];
     for (const day of faults.keys()) {
       everywhere(index => faults[(day + index) % faults.length] ?? '');
-      await untilHealthy(0);
+      await untilWell(0);
       await delay(toldSeconds * 1000);
       for (const line of [`step ${skippedSeconds}`, 'repair', `step ${skippedSeconds}`]) everywhere(() => line);
-      await untilHealthy(count);
+      await untilWell(count);
       days.push(megabytes());
       process.stderr.write(`serve: day ${day + 1} of ${faults.length}, ${days.at(-1)?.toFixed()} MB\n`);
     }
@@ -100,6 +107,26 @@ export async function measureServe(count: number): Promise<Measure[]> {
     receiver.close();
     rmSync(folder, {recursive: true, force: true});
   }
+}
+
+const statusSchema = z.object({
+  clusters: z.array(
+    z.object({
+      verdict: z.object({level: z.string()}),
+      findings: z.array(z.object({code: z.string(), severity: z.string()})),
+    }),
+  ),
+});
+
+/** The number of healthy clusters. A node counts as unsteady for some minutes after its last incident, and those minutes are not waited for. */
+async function wellClusters(origin: string): Promise<number> {
+  const {clusters} = statusSchema.parse(await (await fetch(`${origin}/status`)).json());
+  return clusters.filter(({verdict: {level}, findings}) => {
+    const codes = findings.filter(({severity}) => severity !== 'info').map(({code}) => code);
+    return (
+      level === 'healthy' || (level === 'degraded' && codes.length > 0 && codes.every(code => code === 'unsteady'))
+    );
+  }).length;
 }
 
 async function scrapeMs(origin: string): Promise<number> {

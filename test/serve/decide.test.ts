@@ -104,6 +104,31 @@ test('an outage that needs help is told as worse, and is recalled after 5 minute
   });
 });
 
+test('two primaries are told at once, also during an outage that was already told', () => {
+  const split = {
+    code: 'R29',
+    severity: 'critical',
+    node: null,
+    title: 'two primaries',
+    evidence: [],
+    remedy: 'Stop one',
+  } as const;
+  const seconds = powerCut
+    .slice(0, 40)
+    .map(each => (each.second < 30 ? each : {...each, findings: [...each.findings, split]}));
+  expect(messagesIn(seconds).slice(1)).toMatchObject([
+    {kind: 'worse', second: 30, text: expect.stringContaining('Cause: two primaries')},
+  ]);
+});
+
+test('a lock that is never released hides a warning for half an hour at most', () => {
+  const locked = play(['1 disk vm2 86'], 5).map(each => ({
+    ...each,
+    snapshot: {...each.snapshot, lockedBy: 'ada@laptop'},
+  }));
+  expect(messagesIn(heldUntil(2000, locked))).toMatchObject([{kind: 'warning', second: 1801}]);
+});
+
 const switchover = play(['5 failover'], 100, overSsh);
 
 test('a switchover is one quiet message with its operator, also where pgaf did not run it', () => {

@@ -6,7 +6,7 @@ import {incidentRule} from './incident-rule.ts';
 import type {Memory} from './memory.ts';
 import type {Draft} from './message.ts';
 import type {Moment, Rule, Step} from './moment.ts';
-import {followPlanned, plannedRule} from './planned-rule.ts';
+import {followPlanned, isExcused, plannedRule} from './planned-rule.ts';
 import {asTold, followTroubles, troublesIn, untold} from './troubles.ts';
 import {findingLines, primaryLines, verdictLine} from './wording.ts';
 import {followGap, lastOutageOf} from './write-gap.ts';
@@ -44,8 +44,8 @@ export function decide(before: Memory, look: Assessed, at: number): Decision {
   return {memory, drafts};
 }
 
-function isAtRest({incident, planned}: Memory): boolean {
-  return planned === undefined && (incident === undefined || incident.stage === 'over');
+function hasIncident({incident}: Memory): boolean {
+  return incident !== undefined && incident.stage !== 'over';
 }
 
 /** Tells about a new primary that no other message explains, as after a failover while pgaf did not run. */
@@ -77,7 +77,7 @@ const warningTimes = 3;
 /** Tells about new findings in a cluster whose nodes all do their work. The message names all warnings, because it replaces the last one. */
 function warningRule(memory: Memory, {look, at, stage}: Moment): Step | undefined {
   const {troubles, hasWarned} = memory;
-  if (stage !== 'well' || !isAtRest(memory)) return undefined;
+  if (stage !== 'well' || hasIncident(memory) || isExcused(memory, at)) return undefined;
   const added = untold(troubles, look.assessment, ({since, times}) => at - since >= warningMs || times >= warningTimes);
   const [first] = added;
   if (first !== undefined) {
@@ -97,7 +97,8 @@ function warningRule(memory: Memory, {look, at, stage}: Moment): Step | undefine
 
 /** An outage that was too short for a message does not count towards the next incident. */
 function forgetShortGap(memory: Memory, {stage}: Moment): Step | undefined {
-  if (stage !== 'well' || !isAtRest(memory) || memory.gap.seconds === 0) return undefined;
+  if (stage !== 'well' || hasIncident(memory) || memory.planned !== undefined || memory.gap.seconds === 0)
+    return undefined;
   return {memory: {...memory, gap: {...memory.gap, seconds: 0, isMost: false}}};
 }
 

@@ -28,13 +28,8 @@ const relapseMs = 15 * 60_000;
 export function incidentRule(memory: Memory, moment: Moment): Step | undefined {
   const {incident} = memory;
   const {stage, lasted} = moment;
-  if (
-    stage !== 'outage' &&
-    !isRecovering(incident, stage) &&
-    lasted('starting', 0) &&
-    !lasted('starting', startingSeconds)
-  )
-    return undefined;
+  const isConnecting = lasted('starting', 0) && !lasted('starting', startingSeconds);
+  if (isConnecting && stage !== 'outage' && !isRecovering(incident, stage)) return undefined;
   const isPlanned = isExcused(memory, moment.at);
   const seconds = isPlanned ? duringAction : usual;
   if (stage === 'outage' || stage === 'unseen') {
@@ -81,6 +76,9 @@ function addedTroubles({troubles}: Memory, {isPlanned}: Incident, {look, at}: Mo
 
 function whileDown(memory: Memory, incident: Incident, moment: Moment): Step | undefined {
   if (!incident.isStuck && moment.lasted('stuck', usual.stuck)) return worsened(memory, 'outage', moment);
+  // Two primaries lose data with each second, so they do not wait for a reminder.
+  const split = untold(memory.troubles, moment.look.assessment, (_, {code}) => code === 'R29');
+  if (split.length > 0 && moment.stage === 'outage') return worsened(memory, 'outage', moment, split);
   const minutes = incident.stage === 'unseen' ? 60 : incident.reminders === 0 ? 5 : 15;
   if (moment.at - incident.toldAt < minutes * 60_000) return undefined;
   const draft = troubleDraft(memory, incident, 'reminder', moment, troublesIn(moment.look.assessment));
