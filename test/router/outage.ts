@@ -1,5 +1,6 @@
 import {execFile} from 'node:child_process';
 import {randomUUID} from 'node:crypto';
+import {globSync} from 'node:fs';
 import {setTimeout as rest} from 'node:timers/promises';
 import {promisify} from 'node:util';
 import pg from 'pg';
@@ -19,10 +20,10 @@ export type Outage = {seconds: Record<string, number>; readOnly: number};
 const insert = (id: string) =>
   `insert into rows values ('${id}') returning left(pg_walfile_name(pg_current_wal_lsn()), 8) as timeline`;
 
-/** One psql for each write, with the settings of application.env. */
+/** One psql for each write, with the settings of application.env. Debian's wrapper around psql would take most of a core. */
 function psqlClient({user, database, password}: RoutedLab['login'], place: string) {
   const env = {
-    PATH: process.env.PATH,
+    PATH: [...globSync('/usr/lib/postgresql/*/bin'), process.env.PATH].join(':'),
     PGUSER: user,
     PGDATABASE: database,
     PGPASSWORD: password,

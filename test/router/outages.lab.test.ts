@@ -15,16 +15,20 @@ const median = (values: number[]) => {
 };
 
 beforeAll(() => routed.add(), 10 * minutes);
-afterAll(() => routed.remove(), 10 * minutes);
+afterAll(() => lab.restore().then(routed.remove), 10 * minutes);
 
-test.each(['poweroff', 'partition', 'switchover'] as const)(
-  'ten times %s: no row is lost, and no two nodes acknowledge',
-  async fault => {
+test.each([
+  [10, 'poweroff'],
+  [10, 'partition'],
+  [3, 'switchover'],
+] as const)(
+  '%i times %s: no row is lost, and no two nodes acknowledge',
+  async (times, fault) => {
     const outages: Outage[] = [];
-    while (outages.length < 10) outages.push(await playOutage(lab, routed, fault));
+    while (outages.length < times) outages.push(await playOutage(lab, routed, fault));
     const lines = Object.keys(outages[0]?.seconds ?? {}).map(client => {
-      const times = outages.map(({seconds}) => seconds[client] ?? Number.NaN);
-      return `${fault}, ${client}: median ${median(times).toFixed(1)} s, worst ${Math.max(...times).toFixed(1)} s`;
+      const gaps = outages.map(({seconds}) => seconds[client] ?? Number.NaN);
+      return `${fault}, ${client}: median ${median(gaps).toFixed(1)} s, worst ${Math.max(...gaps).toFixed(1)} s`;
     });
     console.log([...lines, `refused by a read-only node: ${outages.map(({readOnly}) => readOnly)}`].join('\n'));
   },

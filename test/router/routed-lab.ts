@@ -1,5 +1,5 @@
 import {readFileSync, writeFileSync} from 'node:fs';
-import {join} from 'node:path';
+import {dirname, join} from 'node:path';
 import {expect} from 'vitest';
 import {parseDocument} from 'yaml';
 import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
@@ -38,6 +38,7 @@ export function routedLab(lab: Lab) {
     expect(exitCode, stderr).toBe(0);
     return stdout.trim();
   };
+  let folder = '';
   const container = `${lab.name}_router`;
   const settings = {database: {name: login.database, user: login.user}, failover: 'quick', router: {}};
   /** `pg_node1|pg_node2,pg_node3`: where a router sends writes and reads. */
@@ -45,11 +46,13 @@ export function routedLab(lab: Lab) {
     (await lab.exec(host, ['docker', 'exec', container, 'cut', '-d|', '-f2,3', '/tmp/status'])).stdout.trim();
   return {
     ...{file, login, container, settings, pgaf, bootstrap, asSuperuser, sends},
+    files: async (host: string) => (await lab.exec(host, ['ls', folder])).stdout.trim().split('\n'),
     addressOf: (host: string) => lab.hosts().find(({name}) => name === host)?.address ?? '',
     async add() {
       const said = await bootstrap(settings);
-      const {stdout} = await lab.exec('vm1', ['sed', '-n', 's/^PGPASSWORD=//p', '/opt/pgaf/application.env']);
-      login.password = stdout.trim();
+      const {password, variables} = JSON.parse((await pgaf('connect', '--json', '--show-password')).stdout);
+      login.password = password;
+      folder = dirname(variables.path);
       await asSuperuser(
         `create table if not exists rows (id text primary key); grant all on rows to ${login.user}`,
         login.database,
@@ -64,11 +67,10 @@ export function routedLab(lab: Lab) {
     },
     /** Leaves the lab as other tests expect it. */
     async remove() {
-      await lab.restore();
       const said = await bootstrap({failover: 'standard'}, '--remove-access');
       await asSuperuser(`drop database if exists ${login.database} with (force)`);
       await asSuperuser(`drop role if exists ${login.user}, pgaf_router`);
-      for (const {name} of lab.hosts()) await lab.exec(name, ['rm', '-f', '/opt/pgaf/application.env']);
+      for (const {name} of lab.hosts()) await lab.exec(name, ['rm', '-f', `${folder}/application.env`]);
       return said;
     },
   };

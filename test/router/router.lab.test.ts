@@ -18,7 +18,7 @@ const patience = 600_000;
 let isRouted = false;
 
 afterAll(async () => {
-  if (isRouted) await routed.remove();
+  if (isRouted) await lab.restore().then(routed.remove);
 }, patience);
 
 async function connected(host: string, port: number, login: object = routed.login): Promise<pg.Client> {
@@ -47,7 +47,8 @@ async function touchedBy(work: () => Promise<unknown>): Promise<readonly string[
     await record.end();
     throw error;
   });
-  return touchedContainers(await record.end());
+  // Compose renames a container before it replaces it.
+  return touchedContainers(await record.end()).filter(name => !/\/[0-9a-f]{12}_/.test(name));
 }
 
 const routers = hosts.map(host => `${host}/${routed.container}`);
@@ -67,7 +68,8 @@ test(
     }
     const {container} = await primaryOf(lab);
     expect((await status()).routers).toMatchObject(hosts.map(host => ({host, state: 'running', writes: container})));
-    expect((await routed.pgaf('logs', 'router')).stdout).toContain(`writes go to ${container}`);
+    const stdout = expect.stringContaining(`writes go to ${container}`);
+    expect(await routed.pgaf('logs', 'router')).toEqual({exitCode: 0, stdout, stderr: ''});
   },
   patience,
 );
@@ -168,7 +170,7 @@ test(
   async () => {
     expect(await touchedBy(() => routed.remove())).toEqual(routers);
     isRouted = false;
-    expect((await lab.exec('vm1', ['ls', '/opt/pgaf'])).stdout).not.toMatch(/router|haproxy/);
+    expect(await routed.files('vm1')).toEqual(['docker-compose.yml', 'gate.sh', 'pgpass', 'secrets.env']);
   },
   patience,
 );

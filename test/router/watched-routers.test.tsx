@@ -45,7 +45,7 @@ test.each([
     lost,
     'router-disagrees',
     null,
-    'Read what the router says of pg_node1: on ubuntu24.04-2: docker logs --tail 20 orders_router',
+    'Read what the router says of pg_node1: on ubuntu24.04-2: docker logs -t --tail 20 orders_router',
   ],
   [seeing('pg_node3', 'refused'), 'router-disagrees', true, expect.stringContaining('why the login fails')],
   [

@@ -44,22 +44,26 @@ function downFinding(
   evidence: Evidence,
 ): Found {
   const {container, port} = router;
-  const title = `the router on ${host.name} is down: an application that connects to ${host.address}:${port} cannot write`;
+  const title = `the router on ${host.name} is down: its clients cannot connect`;
+  const who = `this affects an application that connects to ${host.address}:${port}`;
   const found = {code: 'router-down', node: null, title} as const;
   if ((evidence.nodeOn(host)?.gone ?? null) !== null)
     return {
       ...found,
       severity: 'warning',
-      evidence: [`nothing on ${host.name} answers`],
-      remedy: `Until ${host.name} is back, give that application the address of another router${working === undefined ? '' : `: ${working.address}:${port}`}`,
+      evidence: [`nothing on ${host.name} answers`, who],
+      remedy: `Until ${host.name} is back, give the application the address of another router${working === undefined ? '' : `: ${working.address}:${port}`}`,
     };
   const state = containerOfRouter(host)?.state;
   const verb = state === 'paused' ? 'unpause' : state === 'running' ? 'restart' : 'start';
-  const cause = look(host.name, `docker logs --tail 20 ${container}`);
+  const cause = look(host.name, `docker logs -t --tail 20 ${container}`);
   return {
     ...found,
     ...stopsSome,
-    evidence: [state === 'running' ? (problemOf(host.routing)?.message ?? '') : `its container is ${state}`],
+    evidence: [
+      state === 'running' ? (problemOf(host.routing)?.message ?? '') : `its container has the state ${state}`,
+      who,
+    ],
     remedy:
       state === 'restarting' ? advice`Read why it exits: ${cause}` : [onHost(host.name, `docker ${verb} ${container}`)],
   };
@@ -106,7 +110,7 @@ function blindFindings(
 }
 
 function remedyFor({host, container}: RouterAssessment, node: string, state: string | undefined): Remedy {
-  const log = look(host, `docker logs --tail 20 ${container}`);
+  const log = look(host, `docker logs -t --tail 20 ${container}`);
   if (state === undefined) return 'Give the routers the present list of nodes: `pgaf bootstrap --rolling`';
   if (state === 'refused')
     return advice`Read why the login fails: ${log}. \`pgaf bootstrap\` writes the lines of pg_hba.conf again`;

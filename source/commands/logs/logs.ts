@@ -83,7 +83,7 @@ export async function logs(
     const tail = flags.tail ?? (since === undefined ? usualTail : undefined);
     const {follow} = flags;
     const options = {host: open(host), docker: host.docker, container, follow, tail, since, encoding, clock};
-    all.push(dockerLogInput(options), postgresLogInput(options));
+    all.push(dockerLogInput(options), ...(container === host.router?.container ? [] : [postgresLogInput(options)]));
   }
   try {
     await Promise.all(

@@ -16,6 +16,8 @@ export type LogContainer = {
   container: string;
   /** The name of the container that this one replaced while its log was open. */
   formerName?: string;
+  /** A router has no PostgreSQL, and so only one log. */
+  isRouter?: boolean;
   /** How far the clock of its host is ahead of the others. */
   offsetMs: number;
 };
@@ -65,10 +67,12 @@ export function containerLogs(
   return new Map(
     containers.flatMap((container, index) => {
       const options = {...container, ...from, follow, clock};
-      return [dockerLogInput(options), postgresLogInput(options)].map((input, part) => {
-        const source = containers.length === 1 ? part : index;
-        return [input, {sourceOf: () => source, offsetMs: container.offsetMs, container}] as const;
-      });
+      return [dockerLogInput(options), ...(container.isRouter ? [] : [postgresLogInput(options)])].map(
+        (input, part) => {
+          const source = containers.length === 1 ? part : index;
+          return [input, {sourceOf: () => source, offsetMs: container.offsetMs, container}] as const;
+        },
+      );
     }),
   );
 }

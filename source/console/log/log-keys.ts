@@ -73,6 +73,8 @@ export function logKeys(context: LogContext): LogKeys {
     show([{name: node.name, host: node.host, container: node.container}]);
   }
 
+  const isRouter = ({container}: LogTarget) => cluster.hosts.some(({router}) => router?.container === container);
+
   function show(targets: readonly LogTarget[], around?: number): void {
     const clocks = targets.length > 1 ? differingClocks(store.getState().snapshot) : new Map<string, number>();
     const offsetOf = (name: string) => (isCorrected ? (clocks.get(name) ?? 0) : 0);
@@ -81,7 +83,13 @@ export function logKeys(context: LogContext): LogKeys {
       if (connection === undefined) return [];
       const {container} = target;
       return [
-        {host: connection, docker: docker.get(target.host) ?? ['docker'], container, offsetMs: offsetOf(target.host)},
+        {
+          host: connection,
+          docker: docker.get(target.host) ?? ['docker'],
+          container,
+          offsetMs: offsetOf(target.host),
+          ...(isRouter(target) && {isRouter: true}),
+        },
       ];
     });
     const [only, ...more] = targets;
@@ -97,7 +105,10 @@ export function logKeys(context: LogContext): LogKeys {
     const names = [...targets.map(({name}) => name), ...others.map(({input}) => input.name)];
     const subject =
       more.length === 0
-        ? {...{node: only.name, host: only.host, container: only.container}, sources: ownSources}
+        ? {
+            ...{node: only.name, host: only.host, container: only.container},
+            sources: isRouter(only) ? ownSources.with(0, 'HAProxy') : ownSources,
+          }
         : {node: 'Logs', host: '', container: `${targets.length} containers`, sources: names, monitor};
     const isAway = found.some(each => current(each.host.link()) === undefined);
     // Close the open log before searching the closed logs, because it may be the one to reopen.

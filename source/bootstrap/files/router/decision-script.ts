@@ -145,7 +145,7 @@ local function decide(now)
   return true
 end
 
-local function say(level, text) print(os.date('!%Y-%m-%d %H:%M:%S UTC ') .. level .. ': ' .. text); io.stdout:flush() end
+local function say(level, text) print(level == 'info' and text or level .. ': ' .. text); io.stdout:flush() end
 
 local logged = {}
 local function sayOnce(subject, level, text)
