@@ -13,7 +13,7 @@ const soonMs = 60_000;
 
 /** Asks for the backups of the archive while a primary archives its WAL. Call `see` with every new snapshot. One reading at a time. */
 export function watchArchive(
-  hosts: readonly {configuration: HostConfiguration; connection: HostConnection}[],
+  hosts: readonly {configuration: Pick<HostConfiguration, 'name' | 'docker' | 'node'>; connection: HostConnection}[],
   now: () => number,
   tell: (sample: Sample<ArchiveBackups> | undefined) => void,
 ): {see(snapshot: Snapshot): void; close(): void} {
