@@ -78,8 +78,14 @@ export async function playOutage(lab: Lab, routed: RoutedLab, fault: Fault): Pro
     }
   });
   const acknowledgements = watchAcknowledgements(lab);
+  /** The nodes that have acknowledged commits, each time that another one begins. */
+  const turns = () => acknowledgements.all
+    .filter(({waited}) => waited)
+    .map(({node}) => node)
+    .filter((node, index, nodes) => node !== nodes[index - 1]);
   try {
     await waitUntil('every client writes', 120_000, () => clients.every(({written}) => written.length > 1));
+    await waitUntil('the old primary acknowledges', 120_000, () => turns().length > 0);
     const before = clients[0]?.written[0]?.timeline;
     if (fault === 'switchover') {
       const {exitCode, stderr} = await routed.pgaf('switchover', '--yes');
@@ -90,6 +96,7 @@ export async function playOutage(lab: Lab, routed: RoutedLab, fault: Fault): Pro
     await waitUntil('every client writes again', 180_000, () =>
       clients.every(({written}) => written.at(-1)?.timeline !== before),
     );
+    await waitUntil('the new primary acknowledges', 120_000, () => turns().length > 1);
   } finally {
     await lab.restore();
     isOver = true;
@@ -98,11 +105,7 @@ export async function playOutage(lab: Lab, routed: RoutedLab, fault: Fault): Pro
   }
   const kept = new Set((await routed.asSuperuser('select id from rows', routed.login.database)).split('\n'));
   expect(clients.flatMap(({written}) => written.filter(({id}) => !kept.has(id)))).toEqual([]);
-  const turns = acknowledgements.all
-    .filter(({waited}) => waited)
-    .map(({node}) => node)
-    .filter((node, index, nodes) => node !== nodes[index - 1]);
-  expect(turns).toEqual([old.name, expect.not.stringMatching(old.name)]);
+  expect(turns()).toEqual([old.name, expect.not.stringMatching(old.name)]);
   expect((readOnly.at(-1) ?? 0) - (readOnly[0] ?? 0)).toBeLessThan(2000);
   const longestGap = (times: number[]) => Math.max(...times.map((at, index) => at - (times[index - 1] ?? at))) / 1000;
   return {

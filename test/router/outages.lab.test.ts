@@ -25,7 +25,10 @@ test.each([
   '%i times %s: no row is lost, and no two nodes acknowledge',
   async (times, fault) => {
     const outages: Outage[] = [];
-    while (outages.length < times) outages.push(await playOutage(lab, routed, fault));
+    while (outages.length < times) {
+      outages.push(await playOutage(lab, routed, fault));
+      console.log(fault, JSON.stringify(outages.at(-1)));
+    }
     const lines = Object.keys(outages[0]?.seconds ?? {}).map(client => {
       const gaps = outages.map(({seconds}) => seconds[client] ?? Number.NaN);
       return `${fault}, ${client}: median ${median(gaps).toFixed(1)} s, worst ${Math.max(...gaps).toFixed(1)} s`;
