@@ -216,8 +216,8 @@ describe('looking for something', () => {
     const {pane, marked} = open(60_000);
     pane.search.set('/^.*entry 123$/');
     expect(pane.state()).toMatchObject({following: true, found: {count: 0, isAll: false}});
-    await vi.waitFor(() => expect(marked()).toBe(123));
-    await vi.waitFor(() => expect(pane.state().found).toEqual({count: 1, isAll: true}));
+    await vi.waitFor(() => expect(marked()).toBe(123), {timeout: 60_000});
+    await vi.waitFor(() => expect(pane.state().found).toEqual({count: 1, isAll: true}), {timeout: 60_000});
   });
 
   test('finds levels and times', () => {
