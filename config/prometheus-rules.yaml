@@ -11,8 +11,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'The application cannot write to {{ $labels.cluster }}'
-          runbook: 'pgaf triage --cluster {{ $labels.cluster }}'
+          summary: "The application cannot write to {{ $labels.cluster }}"
+          runbook: "pgaf triage --cluster {{ $labels.cluster }}"
 
       # Covers every code, also those of later versions. The alert has the severity of the finding.
       # Findings of the severity info are advice: remove the filter to get them too.
@@ -20,8 +20,8 @@ groups:
         expr: pgaf_finding{severity!="info"}
         for: 1m
         annotations:
-          summary: '{{ $labels.cluster }}: {{ $labels.code }}{{ with $labels.node }} on {{ . }}{{ end }}'
-          runbook: 'pgaf explain {{ $labels.code }}'
+          summary: "{{ $labels.cluster }}: {{ $labels.code }}{{ with $labels.node }} on {{ . }}{{ end }}"
+          runbook: "pgaf explain {{ $labels.code }}"
 
       # pgaf_writable is absent while pgaf cannot tell, so the first rule is silent then.
       - alert: PgafCannotTell
@@ -30,8 +30,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'pgaf cannot tell whether the application can write to {{ $labels.cluster }}'
-          runbook: 'pgaf config check --cluster {{ $labels.cluster }}'
+          summary: "pgaf cannot tell whether the application can write to {{ $labels.cluster }}"
+          runbook: "pgaf config check --cluster {{ $labels.cluster }}"
 
       - alert: PgafNotScraped
         expr: up{job="pgaf"} == 0 or absent(up{job="pgaf"})
@@ -39,5 +39,5 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'Prometheus gets no metrics from pgaf serve, so no other alert of pgaf can fire'
-          runbook: 'Check that pgaf serve runs, and where it listens'
+          summary: "Prometheus gets no metrics from pgaf serve, so no other alert of pgaf can fire"
+          runbook: "Check that pgaf serve runs, and where it listens"

@@ -184,7 +184,7 @@ test(
     await damagedCopy('rotten', 'on this disk');
     const receiver = await openWebhook();
     configure({try: '* * * * *'}, receiver.url);
-    startServe(temporaryFolder(), config);
+    await startServe(temporaryFolder(), config);
     const told = () => receiver.got.filter(({thread}) => thread.includes('alarm-')).map(({title}) => title);
     await waitUntil('the failure is told', 4 * minutes, () => told().length > 0);
     expect(await ended(start('backup'))).toMatchObject({exitCode: 0});

@@ -79,10 +79,11 @@ export async function playOutage(lab: Lab, routed: RoutedLab, fault: Fault): Pro
   });
   const acknowledgements = watchAcknowledgements(lab);
   /** The nodes that have acknowledged commits, each time that another one begins. */
-  const turns = () => acknowledgements.all
-    .filter(({waited}) => waited)
-    .map(({node}) => node)
-    .filter((node, index, nodes) => node !== nodes[index - 1]);
+  const turns = () =>
+    acknowledgements.all
+      .filter(({waited}) => waited)
+      .map(({node}) => node)
+      .filter((node, index, nodes) => node !== nodes[index - 1]);
   try {
     await waitUntil('every client writes', 120_000, () => clients.every(({written}) => written.length > 1));
     await waitUntil('the old primary acknowledges', 120_000, () => turns().length > 0);

@@ -20,7 +20,7 @@ async function healthyRouter() {
 test('writes go to the primary, reads to each standby in turn, and pgaf reads that from the status', async () => {
   const router = await healthyRouter();
   expect(await router.open().ask()).toBe('a');
-  expect([await router.open('readPort').ask(), await router.open('readPort').ask()].sort()).toEqual(['b', 'c']);
+  expect(new Set([await router.open('readPort').ask(), await router.open('readPort').ask()])).toEqual(new Set('bc'));
   expect(parseRouterStatus(`0|${router.status()}`)).toMatchObject({value: {writes: 'a', reads: ['b', 'c']}});
   expect(await router.open('port', '127.0.0.9').ask()).toBe('closed');
   await expect.poll(router.log, {timeout: 30_000}).toContain('refused a connection from 127.0.0.9');

@@ -117,7 +117,7 @@ test('the address can come from a variable, so that it need not stand in the fil
     hook(changed);
   }
   await vi.waitFor(() => expect(posted).toHaveLength(1), {timeout: 60_000});
-  expect(problems.map(({message}) => message).sort()).toEqual([
+  expect(problems.map(({message}) => message).sort((a, b) => a.localeCompare(b))).toEqual([
     'onChange: the variable HOOK has no http or https address in it',
     'onChange: the variable HOOK is not set',
   ]);

@@ -66,5 +66,9 @@ export function isReducedOnPurpose({snapshot, assessment}: Assessed): boolean {
 
 /** The name of the primary. A formation of several groups has several. */
 export function primariesOf({assessment}: Assessed): string | null {
-  return [...new Set(assessment.nodes.flatMap(({primary}) => primary ?? []))].sort().join(', ') || null;
+  return (
+    [...new Set(assessment.nodes.flatMap(({primary}) => primary ?? []))]
+      .sort((a, b) => a.localeCompare(b))
+      .join(', ') || null
+  );
 }
