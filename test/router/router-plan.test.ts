@@ -6,10 +6,11 @@ import {serviceIn} from '../../source/bootstrap/files/compose-services.ts';
 import {hbaBlock, hbaLines} from '../../source/bootstrap/files/host-based-access.ts';
 import {routerOn} from '../../source/bootstrap/files/router/cluster-routers.ts';
 import {routerLogin} from '../../source/bootstrap/files/router/router-service.ts';
+import {planBootstrap} from '../../source/bootstrap/plan/plan.ts';
 import {planSentences} from '../../source/bootstrap/plan/plan-sentences.ts';
 import {planLines} from '../../source/bootstrap/plan/plan-text.ts';
 import {routerSteps} from '../../source/bootstrap/plan/router-steps.ts';
-import {withoutSecrets} from '../../source/bootstrap/plan/step.ts';
+import {titleOf, withoutSecrets} from '../../source/bootstrap/plan/step.ts';
 import {withFoundAccess} from '../../source/bootstrap/survey/found-access.ts';
 import type {HostSurvey, RouterSurvey} from '../../source/bootstrap/survey/host/facts.ts';
 import {readBack} from '../../source/bootstrap/survey/read-back.ts';
@@ -72,19 +73,27 @@ const routed: readonly HostSurvey[] = without.map(survey => {
 function plan(more: Partial<BootstrapSettings>, surveys: readonly HostSurvey[], choices = {}) {
   const cluster = described(more, surveys, choices);
   const part = routerSteps(cluster, cluster.nodes[0], {surveys, monitor: undefined, docker: new Map()}, fresh);
-  return {...part, said: planSentences(part, hosts), cluster};
+  const steps = [...(part.first ?? []), ...part.steps];
+  return {...part, steps, said: planSentences({steps}, hosts), cluster};
 }
 
 describe('the plan', () => {
   test('adds a role and the routers, and shows no password', () => {
     const part = plan({}, without);
     expect(part.said).toEqual([
+      'Keep the password of the routers on every host.',
       'Let the routers log in as pgaf_router, a role without privileges.',
       'Start the router on every host: port 5000 for writes, 5001 for reads.',
     ]);
     expect(JSON.stringify([part.steps.map(withoutSecrets), planLines({...part, renewals: []})])).not.toMatch(
       /PGPASSWORD|SCRAM/,
     );
+  });
+
+  test('writes router.env before the Compose file that names it', () => {
+    const titles = planBootstrap(described(), without, undefined, new Map(), fresh).steps.map(titleOf);
+    const written = titles.flatMap(title => /^vm3: .*\/(router\.env|docker-compose\.yml)/.exec(title)?.[1] ?? []);
+    expect(written).toEqual(['router.env', 'docker-compose.yml']);
   });
 
   test('changes no service of a node', () => {

@@ -156,7 +156,7 @@ async function applyInTwo(
     ownDocker: adapters.ownDocker,
     now: adapters.elapsed,
   };
-  const steps = plan.steps.filter(({kind}) => kind !== 'setting' && kind !== 'router');
+  const steps = plan.steps.filter(step => step.kind !== 'setting' && (step.kind !== 'router' || step.isEarly));
   const first = await applyPlan(cluster, {...plan, steps}, applying);
   if (!first.ok) return first;
   const late: readonly BootstrapStep['kind'][] = ['setting', 'server', 'application', 'database', 'router'];

@@ -65,7 +65,7 @@ export function planBootstrap(
   const primary = primaryAmong(cluster, monitor, withoutMonitor);
   const routers = routerSteps(cluster, primary, found, fresh);
   // The image comes first, so that no Compose file names an image that is missing or unfit.
-  steps.push(...imageSteps(cluster, surveys, dockerOn), ...routers.steps.filter(({kind}) => kind !== 'router'));
+  steps.push(...imageSteps(cluster, surveys, dockerOn), ...(routers.first ?? []));
   for (const host of hostsOf(cluster)) {
     for (const [name, content] of filesOf(wanted, host)) {
       const before = surveyOf(host)?.files.get(name);
@@ -178,7 +178,7 @@ export function planBootstrap(
     else steps.push(step);
   }
   add(failoverSteps(cluster, found));
-  add({...routers, steps: routers.steps.filter(({kind}) => kind === 'router')});
+  add(routers);
   steps.push(...strayRemovals(surveys, monitor, dockerOn));
   return {
     exists,

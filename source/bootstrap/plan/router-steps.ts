@@ -14,7 +14,8 @@ import type {HostSurvey} from '../survey/host/facts.ts';
 import {dockerOn, type Part, type SurveyedServers, serverOf} from './server-steps.ts';
 import type {BootstrapStep} from './step.ts';
 
-type RouterPart = Part & {drift: readonly string[]};
+/** `first`: the steps that come before the Compose file. Compose refuses every command while a file that it names is missing. */
+type RouterPart = Part & {first?: readonly BootstrapStep[]; drift: readonly string[]};
 type RouterStep = BootstrapStep & {kind: 'router'};
 
 /** The steps that add, renew or remove the routers. None of them touches a node. A running router is stopped only with an option. */
@@ -39,14 +40,20 @@ export function routerSteps(
   const mayStop = cluster.access?.mayStopRouters === true;
   const due = surveys.filter(survey => !runs(survey) || (!isCurrent(survey) && mayStop));
   const old = surveys.filter(survey => !due.includes(survey) && !isCurrent(survey)).map(({host}) => host);
+  // A router that keeps running has the password that its file had.
+  const needsLogin = (survey: HostSurvey) =>
+    due.includes(survey) ? survey.router?.login !== login : survey.router?.login === undefined && kept !== undefined;
   const hasRole = serverOf(found, primary)?.roles.includes(routerRole) === true;
   const verifier = scramVerifier(password, derived('salt').subarray(0, 16));
   return {
     exists: surveys.filter(survey => runs(survey) && isCurrent(survey)).map(({host}) => `${host}: the router runs`),
-    steps: [
+    first: [
       ...due.flatMap(survey => imageSteps(cluster, router, survey, found)),
+      ...surveys.filter(needsLogin).map(({host}) => loginStep(cluster, host, login)),
+    ],
+    steps: [
       ...(hasRole && due.length === 0 ? [] : [roleStep(primary, verifier, found)]),
-      ...due.flatMap(survey => startSteps(cluster, router, survey, login, found)),
+      ...due.flatMap(survey => startSteps(cluster, router, survey, found)),
     ],
     drift:
       old.length === 0
@@ -71,6 +78,16 @@ function imageSteps(
     : [{kind: 'build', host, image, argv: [...docker, ...buildWords(own)], input: dockerfile}];
 }
 
+function loginStep(cluster: DesiredCluster, host: string, login: string): RouterStep {
+  const path = `${folderOn(cluster, host)}/${routerLoginFile}`;
+  return {
+    ...{kind: 'router', host, isEarly: true, summary: 'Keep the password of the routers on HOSTS.'},
+    title: `write ${path}, readable only by its owner`,
+    argv: writeCommand(path, login, '077'),
+    secret: login,
+  };
+}
+
 /** The role's own settings keep its statements out of the log, whatever the server logs. */
 function roleStep({host, container, port}: DesiredNode, verifier: string, {docker}: SurveyedServers): RouterStep {
   const psql = ['psql', '-X', '-q', '-v', 'ON_ERROR_STOP=1', '-p', String(port), '-d', 'postgres'];
@@ -92,20 +109,16 @@ function startSteps(
   cluster: DesiredCluster,
   {port, readPort}: RouterSettings,
   {host, compose = ['docker', 'compose'], router}: HostSurvey,
-  login: string,
   {docker}: SurveyedServers,
 ): readonly RouterStep[] {
   const container = routerContainer(cluster);
-  const path = `${folderOn(cluster, host)}/${routerLoginFile}`;
   const runs = router?.container?.state === 'running';
   const summary = runs
     ? 'Recreate the router on HOSTS. That closes its connections.'
     : `Start the router on HOSTS: port ${port} for writes, ${readPort} for reads.`;
   const step = (title: string, argv: readonly string[]): RouterStep => ({kind: 'router', host, summary, title, argv});
-  const write = step(`write ${path}, readable only by its owner`, writeCommand(path, login, '077'));
   const up = [...composeCommand(cluster, host, compose), 'up', '-d', '--force-recreate', container];
   return [
-    ...(router?.login === login ? [] : [{...write, secret: login}]),
     step(`${runs ? 'recreate' : 'start'} ${container}`, up),
     step(`wait until ${container} knows the primary`, [
       ...dockerOn(docker, host),

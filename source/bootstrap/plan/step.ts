@@ -53,8 +53,16 @@ export type BootstrapStep =
    * command.
    */
   | {kind: 'command'; host: string; title: string; argv: readonly string[]; serves?: string; proof?: Proof}
-  /** A command for a router, which runs once the nodes are up. Steps of one `summary` share that sentence, with their hosts for HOSTS. `secret`: its input. */
-  | {kind: 'router'; host: string; summary: string; title: string; argv: readonly string[]; secret?: string}
+  /** A command for a router, which waits for the nodes unless `isEarly`. Steps of one `summary` share that sentence, with their hosts for HOSTS. `secret`: its input. */
+  | {
+      kind: 'router';
+      host: string;
+      summary: string;
+      title: string;
+      argv: readonly string[];
+      secret?: string;
+      isEarly?: true;
+    }
   /** Runs when every node has joined. `timeouts`: it sets those of a failover in one container; `effect` says what all such steps do together. */
   | {
       kind: 'setting';
