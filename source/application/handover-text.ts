@@ -2,7 +2,7 @@ import {urlVariables} from '../bootstrap/files/application.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
 import {pastedCommand} from '../ssh/quote.ts';
-import {type Handover, routerUrl, urlsOf} from './handover.ts';
+import {type Handover, nodePostgresNote, routerUrl, urlsOf} from './handover.ts';
 import {type KnownBackup, lastBackupText} from './last-backup.ts';
 import type {NodeStorage} from './node-storage.ts';
 
@@ -55,6 +55,7 @@ function routerLines(handover: Handover, password: string | undefined): readonly
   return [
     routerUrl(handover, first.address, first.port, password),
     `for every driver; reads on port ${first.readPort}${also}`,
+    nodePostgresNote,
     'if that VM fails, so does this address: pgaf connect --router avoids that',
   ];
 }

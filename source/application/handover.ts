@@ -120,6 +120,9 @@ export function routerUrl(
   );
 }
 
+/** node-postgres takes `sslmode=require` for `verify-full`, and then refuses a self-signed certificate. */
+export const nodePostgresNote = 'node-postgres: add &uselibpqcompat=true';
+
 type Place = DatabaseAddress['nodes'][number];
 
 /** The nodes that `pgautofailover.formation_uri()` names. In a Citus formation, these are the coordinators. */

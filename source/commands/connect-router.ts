@@ -1,6 +1,6 @@
 import {chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {type Handover, routerUrl} from '../application/handover.ts';
+import {type Handover, nodePostgresNote, routerUrl} from '../application/handover.ts';
 import {type OwnRouter, ownRouterMark} from '../application/own-router.ts';
 import {projectName} from '../bootstrap/files/compose-project.ts';
 import {routerLoginFile} from '../bootstrap/files/router/router-service.ts';
@@ -50,6 +50,7 @@ export function writeRouter(
     '',
     `Writes  ${routerUrl(handover, '127.0.0.1', router.port)}`,
     `Reads   ${routerUrl(handover, '127.0.0.1', router.readPort)}`,
+    `        ${nodePostgresNote}`,
     '',
     "Do this again after a node is added or moved, or the application's password has changed.",
   ]);
