@@ -28,7 +28,7 @@ export type Snapshot = {
   localBackups?: LocalBackups | undefined;
   /** Only while the primary archives its WAL, and only where somebody looks for local backups. */
   archiveBackups?: Sample<ArchiveBackups> | undefined;
-  /** The configuration names nobody who is told about an incident. */
+  /** The configuration has no receiver for messages about incidents. */
   hasNoReceiver?: true;
   /** The operator whose pgaf acts on the cluster now, on any machine. Only `pgaf serve` reads it. */
   lockedBy?: string | undefined;

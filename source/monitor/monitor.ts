@@ -138,6 +138,7 @@ export function watchMonitor(
           const at = clock.now();
           const {wantsHolder} = options;
           // A failure here must not lose the events. If the connection is lost, the next read says so.
+          // An unknown holder counts as none, so it cannot hide an incident as a planned action.
           if (wantsHolder !== undefined && (events.length > 0 || lockedBy !== undefined || wantsHolder()))
             lockedBy = (await holderOf(session, options.formation).catch(() => undefined))?.name;
           deliver({value: reading, at, source: `monitor ${where}`, tookMs: at - startedAt}, events, lockedBy);

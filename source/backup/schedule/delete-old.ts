@@ -52,6 +52,7 @@ export async function deleteOld(parent: string, taken: string, keep: number, mac
 
 /** Whether the folder and its files are no links, and the files have their sizes. Any other backup is neither counted nor deleted. */
 async function isWhole({folder, description}: StoredBackup): Promise<boolean> {
+  // A file that cannot be examined counts as missing.
   const look = (path: string) => lstat(path).catch(() => undefined);
   for (const {name, bytes} of description.files) {
     const file = await look(join(folder, name));

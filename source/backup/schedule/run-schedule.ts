@@ -59,7 +59,7 @@ export async function runSchedule(work: ScheduleWork): Promise<void> {
     const until = Math.min(now + (pausesMs[Math.min(failures, pausesMs.length) - 1] ?? 0), nextBackup(now));
     pauses[topic] = {failures, until};
     const {kind, message: reason, remedy} = ended.problem;
-    // With the day in it, a failure that lasts is told once a day.
+    // The message has the date, so a lasting failure causes one message a day.
     const what = topic === 'backup' ? 'the backup failed' : 'the newest backup could not be tried';
     const message = `${what} on ${minuteOf(now).slice(0, 10)}: ${reason}`;
     work.log(`${message}; the next attempt is in ${duration((until - now) / 1000)}`);

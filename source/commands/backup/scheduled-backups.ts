@@ -66,6 +66,7 @@ export function scheduleBackups({
       for (const line of await deleteOld(folder, name, keep, machine)) log(line);
     },
     now: Date.now,
+    // The delay rejects only when it is aborted, and the caller checks its signal.
     sleep: (milliseconds, until) =>
       delay(Math.min(milliseconds, longestDelayMs), undefined, {signal: until}).catch(() => undefined),
     ...{alarm, log, signal},

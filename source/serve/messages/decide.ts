@@ -70,7 +70,7 @@ function primaryRule(memory: Memory, {look, lasted}: Moment): Step | undefined {
   return {memory: {...memory, primary}, draft};
 }
 
-/** A warning is told when it has lasted this long, or has appeared this often. */
+/** pgaf reports a warning when it has lasted this long, or has appeared this often. */
 const warningMs = 30_000;
 const warningTimes = 3;
 
@@ -102,7 +102,7 @@ function forgetShortGap(memory: Memory, {stage}: Moment): Step | undefined {
   return {memory: {...memory, gap: {...memory.gap, seconds: 0, isMost: false}}};
 }
 
-/** The same problem of a topic is told again after this time, so that a nightly job that keeps failing is told each night. */
+/** pgaf reports the same problem again after this time. So a nightly job that keeps failing causes a message each night. */
 const alarmAgainMs = 20 * 3_600_000;
 
 /** Decides on the message about a problem outside the verdict, such as a failed backup. `undefined`: that topic is well. */

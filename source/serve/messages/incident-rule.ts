@@ -9,12 +9,12 @@ import {asTold, troublesIn, untold, withoutGone} from './troubles.ts';
 import {findingLines, gapWords, primaryLines, verdictLine} from './wording.ts';
 import {secondsOf} from './write-gap.ts';
 
-/** How many seconds a condition has to last before it is told. */
+/** How many seconds a condition has to last before pgaf reports it. */
 const usual = {outage: 2, failure: 2, stuck: 5, partlyUnseen: 5, unseen: 20};
 /** A planned action may stop writes for a moment, and may restart what pgaf reads. */
 const duringAction = {outage: 45, failure: 8, stuck: 10, partlyUnseen: 45, unseen: 45};
 const degradedSeconds = 5;
-/** After its start, pgaf may need this long to connect to many hosts. Only an outage is told sooner. */
+/** After its start, pgaf may need this long to connect to many hosts. Until then it reports only an outage. */
 const startingSeconds = 45;
 /** An outage stays an outage for this long when pgaf loses sight of it. */
 const lostSightSeconds = 60;

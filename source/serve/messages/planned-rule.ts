@@ -63,7 +63,7 @@ export function plannedRule(memory: Memory, moment: Moment): Step | undefined {
   if (!isIntended) return {memory: after, draft};
   const troubles = asTold(withoutGone(memory.troubles), 'incident');
   if (open?.isPlanned === false) return {memory: {...after, troubles}, draft};
-  // What the action leaves behind, such as a node in maintenance, is a silent incident: it is told only if it gets worse.
+  // What the action leaves behind, such as a node in maintenance, is a silent incident: pgaf sends a message only if it gets worse.
   const left = stage === 'well' ? undefined : (open ?? {...newIncident(memory, moment), isPlanned: true});
   return {memory: {...after, troubles, incident: left, gap: {...gap, seconds: 0, isMost: false}}, draft};
 }

@@ -3,7 +3,7 @@ import type {Memory, Trouble} from './memory.ts';
 
 type Troubles = Memory['troubles'];
 
-/** A finding that was told is remembered this long after it has gone, so that one that flaps is told once. */
+/** pgaf remembers a reported finding this long after it has gone. So a finding that comes and goes causes one message. */
 const toldKeptMs = 30 * 60_000;
 const untoldKeptMs = 5 * 60_000;
 
@@ -12,7 +12,7 @@ export function troublesIn({findings}: Assessment): readonly Finding[] {
   return findings.filter(({severity}) => severity !== 'info');
 }
 
-/** The severity is part of the key, so that a warning is told again when it becomes critical. */
+/** The severity is part of the key, so that pgaf reports a warning again when it becomes critical. */
 export function keyOf({code, node, severity}: Finding): string {
   return `${severity} ${code} ${node ?? ''}`;
 }
