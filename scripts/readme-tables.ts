@@ -5,7 +5,7 @@ import {commandList} from '../source/commands/command-line/command-list.ts';
 import {exitRows} from '../source/commands/help/help.ts';
 import type {Binding} from '../source/console/keys/binding.ts';
 import {bindings} from '../source/console/keys/bindings.ts';
-import {commandName} from '../source/console/keys/key-map.ts';
+import {bindingName} from '../source/console/keys/key-map.ts';
 
 /** The pages with generated tables. `node scripts/readme-tables.ts` writes the tables; a test fails when they are not current. */
 export const pages: readonly {name: string; tables: Readonly<Record<string, () => readonly string[]>>}[] = [
@@ -41,7 +41,7 @@ function exitsTable(): readonly string[] {
 function keysTable(): readonly string[] {
   const rows = bindings.map(
     binding =>
-      `| ${binding.keys.map(shown).join(' ')} | ${binding.title} | ${where(binding)} | ${commandName(binding, actionKinds)} |`,
+      `| ${binding.keys.map(shown).join(' ')} | ${binding.title} | ${where(binding)} | ${bindingName(binding, actionKinds)} |`,
   );
   return ['| key | what it does | where | name |', '|---|---|---|---|', ...rows];
 }

@@ -1,7 +1,7 @@
 import {urlVariables} from '../bootstrap/files/application.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {type Handover, routerUrl, urlsOf} from './handover.ts';
-import {tryCommand} from './handover-text.ts';
+import {loginTestCommand} from './handover-text.ts';
 import type {KnownBackup} from './last-backup.ts';
 
 /** The output of `pgaf connect --json`. Programs rely on these field names, so they must not change. */
@@ -21,7 +21,7 @@ export function handoverDocument(
       reads: routerUrl(handover, address, readPort, showPassword ? password : undefined),
     })),
     ...{database, user: user ?? null, sslMode, nodes},
-    ...{tryCommand: tryCommand(configuration, handover), passwordKnown: password !== undefined},
+    ...{tryCommand: loginTestCommand(configuration, handover), passwordKnown: password !== undefined},
     ...(showPassword ? {password: password ?? null} : {}),
     variables: file === undefined ? null : {...file, ...urlVariables},
     data: data.map(({host, container, storage}) => ({

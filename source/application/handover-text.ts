@@ -24,7 +24,7 @@ export function handoverLines(
     ...(routed.length > 0
       ? []
       : [['One host', ['for a driver that takes no list of hosts: pgaf connect --router']] as const]),
-    ['Try it', [tryCommand(configuration, handover)]],
+    ['Try it', [loginTestCommand(configuration, handover)]],
     [
       'Password',
       [password === undefined ? 'not known here' : showPassword ? password : 'pgaf connect --show-password'],
@@ -61,7 +61,7 @@ function routerLines(handover: Handover, password: string | undefined): readonly
 }
 
 /** A command to try the connection: psql in a node's container with the host's settings file, or else psql with the connection string. */
-export function tryCommand({hosts}: ClusterConfiguration, handover: Handover): string {
+export function loginTestCommand({hosts}: ClusterConfiguration, handover: Handover): string {
   const {file} = handover;
   const host = hosts.find(({name, node}) => node !== undefined && file?.hosts.includes(name));
   if (file === undefined || host?.node === undefined) return pastedCommand(['psql', urlsOf(handover).writes]);

@@ -3,7 +3,7 @@ import {
   clusterUrl,
   connectTimeout,
   type DatabaseAddress,
-  sessions,
+  targetSessionAttributes,
 } from '../bootstrap/files/application.ts';
 import {databasesOf, systemFolder} from '../bootstrap/files/desired-cluster.ts';
 import type {ApplicationDatabase, ClusterConfiguration} from '../config/configuration.ts';
@@ -102,8 +102,8 @@ export function urlsOf({nodes, database, user = anyUser, sslMode}: Handover, pas
   const to = {nodes, database, user, ...(password === undefined ? {} : {password})};
   const others = {sslmode: sslMode, connect_timeout: String(connectTimeout)};
   return {
-    writes: clusterUrl(to, {target_session_attrs: sessions.writes, ...others}),
-    reads: clusterUrl(to, {target_session_attrs: sessions.reads, ...others}),
+    writes: clusterUrl(to, {target_session_attrs: targetSessionAttributes.writes, ...others}),
+    reads: clusterUrl(to, {target_session_attrs: targetSessionAttributes.reads, ...others}),
   };
 }
 

@@ -1,9 +1,9 @@
-import {madeOfLabel} from '../bootstrap/files/compose-project.ts';
+import {configurationLabel} from '../bootstrap/files/compose-project.ts';
 
 /** A `docker inspect` format that prints a container's PGDATA, the word `bootstrap` if pgaf created it, and one line for each mount. */
 export const storageFormat = [
   '{{range .Config.Env}}{{if eq (index (split . "=") 0) "PGDATA"}}{{println .}}{{end}}{{end}}',
-  `{{if index .Config.Labels "${madeOfLabel}"}}{{println "bootstrap"}}{{end}}`,
+  `{{if index .Config.Labels "${configurationLabel}"}}{{println "bootstrap"}}{{end}}`,
   '{{range .Mounts}}mount|{{.Destination}}|{{if .Name}}volume|{{.Name}}{{else}}folder|{{.Source}}{{end}}{{println}}{{end}}',
 ].join('');
 

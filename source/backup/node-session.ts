@@ -18,7 +18,7 @@ export type NodePlace = {
 
 const startDeadlineMs = 30_000;
 
-export async function placeOf(
+export async function nodePlaceOf(
   node: BackupNode,
   adapters: {host(name: string): HostConnection | undefined; docker(host: string): readonly string[]},
 ): Promise<Outcome<NodePlace>> {

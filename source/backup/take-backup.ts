@@ -6,7 +6,7 @@ import {type BackupTotal, backupTotal} from './backup-total.ts';
 import type {BackupNode, BackupSource} from './choose-source.ts';
 import {type BackupDescription, backupFormat, dataFile, walFile} from './description.ts';
 import {type HeldWal, holdWal, type ServerFacts} from './held-wal.ts';
-import {connectedArgv, lastWords, type NodePlace, openConnected, placeOf} from './node-session.ts';
+import {connectedArgv, lastWords, type NodePlace, nodePlaceOf, openConnected} from './node-session.ts';
 import {segmentCount, segmentName, type WalRange, walRangeIn} from './wal-range.ts';
 import {type WrittenFile, writeStream} from './write-stream.ts';
 
@@ -44,7 +44,7 @@ const receiveSeconds = 30;
 export async function takeBackup(order: BackupOrder, adapters: BackupAdapters): Promise<Outcome<BackupDescription>> {
   const startedAt = adapters.now();
   const {from, primary} = order.source;
-  const place = await placeOf(from, adapters);
+  const place = await nodePlaceOf(from, adapters);
   if (!place.ok) return place;
   const held = await holdWal(place.value, adapters.mark, adapters.signal);
   if (!held.ok) return held;
@@ -197,7 +197,7 @@ function waitStatement(lsn: Lsn): string {
 }
 
 async function writtenOn(primary: BackupNode, adapters: BackupAdapters): Promise<Lsn | undefined> {
-  const place = await placeOf(primary, adapters);
+  const place = await nodePlaceOf(primary, adapters);
   if (!place.ok) return undefined;
   const psql = ['psql', '-X', '-q', '-A', '-t', '-c', 'select pg_current_wal_flush_lsn()'];
   const answer = await place.value.host.run(connectedArgv(place.value, psql), {

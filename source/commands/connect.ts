@@ -18,7 +18,7 @@ import type {CommandIo} from './io/command-io.ts';
 import {complain} from './io/endings.ts';
 
 /** `pgaf connect`: prints what an application needs to connect to the cluster. The exit status is 69 when no host is reachable. */
-export async function connect(
+export async function connectCommand(
   configuration: ClusterConfiguration,
   {
     json,

@@ -119,7 +119,9 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
       ),
     ),
   connect: flags =>
-    withCluster(flags, 'act', async cluster => (await import('./connect.ts')).connect(cluster, flags, processIo())),
+    withCluster(flags, 'act', async cluster =>
+      (await import('./connect.ts')).connectCommand(cluster, flags, processIo()),
+    ),
   async logs(flags, names) {
     const {logs, noticeEnding} = await import('./logs/logs.ts');
     const {canView, viewLogs} = await import('./logs/view-logs.ts');
@@ -184,7 +186,7 @@ async function help(flags: Flags, words: readonly string[]): Promise<number> {
 }
 
 async function configuredAction(flags: Flags, [word]: readonly string[]) {
-  const cluster = await (await import('../config/load-cluster.ts')).loadCluster(flags);
+  const cluster = await (await import('../config/load-cluster.ts')).loadConfiguredCluster(flags);
   return cluster.ok ? cluster.value.actions.find(({name}) => name === word) : undefined;
 }
 

@@ -4,7 +4,7 @@ import {loadConfiguration, ownPlaces} from './load-configuration.ts';
 import {type Selection, selectCluster} from './select-cluster.ts';
 
 /** The cluster that this process's command line means: finds and reads the configuration (`config` is --config), resolves its hosts, selects. */
-export async function loadCluster(
+export async function loadConfiguredCluster(
   flags: Selection & {config?: string | undefined},
 ): Promise<Outcome<ClusterConfiguration>> {
   const configuration = await loadConfiguration({...ownPlaces(flags.config), selection: flags});

@@ -16,7 +16,7 @@ import {
 import {type ConfigurationPlaces, findConfiguration} from './find-configuration.ts';
 import {type ParsedConfiguration, parseConfiguration} from './parsing/parse-configuration.ts';
 import {readTextFile} from './read-text-file.ts';
-import {addressOf, receiversOf} from './receivers.ts';
+import {receiversOf, resolveAddress} from './receivers.ts';
 import {routerContainer} from './router-settings.ts';
 import type {ClusterEntry, HostEntry} from './schema/configuration-schema.ts';
 import {type Selection, selectCluster} from './select-cluster.ts';
@@ -118,7 +118,7 @@ export async function openConfiguration(options: LoadOptions): Promise<Outcome<O
   return good({
     ...{file, clusters, console: {theme, mouse, keys, ...(actions.length === 0 ? {} : {actions})}},
     ...(content.listen === undefined ? {} : {listen: String(content.listen)}),
-    ...(content.heartbeat === undefined ? {} : {heartbeat: addressOf(content.heartbeat, folders)}),
+    ...(content.heartbeat === undefined ? {} : {heartbeat: resolveAddress(content.heartbeat, folders)}),
   });
 }
 

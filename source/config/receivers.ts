@@ -29,12 +29,12 @@ export function receiversOf(entries: readonly ReceiverEntry[], folders: Folders)
     if (pagerduty !== undefined) return [{kind: 'pagerduty', address: url, key: secretOf(pagerduty, folders)}];
     const token = entry.token && secretOf(entry.token, folders);
     return (['slack', 'ntfy', 'webhook'] as const).flatMap(kind =>
-      entry[kind] === undefined ? [] : [{kind, address: addressOf(entry[kind], folders), token}],
+      entry[kind] === undefined ? [] : [{kind, address: resolveAddress(entry[kind], folders), token}],
     );
   });
 }
 
-export function addressOf(address: Address, folders: Folders): Address {
+export function resolveAddress(address: Address, folders: Folders): Address {
   return typeof address === 'string' ? address : secretOf(address, folders);
 }
 

@@ -38,7 +38,7 @@ export type ConsoleContext = Navigation &
     /** Shows a text in the person's own pager. */
     page(pieces: Iterable<LogPiece>): void;
     /** Sets whether this console is visible. SSH prompts are dismissed while it is hidden, and repeated when it is shown again. */
-    setAttended(isThere: boolean): void;
+    setVisible(visible: boolean): void;
     /** Stops observing the collector. The collector itself is closed separately. */
     stop(): void;
   };

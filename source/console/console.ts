@@ -41,7 +41,7 @@ export function startConsole(
       bootstrap.setVisibilityCheck(isShownWhole);
     },
     setRowLookup: parts.pointing.setRowLookup,
-    setAttended: context.setAttended,
+    setVisible: context.setVisible,
     ...{notify, showPage, onDraw, onRedraw, resize, scrolled},
     left: left.promise,
     async close() {

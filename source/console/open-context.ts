@@ -11,7 +11,7 @@ import {withChosenKeys} from './keys/key-map.ts';
 import {navigation} from './keys/navigation.ts';
 import {withOtherClusters} from './overview-bindings.ts';
 import type {ConsoleEnvironment} from './running-console.ts';
-import {askingWhoIsThere} from './sessions/ssh-questions.ts';
+import {askWhileVisible} from './sessions/ssh-questions.ts';
 import {observing} from './state/observing.ts';
 import {type StateUpdates, stateUpdatesOf} from './state/state-changes.ts';
 import {type ConsoleState, createConsoleStore} from './store.ts';
@@ -24,7 +24,7 @@ export function openContext(
   closeLog: () => Partial<ConsoleState>,
 ): ConsoleContext {
   const {now, clusters, keys = {}, kinds = actionKinds} = environment;
-  const asking = askingWhoIsThere(question => drawing.set({question}, true));
+  const asking = askWhileVisible(question => drawing.set({question}, true));
   const collector = open(cluster, {...environment, ask: asking.ask});
   const snapshot = collector.snapshot();
   const usualBindings = clusters === undefined ? bindingsOf(kinds) : withOtherClusters(bindingsOf(kinds));
@@ -49,12 +49,12 @@ export function openContext(
       const [top, state] = [screens.screen(), store.getState()];
       return top.name === 'node' ? top.node : (state.selectedNode ?? shownNodes(state)[0]?.name);
     },
-    setAttended(isThere) {
-      if (asking.setAttended(isThere)) collector.retryNow(true);
+    setVisible(visible) {
+      if (asking.setVisible(visible)) collector.retryNow(true);
     },
     stop() {
       stop();
-      asking.setAttended(false);
+      asking.setVisible(false);
     },
     clock: environment,
     host: name => collector.host(name),

@@ -33,7 +33,7 @@ export type RunningConsole = {
   /** The screens give a function that finds the node in a row of the window, for the mouse. */
   setRowLookup(nodeAt: (row: number) => string | undefined): void;
   /** Sets whether a person sees this console, and can answer what SSH asks. */
-  setAttended(isThere: boolean): void;
+  setVisible(visible: boolean): void;
   resize: Navigation['resize'];
   scrolled: Navigation['scrolled'];
   onDraw(listener: (urgency: Urgency) => void): () => void;

@@ -28,7 +28,7 @@ ${checksScript}
 } | sed -n p
 true`;
 
-const calmMs = 30_000;
+const idleMs = 30_000;
 /** The time until the next reading while the disk fills, and after the first failed reading. */
 const soonMs = 10_000;
 /** The longest pause between failed readings. The pause grows, because on a hanging disk each reading leaves processes in the container. */
@@ -86,7 +86,7 @@ export function watchDisk(
         ? backOffMs(failures, clock.random, {firstMs: soonMs, maxMs: hangingMs})
         : isFilling(reading)
           ? soonMs
-          : calmMs;
+          : idleMs;
     timer = setTimeout(() => void look(), wait);
     listener(sample);
   };

@@ -48,7 +48,7 @@ export function provenCommand(argv: readonly string[], proof: Proof): Outcome<st
 export const notRun = 'refused: ';
 
 /** The message for an output line which says that the proof failed and the command did not run; undefined for any other line. */
-export function refusalIn(line: string, proof: Proof): string | undefined {
+export function proofRefusalIn(line: string, proof: Proof): string | undefined {
   if (!line.startsWith(refusedMark)) return undefined;
   return `${notRun}${proof.refusal(parseIdentity(line.slice(refusedMark.length)))}`;
 }

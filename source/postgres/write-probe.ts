@@ -50,7 +50,7 @@ export function probeWrites(options: ProbeOptions, listener: (answer: ProbeAnswe
     if (number !== String(request)) return;
     timer = setTimeout(ask, periodMs);
     const end = {exitCode: Number(status), stderr: text, host: host.name, docker, container, port};
-    listener(answerOf(end));
+    listener(probeAnswerOf(end));
   };
   const kept = keepRunning({
     ...{host, clock, stdin: true, deadlineMs: 8000, settledAfterMs: 3000, maxBackOffMs: 2000},
@@ -82,7 +82,7 @@ export function probeWrites(options: ProbeOptions, listener: (answer: ProbeAnswe
 }
 
 /** What psql printed, as an answer. */
-export function answerOf(end: Parameters<typeof postgresProblem>[0]): ProbeAnswer {
+export function probeAnswerOf(end: Parameters<typeof postgresProblem>[0]): ProbeAnswer {
   const {exitCode, stderr: text, container, host} = end;
   const place = `PostgreSQL in ${container} on ${host}`;
   // `timeout` has interrupted psql, or killed it.

@@ -7,7 +7,7 @@ import type {ConsoleState} from '../console/store.ts';
  * Until the monitor answers, shows its last reading from the previous console, marked as old in the header. Only the screens get this state, so that no
  * key, hook or alarm acts on it.
  */
-export function withRemembered(state: ConsoleState, monitor: Sample<MonitorReading> | undefined): ConsoleState {
+export function withRememberedMonitor(state: ConsoleState, monitor: Sample<MonitorReading> | undefined): ConsoleState {
   if (monitor === undefined || state.snapshot.monitor !== undefined) return state;
   // Make the reading count as old, even if the previous console was closed only a moment ago.
   const at = Math.min(monitor.at, state.now - oldMs);

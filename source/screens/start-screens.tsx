@@ -15,7 +15,7 @@ import {App, screenRoom} from './app.tsx';
 import {bootstrapFits} from './bootstrap/bootstrap-plan.tsx';
 import {paceDrawing} from './draw-pace.ts';
 import {type Reports, type ShownState, StoreProvider} from './hooks.tsx';
-import {withRemembered} from './remembered-state.ts';
+import {withRememberedMonitor} from './remembered-state.ts';
 
 type Shared = 'store' | 'resize' | 'scrolled' | 'setRowLookup' | 'onDraw' | 'onRedraw';
 
@@ -57,7 +57,7 @@ export function startScreens(subject: Subject, terminal: Output, remembered?: Sa
 
 function stateOf(subject: Subject, remembered?: Sample<MonitorReading>): ShownState {
   if (!('logPane' in subject)) return subject.store.getState();
-  return {...withRemembered(subject.store.getState(), remembered), logLines: subject.logPane()};
+  return {...withRememberedMonitor(subject.store.getState(), remembered), logLines: subject.logPane()};
 }
 
 type RootProps = {store: StoreApi<ShownState>; reports: Reports; appearance: Appearance; onResize(rows: number): void};

@@ -1,5 +1,5 @@
 import {type Address, placeName, readAddress, type Variables} from '../config/receivers.ts';
-import {call, type Failure} from './messages/transport.ts';
+import {call, type DeliveryFailure} from './messages/transport.ts';
 
 type HeartbeatEnvironment = {
   /** Why the watch does not work. Undefined while it works. */
@@ -34,7 +34,7 @@ export function startHeartbeat(address: Address, {flaw, variables, log}: Heartbe
   };
 }
 
-export async function callHeartbeat(address: Address, variables: Variables): Promise<Failure | undefined> {
+export async function callHeartbeat(address: Address, variables: Variables): Promise<DeliveryFailure | undefined> {
   const url = await readAddress(address, variables);
   if (!url.ok) return {why: `the heartbeat: ${url.problem.message}`};
   const failure = await call({url: url.value});

@@ -13,7 +13,7 @@ import {clockTime, dayTime, gapLength} from './time-text.ts';
 import type {Witness} from './witnesses.ts';
 
 /** Whether the application can write. */
-export function answerOf({writable, level}: Pick<Verdict, 'writable' | 'level'>): string {
+export function writableAnswer({writable, level}: Pick<Verdict, 'writable' | 'level'>): string {
   if (writable === null && level === 'degraded') return `Some writes of the application may FAIL: ${level}`;
   if (writable === null) return `No node is known to accept writes: ${level}`;
   return `The application ${writable ? 'can' : 'CANNOT'} write: ${level}`;
@@ -29,7 +29,7 @@ export function verdictLines({cluster}: Snapshot, {verdict, findings}: Assessmen
   return [
     `${cluster.name}/${cluster.formation}, ${dayTime(now)}Z`,
     '',
-    answerOf(verdict),
+    writableAnswer(verdict),
     summary,
     ...next,
     ...(verdict.level === 'healthy' && findings.every(({severity}) => severity === 'info')
@@ -98,7 +98,7 @@ export function storyText({at, until, times, text}: StoryLine, isDated: boolean)
 
 /** A switchover or failover summed up. */
 export function failoverLines(failover: Failover): readonly string[] {
-  const {title, reason, phases, loss} = failoverWords(failover);
+  const {title, reason, phases, loss} = failoverSummary(failover);
   return [
     title,
     ...(reason === null ? [] : [`  ${reason}`]),
@@ -108,7 +108,7 @@ export function failoverLines(failover: Failover): readonly string[] {
 }
 
 /** The summary of a switchover or failover, in its parts. */
-export function failoverWords(failover: Failover): {
+export function failoverSummary(failover: Failover): {
   title: string;
   reason: string | null;
   phases: readonly string[];

@@ -1,7 +1,7 @@
 import type {Step} from '../actions/action.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
-import {type Proof, provenCommand, refusalIn} from '../docker/proven-command.ts';
+import {type Proof, proofRefusalIn, provenCommand} from '../docker/proven-command.ts';
 import {couldNotReadConfiguration, readingTries} from '../docker/unread-configuration.ts';
 import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
@@ -41,7 +41,7 @@ export async function executeStep(
   if (host === undefined) return bad('configuration', `host ${step.host} is not in the configuration`);
   const argv = proof === undefined ? good([...step.argv]) : provenCommand(step.argv, proof);
   if (!argv.ok) return argv;
-  const tell = (line: string) => onLine((proof && refusalIn(line, proof)) ?? line);
+  const tell = (line: string) => onLine((proof && proofRefusalIn(line, proof)) ?? line);
   if (step.input !== undefined) return feedStep(host, argv.value, step.input, tell);
   for (let tried = 1; ; tried++) {
     let first = '';

@@ -25,7 +25,7 @@ export type PollEnvironment = AdapterClock & {
 };
 
 /** A lightweight watch of a cluster on which no console is open. */
-export type LightLook = {
+export type ClusterPoll = {
   /** Retries the connections now, at the user's request. */
   retryNow(): void;
   close(): Promise<void>;
@@ -46,27 +46,27 @@ const patience = 2;
  * Watches a cluster through its monitor alone: one connection, one read every few seconds and one at each notification. While the monitor does not
  * answer, all hosts of the cluster are connected to, because only they know whether the application can write.
  */
-export function pollCluster(cluster: OpenedCluster, environment: PollEnvironment, see: See): LightLook {
-  let look: LightLook | undefined;
+export function pollCluster(cluster: OpenedCluster, environment: PollEnvironment, see: See): ClusterPoll {
+  let poll: ClusterPoll | undefined;
   let closed = false;
   const begun = environment.resolving
     .run(() => cluster.withHosts('monitor'))
     .then(async resolved => {
       if (closed) return;
-      if (resolved.ok) look = lookAtMonitor(cluster, resolved.value, environment, see);
-      else see(failedLook(cluster, resolved.problem, environment.now()));
+      if (resolved.ok) poll = pollMonitor(cluster, resolved.value, environment, see);
+      else see(failedPoll(cluster, resolved.problem, environment.now()));
     });
   return {
-    retryNow: () => look?.retryNow(),
+    retryNow: () => poll?.retryNow(),
     async close() {
       closed = true;
       await begun;
-      await look?.close();
+      await poll?.close();
     },
   };
 }
 
-function failedLook({configuration}: OpenedCluster, problem: Problem, at: number): Seen {
+function failedPoll({configuration}: OpenedCluster, problem: Problem, at: number): Seen {
   return {...seenByMonitor(configuration, {error: problem, at, source: 'configuration'}, at), problem};
 }
 
@@ -76,17 +76,17 @@ function seenByMonitor(cluster: ClusterConfiguration, monitor: Sample<MonitorRea
   return {snapshot, assessment: assess(snapshot, at), at};
 }
 
-function lookAtMonitor(
+function pollMonitor(
   cluster: OpenedCluster,
   configuration: ClusterConfiguration,
   environment: PollEnvironment,
   see: See,
-): LightLook {
+): ClusterPoll {
   const [monitorHost] = configuration.hosts;
-  if (monitorHost === undefined) return lookAtHosts(cluster, environment, see);
+  if (monitorHost === undefined) return pollHosts(cluster, environment, see);
   const connection = openHost(monitorHost.ssh, environment);
   const options = monitorOptions({configuration: monitorHost, connection}, [], configuration, environment);
-  let hosts: LightLook | undefined;
+  let hosts: ClusterPoll | undefined;
   let failures = 0;
   let hasAnswered = false;
   const watch =
@@ -109,7 +109,7 @@ function lookAtMonitor(
         if (hosts !== undefined || (hasAnswered && failures < patience)) return;
         // Show the monitor's problem until the other hosts have answered.
         see({...seenByMonitor(configuration, reading, at), problem: problemOf(reading)});
-        hosts = lookAtHosts(cluster, environment, see);
+        hosts = pollHosts(cluster, environment, see);
       },
       periodMs,
     );
@@ -126,10 +126,10 @@ function lookAtMonitor(
   };
 }
 
-function lookAtHosts(cluster: OpenedCluster, environment: PollEnvironment, see: See): LightLook {
+function pollHosts(cluster: OpenedCluster, environment: PollEnvironment, see: See): ClusterPoll {
   let collector: Collector | undefined;
   let closed = false;
-  const look = createThrottle(
+  const poll = createThrottle(
     () => {
       const at = environment.now();
       const snapshot = collector?.snapshot();
@@ -142,22 +142,22 @@ function lookAtHosts(cluster: OpenedCluster, environment: PollEnvironment, see: 
     .then(async resolved => {
       if (closed) return;
       if (!resolved.ok) {
-        see(failedLook(cluster, resolved.problem, environment.now()));
+        see(failedPoll(cluster, resolved.problem, environment.now()));
         return;
       }
       collector = collect(resolved.value, {...environment, readOnly: true});
       // Wait until every host has answered or failed, so that an answer that is merely late is not reported as a problem.
       void collector.settled(answerMs).then(() => {
         if (closed) return;
-        look.request();
-        collector?.subscribe(() => look.request());
+        poll.request();
+        collector?.subscribe(() => poll.request());
       });
     });
   return {
     retryNow: () => collector?.retryNow(true),
     async close() {
       closed = true;
-      look.stop();
+      poll.stop();
       await begun;
       await collector?.close();
     },
@@ -168,7 +168,7 @@ function lookAtHosts(cluster: OpenedCluster, environment: PollEnvironment, see: 
 const identityMs = 5000;
 
 /** Reads all hosts of a cluster once, as `pgaf status` does. The signal ends it early. */
-export async function lookOnce(
+export async function readClusterOnce(
   cluster: ClusterConfiguration,
   environment: Omit<PollEnvironment, 'resolving'>,
   deadlineMs: number,

@@ -7,7 +7,7 @@ import {readArchiveBackups} from '../postgres/archive-backups.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
 /** The time between two readings. pgBackRest lists a folder for each, which may be in paid object storage. */
-const calmMs = 600_000;
+const idleMs = 600_000;
 /** The same while there is no backup, so that the finding ends soon after the first one. */
 const soonMs = 60_000;
 
@@ -40,7 +40,7 @@ export function watchArchive(
         const [at, source] = [now(), `pgbackrest ${node.container}@${name}`];
         const hasFailedBefore = sample !== undefined && 'error' in sample;
         sample = read.ok ? {value: read.value, at, source} : failed(sample, read.problem, at, source);
-        nextAt = at + (current(sample)?.newestAt === null || (!read.ok && !hasFailedBefore) ? soonMs : calmMs);
+        nextAt = at + (current(sample)?.newestAt === null || (!read.ok && !hasFailedBefore) ? soonMs : idleMs);
         tell(sample);
       });
     },

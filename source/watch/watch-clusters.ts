@@ -16,11 +16,11 @@ import {
   worstFirst,
 } from './cluster-summary.ts';
 import {needsAnswer} from './collect.ts';
-import {type LightLook, lookOnce, type PollEnvironment, pollCluster} from './poll-cluster.ts';
+import {type ClusterPoll, type PollEnvironment, pollCluster, readClusterOnce} from './poll-cluster.ts';
 import {answerMs, isSettled} from './settled.ts';
 
 /** All clusters of a configuration, each watched lightly while no console is open on it. */
-export type ClusterWatch = {
+export type ClustersWatch = {
   /** All clusters, the worst first. */
   clusters(): readonly ListedCluster[];
   /** Called with the name of a cluster when more than ages and countdowns has changed in it. */
@@ -35,7 +35,7 @@ export type ClusterWatch = {
 };
 
 /** A listener for every assessment of one cluster, from the first one on. */
-export type HearLook = (look: {snapshot: Snapshot; assessment: Assessment; now: number}) => void;
+export type AssessmentListener = (look: {snapshot: Snapshot; assessment: Assessment; now: number}) => void;
 
 /** The pause after pgaf has checked all hosts of one cluster, before it checks the next cluster. */
 const restMs = 10_000;
@@ -53,14 +53,14 @@ const soonMs = 30_000;
 export function watchClusters(
   configured: readonly OpenedCluster[],
   adapters: Omit<PollEnvironment, 'turns' | 'resolving'>,
-  hearing: (cluster: ClusterConfiguration) => HearLook | undefined = () => undefined,
-): ClusterWatch {
+  hearing: (cluster: ClusterConfiguration) => AssessmentListener | undefined = () => undefined,
+): ClustersWatch {
   const environment = {...adapters, turns: connectionSlots(), resolving: new Slots(resolvedAtOnce)};
   // The checks of all hosts run in the background, so they never ask the user about a host key or for a one-time code.
   const {trustHostKey, keyboardInteractive} = askNobody;
   const askLittle = {...adapters.ask, trustHostKey, keyboardInteractive};
   const sights = new Map<string, ClusterSample>();
-  const looks = new Map<string, LightLook>();
+  const looks = new Map<string, ClusterPoll>();
   const lookedAt = new Map<string, number>();
   const listeners = new Set<(name: string) => void>();
   const over = new AbortController();
@@ -99,7 +99,12 @@ export function watchClusters(
   }
 
   async function lookWhole(name: string, configuration: ClusterConfiguration): Promise<void> {
-    const {snapshot, at} = await lookOnce(configuration, {...environment, ask: askLittle}, answerMs, over.signal);
+    const {snapshot, at} = await readClusterOnce(
+      configuration,
+      {...environment, ask: askLittle},
+      answerMs,
+      over.signal,
+    );
     const isShutOut = snapshot.hosts.some(isShut);
     // A host that does not let pgaf in is left alone until a person opens its cluster: it might ban this machine.
     if (isShutOut) lookedAt.set(name, Number.POSITIVE_INFINITY);

@@ -6,8 +6,8 @@ import {watchContainers} from '../docker/docker.ts';
 import {identify} from '../docker/identify.ts';
 import {watchRouter} from '../docker/router-status.ts';
 import {searchOwners} from '../docker/search-owners.ts';
-import {lookIntoNode} from '../postgres/node-look.ts';
 import {watchPostgres} from '../postgres/postgres.ts';
+import {readNodeOnce} from '../postgres/read-node.ts';
 import {watchServerErrors} from '../postgres/server-errors.ts';
 import {type SetupWatch, watchSetup} from '../postgres/setup/watch-setup.ts';
 import type {PollSchedule} from '../scheduling/poll-schedule.ts';
@@ -53,7 +53,7 @@ export function watchHost(
       monitorFirst.hostAnswered(current(link) !== undefined);
     change({link});
   });
-  const watches: {refresh(): void; close(): void; lookAgain?(): Promise<void>}[] = [];
+  const watches: {refresh(): void; close(): void; readAgain?(): Promise<void>}[] = [];
   const {docker, node, monitor, router} = configuration;
   const sessions = hostSessions(change);
   const monitorOptions = () =>
@@ -128,7 +128,7 @@ export function watchHost(
       onIdentity(identity);
     };
     if (environment.once === true) {
-      const look = lookIntoNode(options, {
+      const look = readNodeOnce(options, {
         identity: onOwnIdentity,
         postgres: sample => change({postgres: sample}),
         seldom: sample => change({seldom: sample}),
@@ -189,7 +189,7 @@ export function watchHost(
     refresh() {
       for (const each of watches) each.refresh();
     },
-    readSetup: () => Promise.all(watches.map(each => each.lookAgain?.())),
+    readSetup: () => Promise.all(watches.map(each => each.readAgain?.())),
     identifyAgain: () => identifier?.again(),
     stop() {
       closed = true;

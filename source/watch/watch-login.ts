@@ -1,7 +1,7 @@
 import type {LoginAttempt} from '../cluster/application/attempts.ts';
 import type {Sample} from '../cluster/sample.ts';
 
-const calmMs = 10_000;
+const idleMs = 10_000;
 const soonMs = 3000;
 /** The time until the next login after a refused password. Too many wrong passwords can lock out a role or an address. */
 const afterPasswordMs = 60_000;
@@ -35,6 +35,6 @@ export function watchLogin(
 }
 
 function restMs({result, text}: LoginAttempt): number {
-  if (result === 'refused') return /authentication failed/.test(text) ? afterPasswordMs : calmMs;
-  return result === 'writable' || result === 'untried' ? calmMs : soonMs;
+  if (result === 'refused') return /authentication failed/.test(text) ? afterPasswordMs : idleMs;
+  return result === 'writable' || result === 'untried' ? idleMs : soonMs;
 }

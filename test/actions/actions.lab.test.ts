@@ -21,7 +21,7 @@ import {setPriority} from '../../source/actions/settings/set-priority.ts';
 import {setQuorum} from '../../source/actions/settings/set-quorum.ts';
 import {setSyncStandbys} from '../../source/actions/settings/set-sync-standbys.ts';
 import type {Finding} from '../../source/cluster/assessment.ts';
-import {loadCluster} from '../../source/config/load-cluster.ts';
+import {loadConfiguredCluster} from '../../source/config/load-cluster.ts';
 import {lostRows} from '../lab/clients/lost-rows.ts';
 import {isSettled} from '../lab/cluster.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
@@ -43,7 +43,7 @@ let hands: Hands;
 beforeAll(async () => {
   await fromTheBeginning();
   await waitUntil('rows are written', 30_000, () => (lab.loadProgress()?.acknowledged ?? 0) > 0);
-  const cluster = await loadCluster({config: lab.configFile});
+  const cluster = await loadConfiguredCluster({config: lab.configFile});
   if (!cluster.ok) throw new Error(cluster.problem.message);
   [observer, hands] = await Promise.all([openOperator(cluster.value), openHands(lab)]);
 });

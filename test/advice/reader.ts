@@ -7,7 +7,7 @@ import {runAction} from '../../source/actions/run/run-action.ts';
 import {readRequest} from '../../source/actions/usage.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import {bad, good, type Outcome} from '../../source/cluster/problem.ts';
-import {provenCommand, refusalIn} from '../../source/docker/proven-command.ts';
+import {proofRefusalIn, provenCommand} from '../../source/docker/proven-command.ts';
 import {containerProgram} from '../../source/simulator/container-programs/container-program.ts';
 import {createHost} from '../../source/simulator/host-shell/host.ts';
 import {createObserver} from '../../source/simulator/model/observer.ts';
@@ -119,7 +119,7 @@ export function openReader(
             const argv = proof === undefined ? good(step.argv) : provenCommand(step.argv, proof);
             const line = argv.ok ? quoteArgv(argv.value) : argv;
             return line.ok
-              ? run(step.host, line.value, text => onLine((proof && refusalIn(text, proof)) ?? text))
+              ? run(step.host, line.value, text => onLine((proof && proofRefusalIn(text, proof)) ?? text))
               : line;
           },
           lock: () => Promise.resolve({kind: 'held', release: () => undefined}),

@@ -1,5 +1,5 @@
 import {expect, onTestFinished, test} from 'vitest';
-import {connect} from '../../source/commands/connect.ts';
+import {connectCommand} from '../../source/commands/connect.ts';
 import {connectPage, uriCommand} from '../../source/console/prompt/uri-command.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {collect} from '../../source/watch/collect.ts';
@@ -17,7 +17,7 @@ test('`pgaf connect`, `:connect` and `:uri` give the same URLs of a cluster that
     signal: new AbortController().signal,
     sleep: () => Promise.resolve(),
   };
-  expect(await connect(configuration, {json: true, showPassword: false, readOnly: true}, io)).toBe(0);
+  expect(await connectCommand(configuration, {json: true, showPassword: false, readOnly: true}, io)).toBe(0);
   const document = JSON.parse(written.join(''));
   expect(document).toMatchObject({
     writes: expect.stringMatching(

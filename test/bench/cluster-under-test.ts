@@ -5,7 +5,7 @@ import {join} from 'node:path';
 import pg from 'pg';
 import {parseDocument, YAMLMap, YAMLSeq} from 'yaml';
 import type {HostConfiguration, MonitorConfiguration} from '../../source/config/configuration.ts';
-import {loadCluster} from '../../source/config/load-cluster.ts';
+import {loadConfiguredCluster} from '../../source/config/load-cluster.ts';
 import {waitUntil} from '../lab/wait.ts';
 import {commandLine, openSshArguments, runOverSsh} from '../robot/driver/open-ssh.ts';
 
@@ -23,7 +23,7 @@ export type ClusterUnderTest = {
 
 /** Opens it. Rejects with a sentence when the configuration or the monitor cannot be used. */
 export async function openClusterUnderTest(configurationFile: string): Promise<ClusterUnderTest> {
-  const loaded = await loadCluster({config: configurationFile});
+  const loaded = await loadConfiguredCluster({config: configurationFile});
   if (!loaded.ok) throw new Error(loaded.problem.message);
   const {hosts} = loaded.value;
   const monitorHost = hosts.find(hasMonitor);

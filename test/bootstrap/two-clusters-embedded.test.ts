@@ -2,7 +2,7 @@ import {randomBytes} from 'node:crypto';
 import {expect, test} from 'vitest';
 import {coldStop} from '../../source/actions/procedures/cold-stop.ts';
 import {openAction} from '../../source/actions/run/action-run.ts';
-import {type Inspection, look} from '../../source/bootstrap/apply/run.ts';
+import {type Inspection, inspectHosts} from '../../source/bootstrap/apply/run.ts';
 import {rotation} from '../../source/bootstrap/changes/rotation.ts';
 import {teardown} from '../../source/bootstrap/changes/teardown.ts';
 import {noChoices} from '../../source/bootstrap/files/choices.ts';
@@ -59,7 +59,13 @@ async function bootstrapOf(configuration: ClusterConfiguration) {
   const fresh = makeSecrets(randomBytes);
   const {host, snapshot, subscribe} = collector;
   const adapters = {...program, host, snapshot, subscribe, now: Date.now, record: program.record};
-  const found: Inspection = await look({cluster: cluster.value, configuration, fresh, choices: noChoices, adapters});
+  const found: Inspection = await inspectHosts({
+    cluster: cluster.value,
+    configuration,
+    fresh,
+    choices: noChoices,
+    adapters,
+  });
   return {found, fresh, cluster: cluster.value, collector, situation: currentSituation(configuration, collector)()};
 }
 

@@ -5,7 +5,7 @@ import {moveText} from '../../source/cluster/remedies/remedy.ts';
 import {current} from '../../source/cluster/sample.ts';
 import {findingLines} from '../../source/cluster/verdict/finding-text.ts';
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';
-import {loadCluster} from '../../source/config/load-cluster.ts';
+import {loadConfiguredCluster} from '../../source/config/load-cluster.ts';
 import {parseSequences, sequencesStatement} from '../../source/postgres/clients/sequences.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {collect} from '../../source/watch/collect.ts';
@@ -23,7 +23,7 @@ import {shortLabs} from '../lab/whole-labs.ts';
 
 const patienceMs = 150_000;
 const lab = await sharedLab();
-const loaded = await loadCluster({config: lab.configFile});
+const loaded = await loadConfiguredCluster({config: lab.configFile});
 if (!loaded.ok) throw new Error(loaded.problem.message);
 // The application of the lab is another one.
 const {database: _other, ...bootstrap} = loaded.value.bootstrap;

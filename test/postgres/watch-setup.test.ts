@@ -43,7 +43,7 @@ function watchMany(visitMs: number) {
 test('many databases are visited seldom, and what was found there stays in the readings between', async () => {
   const {seen, watch} = watchMany(2000);
   await vi.advanceTimersByTimeAsync(15 * minutes);
-  await watch.lookAgain();
+  await watch.readAgain();
   expect(seen.visits).toBe(1);
   expect(current(seen.sample)).toMatchObject({sequences: [{left: 5}], badFiles: [{path: 'postgis'}]});
   await vi.advanceTimersByTimeAsync(5 * minutes);

@@ -6,14 +6,14 @@ import {promisify} from 'node:util';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {postgresProblem} from '../../source/postgres/postgres-problem.ts';
 import {probeMark, probeScript, probeStatement} from '../../source/postgres/probe-script.ts';
-import {answerOf} from '../../source/postgres/write-probe.ts';
+import {probeAnswerOf} from '../../source/postgres/write-probe.ts';
 import {serverPrograms, startPrimary} from '../application/postgres-pair.ts';
 
 const end = {host: 'vm1', docker: ['docker'], container: 'pg_node1', port: 5432};
 
 describe('what a try of the write probe says', () => {
   test('the time that psql has measured, when the commit got through', () => {
-    expect(answerOf({...end, exitCode: 0, stderr: '0/16B3748 Time: 1.234 ms'})).toEqual({latencyMs: 1.234});
+    expect(probeAnswerOf({...end, exitCode: 0, stderr: '0/16B3748 Time: 1.234 ms'})).toEqual({latencyMs: 1.234});
   });
 
   test.each([
@@ -26,7 +26,9 @@ describe('what a try of the write probe says', () => {
       /shutting down/,
     ],
   ])('why not: exit status %i', (exitCode, stderr, message) => {
-    expect(answerOf({...end, exitCode, stderr})).toMatchObject({problem: {message: expect.stringMatching(message)}});
+    expect(probeAnswerOf({...end, exitCode, stderr})).toMatchObject({
+      problem: {message: expect.stringMatching(message)},
+    });
   });
 });
 
@@ -77,7 +79,7 @@ describe.skipIf(programs === undefined)('the script of the write probe against a
     running.child.stdin?.end('7\n');
     const {stdout} = await running;
     const [, status, text = ''] = new RegExp(`${probeMark} 7 (\\d+) (.*)`).exec(stdout) ?? [];
-    return answerOf({...end, exitCode: Number(status), stderr: text});
+    return probeAnswerOf({...end, exitCode: Number(status), stderr: text});
   }
 
   test('commits, and sees a server that is read-only', async () => {

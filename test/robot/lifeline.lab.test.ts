@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {loadCluster} from '../../source/config/load-cluster.ts';
+import {loadConfiguredCluster} from '../../source/config/load-cluster.ts';
 import {runPgaf} from '../commands/run-pgaf.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {closeRobotsAfterEach} from './driver/close-robots.ts';
@@ -16,7 +16,7 @@ const ofTheLog = /docker.* logs /;
 const ofTheConsole = /docker.* (logs|events|exec) |psql/;
 
 async function hosts() {
-  const cluster = await loadCluster({config: (await sharedLab()).configFile});
+  const cluster = await loadConfiguredCluster({config: (await sharedLab()).configFile});
   if (!cluster.ok) throw new Error(cluster.problem.message);
   return cluster.value.hosts;
 }

@@ -1,5 +1,5 @@
 import {afterEach, beforeAll, describe, expect, test} from 'vitest';
-import {loadCluster} from '../../source/config/load-cluster.ts';
+import {loadConfiguredCluster} from '../../source/config/load-cluster.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {closeRobotsAfterEach} from './driver/close-robots.ts';
 import {isHealthy, statesOf, tableIn} from './driver/cluster-table.ts';
@@ -30,7 +30,7 @@ afterEach(async () => {
 closeRobotsAfterEach();
 
 async function hosts() {
-  const cluster = await loadCluster({config: lab.configFile});
+  const cluster = await loadConfiguredCluster({config: lab.configFile});
   if (!cluster.ok) throw new Error(cluster.problem.message);
   // Only root may read the key that the console needs on a host.
   return cluster.value.hosts.map(host => ({...host, ssh: {...host.ssh, user: 'root'}}));

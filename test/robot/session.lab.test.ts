@@ -4,7 +4,7 @@ import {once} from 'node:events';
 import {readdirSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {loadCluster} from '../../source/config/load-cluster.ts';
+import {loadConfiguredCluster} from '../../source/config/load-cluster.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {shortLabs} from '../lab/whole-labs.ts';
 import {closeRobotsAfterEach} from './driver/close-robots.ts';
@@ -21,7 +21,7 @@ const lab = await sharedLab();
 closeRobotsAfterEach();
 
 async function sshOf(host: string) {
-  const cluster = await loadCluster({config: lab.configFile});
+  const cluster = await loadConfiguredCluster({config: lab.configFile});
   if (!cluster.ok) throw new Error(cluster.problem.message);
   const found = cluster.value.hosts.find(each => each.name === host);
   if (found === undefined) throw new Error(`there is no ${host}`);

@@ -8,7 +8,7 @@ import {routerOn} from '../../source/bootstrap/files/router/cluster-routers.ts';
 import {routerLogin} from '../../source/bootstrap/files/router/router-service.ts';
 import {planBootstrap} from '../../source/bootstrap/plan/plan.ts';
 import {planSentences} from '../../source/bootstrap/plan/plan-sentences.ts';
-import {planLines} from '../../source/bootstrap/plan/plan-text.ts';
+import {bootstrapPlanLines} from '../../source/bootstrap/plan/plan-text.ts';
 import {routerSteps} from '../../source/bootstrap/plan/router-steps.ts';
 import {titleOf, withoutSecrets} from '../../source/bootstrap/plan/step.ts';
 import {withFoundAccess} from '../../source/bootstrap/survey/found-access.ts';
@@ -85,7 +85,7 @@ describe('the plan', () => {
       'Let the routers log in as pgaf_router, a role without privileges.',
       'Start the router on every host: port 5000 for writes, 5001 for reads.',
     ]);
-    expect(JSON.stringify([part.steps.map(withoutSecrets), planLines({...part, renewals: []})])).not.toMatch(
+    expect(JSON.stringify([part.steps.map(withoutSecrets), bootstrapPlanLines({...part, renewals: []})])).not.toMatch(
       /PGPASSWORD|SCRAM/,
     );
   });

@@ -3,7 +3,7 @@ import {expect, test} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
 import {latest} from '../../source/cluster/sample.ts';
 import {createConsoleStore} from '../../source/console/store.ts';
-import {withRemembered} from '../../source/screens/remembered-state.ts';
+import {withRememberedMonitor} from '../../source/screens/remembered-state.ts';
 import {keepLastReading, readLastReading} from '../../source/watch/last-reading.ts';
 import {play} from '../cluster/play.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
@@ -33,7 +33,7 @@ test('the next console first shows the last answer of the monitor, and calls it 
   const kept = keepLastReading(folder);
   kept.see(seen.snapshot);
   kept.end();
-  const state = withRemembered(justStarted(), readLastReading(folder));
+  const state = withRememberedMonitor(justStarted(), readLastReading(folder));
   const lines = frameLines(state, {columns: 120, rows: 35});
   const [header, body] = [lines.slice(0, 3), lines.slice(3)];
   expect(header.join('\n')).toMatch(/UNKNOWN [\s\S]*the last answer of the monitor is old/);
@@ -47,7 +47,7 @@ test('an answer of a second ago is also called old', () => {
   const {now} = justStarted();
   const reading = latest(seen.snapshot.monitor);
   if (reading === undefined) throw new Error('the monitor was seen');
-  const state = withRemembered(justStarted(), {value: reading.value, at: now - 1000, source: 'monitor'});
+  const state = withRememberedMonitor(justStarted(), {value: reading.value, at: now - 1000, source: 'monitor'});
   expect(state.assessment.verdict).toMatchObject({level: 'unknown', writable: null, primary: null});
 });
 
@@ -55,11 +55,11 @@ test('the old answer disappears as soon as the monitor has answered or failed', 
   const error = {kind: 'timeout', message: 'no answer'} as const;
   const state = {...justStarted()};
   const failed = {...state, snapshot: {...state.snapshot, monitor: {error, at: state.now, source: 'monitor'}}};
-  expect(withRemembered(failed, seen.snapshot.monitor)).toBe(failed);
+  expect(withRememberedMonitor(failed, seen.snapshot.monitor)).toBe(failed);
 });
 
 test('without an earlier console there is no old answer', () => {
   expect(readLastReading(join(temporaryFolder(), 'nowhere'))).toBeUndefined();
   const state = justStarted();
-  expect(withRemembered(state, undefined)).toBe(state);
+  expect(withRememberedMonitor(state, undefined)).toBe(state);
 });

@@ -1,14 +1,14 @@
 import {expect, onTestFinished, test, vi} from 'vitest';
 import type {Assessed} from '../../source/cluster/assess.ts';
 import {good} from '../../source/cluster/problem.ts';
-import {loadCluster} from '../../source/config/load-cluster.ts';
+import {loadConfiguredCluster} from '../../source/config/load-cluster.ts';
 import {watchCluster} from '../../source/serve/watch-cluster.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {manyClusters} from '../simulator/many-clusters.ts';
 
 test('a cluster at rest is polled once a round, and every second again after a power cut', async () => {
   const {config, play} = await manyClusters(1);
-  const cluster = await loadCluster({config});
+  const cluster = await loadConfiguredCluster({config});
   if (!cluster.ok) throw new Error(cluster.problem.message);
   const looks: Assessed[] = [];
   const environment = {now: Date.now, random: Math.random, ask: askNobody, withNames: async () => good(cluster.value)};

@@ -4,7 +4,15 @@ import {situationOf} from '../../source/actions/context.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import type {Finding} from '../../source/cluster/assessment.ts';
-import {act, advice, inCase, movesOf, onHost, type Remedy, remedyText} from '../../source/cluster/remedies/remedy.ts';
+import {
+  actionMove,
+  advice,
+  inCase,
+  movesOf,
+  onHost,
+  type Remedy,
+  remedyText,
+} from '../../source/cluster/remedies/remedy.ts';
 import {remedyOffer} from '../../source/triage/remedy-action.ts';
 import {
   cluster,
@@ -66,16 +74,16 @@ const finding = (remedy: Remedy): Finding => ({
 });
 
 test('! does not start what is right in one case only, and says that a person can type it', () => {
-  const remedy = advice`If its machine is gone for good: ${inCase(act('drop', 'pg_node2', {options: ['lost']}))}`;
+  const remedy = advice`If its machine is gone for good: ${inCase(actionMove('drop', 'pg_node2', {options: ['lost']}))}`;
   expect(remedyOffer(clusterNow(), actionKinds, [finding(remedy)])).toEqual({
     reason: '! starts nothing here: the finding says what to type, and in which case',
   });
-  const sure = advice`${remedy}. Until then: ${act('maintenance-on', 'pg_node2')}`;
+  const sure = advice`${remedy}. Until then: ${actionMove('maintenance-on', 'pg_node2')}`;
   expect(remedyOffer(clusterNow(), actionKinds, [finding(sure)]).action?.kind.id).toBe('maintenance-on');
 });
 
 test('what cannot be started now is passed over, or ! says why it cannot', () => {
-  const [unknown, known] = [onHost('vm99', 'docker start pg_node9'), act('maintenance-on', 'pg_node2')];
+  const [unknown, known] = [onHost('vm99', 'docker start pg_node9'), actionMove('maintenance-on', 'pg_node2')];
   expect(remedyOffer(clusterNow(), actionKinds, [finding([unknown]), finding([known])]).finding).toEqual(
     finding([known]),
   );

@@ -2,7 +2,7 @@ import {expect, test, vi} from 'vitest';
 import {good} from '../../source/cluster/problem.ts';
 import type {OpenedCluster} from '../../source/config/load-configuration.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
-import {type HearLook, watchClusters} from '../../source/watch/watch-clusters.ts';
+import {type AssessmentListener, watchClusters} from '../../source/watch/watch-clusters.ts';
 import {serveWorld} from '../simulator/embedded/serve-world.ts';
 import {settledWorld} from '../simulator/settled-world.ts';
 import {closeAfterTest} from '../ssh/hosts.ts';
@@ -23,7 +23,7 @@ async function opened(name: string) {
 test('who wants to hear of a cluster hears of its failover, also when its monitor stops, but not while a console is open', async () => {
   const [orders, billing] = await Promise.all([opened('orders'), opened('billing')]);
   const heard = new Map<string, string[]>();
-  const hearing = ({name}: {name: string}): HearLook => {
+  const hearing = ({name}: {name: string}): AssessmentListener => {
     const verdicts: string[] = [];
     heard.set(name, verdicts);
     return ({snapshot, assessment: {verdict}}) => {

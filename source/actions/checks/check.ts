@@ -14,7 +14,7 @@ export function warning(id: string, passes: boolean, title: string, evidence: st
 }
 
 /** Sorts checks: failures first, then warnings. */
-export function worstFirst(checks: readonly Check[]): readonly Check[] {
+export function worstChecksFirst(checks: readonly Check[]): readonly Check[] {
   const order = {fail: 0, warn: 1, pass: 2};
   return checks.toSorted((a, b) => order[a.result] - order[b.result]);
 }

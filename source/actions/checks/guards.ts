@@ -3,7 +3,7 @@ import {duration} from '../../text/duration.ts';
 import {size} from '../../text/size.ts';
 import type {Check, Situation} from '../action.ts';
 import {readyForElection} from '../setup/setup-guards.ts';
-import {check, warning, worstFirst} from './check.ts';
+import {check, warning, worstChecksFirst} from './check.ts';
 import {
   candidatesOf,
   freshReportSeconds,
@@ -282,7 +282,7 @@ export function withMonitor(
   checks: (reading: MonitorReading) => readonly Check[],
 ): readonly Check[] {
   const reading = monitorOf(situation);
-  return reading === undefined ? [monitorSilent] : worstFirst(checks(reading));
+  return reading === undefined ? [monitorSilent] : worstChecksFirst(checks(reading));
 }
 
 /** The checks of one node, or the failed check that the monitor or the node is not known. */

@@ -1,4 +1,4 @@
-import {monitorTimeouts, outageSeconds, outageWords} from '../../cluster/analysis/failover-timeouts.ts';
+import {failoverTimeWords, monitorTimeouts, outageSeconds} from '../../cluster/analysis/failover-timeouts.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import type {ActionKind, Check, Plan, Progress, Request, Situation} from '../action.ts';
 import {check, warning} from '../checks/check.ts';
@@ -48,7 +48,7 @@ function guards(situation: Situation, {node: name}: Request): readonly Check[] {
   return [
     ...stoppingGuards(situation, reading, node, {
       what: 'a stop of its container',
-      outage: `${outageWords(reading.settings)} (R02)`,
+      outage: `${failoverTimeWords(reading.settings)} (R02)`,
       startsAgain: false,
     }),
     failoverWithout(reading, node),
@@ -87,8 +87,8 @@ function plan(situation: Situation, {node: name}: Request): Plan {
       ? [`${what} stops; writes continue`, 'there is no failover until it is started again']
       : isPrimary
         ? [
-            `${what} stops; the monitor takes that for a failure, and promotes a standby after ${outageWords(settings)}`,
-            `clients see ${outageWords(settings)} without a writable primary; with a switchover first, about 3 s`,
+            `${what} stops; the monitor takes that for a failure, and promotes a standby after ${failoverTimeWords(settings)}`,
+            `clients see ${failoverTimeWords(settings)} without a writable primary; with a switchover first, about 3 s`,
           ]
         : isLast
           ? [`${what} stops, and nothing can take over: nobody can write until it is started again`]

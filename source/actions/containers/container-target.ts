@@ -1,7 +1,7 @@
 import type {Container} from '../../cluster/snapshot.ts';
 import type {Action, ActionKind, Availability, Check, Plan, Progress, Request, Situation, Step} from '../action.ts';
 import {allOf, available, containerIsReachable, mayChange, unavailable} from '../checks/availability.ts';
-import {check, checkWithRemedy, worstFirst} from '../checks/check.ts';
+import {check, checkWithRemedy, worstChecksFirst} from '../checks/check.ts';
 import {isGone, isMonitor, monitorOf, type Place, placeOf, postgresOf, reportsNow} from '../checks/cluster-facts.ts';
 import {confirmedProof} from '../checks/container-proof.ts';
 import {nodeIdentity} from '../checks/identity.ts';
@@ -36,7 +36,7 @@ export function containerAction(kind: ActionKind, request: Request, command: Con
     tier: kind.tier,
     available: situation => containerIs(situation, request.node, command.from),
     preflight: situation =>
-      worstFirst([containerExists(situation, request.node), ...command.guards(situation, request)]),
+      worstChecksFirst([containerExists(situation, request.node), ...command.guards(situation, request)]),
     plan: situation => command.plan(situation, request),
     verify: (before, now) => command.verify(before, now, request),
     identity: situation => nodeIdentity(situation, request.node),

@@ -31,7 +31,7 @@ const stuckSeconds = 30;
 export function joiningSteps(situation: Situation, place: Place): readonly Step[] {
   const start: Step = {
     ...docker(situation, place, ['start', place.container]),
-    until: (_before, now) => joined(now, place),
+    until: (_before, now) => joinProgress(now, place),
   };
   const policy = usualRestartPolicy(situation, place);
   const restart: Step = {
@@ -101,7 +101,7 @@ export function primarySettles(situation: Situation, group: number | undefined):
 }
 
 /** Done when the node is registered and is a secondary on the primary's timeline. Otherwise says what it is doing, or why it cannot join. */
-export function joined(now: Situation, place: Place): Progress {
+export function joinProgress(now: Situation, place: Place): Progress {
   const reading = monitorOf(now);
   if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
   const node = nodeIn(now, place);

@@ -10,7 +10,7 @@ import {staysPrimaryAlone} from '../checks/missing-standby.ts';
 import {noStalePidfile} from '../checks/stale-pidfile.ts';
 import {monitorFunction} from '../commands.ts';
 import {copyGuards} from '../setup/copy-guards.ts';
-import {hasPrimaryToFollow, joined, joiningGuards, joiningSteps, primarySettles} from './joining.ts';
+import {hasPrimaryToFollow, joiningGuards, joiningSteps, joinProgress, primarySettles} from './joining.ts';
 import {forgetSteps, isStopped, isUnregistered, leavingGuards, leavingSteps, stopContainer} from './leaving.ts';
 import {checkFolders, clearData, deleteAside} from './old-data.ts';
 
@@ -142,7 +142,7 @@ function mayBeCleared(now: Situation, place: Place, node: MonitorNode | undefine
 }
 
 function withItsSettings(before: Situation, now: Situation, place: Place): Progress {
-  const progress = joined(now, place);
+  const progress = joinProgress(now, place);
   const [was, is] = [nodeIn(before, place), nodeIn(now, place)];
   const same =
     was === undefined ||

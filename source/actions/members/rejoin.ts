@@ -11,7 +11,7 @@ import {check, warning} from '../checks/check.ts';
 import {nameWithoutRow, nodeIn, type Place, placeOf} from '../checks/cluster-facts.ts';
 import {monitorIsFresh, withMonitor} from '../checks/guards.ts';
 import {nodeIdentity} from '../checks/identity.ts';
-import {joined, joiningGuards, joiningSteps} from './joining.ts';
+import {joiningGuards, joiningSteps, joinProgress} from './joining.ts';
 import {isStopped, stopContainer} from './leaving.ts';
 
 /**
@@ -42,7 +42,7 @@ export const rejoin: ActionKind = {
       const place = placeOf(before, name);
       return place === undefined
         ? {state: 'unchanged', message: `the configuration has no container of ${name}`}
-        : joined(now, place);
+        : joinProgress(now, place);
     },
     identity: situation => nodeIdentity(situation, name),
   }),

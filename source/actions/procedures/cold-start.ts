@@ -1,7 +1,7 @@
 import type {MonitorNode} from '../../cluster/snapshot.ts';
 import type {ActionKind, Availability, Check, Plan, Progress, Situation, Step} from '../action.ts';
 import {allOf, available, mayChange, unavailable} from '../checks/availability.ts';
-import {check, warning, worstFirst} from '../checks/check.ts';
+import {check, warning, worstChecksFirst} from '../checks/check.ts';
 import {
   hasReportedSince,
   isInMaintenance,
@@ -40,7 +40,7 @@ export const coldStart: ActionKind = {
     title: coldStart.title,
     tier: 'service',
     available: situation => allOf(mayChange(situation), somethingIsDown(situation)),
-    preflight: situation => worstFirst(guards(situation)),
+    preflight: situation => worstChecksFirst(guards(situation)),
     plan,
     verify: (_before, now) => verify(now),
     identity: containersIdentity,

@@ -1,7 +1,7 @@
 import type {Container, MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import type {ActionKind, Availability, Check, Plan, Progress, Situation, Step} from '../action.ts';
 import {allOf, available, mayChange, unavailable} from '../checks/availability.ts';
-import {check, warning, worstFirst} from '../checks/check.ts';
+import {check, warning, worstChecksFirst} from '../checks/check.ts';
 import {
   isInMaintenance,
   isMonitor,
@@ -56,7 +56,7 @@ export const coldStop: ActionKind = {
     title: coldStop.title,
     tier: 'service',
     available: situation => allOf(mayChange(situation), somethingRuns(situation)),
-    preflight: situation => worstFirst(guards(situation)),
+    preflight: situation => worstChecksFirst(guards(situation)),
     plan,
     verify,
     identity: containersIdentity,

@@ -17,7 +17,7 @@ import {
   endMessage,
   isRefused,
   isStoppedByProof,
-  messageOf,
+  progressMessage,
   stoppedEarly,
   unknownMessage,
   waitingStep,
@@ -262,7 +262,7 @@ async function runSteps(
     const progress = await untilSettled(step.until, before, adapters, lookers);
     update(index, {state: progress.state === 'done' ? 'succeeded' : 'failed'});
     if (progress.state !== 'done') {
-      add(messageOf(progress));
+      add(progressMessage(progress));
       return;
     }
   }

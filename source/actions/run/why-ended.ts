@@ -42,11 +42,11 @@ const resumes = 'start it again to resume there';
 /** What to say of a run whose steps have ended early: why, or what the cluster shows. */
 export function endMessage(run: ActionRun, progress: Progress): string {
   const why = endedBy(run);
-  if (why !== undefined || progress.state !== 'pending') return why ?? messageOf(progress);
+  if (why !== undefined || progress.state !== 'pending') return why ?? progressMessage(progress);
   const failed = run.steps.find(step => step.state === 'failed');
   const words = failed?.output.at(-1);
   return failed === undefined
-    ? messageOf(progress)
+    ? progressMessage(progress)
     : `the command on ${failed.host} ended with status ${failed.exitCode}${words === undefined ? '' : `: ${words}`}`;
 }
 
@@ -57,7 +57,7 @@ export function waitingStep(run: ActionRun): string {
   return step.title === undefined ? `the command on ${step.host}` : `this step: ${step.title}`;
 }
 
-export function messageOf(progress: Progress): string {
+export function progressMessage(progress: Progress): string {
   return progress.state === 'pending' ? `waiting for ${progress.waitingFor}` : progress.message;
 }
 

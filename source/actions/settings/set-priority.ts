@@ -1,5 +1,5 @@
 import {onlyKeeperIsSilent} from '../../cluster/analysis/countdown.ts';
-import {freshReportSeconds} from '../../cluster/analysis/writable.ts';
+import {staleReportSeconds} from '../../cluster/analysis/writable.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
 import {literal} from '../../text/quoting.ts';
@@ -139,7 +139,7 @@ function isReplacedBy(
 ): boolean {
   const age = monitorAge(situation);
   const [reportAge, healthAge] = [primary.reportAgeSeconds + age, (primary.healthAgeSeconds ?? 0) + age];
-  const isLost = reportAge >= freshReportSeconds && !onlyKeeperIsSilent({row: primary, reportAge, healthAge});
+  const isLost = reportAge >= staleReportSeconds && !onlyKeeperIsSilent({row: primary, reportAge, healthAge});
   const standbys = standbysOf(reading, primary);
   return (
     isLost &&

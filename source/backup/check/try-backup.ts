@@ -2,7 +2,7 @@ import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {size} from '../../text/size.ts';
 import type {BackupNode} from '../choose-source.ts';
-import {connectedArgv, placeOf} from '../node-session.ts';
+import {connectedArgv, nodePlaceOf} from '../node-session.ts';
 import type {StoredBackup} from '../stored-backup.ts';
 import type {Trial} from '../trial.ts';
 import {
@@ -99,7 +99,7 @@ export async function tryBackup(
   const prepare = async (node: BackupNode, host: HostConnection): Promise<Outcome<Preparation>> => {
     const memory = await memoryLimit(host, adapters.signal);
     if (!memory.ok) return memory;
-    const place = await placeOf(node, adapters);
+    const place = await nodePlaceOf(node, adapters);
     if (!place.ok) return place;
     const psql = connectedArgv(place.value, ['psql', '-XAtc', 'select current_user']);
     const role = await host.run(psql, {deadlineMs, signal: adapters.signal});

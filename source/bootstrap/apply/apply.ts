@@ -1,7 +1,7 @@
 import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {routerContainer} from '../../config/router-settings.ts';
-import {type Proof, provenCommand, refusalIn} from '../../docker/proven-command.ts';
+import {type Proof, proofRefusalIn, provenCommand} from '../../docker/proven-command.ts';
 import {couldNotReadConfiguration, readingTries} from '../../docker/unread-configuration.ts';
 import type {CommandResult, HostConnection} from '../../ssh/host-connection.ts';
 import {shownCommand} from '../../ssh/quote.ts';
@@ -24,7 +24,7 @@ import {followCopies} from './follow-copies.ts';
 import {handImageOn, imageOn} from './hand-image-on.ts';
 import {pullImage} from './pull-image.ts';
 import {restoreBackup} from './restore-adapters.ts';
-import {interrupted, lostHost, until} from './until.ts';
+import {interrupted, lostHost, waitForCluster} from './until.ts';
 
 const fileDeadlineMs = 30_000;
 const startDeadlineMs = 300_000;
@@ -51,7 +51,7 @@ export async function applyPlan(
       if (!outcome.ok) return {ok: false, problem: await causeOf(outcome.problem, step, cluster, adapters)};
     }
     const what = 'there is one primary and every other node is its secondary';
-    return await until(
+    return await waitForCluster(
       cluster,
       {what, deadlineMs: settleDeadlineMs, missing: reading => notServing(cluster, reading), copies},
       adapters,
@@ -128,7 +128,7 @@ async function applyStep(
   if (step.waitsFor !== 'monitor')
     return untilNode(cluster, step.container, step.waitsFor === 'primary' ? 'is up' : 'is registered', adapters);
   const missing = (reading: MonitorReading | undefined) => (reading === undefined ? [cluster.monitor] : []);
-  return until(cluster, {what: 'the monitor answers', deadlineMs: monitorDeadlineMs, missing}, adapters);
+  return waitForCluster(cluster, {what: 'the monitor answers', deadlineMs: monitorDeadlineMs, missing}, adapters);
 }
 
 /** Waits for a node. With bridge networking the monitor may not be allowed to check the node's health yet, so registration is enough. */
@@ -143,7 +143,7 @@ function untilNode(
     const isThere = goal === 'is up' && cluster.settings.network === 'host' ? serves(node) : node !== undefined;
     return isThere ? [] : cluster.nodes.filter(each => each.container === container);
   };
-  return until(cluster, {what: `${container} ${goal}`, deadlineMs: nodeDeadlineMs, missing}, adapters);
+  return waitForCluster(cluster, {what: `${container} ${goal}`, deadlineMs: nodeDeadlineMs, missing}, adapters);
 }
 
 async function checkImage(
@@ -228,7 +228,7 @@ async function runOnHost(
       .trim()
       .split('\n')
       .findLast(line => line.trim() !== '') ?? '';
-  const refusal = proof && refusalIn(words, proof);
+  const refusal = proof && proofRefusalIn(words, proof);
   if (refusal !== undefined) return bad('command-failed', `${refusal}; nothing was changed there`, {remedy: resumes});
   return bad(
     'command-failed',

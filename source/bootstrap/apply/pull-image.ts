@@ -1,7 +1,7 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {ownImageAdvice} from '../files/own-image.ts';
-import {refusalOf} from '../survey/image/registry-answer.ts';
+import {registryRefusalOf} from '../survey/image/registry-answer.ts';
 import {resumes} from './adapters.ts';
 import {followPull} from './pull-progress.ts';
 
@@ -55,7 +55,7 @@ export async function pullImage(
   if (signal.aborted) return bad('cancelled', 'it was interrupted', {remedy: resumes});
   if (problem !== undefined) return {ok: false, problem};
   if (exitCode === 0) return good(undefined);
-  const {reason, remedy} = refusalOf(pull.lastWords(), image, host.name);
+  const {reason, remedy} = registryRefusalOf(pull.lastWords(), image, host.name);
   return bad('command-failed', `${image} cannot be pulled on ${host.name}: ${reason}`, {
     remedy: `${remedy}; or ${ownImageAdvice}`,
   });

@@ -6,7 +6,7 @@ import {scramVerifier} from '../files/secrets.ts';
 import {applicationPasswordStatement, firstFileBytes, restoringContainer} from '../plan/restore.ts';
 import {restoredFromFile} from '../plan/restore-script.ts';
 import type {BootstrapStep} from '../plan/step.ts';
-import {lookInto} from '../survey/host/storage.ts';
+import {runWithVolume} from '../survey/host/storage.ts';
 import type {ApplyAdapters} from './adapters.ts';
 import {progressWords} from './base-backups.ts';
 
@@ -28,7 +28,7 @@ export async function readRestoredFrom(
   const exists = 'volume' in storage ? [...prefix, 'volume', 'inspect', storage.volume] : ['true'];
   const there = await connection.run(exists, {deadlineMs});
   if (!there.ok || there.value.exitCode !== 0) return undefined;
-  const read = [...lookInto(storage, prefix), '--entrypoint', 'cat', image, `/volume/${restoredFromFile}`];
+  const read = [...runWithVolume(storage, prefix), '--entrypoint', 'cat', image, `/volume/${restoredFromFile}`];
   const answer = await connection.run(read, {deadlineMs});
   return answer.ok && answer.value.exitCode === 0 ? answer.value.stdout.trim() : undefined;
 }

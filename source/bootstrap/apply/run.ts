@@ -8,7 +8,7 @@ import {backupCheck, hasNoData} from '../checks/backup-check.ts';
 import {type BootstrapChoices, noChoices} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
-import {checksAndPlan, type Look} from '../plan/checks-and-plan.ts';
+import {type CheckedPlan, checksAndPlan} from '../plan/checks-and-plan.ts';
 import type {BootstrapPlan} from '../plan/plan.ts';
 import type {BootstrapStep} from '../plan/step.ts';
 import {surveyAll} from '../survey/all-hosts.ts';
@@ -42,7 +42,7 @@ export type WorkAdapters = Pick<ApplyAdapters, 'host' | 'subscribe' | 'random'> 
   record(record: BootstrapRecord): Outcome<void>;
 };
 
-export type Inspection = Look & {surveys: readonly HostSurvey[]};
+export type Inspection = CheckedPlan & {surveys: readonly HostSurvey[]};
 
 /** How a bootstrap is followed and stopped. */
 export type Following = Pick<ApplyAdapters, 'say' | 'signal'> & {
@@ -58,7 +58,7 @@ export type Following = Pick<ApplyAdapters, 'say' | 'signal'> & {
 type End = {kind: 'done'; left: BootstrapPlan} | {kind: 'failed' | 'refused'; problem: Problem};
 
 /** Surveys the hosts, and makes the plan that follows from what they have. */
-export async function look(
+export async function inspectHosts(
   {cluster: configured, configuration, fresh, choices: lasting, adapters}: BootstrapWork,
   options: BootstrapChoices = noChoices,
 ): Promise<Inspection> {
@@ -133,7 +133,7 @@ export async function carryOut(
     return failure;
   following.say(`  ${outcome.problem.message}`);
   const withOwn = {...work, choices: {...work.choices, isPullRefused}};
-  const again = await look(withOwn);
+  const again = await inspectHosts(withOwn);
   const isFit = again.cluster.inPlaceOf !== undefined && again.checks.every(({result}) => result !== 'fail');
   return isFit ? carryOut(withOwn, again, what, following) : failure;
 }
@@ -160,11 +160,11 @@ async function applyInTwo(
   const first = await applyPlan(cluster, {...plan, steps}, applying);
   if (!first.ok) return first;
   const late: readonly BootstrapStep['kind'][] = ['setting', 'server', 'application', 'database', 'router'];
-  const {plan: found} = await look(work);
+  const {plan: found} = await inspectHosts(work);
   const rest = {...found, steps: found.steps.filter(({kind}) => late.includes(kind))};
   if (!(await agrees(rest))) return bad('cancelled', 'the additional changes were not confirmed', {remedy: resumes});
   const second = await applyPlan(cluster, rest, applying);
   if (!second.ok) return second;
   // Parameters that were just set may wait for a restart.
-  return good(rest.steps.some(({kind}) => kind === 'server') ? (await look(work)).plan : found);
+  return good(rest.steps.some(({kind}) => kind === 'server') ? (await inspectHosts(work)).plan : found);
 }

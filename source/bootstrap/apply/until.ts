@@ -27,7 +27,7 @@ type Wait = {
  * Waits for containers. Whenever the state changes, prints which are missing and the errors in their logs. Fails if a host is unreachable for a
  * minute, or if a container will not come up.
  */
-export function until(
+export function waitForCluster(
   cluster: DesiredCluster,
   {what, deadlineMs, missing, copies}: Wait,
   adapters: ApplyAdapters,

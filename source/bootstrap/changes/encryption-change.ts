@@ -4,7 +4,7 @@ import {primaryIsStable, quorumReports, withMonitor} from '../../actions/checks/
 import {both, nothingMoves} from '../../actions/procedures/procedure.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {certificateInside, sslMode, sslOptions, sslParameters} from '../files/certificates.ts';
-import {monitorPlace} from '../files/compose-file.ts';
+import {monitorAddress} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import {onlyEncrypted, writeHba} from '../files/host-based-access.ts';
 import {writeCommand} from '../files/write-file.ts';
@@ -98,7 +98,7 @@ function stepsOf(
     ...registered.filter(isLess).map(node => {
       const servers = registered.filter(other => other !== node).map(other => replicationTo(cluster, other));
       const title = `${node.container} can connect to the others with sslmode=${sslMode(ssl)}`;
-      return script(node, title, reachScript, `postgresql://autoctl_node@${monitorPlace(cluster)}`, ...servers);
+      return script(node, title, reachScript, `postgresql://autoctl_node@${monitorAddress(cluster)}`, ...servers);
     }),
     ...standbysFirst.filter(isLess).map(node => ({
       ...script(

@@ -1,5 +1,5 @@
 import type {Action, Plan, Progress, Situation, Step} from '../../actions/action.ts';
-import {worstFirst} from '../../actions/checks/check.ts';
+import {worstChecksFirst} from '../../actions/checks/check.ts';
 import {monitorOf, nodeNamed, primaryOf} from '../../actions/checks/cluster-facts.ts';
 import {both, stepsOf as stepsOfAction} from '../../actions/procedures/procedure.ts';
 import {setPriority} from '../../actions/settings/set-priority.ts';
@@ -29,7 +29,7 @@ export function lowering(cluster: DesiredCluster, surveys: readonly HostSurvey[]
   );
   const starts = (situation: Situation) =>
     wouldStart(situation, monitorOf(situation)?.nodes.map(({name}) => name) ?? []);
-  return {...action, preflight: situation => worstFirst([...action.preflight(situation), ...starts(situation)])};
+  return {...action, preflight: situation => worstChecksFirst([...action.preflight(situation), ...starts(situation)])};
 }
 
 function plan(situation: Situation, cluster: DesiredCluster, surveys: readonly HostSurvey[]): Plan {

@@ -1,6 +1,6 @@
 import type {Action, Check, Plan, Progress, Situation, Step} from '../../actions/action.ts';
 import {allOf, mayChange, monitorAnswers} from '../../actions/checks/availability.ts';
-import {worstFirst} from '../../actions/checks/check.ts';
+import {worstChecksFirst} from '../../actions/checks/check.ts';
 import {monitorOf, placeOf, primaryOf, settingsOf} from '../../actions/checks/cluster-facts.ts';
 import {containerProof} from '../../actions/checks/container-proof.ts';
 import {withMonitor} from '../../actions/checks/guards.ts';
@@ -84,7 +84,7 @@ function guards(situation: Situation, cluster: DesiredCluster, renewals: readonl
     : [];
   const places = renewals.flatMap(({container}) => placeOf(situation, container) ?? []);
   const ofVolumes = places.flatMap(place => survivesRecreation(situation, place));
-  return worstFirst([
+  return worstChecksFirst([
     ...ofVolumes,
     ...ofMonitor,
     ...ofNodes.filter(each => !ofMonitor.some(other => other.id === each.id)),

@@ -4,7 +4,7 @@ import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts
 import {markMistake} from '../files/host-based-access.ts';
 import type {ContainerSurvey, HostSurvey, VolumeSurvey} from '../survey/host/facts.ts';
 import {isMember} from '../survey/membership.ts';
-import {failed, type HostCheck, passed} from './host-check.ts';
+import {failedCheck, type HostCheck, passed} from './host-check.ts';
 
 /** Whether a host is ready for one container: nobody else has its name, its port or its data. */
 export function containerChecks(
@@ -38,7 +38,7 @@ function existing(
   if (!isKnown && !isOwn(cluster, found)) {
     const whose = found.project === undefined ? '' : `: it belongs to the Compose project ${found.project}`;
     const silent = monitor === undefined ? 'if it is part of this cluster, start the monitor first; otherwise ' : '';
-    return failed(
+    return failedCheck(
       host,
       container,
       title,
@@ -49,7 +49,7 @@ function existing(
   const wanted = 'volume' in storage ? storage.volume : storage.path;
   const isOfProject = found.project !== undefined && projectNames(cluster).includes(found.project);
   if (isOfProject && found.storage !== undefined && found.storage !== wanted)
-    return failed(
+    return failedCheck(
       host,
       container,
       title,
@@ -67,7 +67,7 @@ function marksCheck({host, servers}: HostSurvey, {container}: DesiredContainer):
   const title = `pg_hba.conf of ${container} shows which lines are those of pgaf`;
   const file = `$PGDATA/pg_hba.conf in ${container} (\`pgaf shell ${container}\`)`;
   return [
-    failed(
+    failedCheck(
       host,
       `hba-${container}`,
       title,
@@ -82,7 +82,7 @@ function portCheck({host, listeningPorts, listeners}: HostSurvey, {container, po
   const listener = listeners?.get(port);
   const who = listener === undefined ? `\`ss -ltnp 'sport = :${port}'\` on ${host} shows by which program; ` : '';
   return listeningPorts.includes(port)
-    ? failed(
+    ? failedCheck(
         host,
         `port-${port}`,
         title,
@@ -105,7 +105,7 @@ function storageChecks(
   const id = `data-${name}`;
   if (volume.isInUse)
     return [
-      failed(
+      failedCheck(
         host,
         id,
         `nothing else uses the data of ${name}`,
@@ -115,7 +115,7 @@ function storageChecks(
     ];
   if ('path' in storage && !volume.isOwn && !volume.isEmpty)
     return [
-      failed(
+      failedCheck(
         host,
         `folder-${name}`,
         `${place} is empty or belongs to ${name}`,
@@ -125,7 +125,7 @@ function storageChecks(
     ];
   if (volume.isRestoring === true)
     return [
-      failed(
+      failedCheck(
         host,
         interruptedRestoreId(name),
         `no restore of ${name} was interrupted`,
@@ -166,7 +166,7 @@ function dataCheck(
   const id = `data-${container}`;
   if (own === 'any') return passed(host, id, title, 'the cluster is created with it');
   if (own === 'not known')
-    return failed(
+    return failedCheck(
       host,
       id,
       title,
@@ -180,7 +180,7 @@ function dataCheck(
       ? `the volume of ${container} has data whose system identifier cannot be read`
       : `the volume of ${container} holds data of another cluster: system identifier ${systemIdentifier}`;
   const cluster = own.size === 0 ? 'the first node starts without data' : `this cluster has ${[...own].join(', ')}`;
-  return failed(
+  return failedCheck(
     host,
     id,
     title,

@@ -1,7 +1,7 @@
 import {size} from '../../text/size.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {failed, type HostCheck, passed, warned} from './host-check.ts';
+import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
 
 const gibibyte = 1024 ** 3;
 /** A fresh PGDATA with its WAL, and as much again for a later re-clone. */
@@ -30,7 +30,7 @@ export function diskCheck(
   const evidence = `${size(freeBytes)} free${takes}`;
   const tooLittle = `only ${size(freeBytes)} of disk space is free${takes}`;
   const remedy = 'delete files or add a disk: copying the data again needs as much free space as the data takes';
-  if (freeBytes < Math.max(leastFreeBytes, copies * data)) return [failed(host, 'disk', title, tooLittle, remedy)];
+  if (freeBytes < Math.max(leastFreeBytes, copies * data)) return [failedCheck(host, 'disk', title, tooLittle, remedy)];
   // The WAL grows slowly, so such a disk is full only after weeks.
   if (copies > 0 && !('wal_keep_size' in settings.parameters) && freeBytes < copies * data + keptWalBytes) {
     const advice =

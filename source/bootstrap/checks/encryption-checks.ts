@@ -3,7 +3,7 @@ import {composeFile} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {encryptingLess, encryptionNow, sslOf, strengthOf} from '../survey/encryption.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {failed, type HostCheck, passed, warned} from './host-check.ts';
+import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
 
 /** Whether the containers of a host encrypt as the configuration says, and what would change that. */
 export function encryptionChecks(
@@ -16,7 +16,7 @@ export function encryptionChecks(
   const {ssl} = cluster.settings;
   const title = 'connections are encrypted as configured';
   const no = (evidence: string, remedy: string) => [
-    failed(host, 'ssl', title, `the configuration says ssl: ${ssl}, but ${evidence}`, remedy),
+    failedCheck(host, 'ssl', title, `the configuration says ssl: ${ssl}, but ${evidence}`, remedy),
   ];
   const here = [cluster.monitor, ...cluster.nodes].filter(each => each.host === host);
   const there = here.filter(each => survey.containers.has(each.container));

@@ -1,6 +1,6 @@
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {failed, type HostCheck, passed, warned} from './host-check.ts';
+import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
 
 /** File systems that may be missing, or unreadable for root, when Docker starts the containers after a reboot. */
 const comesLate = /^(nfs|cifs|smb|ecryptfs|tmpfs|fuse$)/;
@@ -9,11 +9,11 @@ const comesLate = /^(nfs|cifs|smb|ecryptfs|tmpfs|fuse$)/;
 export function folderCheck({host, folder}: HostSurvey, writes: boolean): HostCheck {
   const [id, title] = ['folder', 'the folder for the files of the cluster can be written'];
   if (folder === undefined)
-    return failed(host, id, title, 'pgaf could not find out where the files of the cluster are', 'try again');
+    return failedCheck(host, id, title, 'pgaf could not find out where the files of the cluster are', 'try again');
   const {path, isWritable, fileSystem, user, names} = folder;
   const another = 'write another folder as `bootstrap.folder` in the configuration';
   if (writes && !isWritable)
-    return failed(
+    return failedCheck(
       host,
       id,
       title,
@@ -62,5 +62,7 @@ export function snapChecks(
     ];
   const fault = `Docker is a snap, and does not see ${unseen.join(' and ')}: what it writes there can be gone after a reboot`;
   const remedy = `use a volume for data and folders below ${folder.home}, or install Docker with apt: docker.io and docker-compose-v2`;
-  return [(here.every(({container}) => containers.has(container)) ? warned : failed)(host, id, title, fault, remedy)];
+  return [
+    (here.every(({container}) => containers.has(container)) ? warned : failedCheck)(host, id, title, fault, remedy),
+  ];
 }

@@ -8,7 +8,7 @@ export function passed(host: string, id: string, title: string, evidence: string
 }
 
 /** `fault`: a sentence that says what is wrong. */
-export function failed(host: string, id: string, title: string, fault: string, remedy: string): HostCheck {
+export function failedCheck(host: string, id: string, title: string, fault: string, remedy: string): HostCheck {
   return {host, id, result: 'fail', title, evidence: fault, fault, remedy};
 }
 

@@ -2,8 +2,8 @@ import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {ownImageAdvice, ownImageNamed} from '../files/own-image.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {hasNoContainers, withOwnImage} from '../survey/image/chosen-image.ts';
-import {refusalOf} from '../survey/image/registry-answer.ts';
-import {failed, type HostCheck, passed, warned} from './host-check.ts';
+import {registryRefusalOf} from '../survey/image/registry-answer.ts';
+import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
 import {imageSource} from './image-source.ts';
 
 /** Whether a host has the image or can get it, and whether that runs there. */
@@ -15,7 +15,7 @@ export function imageCheck(cluster: DesiredCluster, survey: HostSurvey, all: rea
   const owner = source.kind === 'host' ? source.from : survey;
   const made = source.kind === 'here' ? [source.architecture] : architecturesOf(owner);
   if (architecture !== undefined && made.length > 0 && !made.some(each => runsOn(each, architecture)))
-    return failed(
+    return failedCheck(
       host,
       'image',
       title,
@@ -59,14 +59,20 @@ export function imageCheck(cluster: DesiredCluster, survey: HostSurvey, all: rea
           );
     case 'nowhere':
       return registry?.kind === 'refused'
-        ? failed(
+        ? failedCheck(
             host,
             'image',
             title,
             `no host has the image ${image}, and it cannot be pulled: ${registry.reason}`,
             `${registry.remedy}; or ${ownImageAdvice}`,
           )
-        : failed(host, 'image', title, `no host has the image ${image}`, refusalOf('', image, host).remedy);
+        : failedCheck(
+            host,
+            'image',
+            title,
+            `no host has the image ${image}`,
+            registryRefusalOf('', image, host).remedy,
+          );
   }
 }
 

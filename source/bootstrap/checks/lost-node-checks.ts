@@ -2,7 +2,7 @@ import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {lostNodes, nodeOf} from '../survey/membership.ts';
-import {failed, type HostCheck, passed} from './host-check.ts';
+import {failedCheck, type HostCheck, passed} from './host-check.ts';
 
 /** A node that has lost its data is unregistered only with `--replace`. That option refuses a node that still has a container or data. */
 export function lostNodeChecks(
@@ -16,7 +16,7 @@ export function lostNodeChecks(
     .filter(node => node.container !== replace)
     .map(({host, container}) => {
       const row = nodeOf(monitor, container);
-      return failed(
+      return failedCheck(
         host,
         `lost-${container}`,
         `the data of ${container} is there`,
@@ -38,13 +38,15 @@ function replacementCheck(
   const id = `replace-${replace}`;
   if (node === undefined) {
     const nodes = cluster.nodes.map(each => each.container).join(', ');
-    return [failed(cluster.monitor.host, id, title, `the configuration has no node ${replace}`, `it has ${nodes}`)];
+    return [
+      failedCheck(cluster.monitor.host, id, title, `the configuration has no node ${replace}`, `it has ${nodes}`),
+    ];
   }
   if (lost.includes(node)) return [passed(node.host, id, title, 'it is registered, and its data is gone')];
   if (nodeOf(monitor, replace) === undefined)
     return [passed(node.host, id, title, 'it is no longer registered: it joins')];
   return [
-    failed(
+    failedCheck(
       node.host,
       id,
       title,

@@ -1,7 +1,7 @@
 import {hasOtherData} from '../../cluster/analysis/other-cluster.ts';
 import type {HostSnapshot, MonitorReading} from '../../cluster/snapshot.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
-import {failed, type HostCheck} from './host-check.ts';
+import {failedCheck, type HostCheck} from './host-check.ts';
 
 /**
  * Refuses to work in a container of another cluster. The container's name proves nothing, because a node of this cluster may be registered under the
@@ -17,7 +17,7 @@ export function memberChecks(
     const found = hosts.find(({name, node}) => name === host && node?.container === container);
     if (!hasOtherData(found, monitor)) return [];
     return [
-      failed(
+      failedCheck(
         host,
         `member-${container}`,
         `${container} belongs to this cluster`,

@@ -1,7 +1,7 @@
 import {sizeOf} from '../files/container-memory.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {failed, type HostCheck, passed, warned} from './host-check.ts';
+import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
 
 const mebibyte = 1024 ** 2;
 const gibibyte = 1024 ** 3;
@@ -19,7 +19,7 @@ export function memoryCheck(
   memory: number,
 ): HostCheck {
   const title = 'there is enough memory for its servers';
-  const refuse = here.some(({container}) => containers.has(container)) ? warned : failed;
+  const refuse = here.some(({container}) => containers.has(container)) ? warned : failedCheck;
   const isMonitor = ({container}: DesiredContainer) => container === monitor.container;
   const own = sizeOf(settings.parameters.shared_buffers);
   const needed = here.map(each => ({each, buffers: (isMonitor(each) ? undefined : own) ?? tuned(memory)}));

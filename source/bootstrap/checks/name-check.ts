@@ -1,7 +1,7 @@
 import {isOwn, projectName, projectNameRule} from '../files/compose-project.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {failed, type HostCheck, passed} from './host-check.ts';
+import {failedCheck, type HostCheck, passed} from './host-check.ts';
 
 /** Whether Compose accepts the name of the cluster. An existing cluster passes even if Compose has changed its name. */
 export function nameCheck(cluster: DesiredCluster, surveys: readonly HostSurvey[]): readonly HostCheck[] {
@@ -15,7 +15,7 @@ export function nameCheck(cluster: DesiredCluster, surveys: readonly HostSurvey[
   );
   if (exists && accepted !== '') return [passed(monitor.host, 'name', title, `it calls it ${accepted}`)];
   return [
-    failed(
+    failedCheck(
       monitor.host,
       'name',
       title,

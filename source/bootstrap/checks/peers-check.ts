@@ -1,7 +1,8 @@
+import {isLoopback} from '../../cluster/setup/network.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {isLoopback, type PeerView} from '../survey/host/peers.ts';
-import {failed, type HostCheck, passed, warned} from './host-check.ts';
+import type {PeerView} from '../survey/host/peers.ts';
+import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
 
 const title = 'the VMs find each other by their addresses';
 
@@ -19,7 +20,7 @@ export function peersCheck(
   const others = peers.filter(({address}) => address !== own && used.includes(address));
   const unknown = others.filter(({resolved}) => resolved.length === 0).map(({address}) => address);
   if (unknown.length > 0)
-    return failed(
+    return failedCheck(
       host,
       'peers',
       title,
@@ -28,7 +29,7 @@ export function peersCheck(
     );
   const itself = others.filter(({resolved}) => resolved.length > 0 && resolved.every(isLoopback));
   if (itself.length > 0)
-    return failed(
+    return failedCheck(
       host,
       'peers',
       title,
@@ -81,7 +82,7 @@ export function ownAddressChecks(
     ? `${address} is not on an interface of ${host}`
     : `its name resolves to ${resolved.join(' and ') || 'nothing'} there, which is not on an interface: pg_autoctl cannot create a server under that name`;
   return [
-    failed(
+    failedCheck(
       host,
       id,
       title,

@@ -11,7 +11,7 @@ import {containerChecks} from './container-checks.ts';
 import {diskCheck} from './disk-check.ts';
 import {encryptionChecks} from './encryption-checks.ts';
 import {snapChecks} from './folder-check.ts';
-import {failed, type HostCheck, passed, warned} from './host-check.ts';
+import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
 import {imageCheck} from './image-check.ts';
 import {memoryCheck} from './memory-check.ts';
 import {nameCheck} from './name-check.ts';
@@ -70,7 +70,7 @@ function containersOf({monitor, nodes}: DesiredCluster, host: string): readonly 
 function reachable({host, unreachable}: HostSurvey): HostCheck {
   return unreachable === undefined
     ? passed(host, 'ssh', 'the host answers over SSH', 'yes')
-    : failed(
+    : failedCheck(
         host,
         'ssh',
         'the host answers over SSH',
@@ -86,13 +86,15 @@ function dockerChecks(
 ): readonly HostCheck[] {
   const {host, docker, compose} = survey;
   const title = 'Docker answers';
-  if (docker === undefined) return [failed(host, 'docker', title, 'Docker was not asked', 'try again')];
+  if (docker === undefined) return [failedCheck(host, 'docker', title, 'Docker was not asked', 'try again')];
   if ('problem' in docker)
-    return [failed(host, 'docker', title, docker.problem.message, docker.problem.remedy ?? `check Docker on ${host}`)];
+    return [
+      failedCheck(host, 'docker', title, docker.problem.message, docker.problem.remedy ?? `check Docker on ${host}`),
+    ];
   return [
     passed(host, 'docker', title, docker.version),
     compose === undefined
-      ? failed(
+      ? failedCheck(
           host,
           'compose',
           'Compose is installed',
@@ -119,7 +121,7 @@ function sameArchitecture({host, architecture}: HostSurvey, all: ReadonlySet<str
   const title = 'all hosts have the same architecture';
   return all.size <= 1
     ? passed(host, 'architecture', title, architecture ?? 'not known')
-    : failed(
+    : failedCheck(
         host,
         'architecture',
         title,
@@ -154,7 +156,7 @@ function certificateChecks({certificates, settings}: DesiredCluster, survey: Hos
   if (mistake === undefined)
     return [passed(host, 'certificates', title, found.ends === undefined ? 'yes' : `until ${found.ends}`)];
   const [evidence, remedy] = certificateMistakes[mistake];
-  return [failed(host, 'certificates', title, `${evidence} (${Object.values(wanted).join(', ')})`, remedy)];
+  return [failedCheck(host, 'certificates', title, `${evidence} (${Object.values(wanted).join(', ')})`, remedy)];
 }
 
 function clock({host, clockSkewSeconds: skew}: HostSurvey): HostCheck {
@@ -169,7 +171,7 @@ function connectivity({host, cutOff}: HostSurvey): HostCheck {
   const title = 'packets to the ports of the other VMs arrive';
   return cutOff.length === 0
     ? passed(host, 'network', title, 'yes')
-    : failed(
+    : failedCheck(
         host,
         'network',
         title,
@@ -191,7 +193,7 @@ function passwordsAreLost(cluster: DesiredCluster, surveys: readonly HostSurvey[
 
 function lostPasswords(cluster: DesiredCluster, {host}: HostSurvey): HostCheck {
   const file = `${folderOn(cluster, host)}/${secretsFileName}`;
-  return failed(
+  return failedCheck(
     host,
     'passwords',
     'a host has the passwords of the cluster',
@@ -213,7 +215,7 @@ function chosenOnce(cluster: DesiredCluster, {host, containers, files}: HostSurv
   return was === is || was === ''
     ? [passed(host, 'chosen-once', title, 'yes')]
     : [
-        failed(
+        failedCheck(
           host,
           'chosen-once',
           title,
@@ -230,7 +232,7 @@ function ownFiles(cluster: DesiredCluster, {host, files}: HostSurvey): HostCheck
   const strange = [...files].filter(([, content]) => !content.includes(signature)).map(([name]) => name);
   return strange.length === 0
     ? passed(host, 'files', title, files.size === 0 ? 'it is empty' : [...files.keys()].join(', '))
-    : failed(
+    : failedCheck(
         host,
         'files',
         title,
@@ -246,7 +248,7 @@ function filesOfAnother(cluster: DesiredCluster, {host, files}: HostSurvey): rea
   if (file === undefined || other === undefined || isFileOf(cluster, file)) return [];
   const folder = folderOn(cluster, host);
   return [
-    failed(
+    failedCheck(
       host,
       'other-cluster',
       `${folder} belongs to this cluster`,
@@ -262,7 +264,7 @@ function hiddenFiles({host, hidden}: HostSurvey): readonly HostCheck[] {
   if (first === undefined) return [];
   const paths = [...new Set(hidden.map(({path}) => path))].join(' and ');
   return [
-    failed(
+    failedCheck(
       host,
       'hidden',
       'the SSH user may read the files of the cluster',

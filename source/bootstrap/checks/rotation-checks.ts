@@ -1,7 +1,7 @@
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {keptSecrets} from '../files/secrets.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {failed, type HostCheck} from './host-check.ts';
+import {failedCheck, type HostCheck} from './host-check.ts';
 
 /**
  * Checks that the passwords can be changed now, and refuses other changes while a password change is unfinished. A lost monitor has to be rebuilt
@@ -14,7 +14,7 @@ export function rotationChecks(
   monitorIsLost: boolean,
 ): readonly HostCheck[] {
   const refuse = (title: string, fault: string, remedy: string) => [
-    failed(monitor.host, 'rotation', title, fault, remedy),
+    failedCheck(monitor.host, 'rotation', title, fault, remedy),
   ];
   const isUnderWay = rotationIsUnderWay(surveys);
   const first = `\`pgaf bootstrap --rebuild-monitor\` first${isUnderWay ? ', which restores the passwords that the nodes had' : ''}; then \`pgaf bootstrap --rotate-passwords\``;

@@ -2,7 +2,7 @@ import {isRoutable, type RouterSettings} from '../../config/router-settings.ts';
 import {type DesiredCluster, databasesOf} from '../files/desired-cluster.ts';
 import {ownImages} from '../files/own-image.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {failed, type HostCheck, passed} from './host-check.ts';
+import {failedCheck, type HostCheck, passed} from './host-check.ts';
 
 type Mistake = readonly [evidence: string, remedy: string];
 
@@ -15,7 +15,7 @@ export function routerChecks(cluster: DesiredCluster, survey: HostSurvey): reado
   return [
     mistake === undefined
       ? passed(survey.host, 'router', title, `ports ${router.port} and ${router.readPort}`)
-      : failed(survey.host, 'router', title, ...mistake),
+      : failedCheck(survey.host, 'router', title, ...mistake),
   ];
 }
 

@@ -4,7 +4,7 @@ import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {ownImageAdvice, ownImageNamed, ownImages} from '../files/own-image.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import type {Software} from '../survey/image/software.ts';
-import {failed, type HostCheck, passed, warned} from './host-check.ts';
+import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
 
 /** What has to be the same in every container of a cluster, as far as it is known. */
 type Versions = Partial<Pick<Software, 'postgres' | 'extension' | 'libc' | 'userId' | 'user'>>;
@@ -54,7 +54,7 @@ export function softwareChecks(
   const software = image?.software;
   if (software?.ok === false)
     return [
-      failed(
+      failedCheck(
         host,
         id,
         title,
@@ -69,7 +69,8 @@ export function softwareChecks(
   const isInUse =
     survey.containers.size > 0 &&
     [...survey.containers.values()].every(({imageId, state}) => imageId === image?.id && state === 'running');
-  if (mistake !== undefined) return [(isInUse ? warned : failed)(host, id, title, mistake.message, mistake.remedy)];
+  if (mistake !== undefined)
+    return [(isInUse ? warned : failedCheck)(host, id, title, mistake.message, mistake.remedy)];
   const other = needs.others.find(({libc}) => differs(libc, versions.libc));
   if (other === undefined)
     return [passed(host, id, title, `PostgreSQL ${versions.postgres}, pg_auto_failover ${versions.extension}`)];

@@ -34,7 +34,7 @@ export const connectTimeout = 3;
 /** The variables in application.env that hold libpq connection strings: one for the writable node, one for standbys. */
 export const urlVariables = {writes: 'DATABASE_URL', reads: 'DATABASE_READ_URL'} as const;
 
-export const sessions = {writes: 'read-write', reads: 'prefer-standby'} as const;
+export const targetSessionAttributes = {writes: 'read-write', reads: 'prefer-standby'} as const;
 
 /**
  * The text of application.env: the environment variables for libpq and the drivers built on it. The URLs contain no `&`, which would end the line in
@@ -50,11 +50,11 @@ export function applicationFile(cluster: DesiredCluster, {name, user}: Applicati
     `PGDATABASE=${name}`,
     `PGUSER=${user}`,
     `PGPASSWORD=${password}`,
-    `PGTARGETSESSIONATTRS=${sessions.writes}`,
+    `PGTARGETSESSIONATTRS=${targetSessionAttributes.writes}`,
     `PGSSLMODE=${sslMode(settings.ssl)}`,
     `PGCONNECT_TIMEOUT=${connectTimeout}`,
-    `${urlVariables.writes}=${url(sessions.writes)}`,
-    `${urlVariables.reads}=${url(sessions.reads)}`,
+    `${urlVariables.writes}=${url(targetSessionAttributes.writes)}`,
+    `${urlVariables.reads}=${url(targetSessionAttributes.reads)}`,
     '',
   ].join('\n');
 }

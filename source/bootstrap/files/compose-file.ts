@@ -4,7 +4,7 @@ import {type RouterSettings, routerContainer} from '../../config/router-settings
 import {gatePath} from '../../docker/container-inspection.ts';
 import {uriHost} from '../../monitor/connection/connection-string.ts';
 import {certificateMounts, sslOptions, sslParameters} from './certificates.ts';
-import {madeOfLabel, projectName, signature} from './compose-project.ts';
+import {configurationLabel, projectName, signature} from './compose-project.ts';
 import {shmSizeOn} from './container-memory.ts';
 import {type DesiredCluster, type DesiredContainer, type DesiredNode, folderOn} from './desired-cluster.ts';
 import {passwordMount} from './password-file.ts';
@@ -37,7 +37,7 @@ export function composeFile(cluster: DesiredCluster, host: string): string {
     ...(router && {
       [routerContainer(cluster)]: {
         ...clusterRouterService(cluster, router, host),
-        labels: {[madeOfLabel]: routerLabel(cluster, router, host)},
+        labels: {[configurationLabel]: routerLabel(cluster, router, host)},
       },
     }),
   };
@@ -137,7 +137,7 @@ export function composeCommand(cluster: DesiredCluster, host: string, compose: r
 const untilTheMonitorIsDead = 'keepalives_idle=5&keepalives_interval=5&keepalives_count=2&tcp_user_timeout=15000';
 
 /** Where data nodes find the monitor: the part of its connection string after the user. */
-export function monitorPlace({monitor, settings}: DesiredCluster): string {
+export function monitorAddress({monitor, settings}: DesiredCluster): string {
   return `${uriHost(monitor.address)}:${monitor.port}/pg_auto_failover?${sslParameters(settings)}&${untilTheMonitorIsDead}`;
 }
 
@@ -178,7 +178,7 @@ function nodeService(cluster: DesiredCluster, node: DesiredNode): Service {
     // LANG stays unset: PostgreSQL would translate its messages, and pgaf and pg_autoctl have to read them.
     ...(locale === undefined ? {} : {LC_COLLATE: locale, LC_CTYPE: locale}),
     PGAF_NAME: node.container,
-    PGAF_MONITOR: monitorPlace(cluster),
+    PGAF_MONITOR: monitorAddress(cluster),
     PGAF_FORMATION: cluster.formation,
     PGAF_PRIORITY: String(node.candidatePriority),
     PGAF_QUORUM: String(node.replicationQuorum),
@@ -193,8 +193,8 @@ function service(
 ): Service {
   const contentBy = (way: PasswordsBy) => withoutVariables(contentOf(cluster, container, role, way));
   // Compose's own hash is not usable: it also changes with variables that matter only at registration, and with how passwords are passed.
-  const madeOf = hashOf(JSON.stringify(contentBy('environment'), lasting));
-  return {...contentBy('file'), labels: {'gate.sh': gateMark, [madeOfLabel]: madeOf}};
+  const configurationHash = hashOf(JSON.stringify(contentBy('environment'), lasting));
+  return {...contentBy('file'), labels: {'gate.sh': gateMark, [configurationLabel]: configurationHash}};
 }
 
 /**

@@ -4,7 +4,7 @@ import type {DesiredCluster} from './desired-cluster.ts';
 export const signature = 'written by `pgaf bootstrap`';
 
 /** The label with a hash of the service that a container was made from. */
-export const madeOfLabel = 'pgaf.made-of';
+export const configurationLabel = 'pgaf.made-of';
 
 /** What Compose accepts as the name of a project, in words. */
 export const projectNameRule = 'lower-case letters, digits, `-` and `_`, and a letter or digit at the beginning';

@@ -1,14 +1,14 @@
 import {parse} from 'yaml';
 
-export type Service = Readonly<Record<string, unknown>>;
+export type ComposeService = Readonly<Record<string, unknown>>;
 
 /** One service of a Compose file; empty where the file cannot be read, or has no such service. */
-export function serviceIn(file: string, container: string): Service {
+export function serviceIn(file: string, container: string): ComposeService {
   return recordOf(recordOf(contentOf(file).services)[container]);
 }
 
 /** What a Compose file says; nothing where it cannot be read. */
-export function contentOf(file: string): Service {
+export function contentOf(file: string): ComposeService {
   try {
     return recordOf(parse(file));
   } catch {
@@ -16,6 +16,6 @@ export function contentOf(file: string): Service {
   }
 }
 
-export function recordOf(value: unknown): Service {
+export function recordOf(value: unknown): ComposeService {
   return typeof value === 'object' && value !== null ? {...value} : {};
 }

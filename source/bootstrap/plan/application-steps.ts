@@ -9,7 +9,7 @@ import {
 import {type DesiredCluster, type DesiredNode, databasesOf, folderOn, hostsOf} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {dockerOn, isToCome, type Part, type SurveyedServers, serverOf} from './server-steps.ts';
+import {dockerOn, isToCome, type Part, type SurveyedServers, serverSurveyOf} from './server-steps.ts';
 import type {BootstrapStep} from './step.ts';
 
 type ApplicationFileStep = BootstrapStep & {kind: 'application'};
@@ -23,7 +23,7 @@ export function databaseSteps(
 ): Part {
   const exists: string[] = [];
   const steps: BootstrapStep[] = [];
-  const server = serverOf(found, primary);
+  const server = serverSurveyOf(found, primary);
   // Only a running server can tell whether existing data has the user, so that is planned once the server runs.
   const hasData = found.surveys.find(({host}) => host === primary.host)?.volumes.get(primary.container)?.hasData;
   if (server === undefined && (hasData === true || !isToCome(cluster, primary, found))) return {exists, steps};

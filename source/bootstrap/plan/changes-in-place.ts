@@ -1,5 +1,5 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
-import {monitorPlace} from '../files/compose-file.ts';
+import {monitorAddress} from '../files/compose-file.ts';
 import {isOwn} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {withMask} from '../files/host-based-access.ts';
@@ -19,13 +19,13 @@ type InPlace = {
 /** The steps for a node whose monitor has a new address: its keeper and its pg_hba.conf get that address (R46). */
 export function reachMonitorSteps({cluster, surveys, monitor, docker}: InPlace, node: DesiredNode): BootstrapStep[] {
   const place = registrationOf(cluster, surveys, node)?.place;
-  const wanted = monitorPlace(cluster);
-  if (place === undefined || place === 'disabled' || addressOf(place) === addressOf(wanted)) return [];
+  const wanted = monitorAddress(cluster);
+  if (place === undefined || place === 'disabled' || addressPart(place) === addressPart(wanted)) return [];
   if (nodeOf(monitor, node.container) === undefined) return [];
   return [
     {
       ...{kind: 'command', host: node.host},
-      title: `${node.container} connects to the monitor at ${addressOf(wanted)}, no longer at ${addressOf(place)}`,
+      title: `${node.container} connects to the monitor at ${addressPart(wanted)}, no longer at ${addressPart(place)}`,
       argv: [
         ...[...docker(node.host), 'exec', node.container, 'sh', '-c', reachMonitorScript, 'follow'],
         ...[wanted, withMask(cluster.monitor.address)],
@@ -142,7 +142,7 @@ const reachMonitorScript = [
 ].join('\n');
 
 /** Host and port of a place such as `10.0.0.13:6000/pg_auto_failover?sslmode=require`. */
-export function addressOf(place: string): string {
+export function addressPart(place: string): string {
   return place.split('/')[0] ?? place;
 }
 

@@ -27,7 +27,7 @@ type Facts = {
   hosts: readonly HostSnapshot[];
 };
 
-export type Look = {
+export type CheckedPlan = {
   /** The desired cluster, with the addresses that it is registered with. */
   cluster: DesiredCluster;
   /** Containers that the configuration has at another address. */
@@ -47,7 +47,7 @@ export function checksAndPlan(
   choices: BootstrapChoices,
   docker: ReadonlyMap<string, readonly string[]>,
   fresh: FreshSecrets,
-): Look {
+): CheckedPlan {
   const {replace, rebuildMonitor} = choices;
   const {cluster: registered, others} = asRegistered(configured, {surveys, monitor}, choices);
   const cluster = withFoundAccess(registered, surveys, monitor, choices);

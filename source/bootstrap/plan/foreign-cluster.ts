@@ -1,7 +1,7 @@
 import {matchNodes} from '../../cluster/analysis/match-nodes.ts';
 import type {HostSnapshot, MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {shownCommand} from '../../ssh/quote.ts';
-import {failed, type HostCheck} from '../checks/host-check.ts';
+import {failedCheck, type HostCheck} from '../checks/host-check.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import type {ContainerSurvey, HostSurvey} from '../survey/host/facts.ts';
 import type {BootstrapPlan} from './plan.ts';
@@ -32,7 +32,7 @@ export function foreignCheck(containers: readonly ForeignContainer[]): readonly 
   if (first === undefined) return [];
   const names = containers.map(({wanted}) => `${wanted.container} on ${wanted.host}`).join(', ');
   return [
-    failed(
+    failedCheck(
       first.wanted.host,
       'created-by-pgaf',
       'pgaf created this cluster',

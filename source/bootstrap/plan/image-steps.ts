@@ -3,7 +3,7 @@ import {imageNeeds} from '../checks/software-check.ts';
 import {type DesiredCluster, hostsOf} from '../files/desired-cluster.ts';
 import {buildWords, dockerfile} from '../files/own-image.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {lookIntoImage} from '../survey/image/software.ts';
+import {imageSurveyCommand} from '../survey/image/software.ts';
 import type {BootstrapStep} from './step.ts';
 
 /** The steps that bring the image to the hosts that lack it. It is pulled or built, checked, and then copied to the others. */
@@ -38,7 +38,7 @@ export function imageSteps(
         kind: 'check-image',
         host,
         needs: imageNeeds(cluster, surveys),
-        argv: lookIntoImage(docker(host), image),
+        argv: imageSurveyCommand(docker(host), image),
       }),
     ),
     ...ways.flatMap(({host, source}): readonly BootstrapStep[] =>

@@ -1,6 +1,6 @@
 import {current} from '../../cluster/sample.ts';
 import type {HostSnapshot, MonitorReading, PostgresReading} from '../../cluster/snapshot.ts';
-import {monitorPlace} from '../files/compose-file.ts';
+import {monitorAddress} from '../files/compose-file.ts';
 import {isOwn} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {withMask} from '../files/host-based-access.ts';
@@ -11,7 +11,7 @@ import type {BootstrapStep} from './step.ts';
 import {monitorProof} from './step-proof.ts';
 
 /** A running node whose creation is complete, with the reading of its PostgreSQL. It may or may not have a monitor. */
-export type MadeNode = {
+export type CreatedNode = {
   node: DesiredNode;
   registration: Registration;
   postgres: PostgresReading | undefined;
@@ -25,7 +25,7 @@ export function nodesWithoutMonitor(
   surveys: readonly HostSurvey[],
   monitor: MonitorReading | undefined,
   hosts: readonly HostSnapshot[],
-): readonly MadeNode[] {
+): readonly CreatedNode[] {
   const made = cluster.nodes.flatMap(node => {
     const survey = surveys.find(({host}) => host === node.host);
     const registration = survey?.containers.get(node.container)?.registration;
@@ -41,10 +41,10 @@ export function nodesWithoutMonitor(
 }
 
 /** Detaches the nodes from the old monitor before the new one starts, the primary last. PostgreSQL keeps running (R22). */
-export function leavingSteps(
+export function leaveMonitorSteps(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
-  found: readonly MadeNode[],
+  found: readonly CreatedNode[],
   docker: (host: string) => readonly string[],
 ): readonly BootstrapStep[] {
   const former = found.length === 0 ? undefined : formerMonitor(cluster, surveys);
@@ -85,7 +85,7 @@ export function leavingSteps(
 export function registeringSteps(
   cluster: DesiredCluster,
   monitor: MonitorReading | undefined,
-  found: readonly MadeNode[],
+  found: readonly CreatedNode[],
   docker: (host: string) => readonly string[],
 ): readonly BootstrapStep[] {
   const {host, container, port} = cluster.monitor;
@@ -111,7 +111,7 @@ export function registeringSteps(
         ...{kind: 'command', host: node.host, title: `register ${node.container} with ${container}`},
         argv: [
           ...[...docker(node.host), 'exec', node.container, 'sh', '-c', registeringScript, 'register'],
-          ...[monitorPlace(cluster), withMask(cluster.monitor.address)],
+          ...[monitorAddress(cluster), withMask(cluster.monitor.address)],
         ],
         serves: node.container,
       },
@@ -126,11 +126,11 @@ const registeringScript = ['set -e', letMonitorIn, 'pg_autoctl enable monitor "p
   '\n',
 );
 
-export function primariesAmong(found: readonly MadeNode[]): readonly MadeNode[] {
+export function primariesAmong(found: readonly CreatedNode[]): readonly CreatedNode[] {
   return found.filter(({postgres}) => postgres?.inRecovery === false);
 }
 
-export function standbysAmong(found: readonly MadeNode[]): readonly MadeNode[] {
+export function standbysAmong(found: readonly CreatedNode[]): readonly CreatedNode[] {
   return found.filter(({postgres}) => postgres?.inRecovery !== false);
 }
 

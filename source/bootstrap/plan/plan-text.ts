@@ -107,7 +107,7 @@ export function nothingToDo({renewals, drift}: BootstrapPlan): string {
 }
 
 /** What exists, what would be created or changed and how, which containers have to be replaced, and other differences. */
-export function planLines({exists, steps, renewals, drift, notes = []}: BootstrapPlan): readonly string[] {
+export function bootstrapPlanLines({exists, steps, renewals, drift, notes = []}: BootstrapPlan): readonly string[] {
   return [
     ...exists.map(what => `  = ${what}`),
     ...steps.flatMap((step, index) => [

@@ -23,7 +23,7 @@ import {followPrimarySteps, moveNodeSteps, reachMonitorSteps} from './changes-in
 import {driftOf, strayRemovals} from './drift.ts';
 import {failoverSteps} from './failover-steps.ts';
 import {imageSteps} from './image-steps.ts';
-import {leavingSteps, type MadeNode, registeringSteps} from './monitor-rebuild.ts';
+import {type CreatedNode, leaveMonitorSteps, registeringSteps} from './monitor-rebuild.ts';
 import {type Renewal, renewalsOf} from './renewals.ts';
 import {routerSteps} from './router-steps.ts';
 import {folderSteps, formationSteps, hbaSteps, type Part, parameterSteps} from './server-steps.ts';
@@ -51,7 +51,7 @@ export function planBootstrap(
   monitor: MonitorReading | undefined,
   docker: ReadonlyMap<string, readonly string[]>,
   fresh: FreshSecrets,
-  withoutMonitor: readonly MadeNode[] = [],
+  withoutMonitor: readonly CreatedNode[] = [],
 ): BootstrapPlan {
   const cluster = asEncryptedNow(wanted, surveys);
   const exists: string[] = [];
@@ -118,7 +118,7 @@ export function planBootstrap(
     const argv = [...dockerOn(host), 'exec', '-i', container, ...psql];
     steps.push({kind: 'password', host, role, argv, password: text});
   };
-  steps.push(...leavingSteps(cluster, surveys, withoutMonitor, dockerOn));
+  steps.push(...leaveMonitorSteps(cluster, surveys, withoutMonitor, dockerOn));
   // With bridge networking, the monitor admits nobody from outside until its pg_hba.conf is written.
   const formation = formationSteps(cluster, found);
   const access = hbaSteps(cluster, cluster.monitor, found);
@@ -192,7 +192,7 @@ export function planBootstrap(
 function primaryAmong(
   cluster: DesiredCluster,
   monitor: MonitorReading | undefined,
-  withoutMonitor: readonly MadeNode[],
+  withoutMonitor: readonly CreatedNode[],
 ): DesiredNode | undefined {
   const writing = withoutMonitor.find(takesWrites);
   if (writing !== undefined) return writing.node;
@@ -200,7 +200,7 @@ function primaryAmong(
   return cluster.nodes.find(node => node.container === name) ?? cluster.nodes[0];
 }
 
-function takesWrites({postgres}: MadeNode): boolean {
+function takesWrites({postgres}: CreatedNode): boolean {
   return postgres?.inRecovery === false;
 }
 

@@ -1,11 +1,11 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {shownCommand} from '../../ssh/quote.ts';
-import {failed, type HostCheck, passed} from '../checks/host-check.ts';
-import {composeCommand, monitorPlace} from '../files/compose-file.ts';
+import {failedCheck, type HostCheck, passed} from '../checks/host-check.ts';
+import {composeCommand, monitorAddress} from '../files/compose-file.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {HostSurvey, Registration} from '../survey/host/facts.ts';
-import {addressOf} from './changes-in-place.ts';
-import {formerMonitor, type MadeNode, monitorIsLost, primariesAmong, standbysAmong} from './monitor-rebuild.ts';
+import {addressPart} from './changes-in-place.ts';
+import {type CreatedNode, formerMonitor, monitorIsLost, primariesAmong, standbysAmong} from './monitor-rebuild.ts';
 
 /**
  * Fails for each stopped node of a cluster whose monitor is lost, because pgaf has to ask every PostgreSQL whether it is the primary. Once the
@@ -23,7 +23,7 @@ export function downNodeChecks(
     const found = survey.containers.get(container);
     const compose = composeCommand(cluster, host, survey.compose ?? ['docker', 'compose']);
     return [
-      failed(
+      failedCheck(
         host,
         `down-${container}`,
         `${container} runs, so that it can be registered with a new monitor`,
@@ -42,7 +42,7 @@ function patienceWords({settings}: DesiredCluster): string {
 export function rebuildChecks(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
-  found: readonly MadeNode[],
+  found: readonly CreatedNode[],
   wanted: boolean,
 ): readonly HostCheck[] {
   const {host, container} = cluster.monitor;
@@ -52,18 +52,18 @@ export function rebuildChecks(
     const title = `${container} knows the nodes that run`;
     return [
       living === undefined
-        ? failed(
+        ? failedCheck(
             host,
             'monitor',
             title,
             `${container} is lost with its data, and nodes are running`,
             '`pgaf bootstrap --rebuild-monitor` creates it again and registers them; writes continue',
           )
-        : failed(
+        : failedCheck(
             host,
             'monitor',
             title,
-            `the nodes are registered with the monitor at ${addressOf(living.registration.place)}`,
+            `the nodes are registered with the monitor at ${addressPart(living.registration.place)}`,
             '`pgaf bootstrap --rebuild-monitor` moves it here: it stops the other one, creates this one and registers them; writes continue',
           ),
     ];
@@ -76,10 +76,10 @@ export function rebuildChecks(
   ];
 }
 
-function answersItself(cluster: DesiredCluster, {node, postgres}: MadeNode): HostCheck {
+function answersItself(cluster: DesiredCluster, {node, postgres}: CreatedNode): HostCheck {
   const title = `PostgreSQL of ${node.container} answers`;
   return postgres === undefined
-    ? failed(
+    ? failedCheck(
         node.host,
         `answers-${node.container}`,
         title,
@@ -89,13 +89,13 @@ function answersItself(cluster: DesiredCluster, {node, postgres}: MadeNode): Hos
     : passed(node.host, `answers-${node.container}`, title, postgres.inRecovery ? 'a standby' : 'it accepts writes');
 }
 
-function onePrimary(found: readonly MadeNode[], host: string): HostCheck {
+function onePrimary(found: readonly CreatedNode[], host: string): HostCheck {
   const title = 'one node takes the writes';
   const primaries = primariesAmong(found);
   const names = primaries.map(({node}) => node.container).join(' and ');
   return primaries.length === 1
     ? passed(host, 'one-primary', title, names)
-    : failed(
+    : failedCheck(
         host,
         'one-primary',
         title,
@@ -107,7 +107,7 @@ function onePrimary(found: readonly MadeNode[], host: string): HostCheck {
 }
 
 /** Each standby must have the history of this primary, or it could not follow it. */
-function followers(found: readonly MadeNode[]): readonly HostCheck[] {
+function followers(found: readonly CreatedNode[]): readonly HostCheck[] {
   const primary = primariesAmong(found)[0]?.postgres;
   if (primary === undefined) return [];
   return standbysAmong(found).flatMap(({node, postgres}) => {
@@ -123,7 +123,7 @@ function followers(found: readonly MadeNode[]): readonly HostCheck[] {
       return [{...passed(node.host, id, title, evidence), result: streams ? ('pass' as const) : ('warn' as const)}];
     }
     return [
-      failed(
+      failedCheck(
         node.host,
         id,
         title,
@@ -138,16 +138,16 @@ function followers(found: readonly MadeNode[]): readonly HostCheck[] {
 function others(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
-  found: readonly MadeNode[],
+  found: readonly CreatedNode[],
 ): readonly HostCheck[] {
   const title = 'no other monitor answers, or it can be stopped';
   const living = found.find(({registration}) => registration.answers && !isHere(cluster, registration));
   if (living === undefined) return [passed(cluster.monitor.host, 'other-monitor', title, 'none does')];
   const former = formerMonitor(cluster, surveys);
-  const place = addressOf(living.registration.place);
+  const place = addressPart(living.registration.place);
   return [
     former === undefined
-      ? failed(
+      ? failedCheck(
           cluster.monitor.host,
           'other-monitor',
           title,
@@ -159,5 +159,5 @@ function others(
 }
 
 function isHere(cluster: DesiredCluster, {place}: Registration): boolean {
-  return addressOf(place) === addressOf(monitorPlace(cluster));
+  return addressPart(place) === addressPart(monitorAddress(cluster));
 }

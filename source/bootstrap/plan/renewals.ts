@@ -1,8 +1,8 @@
 import {primaryOf} from '../../actions/checks/cluster-facts.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {composeFile, registrationOnly} from '../files/compose-file.ts';
-import {isOwn, madeOfLabel} from '../files/compose-project.ts';
-import {recordOf, type Service, serviceIn} from '../files/compose-services.ts';
+import {configurationLabel, isOwn} from '../files/compose-project.ts';
+import {type ComposeService, recordOf, serviceIn} from '../files/compose-services.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {passwordMount} from '../files/password-file.ts';
 import type {ContainerSurvey, HostSurvey} from '../survey/host/facts.ts';
@@ -69,15 +69,15 @@ function reasonOf(
 }
 
 /** The service without the way in which it gets its passwords: no container is recreated only for that. */
-function withoutPasswords({env_file: _, volumes, ...service}: Service): Service {
+function withoutPasswords({env_file: _, volumes, ...service}: ComposeService): ComposeService {
   return {...service, volumes: Array.isArray(volumes) ? volumes.filter(each => each !== passwordMount) : volumes};
 }
 
-const noReason = [madeOfLabel, 'PGAF_DATABASE', ...registrationOnly];
+const noReason = [configurationLabel, 'PGAF_DATABASE', ...registrationOnly];
 
 /** The keys in which two Compose services differ. For `environment` and `labels`, the names of the differing entries. */
-function differences(one: Service, other: Service): readonly string[] {
-  const differ = (a: Service, b: Service) =>
+function differences(one: ComposeService, other: ComposeService): readonly string[] {
+  const differ = (a: ComposeService, b: ComposeService) =>
     [...new Set([...Object.keys(a), ...Object.keys(b)])].filter(
       key => !noReason.includes(key) && JSON.stringify(a[key]) !== JSON.stringify(b[key]),
     );

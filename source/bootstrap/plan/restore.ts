@@ -4,7 +4,7 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {literal} from '../../text/quoting.ts';
 import {size} from '../../text/size.ts';
 import {interruptedRestoreId} from '../checks/container-checks.ts';
-import {failed, type HostCheck, passed} from '../checks/host-check.ts';
+import {failedCheck, type HostCheck, passed} from '../checks/host-check.ts';
 import {expectedVersions} from '../checks/software-check.ts';
 import {home} from '../files/compose-file.ts';
 import {projectName} from '../files/compose-project.ts';
@@ -74,7 +74,13 @@ function emptyCheck(
   const [id, title] = ['restore', 'the backup does not replace any data'];
   const remedy = `to replace all of its data, delete the cluster first: \`pgaf bootstrap --teardown ${cluster.name}\``;
   if (hasData && cluster.nodes.every(node => isMember(monitor, node)))
-    return failed(first.host, id, title, `${cluster.name} was restored from this backup already, and runs`, remedy);
+    return failedCheck(
+      first.host,
+      id,
+      title,
+      `${cluster.name} was restored from this backup already, and runs`,
+      remedy,
+    );
   if (hasData) return passed(first.host, id, title, 'the data of this backup is there: the bootstrap continues');
   const [taken] = surveys.flatMap(({host, containers, volumes}) => [
     ...[...containers].map(([container, {state}]) => ({host, what: `the container ${container} (${state})`})),
@@ -85,7 +91,13 @@ function emptyCheck(
     }),
   ]);
   if (taken === undefined) return passed(first.host, id, title, 'no host has data of the cluster');
-  return failed(taken.host, id, title, `there is ${taken.what}: a backup is restored only into a new cluster`, remedy);
+  return failedCheck(
+    taken.host,
+    id,
+    title,
+    `there is ${taken.what}: a backup is restored only into a new cluster`,
+    remedy,
+  );
 }
 
 function versionChecks(
@@ -100,7 +112,7 @@ function versionChecks(
   const own = ownImages.find(each => each.postgres === wanted);
   const fault = `the backup is of PostgreSQL ${wanted}, and the image ${cluster.image} has PostgreSQL ${postgres}`;
   const remedy = `write an \`image\` with PostgreSQL ${wanted} in the configuration${own === undefined ? '' : `, such as ${own.name}`}`;
-  return [failed(host, 'restore-version', 'the image can read the backup', fault, remedy)];
+  return [failedCheck(host, 'restore-version', 'the image can read the backup', fault, remedy)];
 }
 
 function roomChecks(
@@ -115,7 +127,7 @@ function roomChecks(
     const evidence = `${size(freeBytes)} free, the backup needs ${size(needed)}`;
     return freeBytes >= needed
       ? [passed(host, 'restore-room', title, evidence)]
-      : [failed(host, 'restore-room', title, evidence, 'make room, or add a disk')];
+      : [failedCheck(host, 'restore-room', title, evidence, 'make room, or add a disk')];
   });
 }
 

@@ -3,7 +3,7 @@ import {type RouterSettings, routerContainer} from '../../config/router-settings
 import {fewNames} from '../../text/words.ts';
 import {applicationPassword} from '../files/application.ts';
 import {composeCommand, routerLabel} from '../files/compose-file.ts';
-import {madeOfLabel} from '../files/compose-project.ts';
+import {configurationLabel} from '../files/compose-project.ts';
 import {type DesiredCluster, type DesiredNode, folderOn} from '../files/desired-cluster.ts';
 import {buildWords, dockerfile, ownImageNamed} from '../files/own-image.ts';
 import {routerHosts, routerRole} from '../files/router/cluster-routers.ts';
@@ -11,7 +11,7 @@ import {routerFileNames, routerLogin, routerLoginFile} from '../files/router/rou
 import {type FreshSecrets, scramVerifier} from '../files/secrets.ts';
 import {writeCommand} from '../files/write-file.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {dockerOn, type Part, type SurveyedServers, serverOf} from './server-steps.ts';
+import {dockerOn, type Part, type SurveyedServers, serverSurveyOf} from './server-steps.ts';
 import type {BootstrapStep} from './step.ts';
 
 /** `first`: the steps that come before the Compose file. Compose refuses every command while a file that it names is missing. */
@@ -34,7 +34,7 @@ export function routerSteps(
   const login = routerLogin({database: 'postgres', user: routerRole, password, sslMode: 'prefer'});
   const runs = (survey: HostSurvey) => survey.router?.container?.state === 'running';
   const isCurrent = ({host, router: made}: HostSurvey) =>
-    made?.container?.labels?.[madeOfLabel] === routerLabel(cluster, router, host) &&
+    made?.container?.labels?.[configurationLabel] === routerLabel(cluster, router, host) &&
     made.container.imageId === made.imageId &&
     made.login === login;
   const mayStop = cluster.access?.mayStopRouters === true;
@@ -43,7 +43,7 @@ export function routerSteps(
   // A router that keeps running has the password that its file had.
   const needsLogin = (survey: HostSurvey) =>
     due.includes(survey) ? survey.router?.login !== login : survey.router?.login === undefined && kept !== undefined;
-  const hasRole = serverOf(found, primary)?.roles.includes(routerRole) === true;
+  const hasRole = serverSurveyOf(found, primary)?.roles.includes(routerRole) === true;
   const verifier = scramVerifier(password, derived('salt').subarray(0, 16));
   return {
     exists: surveys.filter(survey => runs(survey) && isCurrent(survey)).map(({host}) => `${host}: the router runs`),

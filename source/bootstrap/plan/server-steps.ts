@@ -6,7 +6,7 @@ import type {HostSurvey} from '../survey/host/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {notedText, notesFor, setParametersScript} from '../survey/noted-parameters.ts';
 import type {ServerSurvey} from '../survey/server.ts';
-import {configurationLines} from '../survey/try-parameters.ts';
+import {parameterLines} from '../survey/try-parameters.ts';
 import {abandonedParameters, alterSystem, changedParameters, restartForParametersScript} from './server-parameters.ts';
 import type {BootstrapStep} from './step.ts';
 
@@ -62,7 +62,7 @@ const createFormationScript = [
 /** The steps that add the missing lines to pg_hba.conf of a container. The monitor's file is written before anybody can connect to it over the network. */
 export function hbaSteps(cluster: DesiredCluster, container: DesiredContainer, found: SurveyedServers): Part {
   const lines = hbaLines(cluster, container);
-  const server = serverOf(found, container);
+  const server = serverSurveyOf(found, container);
   const what = `pg_hba.conf of ${container.container}`;
   if (server === undefined && !isToCome(cluster, container, found)) return nothing;
   const mayClose =
@@ -92,7 +92,7 @@ export function parameterSteps(
   lowers = false,
 ): Part {
   const {parameters} = cluster.settings;
-  const server = serverOf(found, node);
+  const server = serverSurveyOf(found, node);
   if (server === undefined && !isToCome(cluster, node, found)) return nothing;
   const alone = isAlone(cluster, node, found);
   const restarts = alone || lowers;
@@ -123,7 +123,7 @@ export function parameterSteps(
     ],
     argv: [
       ...[...exec, 'sh', '-c', setParametersScript, 'parameters', String(node.port)],
-      ...[notedText(before), notedText(after), configurationLines(changed), ...reset.map(({name}) => name)],
+      ...[notedText(before), notedText(after), parameterLines(changed), ...reset.map(({name}) => name)],
     ],
     input: [
       ...changed.map(({name, to}) => alterSystem(name, to)),
@@ -144,7 +144,10 @@ export function parameterSteps(
 
 const nothing: Part = {exists: [], steps: []};
 
-export function serverOf({surveys}: SurveyedServers, {host, container}: DesiredContainer): ServerSurvey | undefined {
+export function serverSurveyOf(
+  {surveys}: SurveyedServers,
+  {host, container}: DesiredContainer,
+): ServerSurvey | undefined {
   return surveys.find(survey => survey.host === host)?.servers.get(container);
 }
 
@@ -164,7 +167,7 @@ function isAlone({nodes}: DesiredCluster, node: DesiredNode, found: SurveyedServ
   const {monitor} = found;
   if (nodes[0]?.container !== node.container) return false;
   // While the monitor is silent, the other nodes are unknown. Then only a node that has yet to be created counts as alone.
-  return monitor?.nodes.every(({name}) => name === node.container) ?? serverOf(found, node) === undefined;
+  return monitor?.nodes.every(({name}) => name === node.container) ?? serverSurveyOf(found, node) === undefined;
 }
 
 export function dockerOn(docker: SurveyedServers['docker'], host: string): readonly string[] {

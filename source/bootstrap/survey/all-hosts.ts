@@ -5,7 +5,7 @@ import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {BootstrapChoices} from '../files/choices.ts';
 import {type DesiredCluster, desiredCluster, hostsOf} from '../files/desired-cluster.ts';
 import {ownImageNamed} from '../files/own-image.ts';
-import {isMadeOf} from './compose-match.ts';
+import {matchesConfiguration} from './compose-match.ts';
 import type {ContainerSurvey, HostSurvey} from './host/facts.ts';
 import {notConnected, surveyHost} from './host/host.ts';
 import {surveyNeighbours} from './host/neighbours.ts';
@@ -105,7 +105,9 @@ function compared(
 /** Marks the containers that match the present Compose file. That file is generated with the addresses that the cluster is registered with. */
 function comparedWith(cluster: DesiredCluster, surveys: readonly HostSurvey[]): readonly HostSurvey[] {
   const compare = (name: string, found: ContainerSurvey, {servers}: HostSurvey): ContainerSurvey =>
-    found.isCurrent === undefined ? found : {...found, isCurrent: isMadeOf(cluster, name, found, servers.get(name))};
+    found.isCurrent === undefined
+      ? found
+      : {...found, isCurrent: matchesConfiguration(cluster, name, found, servers.get(name))};
   return surveys.map(survey => ({
     ...survey,
     containers: new Map([...survey.containers].map(([name, found]) => [name, compare(name, found, survey)])),

@@ -7,7 +7,7 @@ import type {ServerSurvey} from './server.ts';
  * Whether a container was created from the present Compose file. The application's database matters only while a node is created, so adding or
  * renaming a database needs no new container.
  */
-export function isMadeOf(
+export function matchesConfiguration(
   cluster: DesiredCluster,
   container: string,
   {labels}: Pick<ContainerSurvey, 'labels'>,

@@ -11,7 +11,7 @@ import {routerContainer, routerSchema} from '../../config/router-settings.ts';
 import {applicationFileName, applicationValue} from '../files/application.ts';
 import {certificatesIn} from '../files/certificates.ts';
 import {home, isFileOf} from '../files/compose-file.ts';
-import {recordOf, type Service, serviceIn} from '../files/compose-services.ts';
+import {type ComposeService, recordOf, serviceIn} from '../files/compose-services.ts';
 import {shmSizeOn} from '../files/container-memory.ts';
 import {accessIn, isRouterLine, linesIn} from '../files/host-based-access.ts';
 import {routerKey} from '../files/router/cluster-routers.ts';
@@ -30,7 +30,7 @@ export function readBack(
   surveys: readonly HostSurvey[],
   monitor: MonitorReading | undefined,
 ): ClusterConfiguration | undefined {
-  const serviceOf = (host: string, container: string | undefined): Service => {
+  const serviceOf = (host: string, container: string | undefined): ComposeService => {
     const file = surveys.find(each => each.host === host)?.files.get('docker-compose.yml') ?? '';
     return container !== undefined && isFileOf(configuration, file) ? serviceIn(file, container) : {};
   };
@@ -85,7 +85,7 @@ function storageOf(found: string | undefined, usual: string): {storage?: Storage
   return {storage: found.startsWith('/') ? {path: found} : {volume: found}};
 }
 
-function containerSettings(service: Service, {host, memoryBytes}: HostSurvey): BootstrapSettings {
+function containerSettings(service: ComposeService, {host, memoryBytes}: HostSurvey): BootstrapSettings {
   const {PGAF_AUTHENTICATION: method, PGAF_PATIENCE: patience, LC_COLLATE: locale} = recordOf(service.environment);
   const {mem_limit: memory, shm_size: shmSize} = service;
   const mounts = volumesOf(service)
@@ -104,12 +104,12 @@ function containerSettings(service: Service, {host, memoryBytes}: HostSurvey): B
   return typeof shmSize === 'string' && shmSize !== usual ? {...settings, shmSize} : settings;
 }
 
-function volumesOf({volumes}: Service): readonly string[] {
+function volumesOf({volumes}: ComposeService): readonly string[] {
   return Array.isArray(volumes) ? volumes.map(String) : [];
 }
 
 /** The `ssl` setting according to the Compose file. Used when no node of the cluster runs. */
-function sslIn(service: Service): BootstrapSettings['ssl'] {
+function sslIn(service: ComposeService): BootstrapSettings['ssl'] {
   const options = String(recordOf(service.environment).PGAF_SSL);
   if (options.includes('--no-ssl')) return 'none';
   return (['verify-ca', 'verify-full'] as const).find(mode => options.includes(mode)) ?? 'self-signed';

@@ -1,10 +1,10 @@
 import {isIP} from 'node:net';
+import {isLoopback} from '../../cluster/setup/network.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import type {BootstrapChoices} from '../files/choices.ts';
 import {recordOf, serviceIn} from '../files/compose-services.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import type {HostSurvey} from './host/facts.ts';
-import {isLoopback} from './host/peers.ts';
 import {lostNodes, nodeOf} from './membership.ts';
 import {neverStarted} from './never-started.ts';
 

@@ -4,7 +4,7 @@ import {parameterWords} from '../../config/schema/server-parameters.ts';
 export const withoutLibraries = 'PGOPTIONS=-c session_preload_libraries= -c local_preload_libraries=';
 
 /** Parameters as postgresql.conf has them, a line each. */
-export function configurationLines(parameters: readonly {name: string; to: string}[]): string {
+export function parameterLines(parameters: readonly {name: string; to: string}[]): string {
   return parameters
     .map(({name, to}) => `${name} = '${listed(name, to).replaceAll('\\', '\\\\').replaceAll("'", "''")}'\n`)
     .join('');

@@ -1,7 +1,7 @@
 import type {ReplicationState} from '../replication-state.ts';
 import type {MonitorMessage} from '../snapshot.ts';
 import {type Group, type GroupNode, reports} from './group.ts';
-import {canBePromoted, isMissing} from './tolerance.ts';
+import {canBePromoted, isMissingNode} from './tolerance.ts';
 
 /** An election: the monitor looks for the standby to promote. */
 export type Election = {
@@ -63,7 +63,7 @@ export type Obstacle = {kind: 'silent' | 'maintenance' | 'too-few'; nodes: reado
 export function electionObstacle(group: Group): Obstacle | undefined {
   const others = group.nodes.filter(node => node !== group.primary && node.rowCurrent && !isGivenUp(node));
   if (others.length < 2) return undefined;
-  const silent = others.filter(node => isVoter(node) && isMissing(node));
+  const silent = others.filter(node => isVoter(node) && isMissingNode(node));
   if (silent.length > 0) return {kind: 'silent', nodes: silent};
   const voters = others.filter(node => isVoter(node) && reports(node));
   if (group.numberSyncStandbys === 0 || voters.length > group.numberSyncStandbys) return undefined;

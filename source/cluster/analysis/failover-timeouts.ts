@@ -100,7 +100,7 @@ export function outageSeconds(timeouts: MonitorTimeouts): number {
 }
 
 /** `about 55 s`: the time without writes after the primary is lost. */
-export function outageWords(settings: MonitorSettings): string {
+export function failoverTimeWords(settings: MonitorSettings): string {
   return `about ${duration(outageSeconds(monitorTimeouts(settings)))}`;
 }
 

@@ -4,7 +4,7 @@ import {defaultMonitorSettings, type MonitorSettings} from '../snapshot.ts';
 import type {Evidence, NodeEvidence} from './evidence.ts';
 import {isOfAnotherCluster} from './other-cluster.ts';
 import {commitsWait, type SynchronousReplication, synchronousReplication} from './synchronous.ts';
-import {freshReportSeconds, hasStopped, isBeingDemoted, type WriteProof, writeProof} from './writable.ts';
+import {hasStopped, isBeingDemoted, staleReportSeconds, type WriteProof, writeProof} from './writable.ts';
 
 /** A node, with pgaf's conclusion on whether it accepts writes. */
 export type GroupNode = NodeEvidence & {proof: WriteProof};
@@ -114,5 +114,5 @@ function primaryOf(
 /** Whether the keeper of a node reports to the monitor. A fresh report does not count if the container has stopped or the machine is gone. */
 export function reports(node: GroupNode): boolean {
   if (node.gone !== null || hasStopped(node)) return false;
-  return node.reportAge !== null && node.reportAge <= freshReportSeconds;
+  return node.reportAge !== null && node.reportAge <= staleReportSeconds;
 }

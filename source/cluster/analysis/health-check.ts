@@ -17,7 +17,10 @@ const punctualSeconds = 4;
 const settledSeconds = 15;
 
 /** The monitor cannot connect to PostgreSQL of this node, whose own pg_autoctl reports that it runs (R26). */
-export function isRefused(row: MonitorNode, {reportAge, stateAge}: {reportAge: number; stateAge: number}): boolean {
+export function refusesHealthCheck(
+  row: MonitorNode,
+  {reportAge, stateAge}: {reportAge: number; stateAge: number},
+): boolean {
   return (
     row.health === 'bad' &&
     row.postgresRunning &&
@@ -29,5 +32,7 @@ export function isRefused(row: MonitorNode, {reportAge, stateAge}: {reportAge: n
 
 /** The nodes whose PostgreSQL runs but fails the monitor's health check (R26). */
 export function refusedNodes({nodes}: MonitorReading): readonly MonitorNode[] {
-  return nodes.filter(node => isRefused(node, {reportAge: node.reportAgeSeconds, stateAge: node.stateAgeSeconds}));
+  return nodes.filter(node =>
+    refusesHealthCheck(node, {reportAge: node.reportAgeSeconds, stateAge: node.stateAgeSeconds}),
+  );
 }

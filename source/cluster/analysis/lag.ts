@@ -1,7 +1,7 @@
 import {lsnDistance} from '../lsn.ts';
 import type {ReplicationRow} from '../snapshot.ts';
 import type {NodeEvidence} from './evidence.ts';
-import {freshReportSeconds} from './writable.ts';
+import {staleReportSeconds} from './writable.ts';
 
 /** Replay lag of a standby against its primary; null is "not known", never 0. */
 export type Lag = {
@@ -90,7 +90,7 @@ function lagFromItself(node: NodeEvidence, primary: NodeEvidence): Lag | undefin
 
 function lagFromMonitor(node: NodeEvidence, primary: NodeEvidence): Lag | undefined {
   const fresh = [node, primary].every(
-    each => each.rowCurrent && each.reportAge !== null && each.reportAge <= freshReportSeconds,
+    each => each.rowCurrent && each.reportAge !== null && each.reportAge <= staleReportSeconds,
   );
   const ahead = primary.row?.lsn;
   const received = node.row?.lsn;

@@ -1,6 +1,6 @@
 import type {FindingCode} from '../codes/finding-code.ts';
 import {containerWord, execCommand, portOptions} from '../remedies/exec-command.ts';
-import {act, advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
+import {actionMove, advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import type {Evidence, NodeEvidence} from './evidence.ts';
 
 /** Replaces the name of the primary in messages when no primary is known. */
@@ -38,7 +38,7 @@ const logReasons: readonly LogReason[] = [
     title: name => `${name} was dropped from the monitor, and Docker starts it again and again`,
     remedy: node => {
       const stop = `docker update --restart=no ${containerWord(node)} && docker stop ${containerWord(node)}`;
-      return advice`Bring it back: ${act('rejoin', node.name)}. If it left for good, keep it from starting, ${inCase(onHost(node.host?.name, stop))}`;
+      return advice`Bring it back: ${actionMove('rejoin', node.name)}. If it left for good, keep it from starting, ${inCase(onHost(node.host?.name, stop))}`;
     },
   },
   {
@@ -50,21 +50,21 @@ const logReasons: readonly LogReason[] = [
     remedy: ({name}, primary) =>
       [name, somePrimary].includes(primary)
         ? `Do not drop ${name}, and do not delete its data: it may have commits that no other node has. Restore its home folder from a backup`
-        : advice`Create it again as a copy of ${primary}: ${act('reclone', name)}`,
+        : advice`Create it again as a copy of ${primary}: ${actionMove('reclone', name)}`,
   },
   {
     code: 'R17',
     pattern: /no pg_hba\.conf entry for .*?host "([^"]*)"(?:, user "([^"]*)")?/,
     title: (name, [address]) => `${name} is refused: pg_hba.conf has no line for ${address ?? 'its address'}`,
     remedy: ({name, row}, primary, [, user]) =>
-      advice`Add a line for this address to pg_hba.conf of ${user === monitorUser ? 'the monitor, then in its container: pg_autoctl reload' : advice`${primary}, then: ${inCase(act('reload', primary))}`}. If the refused address is not ${row?.host ?? `that of ${name}`}, Docker changes addresses: use \`network_mode: host\` for the containers`,
+      advice`Add a line for this address to pg_hba.conf of ${user === monitorUser ? 'the monitor, then in its container: pg_autoctl reload' : advice`${primary}, then: ${inCase(actionMove('reload', primary))}`}. If the refused address is not ${row?.host ?? `that of ${name}`}, Docker changes addresses: use \`network_mode: host\` for the containers`,
   },
   {
     code: 'R25',
     pattern: /requested WAL segment \S+ has already been removed/,
     ofStandby: true,
     title: name => `${name} needs WAL that the primary no longer has`,
-    remedy: ({name}, primary) => advice`Copy the data of ${primary} again: ${act('reclone', name)}`,
+    remedy: ({name}, primary) => advice`Copy the data of ${primary} again: ${actionMove('reclone', name)}`,
   },
   {
     code: 'R28',
@@ -72,7 +72,7 @@ const logReasons: readonly LogReason[] = [
     ofStandby: true,
     title: name => `the data of ${name} has diverged from the primary`,
     remedy: ({name}, primary) =>
-      advice`Save what was written on ${name} alone, if you need it. Then copy the data of ${primary} again: ${inCase(act('reclone', name))}`,
+      advice`Save what was written on ${name} alone, if you need it. Then copy the data of ${primary} again: ${inCase(actionMove('reclone', name))}`,
   },
   {
     code: 'R31',

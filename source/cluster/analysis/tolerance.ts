@@ -63,7 +63,7 @@ export function redundancyOf(group: Group): Redundancy {
     quorum: connected.filter(node => node.row?.replicationQuorum === true).length,
     asynchronous: connected.filter(node => node.row?.replicationQuorum === false && canBePromoted(node)).length,
     acknowledging: standbys.filter(node => !isSoundStandby(node) && acknowledges(group, node)).length,
-    missing: standbys.filter(node => node.row?.replicationQuorum === true && isMissing(node)).length,
+    missing: standbys.filter(node => node.row?.replicationQuorum === true && isMissingNode(node)).length,
     candidates: connected.filter(canBePromoted).length,
     primaryReports: group.primary !== undefined && reports(group.primary),
     failsOver: isReplaceable(group.primary?.row),
@@ -94,7 +94,7 @@ export function isSoundStandby(node: GroupNode): boolean {
 }
 
 /** Whether an election would wait in vain for this quorum node. An election does not wait for a node that is being demoted or dropped. */
-export function isMissing(node: GroupNode): boolean {
+export function isMissingNode(node: GroupNode): boolean {
   if (['draining', 'demote_timeout', 'demoted', 'dropped'].includes(node.row?.assignedState ?? '')) return false;
   return !reports(node) || isStopped(node);
 }

@@ -7,7 +7,7 @@ import type {NodeEvidence} from './evidence.ts';
 export const fullBytes = 1_048_576;
 
 /** A report older than this proves nothing. */
-export const freshReportSeconds = 10;
+export const staleReportSeconds = 10;
 
 /** A keeper reports once a second; one that has not for this long is silent. */
 const silentAfterSeconds = 4;
@@ -125,6 +125,6 @@ function stoppedFor(node: NodeEvidence): string | undefined {
   const reports = node.rowCurrent && node.reportAge !== null && node.reportAge <= silentAfterSeconds;
   if (node.problem?.kind === 'container-missing') return reports ? undefined : 'no container';
   if (node.container !== undefined && hasStopped(node)) return `container ${node.container.state}`;
-  const fresh = node.postgresAge !== null && node.postgresAge <= freshReportSeconds;
+  const fresh = node.postgresAge !== null && node.postgresAge <= staleReportSeconds;
   return fresh && node.problem?.kind === 'postgres-down' ? 'PostgreSQL is down' : undefined;
 }

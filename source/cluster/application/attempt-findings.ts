@@ -1,7 +1,7 @@
 import {duration} from '../../text/duration.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
-import {readLog} from '../remedies/exec-command.ts';
+import {readLogRemedy} from '../remedies/exec-command.ts';
 import {advice} from '../remedies/remedy.ts';
 import {readAge} from '../verdict/node-facts.ts';
 import type {LoginAttempt} from './attempts.ts';
@@ -84,7 +84,7 @@ export function probeFindings({snapshot: {probe}, now}: Evidence, {node}: Served
       ...{code: 'probe-fails', node: node.name, ...stopsAll},
       title: `no commit of the probe has got through on ${node.name} for ${duration(seconds)}`,
       evidence: [probe.text],
-      remedy: advice`Read its log: ${readLog(node)}. If commits only take long, look at the disk of its machine`,
+      remedy: advice`Read its log: ${readLogRemedy(node)}. If commits only take long, look at the disk of its machine`,
     },
   ];
 }

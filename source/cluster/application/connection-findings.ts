@@ -1,9 +1,9 @@
 import {duration} from '../../text/duration.ts';
 import type {Found} from '../assessment.ts';
-import {act, advice, type Remedy} from '../remedies/remedy.ts';
+import {actionMove, advice, type Remedy} from '../remedies/remedy.ts';
 import {type Crowd, endCulprit} from '../sessions/culprit.ts';
 import {clientWords} from '../sessions/session.ts';
-import {problemLines} from '../verdict/node-facts.ts';
+import {problemDetailLines} from '../verdict/node-facts.ts';
 import {logged, quote, type Served, stopsAll, stopsSome} from './served.ts';
 
 /** pgaf warns when this part of the allowed connections is in use. */
@@ -16,7 +16,7 @@ export function connectionFindings(served: Served, isPrimary: boolean): readonly
   const finding = {code: 'connections', node: name, severity: 'warning', remedy: remedyOf(served)} as const;
   if (problem?.kind === 'no-free-connection') {
     const evidence = [
-      ...problemLines(problem),
+      ...problemDetailLines(problem),
       'those for superusers are in use too, so pgaf sees only the list of processes',
     ];
     return [{...finding, ...(isPrimary ? stopsAll : {}), title: full, evidence}];
@@ -53,6 +53,6 @@ function remedyOf({node, clients: {crowd, blocker}}: Served): Remedy {
   if (blocker?.kind === 'session' && waiting >= (crowd?.count ?? 0) / 2)
     return advice`${waiting} of them wait for a lock. ${endCulprit(node.name, blocker)}`;
   if (crowd === undefined) return 'See who has the connections with :sessions, and end those that nobody needs';
-  const end = act('terminate-like', node.name, {value: crowd.pid});
+  const end = actionMove('terminate-like', node.name, {value: crowd.pid});
   return advice`End these ${crowd.count} sessions, which rolls back their transactions: ${end}. Then repair the program that opens them`;
 }

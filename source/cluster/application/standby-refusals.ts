@@ -1,8 +1,8 @@
 import type {Found} from '../assessment.ts';
-import {act, advice, inCase, type Remedy} from '../remedies/remedy.ts';
+import {actionMove, advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import {accessFlaws} from '../setup/access-flaws.ts';
 import {decidingRules, type Login, ruleText} from '../setup/access-rules.ts';
-import type {Server} from '../setup/flaw.ts';
+import type {ServerWithSetup} from '../setup/flaw.ts';
 import {serverOf} from '../setup/flaws.ts';
 import {certificateFindings} from './certificate-findings.ts';
 import type {LoggedMessage} from './clients-reading.ts';
@@ -58,11 +58,11 @@ function byAccessRules(served: Served, {node}: Served): readonly Found[] {
 
 /** The remedy for a client that a standby refuses. Undefined if the primary would refuse the client too, because it is then not the application. */
 function letIn(
-  standby: Server,
-  primary: Server,
+  standby: ServerWithSetup,
+  primary: ServerWithSetup,
   {role = '', database = '', address = ''}: LoggedMessage,
 ): Remedy | undefined {
-  const admitting = ({setup}: Server, login: Login) =>
+  const admitting = ({setup}: ServerWithSetup, login: Login) =>
     decidingRules(setup.server?.access ?? [], login).flatMap(rule => (rule.method === 'reject' ? [] : ruleText(rule)));
   const logins = [true, false].map(isEncrypted => ({user: role, database, address, isEncrypted}));
   if (logins.every(login => admitting(primary, login).length === 0)) return undefined;
@@ -72,6 +72,6 @@ function letIn(
   const addresses = new Set([standby, primary].flatMap(({host}) => host?.address ?? []));
   if (differs) return accessFlaws(standby, primary, {isCompared: () => false, addresses})[0]?.remedy;
   return standby.setup.server?.isAccessUnloaded === true
-    ? advice`Its file has changed since it was loaded. Load it: ${inCase(act('reload', standby.name))}`
+    ? advice`Its file has changed since it was loaded. Load it: ${inCase(actionMove('reload', standby.name))}`
     : undefined;
 }

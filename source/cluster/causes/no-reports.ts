@@ -2,7 +2,7 @@ import {duration} from '../../text/duration.ts';
 import {onlyKeeperIsSilent, silentAfterSeconds} from '../analysis/countdown.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
-import {monitorPsqlCommand, readLog} from '../remedies/exec-command.ts';
+import {monitorPsqlCommand, readLogRemedy} from '../remedies/exec-command.ts';
 import {advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import {problemOf} from '../sample.ts';
 
@@ -40,7 +40,7 @@ export function noReportFindings(evidence: Evidence): readonly Found[] {
       node: witness.name,
       title: `no node has reported to the monitor for ${duration(seconds)}: there is no failover`,
       evidence: ['the monitor runs, and connects to PostgreSQL of every node'],
-      remedy: advice`Restart nothing. Read in the log of ${witness.name} why it does not report: ${readLog(witness)}`,
+      remedy: advice`Restart nothing. Read in the log of ${witness.name} why it does not report: ${readLogRemedy(witness)}`,
     },
   ];
 }

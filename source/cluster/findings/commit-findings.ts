@@ -9,7 +9,7 @@ import {isSoundStandby} from '../analysis/tolerance.ts';
 import type {Found} from '../assessment.ts';
 import {whyNoStream} from '../causes/no-stream.ts';
 import {bringBack, bringOneBack} from '../remedies/bring-back.ts';
-import {act, advice, inCase, joined, type Remedy, remedyText} from '../remedies/remedy.ts';
+import {actionMove, advice, inCase, joinRemedies, type Remedy, remedyText} from '../remedies/remedy.ts';
 import {startMonitor} from '../remedies/start-remedy.ts';
 import {current} from '../sample.ts';
 import {nodeFacts} from '../verdict/node-facts.ts';
@@ -84,11 +84,11 @@ function cutRemedy(
   // If the primary's keeper is silent, the monitor may fail over soon and needs the standbys for that.
   if (stalledSeconds < lastingSeconds || (primary?.reportAge ?? Number.POSITIVE_INFINITY) > 3) return repair;
   const steps = [
-    ...cut.map(node => inCase(act('maintenance-on', node.name))),
-    ...(group.numberSyncStandbys > 0 ? [inCase(act('set-sync-standbys', undefined, {value: 0}))] : []),
+    ...cut.map(node => inCase(actionMove('maintenance-on', node.name))),
+    ...(group.numberSyncStandbys > 0 ? [inCase(actionMove('set-sync-standbys', undefined, {value: 0}))] : []),
   ];
   const order = steps.length > 1 ? ', in this order' : '';
-  return advice`${repair}. Or accept commits without a standby${order}: ${joined(steps, ', ')}`;
+  return advice`${repair}. Or accept commits without a standby${order}: ${joinRemedies(steps, ', ')}`;
 }
 
 /** The remedy that starts the monitor, if it is down. This comes first, because a standby cannot start without the monitor (R59). */
@@ -110,9 +110,9 @@ function lostRemedy(evidence: Evidence, {group, silence}: GroupSituation, standb
   );
   const ways = [
     ...(gone.length > 0 ? [bringOneBack(evidence, gone)] : []),
-    ...resting.map((node): Remedy => [act('maintenance-off', node.name)]),
+    ...resting.map((node): Remedy => [actionMove('maintenance-off', node.name)]),
   ];
-  const back = ways.length === 0 ? 'start a standby' : joined(ways, '; or ');
+  const back = ways.length === 0 ? 'start a standby' : joinRemedies(ways, '; or ');
   if (monitor !== undefined) {
     const then = ways.length === 0 ? '' : advice`. Then bring one standby back: ${inCase(back)}`;
     return advice`First bring the monitor back, because no standby starts without it: ${monitor}${then}. Do not cancel the waiting commits`;
@@ -120,6 +120,6 @@ function lostRemedy(evidence: Evidence, {group, silence}: GroupSituation, standb
   const first = advice`Bring one standby back: ${back}. Do not cancel the waiting commits`;
   const counted = standbys.some(node => node.row?.assignedState === 'secondary');
   const settled = group.monitorCurrent && silence === undefined && !counted && group.numberSyncStandbys > 0;
-  const alone = inCase(act('set-sync-standbys', undefined, {value: 0}));
+  const alone = inCase(actionMove('set-sync-standbys', undefined, {value: 0}));
   return settled ? advice`${first}. Or accept commits without a standby: ${alone}` : first;
 }

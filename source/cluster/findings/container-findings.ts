@@ -10,7 +10,7 @@ import {isBack, loopWords, restartLoop} from '../analysis/restart-loop.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import type {Problem} from '../problem.ts';
-import {act, advice, onHost, type Remedy} from '../remedies/remedy.ts';
+import {actionMove, advice, onHost, type Remedy} from '../remedies/remedy.ts';
 import {startRemedy} from '../remedies/start-remedy.ts';
 import {current} from '../sample.ts';
 import type {Container, HostSnapshot} from '../snapshot.ts';
@@ -121,7 +121,7 @@ function stoppedRemedy(
   const nodes = situation?.group.nodes ?? [];
   const allDown =
     nodes.length > 1 && nodes.every(each => each.container !== undefined && each.container.state === 'exited');
-  if (allDown) return advice`All nodes are down. Start them in the right order: ${act('cold-start')}`;
+  if (allDown) return advice`All nodes are down. Start them in the right order: ${actionMove('cold-start')}`;
   // pgaf refuses its start action while it cannot see the monitor. The node may still reach the monitor, so advise `docker start`.
   return node.rowCurrent || container.state !== 'exited'
     ? startRemedy(container, host, node.name)

@@ -5,7 +5,7 @@ import type {GroupSituation} from '../analysis/situation.ts';
 import {fullBytes} from '../analysis/writable.ts';
 import type {Found, Severity} from '../assessment.ts';
 import {fillRate, freePart, secondsUntilFull} from '../readings/disk-trend.ts';
-import {act, advice, joined, type Remedy} from '../remedies/remedy.ts';
+import {actionMove, advice, joinRemedies, type Remedy} from '../remedies/remedy.ts';
 import {current, type Sample} from '../sample.ts';
 import type {DiskReading, Filesystem, HostSnapshot, ReplicationSlot} from '../snapshot.ts';
 import {readAge} from '../verdict/node-facts.ts';
@@ -148,7 +148,7 @@ function remedy(evidence: Evidence, situations: readonly GroupSituation[], host:
   const [largest] = pinning(node);
   const steps = [
     ...(escapes(situations, disk)
-      ? [advice`Move the primary away before the disk is full: ${act('switchover')}, which takes about 3 s`]
+      ? [advice`Move the primary away before the disk is full: ${actionMove('switchover')}, which takes about 3 s`]
       : []),
     `Make the disk of ${host.name} larger, or delete old logs on it: those in PGDATA/log and those of Docker`,
     ...(reading.leftovers.length > 0
@@ -157,5 +157,5 @@ function remedy(evidence: Evidence, situations: readonly GroupSituation[], host:
     'Never delete files in pg_wal',
     ...(node === undefined || largest === undefined ? [] : [slotRemedy(evidence, node, largest)]),
   ];
-  return joined(steps, '. ');
+  return joinRemedies(steps, '. ');
 }

@@ -4,11 +4,11 @@ import {electionObstacle, inMaintenance, type Obstacle} from '../analysis/electi
 import type {Evidence} from '../analysis/evidence.ts';
 import {type GroupNode, reports} from '../analysis/group.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
-import {freshReportSeconds} from '../analysis/writable.ts';
+import {staleReportSeconds} from '../analysis/writable.ts';
 import type {Found} from '../assessment.ts';
 import {bringAllBack, bringBack} from '../remedies/bring-back.ts';
 import {containerWord} from '../remedies/exec-command.ts';
-import {act, advice, asSentence, inCase, joined, onHost, type Remedy} from '../remedies/remedy.ts';
+import {actionMove, advice, asSentence, inCase, joinRemedies, onHost, type Remedy} from '../remedies/remedy.ts';
 import {canTakeWrites} from '../replication-state.ts';
 import {problemOf} from '../sample.ts';
 import {nextStandbyLoss} from '../verdict/fatal-loss.ts';
@@ -36,7 +36,7 @@ function stuckElection(evidence: Evidence, situation: GroupSituation): readonly 
           node: first?.name ?? null,
           title: `no primary: the election waits for ${names}, which ${election.missing.length === 1 ? 'does' : 'do'} not report`,
           evidence: [...words, ...election.missing.flatMap(node => nodeFacts(evidence, node))],
-          remedy: advice`${asSentence(bringAllBack(evidence, election.missing))}. The election completes once ${election.missing.length === 1 ? 'it reports' : 'they report'}. Only if ${names} ${election.missing.length === 1 ? 'is' : 'are'} lost for good: ${joined(election.missing.map(forceDrop), ', ')}, which loses the commits that only ${names} had`,
+          remedy: advice`${asSentence(bringAllBack(evidence, election.missing))}. The election completes once ${election.missing.length === 1 ? 'it reports' : 'they report'}. Only if ${names} ${election.missing.length === 1 ? 'is' : 'are'} lost for good: ${joinRemedies(election.missing.map(forceDrop), ', ')}, which loses the commits that only ${names} had`,
         },
       ];
     }
@@ -78,7 +78,7 @@ function stuckElection(evidence: Evidence, situation: GroupSituation): readonly 
             : 'no primary: all nodes have reported and none is chosen',
           evidence: [...words, ...group.nodes.flatMap(node => nodeFacts(evidence, node).slice(0, 1))],
           remedy: election.nobodyMayWin
-            ? advice`Allow one to be promoted: ${act('set-priority', furthest(group.nodes)?.name ?? 'NODE', {value: 50})}`
+            ? advice`Allow one to be promoted: ${actionMove('set-priority', furthest(group.nodes)?.name ?? 'NODE', {value: 50})}`
             : "Read the monitor's message above: it names the candidate that is unhealthy, or too far behind. Repair that node",
         },
       ];
@@ -138,7 +138,7 @@ function noFailover(evidence: Evidence, {group, silence}: GroupSituation): reado
   const {node, hindrance, obstacle} = silence;
   // On a busy machine pg_autoctl reports late now and then.
   const answers = node.proof.writable === true && node.proof.source === 'node';
-  if (answers && silence.seconds < freshReportSeconds) return [];
+  if (answers && silence.seconds < staleReportSeconds) return [];
   return [
     {
       code: 'R27',
@@ -160,9 +160,9 @@ function letTakeOver({nodes}: GroupSituation['group'], primary: GroupNode, silen
   const back = asSentence(bringBack(primary));
   const next = furthest(nodes.filter(node => node !== primary));
   // The action that sets a priority treats the primary as lost only once its last report is no longer fresh.
-  if (next === undefined || silentSeconds < freshReportSeconds) return advice`${back}. Until then nobody takes over`;
+  if (next === undefined || silentSeconds < staleReportSeconds) return advice`${back}. Until then nobody takes over`;
   const loss = next.row?.replicationQuorum === false ? ', which loses the newest commits' : '';
-  return advice`${back}. Or let ${next.name} take over${loss}: ${act('set-priority', next.name, {value: 50})}`;
+  return advice`${back}. Or let ${next.name} take over${loss}: ${actionMove('set-priority', next.name, {value: 50})}`;
 }
 
 /** The remedy that removes an obstacle to an election: end the maintenance, or bring the nodes back. */
@@ -171,14 +171,14 @@ function clearing(evidence: Evidence, {kind, nodes}: Obstacle): Remedy {
 }
 
 function endMaintenance(nodes: readonly GroupNode[]): Remedy {
-  return joined(
-    nodes.map(node => [act('maintenance-off', node.name)]),
+  return joinRemedies(
+    nodes.map(node => [actionMove('maintenance-off', node.name)]),
     '; ',
   );
 }
 
 function forceDrop({name}: GroupNode): Remedy {
-  return inCase(act('drop', name, {isForced: true}));
+  return inCase(actionMove('drop', name, {isForced: true}));
 }
 
 /** Warns in advance of a standby that is silent or in maintenance. If the primary were lost now, no failover could complete. */

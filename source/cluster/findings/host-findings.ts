@@ -9,7 +9,7 @@ import type {FindingCode} from '../codes/finding-code.ts';
 import type {Problem} from '../problem.ts';
 import {current} from '../sample.ts';
 import type {HostSnapshot} from '../snapshot.ts';
-import {lastSeen, problemLines, reportLine} from '../verdict/node-facts.ts';
+import {lastSeen, problemDetailLines, reportLine} from '../verdict/node-facts.ts';
 import {monitorContainer, noNodeContainer, stoppedFinding} from './container-findings.ts';
 import {hasFullDisk} from './disk-findings.ts';
 import {stillThere} from './reach-findings.ts';
@@ -34,7 +34,7 @@ function dockerFinding(evidence: Evidence, host: HostSnapshot, problem: Problem)
     severity: 'warning',
     node: evidence.nodeOn(host)?.name ?? null,
     title: problem.message.includes(host.name) ? problem.message : `Docker on ${host.name}: ${problem.message}`,
-    evidence: [...problemLines(problem), ...lastSeen(evidence, host.containers), ...stillThere(evidence, host)],
+    evidence: [...problemDetailLines(problem), ...lastSeen(evidence, host.containers), ...stillThere(evidence, host)],
     remedy: problem.remedy ?? `Look at Docker on ${host.name}: systemctl status docker`,
   };
 }

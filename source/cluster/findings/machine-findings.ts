@@ -2,7 +2,7 @@ import {duration} from '../../text/duration.ts';
 import {size} from '../../text/size.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
-import {advice, look} from '../remedies/remedy.ts';
+import {advice, inspectMove} from '../remedies/remedy.ts';
 import {current, type Sample} from '../sample.ts';
 import type {DiskReading, HostSnapshot} from '../snapshot.ts';
 import {readAge} from '../verdict/node-facts.ts';
@@ -53,7 +53,7 @@ function memoryFindings(
         `memory of ${host.name}${readAge(age)}: ${size(availableBytes)} of ${size(totalBytes)} are available`,
         'PostgreSQL uses most of the memory, so the kernel often ends one of its processes',
       ],
-      remedy: advice`See what uses the memory, ${look(host.name, 'ps aux --sort=-rss | head')}. Then give the machine more memory, or PostgreSQL less`,
+      remedy: advice`See what uses the memory, ${inspectMove(host.name, 'ps aux --sort=-rss | head')}. Then give the machine more memory, or PostgreSQL less`,
     },
   ];
 }
@@ -73,7 +73,7 @@ function inodeFindings(
         node: evidence.nodeOn(host)?.name ?? null,
         title: `the disk of ${host.name} has room for only ${inodes.free} more files: PostgreSQL stops when it cannot create one`,
         evidence: [`${source}: ${inodes.total - inodes.free} of ${inodes.total} inodes are in use on ${mount}`],
-        remedy: advice`Find the folder with too many files, ${look(host.name, 'du --inodes -x / | sort -n | tail')}. Do not delete files in PGDATA`,
+        remedy: advice`Find the folder with too many files, ${inspectMove(host.name, 'du --inodes -x / | sort -n | tail')}. Do not delete files in PGDATA`,
       },
     ];
   });

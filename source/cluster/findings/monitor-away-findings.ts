@@ -5,10 +5,10 @@ import {type MonitorReachability, monitorReachability} from '../analysis/monitor
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import {bringBack} from '../remedies/bring-back.ts';
-import {advice, asSentence, inCase, joined} from '../remedies/remedy.ts';
+import {advice, asSentence, inCase, joinRemedies} from '../remedies/remedy.ts';
 import {startMonitor} from '../remedies/start-remedy.ts';
 import {problemOf} from '../sample.ts';
-import {problemLines, readAge} from '../verdict/node-facts.ts';
+import {problemDetailLines, readAge} from '../verdict/node-facts.ts';
 import {stillThere} from './reach-findings.ts';
 
 /** No reading of the monitor: it is down, or only pgaf cannot see it. */
@@ -45,13 +45,13 @@ function downFinding(
       node: null,
       title: `the monitor is down: ${problem?.message ?? 'no answer for some seconds'}`,
       evidence: [
-        ...(problem === undefined ? [] : problemLines(problem)),
+        ...(problem === undefined ? [] : problemDetailLines(problem)),
         lastRead(evidence),
         writable
           ? 'writes continue; without the monitor there is no failover, no change of settings, and no node can join'
           : 'nodes that stop or start without the monitor stay down',
       ],
-      remedy: joined(
+      remedy: joinRemedies(
         [
           advice`${asSentence(startMonitor(reachability))}. Do not restart a node until it answers: the node would not come up`,
           ...((!writable && reachability.isGone === true) || nodesAreLost(evidence, situations)
@@ -87,7 +87,7 @@ function unseenFinding(evidence: Evidence, {problem, host}: MonitorReachability)
       node: null,
       title: `pgaf cannot see the monitor${where}: ${problem?.message ?? 'no connection yet'}`,
       evidence: [
-        ...(problem === undefined ? [] : problemLines(problem)),
+        ...(problem === undefined ? [] : problemDetailLines(problem)),
         lastRead(evidence),
         ...(host === undefined ? [] : stillThere(evidence, host)),
         answers === undefined
@@ -130,7 +130,7 @@ function fencingFinding(
         `pg_autoctl stops PostgreSQL ${fencingWords(evidence.snapshot)} without monitor and standby, so that there are never two primaries`,
       ],
       // A standby does not start without the monitor (R59).
-      remedy: advice`Bring them back at once, in this order: ${joined(
+      remedy: advice`Bring them back at once, in this order: ${joinRemedies(
         state === 'down'
           ? [startMonitor(reachability), ...standbys.map(node => inCase(bringBack(node)))]
           : standbys.length === 0

@@ -5,7 +5,7 @@ import {isOfAnotherCluster} from '../analysis/other-cluster.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import {containerWord} from '../remedies/exec-command.ts';
-import {act, advice, onHost, type Remedy} from '../remedies/remedy.ts';
+import {actionMove, advice, onHost, type Remedy} from '../remedies/remedy.ts';
 import {skewFindings} from './clock-skew.ts';
 import {monitorAwayFindings} from './monitor-away-findings.ts';
 
@@ -90,7 +90,7 @@ function unregistered(evidence: Evidence): readonly Found[] {
         evidence: [`the monitor knows ${known}`, ...(node.problem === undefined ? [] : [node.problem.message])],
         remedy: open
           ? strayRemedy(node, registered)
-          : advice`Bring it back: ${act('rejoin', node.name)}. If it left for good, take it out of the configuration`,
+          : advice`Bring it back: ${actionMove('rejoin', node.name)}. If it left for good, take it out of the configuration`,
       };
     });
 }

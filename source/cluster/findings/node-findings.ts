@@ -7,7 +7,7 @@ import {inMaintenance} from '../analysis/election.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import {isPossible, knowsEdgesOf} from '../analysis/fsm-edges.ts';
 import {type GroupNode, reports} from '../analysis/group.ts';
-import {isRefused, stoppedByDesign} from '../analysis/health-check.ts';
+import {refusesHealthCheck, stoppedByDesign} from '../analysis/health-check.ts';
 import {registeredElsewhere} from '../analysis/lag.ts';
 import {cutOffFrom, unheardBy} from '../analysis/network-partition.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
@@ -16,8 +16,8 @@ import {isConnected, isSoundStandby} from '../analysis/tolerance.ts';
 import type {Found} from '../assessment.ts';
 import {whyNoStream} from '../causes/no-stream.ts';
 import {bringBack} from '../remedies/bring-back.ts';
-import {execCommand, readLog} from '../remedies/exec-command.ts';
-import {act, advice, asSentence, inCase, look, onHost} from '../remedies/remedy.ts';
+import {execCommand, readLogRemedy} from '../remedies/exec-command.ts';
+import {actionMove, advice, asSentence, inCase, inspectMove, onHost} from '../remedies/remedy.ts';
 import {nextStandbyLoss} from '../verdict/fatal-loss.ts';
 import {nodeFacts} from '../verdict/node-facts.ts';
 import {refusedFinding} from './refused-finding.ts';
@@ -55,7 +55,7 @@ const dropped: Rule = node => {
     title: `${node.name} was dropped and does not report, so it stays in the table`,
     remedy:
       (node.reportAge ?? 0) > lostSeconds
-        ? advice`Nothing depends on it. If its machine is gone for good: ${inCase(act('drop', node.name, {options: ['lost']}))}`
+        ? advice`Nothing depends on it. If its machine is gone for good: ${inCase(actionMove('drop', node.name, {options: ['lost']}))}`
         : 'Nothing depends on it. It leaves the table when it reports again',
   };
 };
@@ -72,7 +72,7 @@ const impossible: Rule = (node, evidence, {group}) => {
     remedy:
       row.reportedState === 'wait_primary' && row.assignedState === 'draining'
         ? `Wait ${duration(group.settings.primaryDemoteTimeout / 1000)}: the monitor assigns another state when its timeout ends`
-        : advice`Read its log: ${readLog(node)}. Then correct its assigned state on the monitor: :explain R41 says how`,
+        : advice`Read its log: ${readLogRemedy(node)}. Then correct its assigned state on the monitor: :explain R41 says how`,
   };
 };
 
@@ -88,7 +88,7 @@ const keeperDead: Rule = (node, _evidence, {group, starting}) => {
     title: `pg_autoctl of ${node.name} has been silent for ${duration(node.reportAge)}${primary ? ': no failover' : ''}`,
     remedy: primary
       ? advice`Start only pg_autoctl, ${onHost(node.host?.name, `${execCommand(node, ['-d'])} pg_autoctl run`)}. Do not restart the container or switch over: writes would stop`
-      : [act('container-restart', node.name)],
+      : [actionMove('container-restart', node.name)],
   };
 };
 
@@ -102,7 +102,7 @@ const cutOff: Rule = (node, evidence, {starting}) => {
       code: 'node-silent',
       severity: 'warning',
       title: `${node.name} has not reported for ${duration(node.reportAge ?? 0)}: its container runs, and its PostgreSQL does not`,
-      remedy: advice`See whether it reaches the monitor, ${look(node.host.name, ready)}. If there is no response, repair ${between}. If the monitor accepts connections, pg_autoctl hangs: ${inCase(act('container-restart', node.name))}`,
+      remedy: advice`See whether it reaches the monitor, ${inspectMove(node.host.name, ready)}. If there is no response, repair ${between}. If the monitor accepts connections, pg_autoctl hangs: ${inCase(actionMove('container-restart', node.name))}`,
     };
   }
   return {
@@ -138,7 +138,7 @@ const maintenance: Rule = node => {
     code: 'R47',
     severity: 'warning',
     title: `${node.name} has been in maintenance for ${duration(age)}${age > forgottenSeconds ? ': perhaps somebody forgot to end it' : ''}`,
-    remedy: advice`When the work is done: ${inCase(act('maintenance-off', node.name))}`,
+    remedy: advice`When the work is done: ${inCase(actionMove('maintenance-off', node.name))}`,
   };
 };
 
@@ -156,7 +156,7 @@ const catchingUp: Rule = (node, _evidence, {group}) => {
     ...(copy === undefined ? {} : {evidence: [copy.evidence]}),
     remedy:
       copy === undefined
-        ? advice`If it copies data, wait. Otherwise read its log: ${readLog(node)}`
+        ? advice`If it copies data, wait. Otherwise read its log: ${readLogRemedy(node)}`
         : 'Wait: it copies the data of the primary',
   };
 };
@@ -189,7 +189,7 @@ const unhealthy: Rule = (node, evidence, {change}) => {
   const {row} = node;
   if (change?.kind === 'join' && !change.overdue) return undefined;
   if (row === undefined || !reports(node) || inMaintenance(node) || node.silent === 'postgres') return undefined;
-  if (!isRefused(row, {reportAge: node.reportAge ?? 0, stateAge: node.stateAge ?? 0})) return undefined;
+  if (!refusesHealthCheck(row, {reportAge: node.reportAge ?? 0, stateAge: node.stateAge ?? 0})) return undefined;
   return refusedFinding(node, row, evidence);
 };
 
@@ -217,7 +217,7 @@ const postgresStopped: Rule = node => {
     code: 'R34',
     severity: 'warning',
     title: `PostgreSQL does not run on ${node.name}, although pg_autoctl does`,
-    remedy: advice`Read its log: ${readLog(node)}. Read startup.log in PGDATA, too`,
+    remedy: advice`Read its log: ${readLogRemedy(node)}. Read startup.log in PGDATA, too`,
   };
 };
 
@@ -229,7 +229,7 @@ const stuck: Rule = (node, _evidence, {group}) => {
     code: 'stuck-transition',
     severity: 'warning',
     title: `${node.name} has been changing its state for ${duration(node.stateAge ?? 0)} (${stateWords(node)})`,
-    remedy: advice`Its log shows what it is doing: ${readLog(node)}`,
+    remedy: advice`Its log shows what it is doing: ${readLogRemedy(node)}`,
   };
 };
 

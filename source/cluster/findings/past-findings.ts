@@ -4,7 +4,7 @@ import {type Evidence, isStoppedByHand} from '../analysis/evidence.ts';
 import {type GroupNode, reports} from '../analysis/group.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
-import {readLog} from '../remedies/exec-command.ts';
+import {readLogRemedy} from '../remedies/exec-command.ts';
 import {advice} from '../remedies/remedy.ts';
 import type {ClusterEvent} from '../snapshot.ts';
 
@@ -74,8 +74,8 @@ function unsteady(
         ...(isFault ? [] : ['Docker and the monitor do not show whether somebody stopped it']),
       ],
       remedy: isFault
-        ? advice`Find the cause before the next failover: ${readLog(node)}. Do not start a switchover until it has been steady for a while`
-        : advice`If somebody stopped it on purpose, do nothing. Otherwise find out why: ${readLog(node)}`,
+        ? advice`Find the cause before the next failover: ${readLogRemedy(node)}. Do not start a switchover until it has been steady for a while`
+        : advice`If somebody stopped it on purpose, do nothing. Otherwise find out why: ${readLogRemedy(node)}`,
     },
   ];
 }

@@ -5,7 +5,7 @@ import type {Found} from '../assessment.ts';
 import type {Problem} from '../problem.ts';
 import {problemOf} from '../sample.ts';
 import type {HostSnapshot} from '../snapshot.ts';
-import {lastSeen, problemLines, reportLine} from '../verdict/node-facts.ts';
+import {lastSeen, problemDetailLines, reportLine} from '../verdict/node-facts.ts';
 import {goneFinding} from './gone-findings.ts';
 
 /** Reports hosts that pgaf cannot reach. The hosts behind an unreachable jump host share one finding, because they may be healthy. */
@@ -77,7 +77,7 @@ function hostFinding(evidence: Evidence, host: HostSnapshot, problem: Problem): 
         ? `pgaf cannot reach ${host.name}: ${problem.message}`
         : `${host.name}: ${problem.brief}`,
     evidence: [
-      ...problemLines(problem),
+      ...problemDetailLines(problem),
       ...lastSeen(evidence, host.link),
       ...(holds.length === 0 ? [] : [`it runs ${holds.join(' and ')}`]),
       ...(node === undefined ? [] : reportLine(node)),

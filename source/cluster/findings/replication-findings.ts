@@ -12,7 +12,16 @@ import {isBeingDemoted} from '../analysis/writable.ts';
 import type {Found} from '../assessment.ts';
 import {bringBack, bringOneBack} from '../remedies/bring-back.ts';
 import {containerWord, psqlCommand} from '../remedies/exec-command.ts';
-import {act, advice, asSentence, inCase, joined, type Move, onHost, type Remedy} from '../remedies/remedy.ts';
+import {
+  actionMove,
+  advice,
+  asSentence,
+  inCase,
+  joinRemedies,
+  type Move,
+  onHost,
+  type Remedy,
+} from '../remedies/remedy.ts';
 import {nodeFacts} from '../verdict/node-facts.ts';
 import {commitFindings} from './commit-findings.ts';
 import {lagFindings} from './lag-findings.ts';
@@ -60,7 +69,7 @@ function split(evidence: Evidence, {group}: GroupSituation): readonly Found[] {
         remedy:
           primary === undefined
             ? 'Find out to which one the application writes, and stop the other: docker stop'
-            : advice`${primary} is the primary. Stop ${wrong.join(' and ')} at once, and keep its data, which has commits of its own: ${joined(
+            : advice`${primary} is the primary. Stop ${wrong.join(' and ')} at once, and keep its data, which has commits of its own: ${joinRemedies(
                 group.open.filter(node => node.name !== primary).map(node => [stopCommand(node)]),
                 '; ',
               )}`,
@@ -140,7 +149,7 @@ function stuckSettings(evidence: Evidence, {group}: GroupSituation): readonly Fo
       evidence: nodeFacts(evidence, primary),
       remedy:
         group.numberSyncStandbys === 0
-          ? advice`${back}. Or let the monitor decide again: ${inCase(act('set-priority', primary.name, {value: primary.row?.candidatePriority ?? 50}))}`
+          ? advice`${back}. Or let the monitor decide again: ${inCase(actionMove('set-priority', primary.name, {value: primary.row?.candidatePriority ?? 50}))}`
           : back,
     },
   ];
@@ -193,7 +202,7 @@ function standbyRemedy(evidence: Evidence, lost: readonly GroupNode[]): Remedy {
   if (gone.length > 0) return advice`Bring a standby back: ${bringOneBack(evidence, gone)}`;
   return resting === undefined
     ? 'Bring a standby back: start one'
-    : advice`When the work is done: ${inCase(act('maintenance-off', resting.name))}`;
+    : advice`When the work is done: ${inCase(actionMove('maintenance-off', resting.name))}`;
 }
 
 /** R28: a standby on another timeline cannot follow. */
@@ -221,7 +230,7 @@ function timelines(evidence: Evidence, {group, change}: GroupSituation): readonl
         node: node.name,
         title,
         evidence: nodeFacts(evidence, node),
-        remedy: advice`Save what was written on ${node.name} alone, if you need it. Then copy the data of ${primary.name} again: ${inCase(act('reclone', node.name))}`,
+        remedy: advice`Save what was written on ${node.name} alone, if you need it. Then copy the data of ${primary.name} again: ${inCase(actionMove('reclone', node.name))}`,
       } satisfies Found,
     ];
   });
@@ -237,7 +246,7 @@ function pausedReplay(evidence: Evidence, {group}: GroupSituation): readonly Fou
       node: node.name,
       title: `replay is paused on ${node.name}`,
       evidence: [`${node.name} itself: it receives WAL and does not replay it`, ...nodeFacts(evidence, node)],
-      remedy: advice`If its log says "pausing at the end of recovery": ${inCase(act('reclone', node.name))}. Resuming it would promote it, and two nodes would accept writes. If somebody paused it by hand, ${inCase(onHost(node.host?.name, psqlCommand(node, 'select pg_wal_replay_resume()')))}`,
+      remedy: advice`If its log says "pausing at the end of recovery": ${inCase(actionMove('reclone', node.name))}. Resuming it would promote it, and two nodes would accept writes. If somebody paused it by hand, ${inCase(onHost(node.host?.name, psqlCommand(node, 'select pg_wal_replay_resume()')))}`,
     }));
 }
 
@@ -261,7 +270,7 @@ function primaryInRecovery(evidence: Evidence, {group, change}: GroupSituation):
       title: `${primary.name} is the primary, but its PostgreSQL runs as a standby and accepts no writes`,
       evidence: nodeFacts(evidence, primary),
       remedy: canSwitch
-        ? advice`Let the monitor promote the node with the newest data: ${act('switchover')}`
+        ? advice`Let the monitor promote the node with the newest data: ${actionMove('switchover')}`
         : advice`Promote it, ${promote}`,
     },
   ];

@@ -4,7 +4,7 @@ import type {GroupSituation} from '../analysis/situation.ts';
 import {stopsSome} from '../application/served.ts';
 import type {Found} from '../assessment.ts';
 import type {RouterAssessment, RouterReading} from '../readings/router-reading.ts';
-import {advice, inCase, look, onHost, type Remedy} from '../remedies/remedy.ts';
+import {advice, inCase, inspectMove, onHost, type Remedy} from '../remedies/remedy.ts';
 import {problemOf} from '../sample.ts';
 import type {HostSnapshot} from '../snapshot.ts';
 
@@ -56,7 +56,7 @@ function downFinding(
     };
   const state = containerOfRouter(host)?.state;
   const verb = state === 'paused' ? 'unpause' : state === 'running' ? 'restart' : 'start';
-  const cause = look(host.name, `docker logs -t --tail 20 ${container}`);
+  const cause = inspectMove(host.name, `docker logs -t --tail 20 ${container}`);
   return {
     ...found,
     ...stopsSome,
@@ -110,7 +110,7 @@ function blindFindings(
 }
 
 function remedyFor({host, container}: RouterAssessment, node: string, state: string | undefined): Remedy {
-  const log = look(host, `docker logs -t --tail 20 ${container}`);
+  const log = inspectMove(host, `docker logs -t --tail 20 ${container}`);
   if (state === undefined) return 'Give the routers the present list of nodes: `pgaf bootstrap --rolling`';
   if (state === 'refused')
     return advice`Read why the login fails: ${log}. \`pgaf bootstrap\` writes the lines of pg_hba.conf again`;

@@ -6,7 +6,7 @@ import {servedBy, sqlOn} from '../application/served.ts';
 import type {Found} from '../assessment.ts';
 import type {ServerActivity} from '../readings/server-readings.ts';
 import {containerWord} from '../remedies/exec-command.ts';
-import {advice, inCase, look} from '../remedies/remedy.ts';
+import {advice, inCase, inspectMove} from '../remedies/remedy.ts';
 import {culpritName, culpritState, endCulprit} from '../sessions/culprit.ts';
 import {readAge} from '../verdict/node-facts.ts';
 
@@ -111,7 +111,7 @@ function stalledArchive(node: NodeEvidence, {unarchived}: ClientsReading): reado
         `${itself(node)}: ${unarchived.files} files in pg_wal/archive_status are ready, and no attempt has failed lately`,
         'PostgreSQL keeps all WAL until it is archived, so the disk fills',
       ],
-      remedy: advice`See whether archive_command hangs, ${look(node.host?.name, `docker top ${containerWord(node)}`)}. If none runs, check that it is set. Do not delete files in pg_wal`,
+      remedy: advice`See whether archive_command hangs, ${inspectMove(node.host?.name, `docker top ${containerWord(node)}`)}. If none runs, check that it is set. Do not delete files in pg_wal`,
     },
   ];
 }

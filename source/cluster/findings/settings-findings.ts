@@ -3,8 +3,8 @@ import type {Evidence} from '../analysis/evidence.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import {isSoundStandby} from '../analysis/tolerance.ts';
 import type {Found} from '../assessment.ts';
-import {readLog} from '../remedies/exec-command.ts';
-import {act, advice} from '../remedies/remedy.ts';
+import {readLogRemedy} from '../remedies/exec-command.ts';
+import {actionMove, advice} from '../remedies/remedy.ts';
 
 /** Reports settings that do not suit the registered nodes, and settings that an interrupted change has left behind. */
 export function settingsFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
@@ -31,7 +31,7 @@ function tooMany({group}: GroupSituation): readonly Found[] {
       node: null,
       title: `number_sync_standbys is ${wanted}, and only ${registered} quorum standby${registered === 1 ? ' is' : 's are'} registered`,
       evidence: ['a failover needs one standby more than that'],
-      remedy: advice`Lower it to fit the number of standbys: ${act('set-sync-standbys', undefined, {value: Math.max(0, registered - 1)})}`,
+      remedy: advice`Lower it to fit the number of standbys: ${actionMove('set-sync-standbys', undefined, {value: Math.max(0, registered - 1)})}`,
     },
   ];
 }
@@ -48,7 +48,7 @@ function leftAtZero({group}: GroupSituation): readonly Found[] {
       evidence: [
         'without a connected standby, commits are acknowledged by the primary alone and can be lost in a failover',
       ],
-      remedy: advice`Let one standby acknowledge each commit: ${act('set-sync-standbys', undefined, {value: 1})}`,
+      remedy: advice`Let one standby acknowledge each commit: ${actionMove('set-sync-standbys', undefined, {value: 1})}`,
     },
   ];
 }
@@ -67,7 +67,8 @@ function notApplied(evidence: Evidence, {group}: GroupSituation): readonly Found
       node: group.primary?.name ?? null,
       title: `${group.primary?.name ?? 'the primary'} has not applied synchronous_standby_names`,
       evidence: [`${group.primary?.name ?? 'primary'} itself: '${own}'`, `monitor: '${computed}'`],
-      remedy: group.primary === undefined ? 'Its log says why' : advice`Its log says why: ${readLog(group.primary)}`,
+      remedy:
+        group.primary === undefined ? 'Its log says why' : advice`Its log says why: ${readLogRemedy(group.primary)}`,
     },
   ];
 }
@@ -82,7 +83,7 @@ function stalePriorities({group}: GroupSituation): readonly Found[] {
       node: node.name,
       title: `${node.name} has candidate priority ${node.row?.candidatePriority ?? '?'}, left over from a switchover`,
       evidence: ['values outside 0 to 100 are set during a switchover only'],
-      remedy: advice`Set it to what it was before: ${act('set-priority', node.name, {value: 50})}`,
+      remedy: advice`Set it to what it was before: ${actionMove('set-priority', node.name, {value: 50})}`,
     }));
 }
 
@@ -98,7 +99,7 @@ function noCandidate({group, silence}: GroupSituation): readonly Found[] {
       node: null,
       title: 'every standby has candidate priority 0: there will be no failover',
       evidence: standbys.map(node => `${node.name}: candidate priority ${node.row?.candidatePriority ?? '?'}`),
-      remedy: advice`Allow one to be promoted: ${act('set-priority', standbys[0]?.name ?? 'NODE', {value: 50})}`,
+      remedy: advice`Allow one to be promoted: ${actionMove('set-priority', standbys[0]?.name ?? 'NODE', {value: 50})}`,
     },
   ];
 }

@@ -4,10 +4,10 @@ import {isSoundStandby} from '../analysis/tolerance.ts';
 import {isSilentForOthers} from '../analysis/writable.ts';
 import type {Found} from '../assessment.ts';
 import type {Problem} from '../problem.ts';
-import {readLog} from '../remedies/exec-command.ts';
-import {act, advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
+import {readLogRemedy} from '../remedies/exec-command.ts';
+import {actionMove, advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import type {HostSnapshot} from '../snapshot.ts';
-import {lastSeen, problemLines, reportLine} from '../verdict/node-facts.ts';
+import {lastSeen, problemDetailLines, reportLine} from '../verdict/node-facts.ts';
 
 /** Why psql gets no answer from a node whose container runs. `ofPrimary`: the situation of its group, if it is the primary. */
 export function silentPostgres(
@@ -24,10 +24,10 @@ export function silentPostgres(
     severity: isOnItsWay(node, problem) ? 'info' : 'warning',
     node: node.name,
     title: `${node.name} does not answer psql: ${problem.message}`,
-    evidence: [...problemLines(problem), ...lastSeen(evidence, host.postgres), ...reportLine(node)],
+    evidence: [...problemDetailLines(problem), ...lastSeen(evidence, host.postgres), ...reportLine(node)],
     remedy: isOnItsWay(node, problem)
       ? 'Wait: pg_autoctl stops and starts PostgreSQL while the node changes its role'
-      : (problem.remedy ?? advice`Read its log: ${readLog(node)}`),
+      : (problem.remedy ?? advice`Read its log: ${readLogRemedy(node)}`),
   };
 }
 
@@ -39,7 +39,7 @@ function notLookedAt(node: NodeEvidence, problem: Problem): Found {
     severity: reports ? 'info' : 'warning',
     node: node.name,
     title: `pgaf cannot look at ${node.name}: ${problem.message}`,
-    evidence: [...problemLines(problem), ...reportLine(node)],
+    evidence: [...problemDetailLines(problem), ...reportLine(node)],
     remedy: problem.remedy ?? 'Close a log or a shell on that host',
   };
 }
@@ -66,8 +66,8 @@ function hangingFinding(
     remedy: isProven
       ? isPrimary
         ? hangingPrimaryRemedy(host, node, ofPrimary)
-        : [act('container-restart', node.name)]
-      : advice`Wait a few seconds: it may only be busy. Otherwise read its log: ${readLog(node)}`,
+        : [actionMove('container-restart', node.name)]
+      : advice`Wait a few seconds: it may only be busy. Otherwise read its log: ${readLogRemedy(node)}`,
   };
 }
 
@@ -78,7 +78,7 @@ function hangingPrimaryRemedy(host: HostSnapshot, node: NodeEvidence, {group}: G
   const restart = onHost(host.name, `docker restart ${node.containerName}`);
   const others = group.nodes.filter(each => each.name !== node.name);
   if (!others.some(isSoundStandby))
-    return advice`See first whether it is only slow, by the load of ${host.name} and by its log: ${readLog(node)}. If it does nothing any more, ${inCase(restart)}. No standby can take over, so nobody can write until it is up again`;
+    return advice`See first whether it is only slow, by the load of ${host.name} and by its log: ${readLogRemedy(node)}. If it does nothing any more, ${inCase(restart)}. No standby can take over, so nobody can write until it is up again`;
   // With a healthy standby, restarting the primary causes a failover.
   const isKept = others.some(({row}) => row?.replicationQuorum === true);
   return advice`${restart}. ${isKept ? 'No acknowledged commit is lost' : 'A standby may take over without the newest commits'}`;

@@ -7,7 +7,7 @@ import type {Found, Severity} from '../assessment.ts';
 import {slotGrowth} from '../readings/slot-trend.ts';
 import {bringBack} from '../remedies/bring-back.ts';
 import {psqlCommand} from '../remedies/exec-command.ts';
-import {act, advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
+import {actionMove, advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import {current, latest} from '../sample.ts';
 import type {Filesystem, ReplicationSlot} from '../snapshot.ts';
 
@@ -40,7 +40,7 @@ function lostWal(evidence: Evidence, node: NodeEvidence, slot: ReplicationSlot):
       node: standby.name,
       title: `${standby.name} needs WAL that ${node.name} no longer has`,
       evidence: [`${node.name} itself: the WAL for replication slot ${slot.name} is lost`],
-      remedy: advice`Copy the data of ${node.name} again: ${act('reclone', standby.name)}`,
+      remedy: advice`Copy the data of ${node.name} again: ${actionMove('reclone', standby.name)}`,
     },
   ];
 }
@@ -100,8 +100,8 @@ function finding(
 export function slotRemedy(evidence: Evidence, node: NodeEvidence, slot: ReplicationSlot): Remedy {
   const standby = slot.nodeId === undefined ? undefined : evidence.nodes.find(each => numberOf(each) === slot.nodeId);
   if (standby !== undefined) {
-    const back = inMaintenance(standby) ? act('maintenance-off', standby.name) : bringBack(standby);
-    const drop = inCase(act('drop', standby.name, {options: ['lost']}));
+    const back = inMaintenance(standby) ? actionMove('maintenance-off', standby.name) : bringBack(standby);
+    const drop = inCase(actionMove('drop', standby.name, {options: ['lost']}));
     return advice`The slot is for ${standby.name}. Bring it back: ${back}. If it is gone for good: ${drop}, which removes the slot too`;
   }
   // The monitor's reading is old, so the slot may belong to a node that has joined since.

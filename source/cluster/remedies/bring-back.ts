@@ -3,7 +3,7 @@ import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {GroupNode} from '../analysis/group.ts';
 import {cutOffFrom} from '../analysis/network-partition.ts';
 import {problemOf} from '../sample.ts';
-import {act, joined, movesOf, type Remedy} from './remedy.ts';
+import {actionMove, joinRemedies, movesOf, type Remedy} from './remedy.ts';
 import {startRemedy} from './start-remedy.ts';
 
 /** The command or the repair that brings a node back, by what is known of its machine and its container. */
@@ -15,7 +15,7 @@ export function bringBack(node: NodeEvidence): Remedy {
   if (host.containers === undefined) return `start ${name}`;
   if (problemOf(host.containers) !== undefined) return `repair Docker on ${host.name}`;
   if (container === undefined) return `create the container of ${name} again`;
-  return isStandbyWithoutKeeper(node) ? [act('container-restart', name)] : startRemedy(container, host, name);
+  return isStandbyWithoutKeeper(node) ? [actionMove('container-restart', name)] : startRemedy(container, host, name);
 }
 
 /** Whether a standby's PostgreSQL answers while its pg_autoctl is silent (R11). A primary does not count, because a restart would stop writes. */
@@ -27,12 +27,12 @@ function isStandbyWithoutKeeper({container, postgres, rowCurrent, reportAge}: No
 /** The remedy that brings all of these nodes back, as one list. */
 export function bringAllBack(evidence: Evidence, nodes: readonly GroupNode[]): Remedy {
   if (nodes.length === 0) return 'see which standby is missing: `pgaf triage`';
-  return joined(waysBack(evidence, nodes), '; ');
+  return joinRemedies(waysBack(evidence, nodes), '; ');
 }
 
 /** The remedy that brings one of these nodes back, where one is enough. */
 export function bringOneBack(evidence: Evidence, nodes: readonly GroupNode[]): Remedy {
-  return joined(waysBack(evidence, nodes), '; or ');
+  return joinRemedies(waysBack(evidence, nodes), '; or ');
 }
 
 /** One remedy for each node. For a node that is only cut off, the remedy repairs the network and leaves the node alone. */

@@ -2,7 +2,7 @@ import {singleQuoteWord} from '../../text/quoting.ts';
 import type {NodeEvidence} from '../analysis/evidence.ts';
 import {latest} from '../sample.ts';
 import type {Container, Snapshot} from '../snapshot.ts';
-import {advice, look, type Move, onHost, type Remedy} from './remedy.ts';
+import {advice, inspectMove, type Move, onHost, type Remedy} from './remedy.ts';
 
 /** `docker exec` into the container of a node, to be typed on its host. psql and pg_autoctl work there only as the owner of PGDATA. */
 export function execCommand(
@@ -62,7 +62,7 @@ function portInside(port: number, container: Container | undefined): number {
 }
 
 /** How to read the log of a node's container: the key of the console first, then the command to paste. */
-export function readLog(node: NodeEvidence): Remedy {
-  const command = look(node.host?.name, `docker logs --tail 100 ${containerWord(node)}`);
+export function readLogRemedy(node: NodeEvidence): Remedy {
+  const command = inspectMove(node.host?.name, `docker logs --tail 100 ${containerWord(node)}`);
   return node.configured ? advice`press l on its row, or ${command}` : [command];
 }

@@ -52,7 +52,7 @@ export const actionForms = {
 } as const;
 
 /** An action of pgaf. */
-export function act(
+export function actionMove(
   action: ActionMove['action'],
   node?: string,
   more: Pick<ActionMove, 'value' | 'options' | 'isForced'> = {},
@@ -66,7 +66,7 @@ export function onHost(host: string | undefined, line: string): Move {
 }
 
 /** A command line for a host that only shows something. */
-export function look(host: string | undefined, line: string): Move {
+export function inspectMove(host: string | undefined, line: string): Move {
   return {...onHost(host, line), use: 'look'};
 }
 
@@ -84,7 +84,7 @@ export function advice(texts: TemplateStringsArray, ...values: readonly (number 
 }
 
 /** Joins remedies with a separator, and leaves out duplicates. */
-export function joined(remedies: readonly Remedy[], between: string): Remedy {
+export function joinRemedies(remedies: readonly Remedy[], between: string): Remedy {
   const different = new Map(remedies.map(remedy => [remedyText(remedy), remedy]));
   return [...different.values()].flatMap((remedy, index) => [...(index === 0 ? [] : [between]), ...partsOf(remedy)]);
 }

@@ -2,7 +2,7 @@
 export type SecretEnd = (text: string, start: number) => number;
 
 /** The secret ends before the next match of `stop`, which needs the flag `g`. */
-export function until(stop: RegExp): SecretEnd {
+export function endingAt(stop: RegExp): SecretEnd {
   return (text, start) => {
     stop.lastIndex = start;
     return stop.exec(text)?.index ?? text.length;

@@ -14,11 +14,11 @@ const anyHint = new RegExp([...new Set(secretRules.map(({hint}) => hint.source))
  * In doubt it masks too much. For what is kept or shown, never for what is run.
  */
 export function maskPasswords(text: string): string {
-  return maskAndTell(text, () => undefined);
+  return maskAndReport(text, () => undefined);
 }
 
 /** Masks the secrets in a text, and tells the listener what it has masked. */
-export function maskAndTell(text: string, found: MaskListener): string {
+export function maskAndReport(text: string, found: MaskListener): string {
   if (!anyHint.test(text)) return text;
   return secretRules.reduce((masked, rule) => (rule.hint.test(masked) ? maskBy(masked, rule, found) : masked), text);
 }

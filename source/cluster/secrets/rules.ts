@@ -1,4 +1,4 @@
-import {argumentsEnd, assignedEnd, literalEnd, matching, quotedEnd, type SecretEnd, until} from './ends.ts';
+import {argumentsEnd, assignedEnd, endingAt, literalEnd, matching, quotedEnd, type SecretEnd} from './ends.ts';
 
 /** `before` matches what comes right before a secret. The rule applies only to a text with its `hint`, which is quick to look for. */
 export type SecretRule = {name: string; hint: RegExp; before: RegExp; end: SecretEnd};
@@ -46,7 +46,7 @@ const shapes: readonly SecretRule[] = [
     'private key',
     /private key/i,
     '-----BEGIN [A-Z ]*PRIVATE KEY(?: BLOCK)?-----',
-    until(/-----END [A-Z ]*PRIVATE KEY|$/g),
+    endingAt(/-----END [A-Z ]*PRIVATE KEY|$/g),
   ),
   // One line of a private key on its own. A container ID does not match, because it has no capitals.
   shape('private key', /^[\w+/]{64}/, '^(?=.*[A-Z])(?=.*[a-z])[A-Za-z0-9+/]{64,76}$'),
@@ -67,7 +67,7 @@ const shapes: readonly SecretRule[] = [
 const repetitions: readonly SecretRule[] = [
   behind('SQL', /or near/i, 'at or near "', (text, start) => {
     const isSecret = text[start] === "'" || secretWord.test(text.slice(start, start + near));
-    return isSecret ? until(/"(?: at character \d+)?$/gm)(text, start) : start;
+    return isSecret ? endingAt(/"(?: at character \d+)?$/gm)(text, start) : start;
   }),
   behind('parameter of a statement', /\$\d+ = '/, "\\$\\d+ = (?=')", (text, start) => {
     const before = text.slice(Math.max(0, start - near), start);
@@ -82,7 +82,7 @@ const statements: readonly SecretRule[] = [
     'SQL',
     named,
     "password\\s*(?:'*%[\\d$]*[Ls][^;]{0,200}?'\\s*,|'+\\s*\\|\\|)\\s*",
-    until(/\)*\s*;(?=\s|$)|\)*\s*$/gm),
+    endingAt(/\)*\s*;(?=\s|$)|\)*\s*$/gm),
   ),
   behind('SQL', /crypt|hmac/i, '\\b(?:(?:pgp_(?:sym|pub)_)?(?:en|de)?crypt(?:_bytea|_iv)?|hmac)\\(', argumentsEnd),
   // The value beside a name, as in `set_config('app.password', 'x', false)`.
@@ -105,12 +105,12 @@ const statements: readonly SecretRule[] = [
 
 const addresses: readonly SecretRule[] = [
   // The password in postgresql://user:password@host. It runs to the last @, because people forget to encode an @ in a password.
-  behind('URI', /:\/\//, '://[^:@/\\s]*:(?=\\S{0,2000}@)', until(/@(?!\S{0,2000}@)/g)),
+  behind('URI', /:\/\//, '://[^:@/\\s]*:(?=\\S{0,2000}@)', endingAt(/@(?!\S{0,2000}@)/g)),
   behind(
     'parameter of a URI',
     /[?&]\S{0,80}=/,
     `[?&](?:${secretName}|[\\w.-]{0,64}?(?:auth|code|sig|signature)|(?:[\\w.-]{0,64}[-_])?key)=`,
-    until(/[&\s]|['"](?=[\s,;)\]}]|$)/g),
+    endingAt(/[&\s]|['"](?=[\s,;)\]}]|$)/g),
   ),
   behind(
     'address of a webhook',
@@ -143,7 +143,7 @@ const settings: readonly SecretRule[] = [
   behind('passphrase of a key', named, 'passphrase_command["\']?\\s*=\\s*', value),
   behind('netrc', named, '\\blogin\\s+\\S+\\s+password\\s+', matching(/\S+/y)),
   // The value after an option such as --password, or after a setting as in `pg_autoctl config set replication.password`.
-  behind('option', named, `(?<=--|\\.)(?!no-)${secretName}\\s+(?=[^\\s'"-])`, until(/\s/g)),
+  behind('option', named, `(?<=--|\\.)(?!no-)${secretName}\\s+(?=[^\\s'"-])`, endingAt(/\s/g)),
   behind('option', /curl/i, '\\bcurl\\b[^\\n]{0,300}?\\s(?:-u|--user)[ =]?["\']?[^\\s:"\']+:', matching(/[^\s"']+/y)),
   behind('option', named, '\\bsshpass\\s+-p\\s*', value),
   // The password in a line of ~/.pgpass. An IPv6 address looks similar, and must not match.
@@ -151,7 +151,7 @@ const settings: readonly SecretRule[] = [
     'password file',
     /:(?:\d{3,5}|\*):/,
     '(?<![^\\s\'"])(?![\\da-f:]+(?![^\\s\'",/)]))[^\\s:\'"]+:(?:\\d{3,5}|\\*):[^\\s:]+:[^\\s:]+:',
-    until(/\s|['"](?=\s|$)/g),
+    endingAt(/\s|['"](?=\s|$)/g),
   ),
   // A comment that mentions a password can be worded in any way, so the whole rest of the comment is masked.
   behind(

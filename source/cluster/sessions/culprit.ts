@@ -1,5 +1,5 @@
 import {duration} from '../../text/duration.ts';
-import {act, advice, type Remedy} from '../remedies/remedy.ts';
+import {actionMove, advice, type Remedy} from '../remedies/remedy.ts';
 import {clientWords, protection, type SessionKind} from './session.ts';
 
 /** The session that a finding blames. `began`: seconds since 1970. A recording of an older pgaf has no `application` and no `of`. */
@@ -36,5 +36,5 @@ export function endCulprit(node: string, {pid, of = 'client'}: Culprit): Remedy 
   const reason = protection(of);
   if (reason !== undefined)
     return `Session ${pid} ${reason}, so pgaf does not end it. Wait for it, or stop that program. :sessions shows who waits`;
-  return advice`End session ${pid}, which rolls back its transaction: ${act('terminate', node, {value: pid})}`;
+  return advice`End session ${pid}, which rolls back its transaction: ${actionMove('terminate', node, {value: pid})}`;
 }

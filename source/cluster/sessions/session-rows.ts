@@ -31,9 +31,9 @@ export const orders = {
 type Order<Of extends View> = (typeof orders)[Of][number];
 
 /** `fits` is absent without a filter. */
-export type Selection = {order: number; fits?: ((text: string) => boolean) | undefined};
+export type SessionSelection = {order: number; fits?: ((text: string) => boolean) | undefined};
 
-export function rowsOf(view: View, servers: readonly Server[], selection: Selection): readonly ListedRow[] {
+export function rowsOf(view: View, servers: readonly Server[], selection: SessionSelection): readonly ListedRow[] {
   return {now: sessionRows, connections: connectionRows, statements: statementRows}[view](servers, selection);
 }
 
@@ -58,7 +58,7 @@ export function sessionText({
  * The rows of the session list: each blocking session, with its waiters below it. Without a filter, idle sessions and those of pgaf and replication
  * are left out. With a filter, the matching sessions are shown together with their blockers.
  */
-export function sessionRows(servers: readonly Server[], {order, fits}: Selection): readonly SessionRow[] {
+export function sessionRows(servers: readonly Server[], {order, fits}: SessionSelection): readonly SessionRow[] {
   const isBusy = ({kind, state, blocker}: ServerSession) =>
     blocker !== null || (state !== 'idle' && ['client', 'autovacuum', 'backup'].includes(kind));
   const flat = (server: string, {session, waiters, blocks}: LockTree, depth: number): readonly SessionRow[] => {
@@ -93,7 +93,7 @@ export function clientText({role, application, address}: ServerSession): string 
 
 export function connectionRows(
   servers: readonly Server[],
-  {order, fits = () => true}: Selection,
+  {order, fits = () => true}: SessionSelection,
 ): readonly ConnectionRow[] {
   const idle = ({sessions}: ConnectionRow) => sessions.filter(({state}) => state.startsWith('idle')).length;
   const compare: Record<Order<'connections'>, (one: ConnectionRow, other: ConnectionRow) => number> = {
@@ -127,7 +127,7 @@ export function connectionRows(
 
 export function statementRows(
   servers: readonly Server[],
-  {order, fits = () => true}: Selection,
+  {order, fits = () => true}: SessionSelection,
 ): readonly StatementRow[] {
   const measure: Record<Order<'statements'>, (statement: StatementTime) => number> = {
     time: ({milliseconds}) => milliseconds,

@@ -1,7 +1,7 @@
-import {act, advice, inCase, type Remedy} from '../remedies/remedy.ts';
+import {actionMove, advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import {type AccessDifference, accessDifferences, isOnMachine, refusedClients} from './access-comparison.ts';
 import {type AccessRule, ruleText} from './access-rules.ts';
-import {disableLine, type Flaw, inFiles, placeWords, type Server} from './flaw.ts';
+import {disableLine, type Flaw, inFiles, linePlaceWords, type ServerWithSetup} from './flaw.ts';
 import type {Client} from './setup-reading.ts';
 import {isFatal} from './start-flaws.ts';
 
@@ -9,7 +9,7 @@ import {isFatal} from './start-flaws.ts';
 const mostRules = 4;
 
 /** The pg_hba.conf of a server would refuse a new connection of somebody who is connected to it now. */
-export function lockouts(server: Server): readonly Flaw[] {
+export function lockouts(server: ServerWithSetup): readonly Flaw[] {
   const own = server.setup.server;
   if (own === undefined || !isLoadable(own.access)) return [];
   const refused = refusedClients(own)(own);
@@ -22,7 +22,7 @@ export function lockouts(server: Server): readonly Flaw[] {
     evidence: [
       `that client is connected now, and ${own.isAccessUnloaded ? 'PostgreSQL has not loaded the file yet' : 'cannot connect again'}`,
     ],
-    remedy: advice`${admit(server, withoutRule, rule)}. Then: ${inCase(act('reload', server.name))}`,
+    remedy: advice`${admit(server, withoutRule, rule)}. Then: ${inCase(actionMove('reload', server.name))}`,
   }));
 }
 
@@ -31,8 +31,8 @@ export function lockouts(server: Server): readonly Flaw[] {
  * `addresses` are those of the nodes, for which pg_autoctl writes a rule only on the first node.
  */
 export function accessFlaws(
-  standby: Server,
-  primary: Server,
+  standby: ServerWithSetup,
+  primary: ServerWithSetup,
   {isCompared, addresses}: {isCompared(client: Client): boolean; addresses: ReadonlySet<string>},
 ): readonly Flaw[] {
   const [own, serving] = [standby.setup.server, primary.setup.server];
@@ -44,7 +44,7 @@ export function accessFlaws(
         ...evidence,
         `a URL that names ${standby.name} first may fail already: libpq gives up at a refused login`,
       ],
-      remedy: advice`${remedy}. Then: ${act('reload', standby.name)}`,
+      remedy: advice`${remedy}. Then: ${actionMove('reload', standby.name)}`,
     },
   ];
   const differences = accessDifferences(serving)(own).filter(
@@ -53,11 +53,11 @@ export function accessFlaws(
   const [first] = differences;
   if (first !== undefined) {
     const {rule, instead} = first;
-    const evidence = [`${primary.name}, ${placeWords(rule)}: ${ruleText(rule)}`];
+    const evidence = [`${primary.name}, ${linePlaceWords(rule)}: ${ruleText(rule)}`];
     const texts = serving.access.map(ruleText);
     if (instead !== undefined && instead.method === 'reject' && !texts.includes(ruleText(instead))) {
       const remedy = advice`Disable that line, ${disableLine(standby, instead)}`;
-      return flaw(`${placeWords(instead)} is only there: ${ruleText(instead)}`, evidence, remedy);
+      return flaw(`${linePlaceWords(instead)} is only there: ${ruleText(instead)}`, evidence, remedy);
     }
     const cause = `its pg_hba.conf ${instead === undefined ? 'lacks' : `has ${instead.method} in place of`} the rule ${ruleText(rule)}`;
     return flaw(cause, evidence, copyRules(standby, own.access, serving.access, differences));
@@ -83,12 +83,12 @@ function isLoadable(rules: readonly AccessRule[] | undefined): rules is readonly
 function refusalWords({user, database, address}: Client, rule: AccessRule | undefined): string {
   const who = `${user} ${address === 'local' ? 'on the socket' : `from ${address}`} to ${database}`;
   if (rule === undefined) return `its pg_hba.conf has no rule for ${who}`;
-  if (rule.method === 'reject') return `${placeWords(rule)} rejects ${who}`;
-  return `${placeWords(rule)} asks ${who} for a password (${rule.method}) that the role does not have`;
+  if (rule.method === 'reject') return `${linePlaceWords(rule)} rejects ${who}`;
+  return `${linePlaceWords(rule)} asks ${who} for a password (${rule.method}) that the role does not have`;
 }
 
 /** Advises the narrowest rules that admit the clients, or correcting `rule` if it refuses them. Clients without a password are left to the user. */
-function admit(server: Server, clients: readonly Client[], rule: AccessRule | undefined): Remedy {
+function admit(server: ServerWithSetup, clients: readonly Client[], rule: AccessRule | undefined): Remedy {
   if (rule !== undefined)
     return advice`Correct that line. If it is not needed, disable it, ${inCase(disableLine(server, rule))}`;
   const file = server.setup.server?.accessFile ?? '';
@@ -108,7 +108,7 @@ function admit(server: Server, clients: readonly Client[], rule: AccessRule | un
 
 /** Advises copying the missing rules. Each goes after the rules that precede it on the primary, so that it admits no more clients than there. */
 function copyRules(
-  standby: Server,
+  standby: ServerWithSetup,
   own: readonly AccessRule[],
   ofPrimary: readonly AccessRule[],
   differences: readonly AccessDifference[],

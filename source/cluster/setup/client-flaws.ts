@@ -1,10 +1,10 @@
-import {act, advice, inCase, type Remedy} from '../remedies/remedy.ts';
+import {actionMove, advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import {clientParameters, libraryParameters} from './compared-parameters.ts';
-import {disableLine, type Flaw, placeWords, type Server, setParameters} from './flaw.ts';
+import {disableLine, type Flaw, linePlaceWords, type ServerWithSetup, setParameters} from './flaw.ts';
 import type {Certificate, Parameter} from './setup-reading.ts';
 
 /** Finds changed parameters in the primary's files that would lock out its connected clients once they take effect. */
-export function closingParameters(primary: Server, connections: number | undefined): readonly Flaw[] {
+export function closingParameters(primary: ServerWithSetup, connections: number | undefined): readonly Flaw[] {
   const {parameters = {}, clients = []} = primary.setup.server ?? {};
   const cases: readonly (readonly [name: string, closes: (next: string) => boolean, why: string])[] = [
     ['default_transaction_read_only', next => next === 'on', 'so it would refuse writes'],
@@ -21,7 +21,7 @@ export function closingParameters(primary: Server, connections: number | undefin
         code: 'would-lock-out',
         name: primary.name,
         parameter: name,
-        cause: `${place === undefined ? '' : `${placeWords(place)}: `}${name} is ${next}, ${why}`,
+        cause: `${place === undefined ? '' : `${linePlaceWords(place)}: `}${name} is ${next}, ${why}`,
         evidence: [`the value in effect is still ${now}`],
         remedy: advice`If that is not intended, keep the present value, ${inCase(place === undefined ? setParameters(primary, [[name, now]]) : disableLine(primary, place))}`,
       },
@@ -31,8 +31,8 @@ export function closingParameters(primary: Server, connections: number | undefin
 
 /** Finds the differences in parameters, libraries and certificate that clients would notice if this standby became the primary. */
 export function clientFlaws(
-  standby: Server,
-  primary: Server,
+  standby: ServerWithSetup,
+  primary: ServerWithSetup,
   {hosts, now}: {hosts: readonly [standby: string, primary: string]; now: number},
 ): readonly Flaw[] {
   const flaw = (cause: string, remedy: Remedy): Flaw => ({
@@ -63,7 +63,7 @@ export function clientFlaws(
 
 type Difference = {name: string; own: string | undefined; wanted: string | undefined};
 
-function differentParameters(standby: Server, primary: Server): readonly Difference[] {
+function differentParameters(standby: ServerWithSetup, primary: ServerWithSetup): readonly Difference[] {
   const [own, serving] = [standby.setup.server?.parameters, primary.setup.server?.parameters];
   if (own === undefined || serving === undefined) return [];
   // A parameter with a dot belongs to an application or a library. Only the application's are compared, because the others are for tuning.
@@ -96,16 +96,16 @@ function differenceWords(name: string, own: string | undefined, wanted: string |
   return `${name} is ${own || 'empty'}, and ${wanted || 'empty'} on ${primary}`;
 }
 
-function sameValue(standby: Server, name: string, wanted = ''): Remedy {
+function sameValue(standby: ServerWithSetup, name: string, wanted = ''): Remedy {
   const needsRestart = ['wal_level', 'track_commit_timestamp', 'archive_mode', 'shared_preload_libraries'];
-  const apply = act(needsRestart.includes(name) ? 'restart' : 'reload', standby.name);
+  const apply = actionMove(needsRestart.includes(name) ? 'restart' : 'reload', standby.name);
   return isHidden(wanted)
     ? advice`Set the same value there with ALTER SYSTEM. Then: ${inCase(apply)}`
     : advice`Set the same value, ${setParameters(standby, [[name, wanted]])}. Then: ${apply}`;
 }
 
 /** The libraries that functions need and that the standby lacks. A library that the primary lacks too does not count. */
-function missingLibraries({setup}: Server, primary: Server): readonly string[] {
+function missingLibraries({setup}: ServerWithSetup, primary: ServerWithSetup): readonly string[] {
   const lacking = setup.badFiles.flatMap(({need, path}) => (need === 'function' ? librariesIn(path) : []));
   return lacking.filter(library => primary.setup.libraries?.includes(library) === true);
 }

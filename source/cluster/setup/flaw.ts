@@ -25,14 +25,16 @@ export type Flaw = {
 };
 
 /** A container with the last reading of its setup. */
-export type Server = Pick<NodeEvidence, 'name' | 'host' | 'container' | 'containerName'> & {setup: SetupReading};
+export type ServerWithSetup = Pick<NodeEvidence, 'name' | 'host' | 'container' | 'containerName'> & {
+  setup: SetupReading;
+};
 
-export function placeWords({file, line}: FilePosition): string {
+export function linePlaceWords({file, line}: FilePosition): string {
   return `line ${line} of ${file.split('/').at(-1)}`;
 }
 
 /** A command that works on a server's files. `docker exec` needs a running container, so otherwise a new container borrows the volumes. */
-export function inFiles(server: Server, argv: readonly string[], as: 'owner' | 'root' = 'owner'): Move {
+export function inFiles(server: ServerWithSetup, argv: readonly string[], as: 'owner' | 'root' = 'owner'): Move {
   const {container, host, setup} = server;
   const [program = '', ...words] = argv.map(singleQuoteWord);
   if (container !== undefined && container.state !== 'running') {
@@ -45,12 +47,15 @@ export function inFiles(server: Server, argv: readonly string[], as: 'owner' | '
 }
 
 /** Turns a line into a comment. */
-export function disableLine(server: Server, {file, line}: FilePosition): Move {
+export function disableLine(server: ServerWithSetup, {file, line}: FilePosition): Move {
   return inFiles(server, ['sed', '-i', `${line}s/^/#/`, file]);
 }
 
 /** A command that appends parameters to postgresql.auto.conf. Unlike ALTER SYSTEM, it also works while PostgreSQL is down. */
-export function setParameters(server: Server, values: readonly (readonly [name: string, value: string])[]): Move {
+export function setParameters(
+  server: ServerWithSetup,
+  values: readonly (readonly [name: string, value: string])[],
+): Move {
   const lines = values.flatMap(([name, value]) => {
     const written = /^\w+$/.test(value) ? value : `'${value.replaceAll("'", "''").replaceAll('\\', '\\\\\\\\')}'`;
     return ['-e', `$a ${name} = ${written}`];
@@ -59,6 +64,6 @@ export function setParameters(server: Server, values: readonly (readonly [name: 
 }
 
 /** The value that a parameter would have after a restart. */
-export function nextValue({setup}: Server, name: string): string | undefined {
+export function nextValue({setup}: ServerWithSetup, name: string): string | undefined {
   return setup.server?.parameters[name]?.next ?? setup.stoppedValues?.[name];
 }

@@ -3,7 +3,7 @@ import type {Group, GroupNode} from '../analysis/group.ts';
 import {current, latest, type Sample} from '../sample.ts';
 import {accessFlaws, lockouts} from './access-flaws.ts';
 import {clientFlaws, closingParameters} from './client-flaws.ts';
-import type {Flaw, Server} from './flaw.ts';
+import type {Flaw, ServerWithSetup} from './flaw.ts';
 import {lowValues, newTablespaces, refusedReplication} from './follow-flaws.ts';
 import type {Client, SetupReading} from './setup-reading.ts';
 import {type Demands, startFlaws} from './start-flaws.ts';
@@ -47,7 +47,7 @@ export function monitorFlaws(evidence: Evidence): readonly Flaw[] {
   return server === undefined ? [] : startFlaws(server, undefined);
 }
 
-export function monitorServer({snapshot}: Pick<Evidence, 'snapshot'>): Server | undefined {
+export function monitorServer({snapshot}: Pick<Evidence, 'snapshot'>): ServerWithSetup | undefined {
   const host = snapshot.hosts.find(({monitor}) => monitor !== undefined);
   const containerName = host?.monitor?.container ?? null;
   const container = latest(host?.containers)?.value.find(({name}) => name === containerName);
@@ -56,7 +56,7 @@ export function monitorServer({snapshot}: Pick<Evidence, 'snapshot'>): Server | 
 }
 
 /** A node with its setup reading. What PostgreSQL reported before its last start is outdated, and is left out. */
-export function serverOf<Node extends NodeEvidence>(node: Node): (Node & Server) | undefined {
+export function serverOf<Node extends NodeEvidence>(node: Node): (Node & ServerWithSetup) | undefined {
   const setup = node.configured ? setupOf(node.host?.nodeSetup, node.container?.state) : undefined;
   if (setup === undefined) return undefined;
   const startedAt = node.postgres?.startedAt;
@@ -70,7 +70,7 @@ function setupOf(sample: Sample<SetupReading> | undefined, state: string | undef
   return state === 'restarting' ? latest(sample)?.value : current(sample);
 }
 
-type Member = GroupNode & Server;
+type Member = GroupNode & ServerWithSetup;
 
 function comparison(
   evidence: Evidence,

@@ -1,13 +1,17 @@
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import {reasonIn} from '../analysis/log-reasons.ts';
 import {execCommand, psqlCommand} from '../remedies/exec-command.ts';
-import {act, advice, onHost, type Remedy} from '../remedies/remedy.ts';
+import {actionMove, advice, onHost, type Remedy} from '../remedies/remedy.ts';
 import {requiredParameters} from './compared-parameters.ts';
-import {type Flaw, inFiles, nextValue, type Server, setParameters} from './flaw.ts';
+import {type Flaw, inFiles, nextValue, type ServerWithSetup, setParameters} from './flaw.ts';
 import {startFlaw} from './start-flaws.ts';
 
 /** Finds parameters that are too low: a standby needs at least its primary's values. `promotable` are the standbys that may become primary. */
-export function lowValues(server: Server, primary: Server, promotable: readonly Server[]): readonly Flaw[] {
+export function lowValues(
+  server: ServerWithSetup,
+  primary: ServerWithSetup,
+  promotable: readonly ServerWithSetup[],
+): readonly Flaw[] {
   const rows = requiredParameters.map(name => {
     const inEffect = Number(primary.setup.server?.parameters[name]?.now);
     const values = [primary, ...promotable].map(each => ({of: each.name, value: Number(nextValue(each, name) ?? 0)}));
@@ -18,7 +22,7 @@ export function lowValues(server: Server, primary: Server, promotable: readonly 
   const isStandby = server !== primary;
   const low = rows.filter(({next, inEffect, highest}) => next < highest.value || (isStandby && next < inEffect));
   const paused = rows.find(({now, inEffect}) => now < inEffect);
-  const restart = paused === undefined ? '' : advice`. Then: ${act('restart', server.name)}`;
+  const restart = paused === undefined ? '' : advice`. Then: ${actionMove('restart', server.name)}`;
   const values = low.map(
     ({name, inEffect, highest}) => [name, `${Math.max(highest.value, (isStandby && inEffect) || 0)}`] as const,
   );
@@ -34,7 +38,7 @@ export function lowValues(server: Server, primary: Server, promotable: readonly 
   }
   if (paused !== undefined) {
     const cause = `${paused.name} is still ${paused.now}, lower than ${paused.inEffect} on the primary ${primary.name}`;
-    const remedy = advice`Put the higher value into effect: ${act('restart', server.name)}. Do not resume the replay: that stops PostgreSQL`;
+    const remedy = advice`Put the higher value into effect: ${actionMove('restart', server.name)}. Do not resume the replay: that stops PostgreSQL`;
     return [
       {kind: 'paused', code: 'replay-paused', name: server.name, parameter: paused.name, cause, evidence: [], remedy},
     ];
@@ -50,7 +54,7 @@ export function lowValues(server: Server, primary: Server, promotable: readonly 
 }
 
 /** A standby has stopped at CREATE TABLESPACE, because only the primary has the folder. */
-export function newTablespaces(standby: Server, primary: Server): readonly Flaw[] {
+export function newTablespaces(standby: ServerWithSetup, primary: ServerWithSetup): readonly Flaw[] {
   return standby.setup.badFiles
     .filter(({need, path}) => need === 'replay' && primary.setup.tablespaces.includes(path))
     .map(({path, fault}) => {
@@ -68,7 +72,7 @@ export function newTablespaces(standby: Server, primary: Server): readonly Flaw[
 }
 
 /** Whether a folder outlives its container; undefined when that is not known. */
-export function isOnVolume({container}: Pick<Server, 'container'>, path: string): boolean | undefined {
+export function isOnVolume({container}: Pick<ServerWithSetup, 'container'>, path: string): boolean | undefined {
   return container?.mounts?.some(mount => `${path}/`.startsWith(`${mount.replace(/\/$/, '')}/`));
 }
 
@@ -78,7 +82,7 @@ export function isOnVolume({container}: Pick<Server, 'container'>, path: string)
  */
 export function refusedReplication(
   evidence: Evidence,
-  standby: Server & NodeEvidence,
+  standby: ServerWithSetup & NodeEvidence,
   primary: string,
   isAlone: boolean,
 ): readonly Flaw[] {

@@ -14,9 +14,9 @@ export function contains(outer: Network, inner: Network): boolean {
   return outer.size === inner.size && outer.length <= inner.length && outer.bits >> rest === inner.bits >> rest;
 }
 
-/** Whether a host name, an address or a whole network is the loopback. */
+/** Whether a host name, an address or a whole network is the loopback. Debian resolves a machine's own name to 127.0.1.1. */
 export function isLoopback(text: string): boolean {
-  const network = parseNetwork(text);
+  const network = parseNetwork(text.replace(/^::ffff:(?=127\.)/, ''));
   if (network === undefined) return text === 'localhost';
   return network.size === 32 ? network.length >= 8 && network.bits >> 24n === 127n : network.bits === 1n;
 }

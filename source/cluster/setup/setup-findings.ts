@@ -3,10 +3,10 @@ import {fewNames} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 import {monitorPsqlCommand} from '../remedies/exec-command.ts';
-import {act, advice, inCase, joined, type Remedy} from '../remedies/remedy.ts';
+import {actionMove, advice, inCase, joinRemedies, type Remedy} from '../remedies/remedy.ts';
 import {isOnMachine} from './access-comparison.ts';
 import {type AccessRule, matches, ruleText} from './access-rules.ts';
-import {inFiles, placeWords, type Server} from './flaw.ts';
+import {inFiles, linePlaceWords, type ServerWithSetup} from './flaw.ts';
 import {monitorName, monitorServer, serverOf} from './flaws.ts';
 import {isLoopback} from './network.ts';
 import {timeoutFindings} from './timeout-findings.ts';
@@ -29,21 +29,21 @@ export function setupFindings(evidence: Evidence, hasNoIncident: boolean): reado
   ];
 }
 
-function names(servers: readonly Server[]): string {
+function names(servers: readonly ServerWithSetup[]): string {
   return fewNames(servers.map(({name}) => name));
 }
 
-function isCreatedByPgaf({container}: Server): boolean {
+function isCreatedByPgaf({container}: ServerWithSetup): boolean {
   return container?.mounts?.includes('/pgaf/gate.sh') === true;
 }
 
-function reloadOf({snapshot}: Evidence, {name}: Server): Remedy {
+function reloadOf({snapshot}: Evidence, {name}: ServerWithSetup): Remedy {
   return inCase(
-    name === monitorName ? monitorPsqlCommand(snapshot, 'select pg_reload_conf()', 'case') : act('reload', name),
+    name === monitorName ? monitorPsqlCommand(snapshot, 'select pg_reload_conf()', 'case') : actionMove('reload', name),
   );
 }
 
-function notInEffect(evidence: Evidence, servers: readonly Server[]): readonly Found[] {
+function notInEffect(evidence: Evidence, servers: readonly ServerWithSetup[]): readonly Found[] {
   const waiting = servers.flatMap(server => {
     const {parameters = {}, isAccessUnloaded = false} = server.setup.server ?? {};
     const ofParameters = Object.entries(parameters).flatMap(([name, {now, next, waitsFor}]) => {
@@ -66,7 +66,7 @@ function notInEffect(evidence: Evidence, servers: readonly Server[]): readonly F
   ];
   const [reloads, restarts] = [waitingFor('reload'), waitingFor('restart')];
   const what = [...new Set(waiting.map(({name}) => name))];
-  const reload = advice`Load the files: ${joined(
+  const reload = advice`Load the files: ${joinRemedies(
     reloads.slice(0, 3).map(each => reloadOf(evidence, each)),
     ', then ',
   )}`;
@@ -84,15 +84,15 @@ function notInEffect(evidence: Evidence, servers: readonly Server[]): readonly F
   ];
 }
 
-function restartOf({nodes}: Evidence, [first, ...others]: readonly Server[]): Remedy {
-  if (first?.name === monitorName) return advice`${act('container-restart', first.containerName ?? '')}`;
+function restartOf({nodes}: Evidence, [first, ...others]: readonly ServerWithSetup[]): Remedy {
+  if (first?.name === monitorName) return advice`${actionMove('container-restart', first.containerName ?? '')}`;
   const isStandby = nodes.some(({name, postgres}) => name === first?.name && postgres?.inRecovery === true);
   const isOne = nodes.length === 1 || (isStandby && others.length === 0);
-  return advice`${isOne ? act('restart', first?.name) : act('rolling-restart')}`;
+  return advice`${isOne ? actionMove('restart', first?.name) : actionMove('rolling-restart')}`;
 }
 
 /** Reports `trust` on the loopback with host networking. In a Docker network, nobody outside the container can reach its loopback. */
-function loopbackTrust(evidence: Evidence, servers: readonly Server[]): readonly Found[] {
+function loopbackTrust(evidence: Evidence, servers: readonly ServerWithSetup[]): readonly Found[] {
   const open = servers.filter(each => each.container?.making?.network === 'host' && trusting(each).length > 0);
   const [first] = open;
   const [rule] = first === undefined ? [] : trusting(first);
@@ -108,7 +108,7 @@ function loopbackTrust(evidence: Evidence, servers: readonly Server[]): readonly
       node: null,
       title: `every account on the machine can log in without a password: ${names(open)}`,
       evidence: [
-        `${first.name}, ${placeWords(rule)}: ${ruleText(rule)}`,
+        `${first.name}, ${linePlaceWords(rule)}: ${ruleText(rule)}`,
         'the containers use the network of their host, so they share its 127.0.0.1',
         ...(users.length === 0
           ? []
@@ -122,7 +122,7 @@ function loopbackTrust(evidence: Evidence, servers: readonly Server[]): readonly
 }
 
 /** The rules that let every role in over the loopback, and that no earlier rule hides. The monitor's health check needs none of them. */
-function trusting({setup}: Server): readonly AccessRule[] {
+function trusting({setup}: ServerWithSetup): readonly AccessRule[] {
   const rules = setup.server?.access ?? [];
   return rules.filter(rule => {
     const {method, address, type, users, databases} = rule;
@@ -139,7 +139,7 @@ function trusting({setup}: Server): readonly AccessRule[] {
 }
 
 /** Reports the encoding SQL_ASCII. The database postgres counts only if it has tables, and the templates only if no other database exists. */
-function withoutEncoding(primaries: readonly Server[]): readonly Found[] {
+function withoutEncoding(primaries: readonly ServerWithSetup[]): readonly Found[] {
   return primaries.flatMap(({name: node, setup: {server}}) => {
     const {databases = [], defaultEncoding} = server ?? {};
     const affected = databases.filter(({encoding}) => encoding === 'SQL_ASCII').map(({name}) => name);
@@ -164,7 +164,7 @@ function withoutEncoding(primaries: readonly Server[]): readonly Found[] {
   });
 }
 
-function smallSharedMemory(nodes: readonly Server[]): readonly Found[] {
+function smallSharedMemory(nodes: readonly ServerWithSetup[]): readonly Found[] {
   const small = nodes.filter(({setup}) => (setup.sharedMemoryBytes ?? Number.POSITIVE_INFINITY) <= dockerSharedMemory);
   if (small.length === 0) return [];
   return [

@@ -1,8 +1,16 @@
 import {size} from '../../text/size.ts';
-import {act, advice, inCase, type Remedy} from '../remedies/remedy.ts';
+import {actionMove, advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import type {AccessRule} from './access-rules.ts';
 import {targetParameters} from './compared-parameters.ts';
-import {disableLine, type Flaw, inFiles, nextValue, placeWords, type Server, setParameters} from './flaw.ts';
+import {
+  disableLine,
+  type Flaw,
+  inFiles,
+  linePlaceWords,
+  nextValue,
+  type ServerWithSetup,
+  setParameters,
+} from './flaw.ts';
 import type {BadFile, FileFault, FilePosition} from './setup-reading.ts';
 
 /** What the cluster asks of each of its nodes, because each may become the primary. */
@@ -11,7 +19,7 @@ export type Demands = {standbys: number; slots: number; hasLogicalSlots: boolean
 const shortestTimeoutMs = 100;
 
 /** Why PostgreSQL would not start with the files that it has. `demands` is absent for the monitor. */
-export function startFlaws(server: Server, demands: Demands | undefined): readonly Flaw[] {
+export function startFlaws(server: ServerWithSetup, demands: Demands | undefined): readonly Flaw[] {
   return [
     ...refusedConfiguration(server),
     ...refusedAccess(server),
@@ -21,7 +29,12 @@ export function startFlaws(server: Server, demands: Demands | undefined): readon
   ];
 }
 
-export function startFlaw({name}: Server, cause: string, remedy: Remedy, evidence: readonly string[] = []): Flaw {
+export function startFlaw(
+  {name}: ServerWithSetup,
+  cause: string,
+  remedy: Remedy,
+  evidence: readonly string[] = [],
+): Flaw {
   return {kind: 'start', code: 'would-not-start', name, cause, evidence, remedy};
 }
 
@@ -31,12 +44,12 @@ export function isFatal({type, error}: AccessRule): boolean {
   return type === '' || (error !== undefined && !/cannot match because/.test(error));
 }
 
-function correctLine(server: Server, place: FilePosition): Remedy {
+function correctLine(server: ServerWithSetup, place: FilePosition): Remedy {
   return advice`Correct that line, or disable it, ${disableLine(server, place)}`;
 }
 
 /** Finds the line for which `postgres` refuses its configuration. It names the line of a syntax error, but only the parameter of a bad value. */
-function refusedConfiguration(server: Server): readonly Flaw[] {
+function refusedConfiguration(server: ServerWithSetup): readonly Flaw[] {
   const {refusal, server: running} = server.setup;
   const [said, ...more] = refusal;
   if (said === undefined) return [];
@@ -48,7 +61,7 @@ function refusedConfiguration(server: Server): readonly Flaw[] {
       : {file, line: Number(line)};
   const words = said.replace(/ in file ".*" line \d+/, '');
   if (place !== undefined)
-    return [startFlaw(server, `${placeWords(place)}: ${words}`, correctLine(server, place), more)];
+    return [startFlaw(server, `${linePlaceWords(place)}: ${words}`, correctLine(server, place), more)];
   const wrongFile = more.flatMap(each => /^configuration file "(.*)" contains errors/.exec(each)?.[1] ?? [])[0];
   const remedy =
     name === undefined || wrongFile === undefined
@@ -57,7 +70,7 @@ function refusedConfiguration(server: Server): readonly Flaw[] {
   return [startFlaw(server, words, remedy, more)];
 }
 
-function refusedAccess(server: Server): readonly Flaw[] {
+function refusedAccess(server: ServerWithSetup): readonly Flaw[] {
   const {access, accessFile = ''} = server.setup.server ?? {};
   if (access?.length === 0)
     return [startFlaw(server, 'pg_hba.conf has no rule', `Copy the rules of another node into ${accessFile}`)];
@@ -66,8 +79,8 @@ function refusedAccess(server: Server): readonly Flaw[] {
     .map(rule =>
       startFlaw(
         server,
-        `${placeWords(rule)}: ${rule.error ?? 'the rule is not valid'}`,
-        advice`${correctLine(server, rule)}. Then: ${inCase(act('reload', server.name))}`,
+        `${linePlaceWords(rule)}: ${rule.error ?? 'the rule is not valid'}`,
+        advice`${correctLine(server, rule)}. Then: ${inCase(actionMove('reload', server.name))}`,
       ),
     );
 }
@@ -82,7 +95,7 @@ const faultWords: Readonly<Record<FileFault, string>> = {
   mismatch: 'does not belong to the certificate',
 };
 
-function badFile(server: Server, file: BadFile): readonly Flaw[] {
+function badFile(server: ServerWithSetup, file: BadFile): readonly Flaw[] {
   const {need, path, fault} = file;
   // Missing function libraries and tablespace folders are judged elsewhere, by comparison with the primary.
   if (need === 'function' || need === 'replay') return [];
@@ -95,7 +108,7 @@ function badFile(server: Server, file: BadFile): readonly Flaw[] {
   return [{...startFlaw(server, cause, fileRemedy(server, file)), parameter: need}];
 }
 
-function fileRemedy(server: Server, {need, path, fault}: BadFile): Remedy {
+function fileRemedy(server: ServerWithSetup, {need, path, fault}: BadFile): Remedy {
   const {userId, server: running} = server.setup;
   const mode = need === 'data' || fault === 'unwritable' ? '700' : '600';
   if (fault === 'open') return advice`Restrict its permissions, ${inFiles(server, ['chmod', mode, path], 'root')}`;
@@ -115,11 +128,11 @@ function fileRemedy(server: Server, {need, path, fault}: BadFile): Remedy {
         : 'Choose another value';
   return place === undefined
     ? `${repair}, or correct ${need}`
-    : advice`${repair}, or correct ${placeWords(place)}. If that line is not needed, disable it, ${inCase(disableLine(server, place))}`;
+    : advice`${repair}, or correct ${linePlaceWords(place)}. If that line is not needed, disable it, ${inCase(disableLine(server, place))}`;
 }
 
 /** Finds values below those in a stopped standby's control file. This check also works during an election, when there is no primary. */
-function belowReplayed(server: Server): readonly Flaw[] {
+function belowReplayed(server: ServerWithSetup): readonly Flaw[] {
   const {stoppedValues = {}, replayedValues = {}} = server.setup;
   const low = Object.entries(replayedValues).filter(([name, value]) => Number(stoppedValues[name]) < Number(value));
   return low
@@ -134,7 +147,7 @@ function belowReplayed(server: Server): readonly Flaw[] {
 }
 
 /** Values that PostgreSQL accepts one by one, and refuses when it starts or when it is a standby. */
-function impossibleValues(server: Server, demands: Demands | undefined): readonly Flaw[] {
+function impossibleValues(server: ServerWithSetup, demands: Demands | undefined): readonly Flaw[] {
   const {server: running, memory} = server.setup;
   if (running === undefined) return [];
   const text = (name: string) => nextValue(server, name) ?? '';
@@ -184,7 +197,7 @@ function impossibleValues(server: Server, demands: Demands | undefined): readonl
     const cause = `${name} is ${name === 'shared_buffers' ? size(buffers) : text(name)}, ${why}`;
     return place === undefined
       ? [startFlaw(server, cause, `Set ${name} again`)]
-      : [{...startFlaw(server, `${placeWords(place)}: ${cause}`, correctLine(server, place)), parameter: name}];
+      : [{...startFlaw(server, `${linePlaceWords(place)}: ${cause}`, correctLine(server, place)), parameter: name}];
   });
 }
 

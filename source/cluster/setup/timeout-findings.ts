@@ -10,8 +10,8 @@ import {
 } from '../analysis/failover-timeouts.ts';
 import type {Found} from '../assessment.ts';
 import {monitorPsqlCommand} from '../remedies/exec-command.ts';
-import {act, advice, inCase, type Remedy} from '../remedies/remedy.ts';
-import {type Server, setParameters} from './flaw.ts';
+import {actionMove, advice, inCase, type Remedy} from '../remedies/remedy.ts';
+import {type ServerWithSetup, setParameters} from './flaw.ts';
 
 /**
  * Reports timeouts with which a cut-off primary outlives the promotion of a standby. Any node can become the primary, so the slowest one counts.
@@ -19,7 +19,7 @@ import {type Server, setParameters} from './flaw.ts';
  */
 export function timeoutFindings(
   evidence: Evidence,
-  nodes: readonly Server[],
+  nodes: readonly ServerWithSetup[],
   isCreatedByPgaf: boolean,
 ): readonly Found[] {
   const reading = evidence.monitor?.reading;
@@ -60,10 +60,10 @@ export function timeoutFindings(
   ];
 }
 
-function repairOf({snapshot}: Evidence, node: Server, timeouts: FailoverTimeouts): Remedy {
+function repairOf({snapshot}: Evidence, node: ServerWithSetup, timeouts: FailoverTimeouts): Remedy {
   const {name, seconds} = timeoutsRepair(timeouts);
   if (name === 'wal_sender_timeout')
-    return advice`Set it as pg_autoctl does, ${inCase(setParameters(node, [[name, '30s']]))}. Then: ${inCase(act('reload', node.name))}`;
+    return advice`Set it as pg_autoctl does, ${inCase(setParameters(node, [[name, '30s']]))}. Then: ${inCase(actionMove('reload', node.name))}`;
   const onMonitor = (statement: string) => inCase(monitorPsqlCommand(snapshot, statement, 'case'));
   const longer = takeoverSeconds({...timeouts, [name]: seconds}) - takeoverSeconds(timeouts);
   return advice`Let a failover wait ${longer} s longer, ${onMonitor(`alter system set pgautofailover.primary_demote_timeout = '${seconds}s'`)}. Then, ${onMonitor('select pg_reload_conf()')}`;

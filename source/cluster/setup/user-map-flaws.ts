@@ -1,20 +1,20 @@
-import {act, advice, inCase} from '../remedies/remedy.ts';
+import {actionMove, advice, inCase} from '../remedies/remedy.ts';
 import {type AccessRule, decidingRules} from './access-rules.ts';
-import {disableLine, type Flaw, inFiles, placeWords, type Server} from './flaw.ts';
+import {disableLine, type Flaw, inFiles, linePlaceWords, type ServerWithSetup} from './flaw.ts';
 import type {UserMapping} from './setup-reading.ts';
 
 /** Finds faults in pg_ident.conf that would lock out clients after a restart, because pg_hba.conf uses a user name map for them. */
-export function userMapLockouts(server: Server): readonly Flaw[] {
+export function userMapLockouts(server: ServerWithSetup): readonly Flaw[] {
   const {access = [], clients = [], userMaps} = server.setup.server ?? {};
   if (userMaps === undefined || mapsOf(access).length === 0) return [];
   const flaw = {kind: 'lockout', code: 'would-lock-out', name: server.name} as const;
-  const reload = inCase(act('reload', server.name));
+  const reload = inCase(actionMove('reload', server.name));
   const wrong = userMaps.lines.find(({map}) => map === '');
   if (wrong !== undefined)
     return [
       {
         ...flaw,
-        cause: `${placeWords(wrong)}: ${wrong.error ?? 'the line is not valid'}`,
+        cause: `${linePlaceWords(wrong)}: ${wrong.error ?? 'the line is not valid'}`,
         evidence: ['PostgreSQL then starts without any line of that file, and its pg_hba.conf needs it'],
         remedy: advice`Correct that line, or disable it, ${disableLine(server, wrong)}. Then: ${reload}`,
       },
@@ -33,7 +33,7 @@ export function userMapLockouts(server: Server): readonly Flaw[] {
 }
 
 /** A standby lacks lines of the primary's pg_ident.conf that logins from other machines need. */
-export function userMapFlaws(standby: Server, primary: Server): readonly Flaw[] {
+export function userMapFlaws(standby: ServerWithSetup, primary: ServerWithSetup): readonly Flaw[] {
   const [own, serving] = [standby.setup.server?.userMaps, primary.setup.server];
   if (own === undefined || serving?.userMaps === undefined) return [];
   const inUse = mapsOf((serving.access ?? []).filter(({type}) => type !== 'local'));
@@ -48,8 +48,8 @@ export function userMapFlaws(standby: Server, primary: Server): readonly Flaw[] 
     {
       ...{kind: 'clients', code: 'differs-from-primary', name: standby.name},
       cause: `its pg_ident.conf lacks the line ${mappingText(first)}`,
-      evidence: [`that is ${placeWords(first)} on ${primary.name}`],
-      remedy: advice`Copy the missing lines, ${inFiles(standby, ['sed', '-i', ...edits, own.file])}. Then: ${act('reload', standby.name)}`,
+      evidence: [`that is ${linePlaceWords(first)} on ${primary.name}`],
+      remedy: advice`Copy the missing lines, ${inFiles(standby, ['sed', '-i', ...edits, own.file])}. Then: ${actionMove('reload', standby.name)}`,
     },
   ];
 }

@@ -47,7 +47,7 @@ export function reportLine(node: NodeEvidence | GroupNode): readonly string[] {
   ];
 }
 
-export function problemLines(problem: Problem): readonly string[] {
+export function problemDetailLines(problem: Problem): readonly string[] {
   return problem.detail === undefined
     ? []
     : problem.detail

@@ -6,7 +6,7 @@ import {failoverWords, resumeWords, secondsOfWaiting} from '../analysis/countdow
 import type {Evidence} from '../analysis/evidence.ts';
 import type {GroupNode} from '../analysis/group.ts';
 import {type Blocked, type GroupSituation, waitingWords} from '../analysis/situation.ts';
-import {freshReportSeconds} from '../analysis/writable.ts';
+import {staleReportSeconds} from '../analysis/writable.ts';
 import {forApplication} from '../application/application-verdict.ts';
 import type {Finding, Level, Verdict} from '../assessment.ts';
 import {cannotCommit, secondsUntilWrites} from '../writes/outage.ts';
@@ -308,7 +308,7 @@ function withoutProof(situation: GroupSituation, findings: readonly Finding[]): 
 const restartSeconds = 25;
 
 function isRestarting({problem, containerCurrent, lastAnswerAge, reportAge}: GroupNode): boolean {
-  const hasKeeper = containerCurrent && reportAge !== null && reportAge <= freshReportSeconds;
+  const hasKeeper = containerCurrent && reportAge !== null && reportAge <= staleReportSeconds;
   return problem?.kind === 'postgres-down' && hasKeeper && lastAnswerAge !== null && lastAnswerAge < restartSeconds;
 }
 

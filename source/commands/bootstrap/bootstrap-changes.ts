@@ -4,7 +4,7 @@ import {monitorOf} from '../../actions/checks/cluster-facts.ts';
 import {drop} from '../../actions/members/drop.ts';
 import {type ActionRun, openAction} from '../../actions/run/action-run.ts';
 import {resumes} from '../../bootstrap/apply/adapters.ts';
-import {type Inspection, look} from '../../bootstrap/apply/run.ts';
+import {type Inspection, inspectHosts} from '../../bootstrap/apply/run.ts';
 import {encryptionChange, leftToEncrypt} from '../../bootstrap/changes/encryption-change.ts';
 import {lowering} from '../../bootstrap/changes/lowering.ts';
 import {rollingChange} from '../../bootstrap/changes/rolling-change.ts';
@@ -89,11 +89,11 @@ export async function makeChanges(work: Work, changes: readonly BootstrapChange[
 
 /** Inspects the hosts again, carries out a change, then checks that the change is complete. */
 async function makeChange(work: Work, change: BootstrapChange, io: CommandIo): Promise<number> {
-  const opened = openChange(work, await look(work), change);
+  const opened = openChange(work, await inspectHosts(work), change);
   if (opened === undefined) return done;
   const status = await run(work, opened, io);
   if (status !== done || change === 'rotation' || change === 'lowering') return status;
-  const {plan, surveys, cluster} = await look(work);
+  const {plan, surveys, cluster} = await inspectHosts(work);
   const left =
     change === 'rolling'
       ? plan.renewals.map(({container, reason}) => `${container} (${reason})`).join(', ')

@@ -3,7 +3,13 @@ import {checkSentence} from '../../actions/checks/check.ts';
 import type {ActionRun} from '../../actions/run/action-run.ts';
 import {operatorName} from '../../audit/operator.ts';
 import {type BootstrapRecord, recordSteps} from '../../bootstrap/apply/bootstrap-record.ts';
-import {type BootstrapWork, type Following, type Inspection, look, whileLocked} from '../../bootstrap/apply/run.ts';
+import {
+  type BootstrapWork,
+  type Following,
+  type Inspection,
+  inspectHosts,
+  whileLocked,
+} from '../../bootstrap/apply/run.ts';
 import {rotationIsUnderWay} from '../../bootstrap/checks/rotation-checks.ts';
 import {givenOptions} from '../../bootstrap/files/choices.ts';
 import {type DesiredCluster, desiredCluster, hostsOf} from '../../bootstrap/files/desired-cluster.ts';
@@ -11,9 +17,9 @@ import {makeSecrets} from '../../bootstrap/files/secrets.ts';
 import type {BootstrapPlan} from '../../bootstrap/plan/plan.ts';
 import {inOrder} from '../../bootstrap/plan/plan-sentences.ts';
 import {
+  bootstrapPlanLines,
   checkMatrix,
   nothingToDo,
-  planLines,
   refusedLine,
   shortMatrix,
   shortPlanLines,
@@ -99,7 +105,7 @@ export async function bootstrap(
     await collector.settled(answerMs);
     if (teardown !== undefined) return await teardownCommand(work, {...options, teardown}, io);
     io.stderr('Checking Docker, ports, disks, memory, clocks and the network between the hosts\n');
-    const looked = await look(work, options);
+    const looked = await inspectHosts(work, options);
     if (looked.misfit !== undefined) return complain(looked.misfit, configurationStatus, io);
     const restored =
       options.restore === undefined
@@ -127,7 +133,7 @@ export async function bootstrap(
       const last = changes.flatMap(each => ['', ...shown(each)]);
       const hosts = inOrder(hostsOf(cluster));
       const matrix = (options.details ? checkMatrix : shortMatrix)(checks, hosts);
-      const steps = options.details ? planLines(plan) : shortPlanLines(plan, hosts);
+      const steps = options.details ? bootstrapPlanLines(plan) : shortPlanLines(plan, hosts);
       // Only warnings are listed here. Failed checks are printed at the end.
       const warnings = wrongLines(checks.filter(({result}) => result === 'warn'));
       const more = options.details || plan.steps.length === 0 ? [] : ['--details shows every check, file and command.'];
@@ -211,7 +217,7 @@ async function make(
   );
   let status = await makeChanges(work, first, io);
   if (status !== done) return status;
-  status = await apply(work, first.length === 0 ? found : await look(work), options, agrees, io);
+  status = await apply(work, first.length === 0 ? found : await inspectHosts(work), options, agrees, io);
   const others = asked.filter(change => !first.includes(change));
   return status === done ? await makeChanges(work, others, io) : status;
 }

@@ -10,7 +10,7 @@ import type {CommandIo} from '../io/command-io.ts';
 import {hasChangingNames, withPresentNames} from '../target/present-containers.ts';
 import type {ConnectionAdapters} from './connection-adapters.ts';
 import {tryConnections} from './try-connections.ts';
-import type {Trial} from './try-identities.ts';
+import type {ConnectionTrial} from './try-identities.ts';
 
 type Output = Pick<CommandIo, 'stdout' | 'stderr'>;
 
@@ -32,7 +32,7 @@ export async function configCheck(
     if (!kinds.ok) return complain(kinds.problem, io);
   }
   io.stdout(`${configuration.value.file} is valid\n`);
-  const trials: Trial[] = [];
+  const trials: ConnectionTrial[] = [];
   for (const cluster of clusters.value) {
     const present = hasChangingNames(cluster) ? await withPresentNames(cluster, adapters.open) : good(cluster);
     if (!present.ok) return complain(present.problem, io);
@@ -46,7 +46,7 @@ export async function checkCluster(
   cluster: ClusterConfiguration,
   io: Output,
   adapters: ConnectionAdapters,
-): Promise<Trial[]> {
+): Promise<ConnectionTrial[]> {
   io.stdout(`\n${safeLine(understood(cluster))}\n`);
   if (environmentKind(cluster.environment) === 'unknown') io.stdout(line(unknownEnvironment(cluster.environment)));
   const trials = await tryConnections(cluster, adapters);
@@ -61,7 +61,7 @@ export async function checkCluster(
 }
 
 /** 0: all is well; 1: something failed; 69: no host could be reached. */
-export function checkStatus(trials: readonly Trial[]): number {
+export function checkStatus(trials: readonly ConnectionTrial[]): number {
   if (trials.every(trial => trial.result === 'ok')) return 0;
   return trials.some(trial => trial.result === 'ok') ? 1 : unreachableStatus;
 }
@@ -91,7 +91,7 @@ function unknownEnvironment(environment: string | undefined): string {
   return `  warning: pgaf does not know the environment \`${environment}\` (it knows production, staging, test and development), so you confirm changes with y and not by typing a name`;
 }
 
-function trialLines(trial: Trial, hostWidth: number, whatWidth: number): string {
+function trialLines(trial: ConnectionTrial, hostWidth: number, whatWidth: number): string {
   const start = `  ${trial.host.padEnd(hostWidth)}  ${trial.what.padEnd(whatWidth)}  `;
   if (trial.result === 'ok') return line(`${start}ok       ${trial.remark}`);
   if (trial.result === 'skipped') return line(`${start}skipped  ${trial.because}`);
@@ -109,8 +109,8 @@ function trialLines(trial: Trial, hostWidth: number, whatWidth: number): string 
   ].join('');
 }
 
-function summary(trials: readonly Trial[]): string {
-  const count = (result: Trial['result']) => trials.filter(trial => trial.result === result).length;
+function summary(trials: readonly ConnectionTrial[]): string {
+  const count = (result: ConnectionTrial['result']) => trials.filter(trial => trial.result === result).length;
   const failed = count('failed');
   if (failed === 0) return `all ${trials.length} checks passed`;
   const skipped = count('skipped');

@@ -6,7 +6,7 @@ import type {PromptCommand} from '../../console/prompt/prompt.ts';
 import type {DemoAccess} from '../demo/demo-access.ts';
 
 /** The `:config` command for a real cluster: shows the configuration file and its settings. `given` is the value of --config. */
-export function configCommand(cluster: ClusterConfiguration, given: string | undefined): PromptCommand {
+export function configPromptCommand(cluster: ClusterConfiguration, given: string | undefined): PromptCommand {
   return {
     name: 'config',
     parameters: '',

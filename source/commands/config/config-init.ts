@@ -10,7 +10,7 @@ import {parseConfiguration} from '../../config/parsing/parse-configuration.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
-import type {Dialog} from '../io/dialog.ts';
+import type {LineDialog} from '../io/dialog.ts';
 import {checkCluster, checkStatus} from './config-check.ts';
 import type {FoundHost} from './found-host.ts';
 import {askForBootstrap} from './init-bootstrap.ts';
@@ -26,7 +26,7 @@ import {DialogEnded, type Questions, questions} from './questions.ts';
 export type InitEnvironment = HostDiscovery & {
   load: LoadOptions;
   /** undefined: nobody is there to answer (standard input is not a terminal). */
-  dialog: Dialog | undefined;
+  dialog: LineDialog | undefined;
 };
 
 /** The usual exit status of a program that was interrupted by ctrl-C. */

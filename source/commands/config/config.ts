@@ -1,11 +1,11 @@
 import {lookup} from 'node:dns/promises';
-import {isLoopback} from '../../bootstrap/survey/host/peers.ts';
+import {isLoopback} from '../../cluster/setup/network.ts';
 import {type LoadOptions, optionsReader, ownPlaces} from '../../config/load-configuration.ts';
 import type {Selection} from '../../config/select-cluster.ts';
 import {resolveHost} from '../../config/ssh-config/resolve-host.ts';
 import {sshAliases} from '../../config/ssh-config/ssh-config-file.ts';
 import {askOnTerminal, askThrough} from '../io/ask-on-terminal.ts';
-import {type Dialog, openDialog} from '../io/dialog.ts';
+import {type LineDialog, openDialog} from '../io/dialog.ts';
 import {onOutputClosed} from '../io/process-io.ts';
 import {configCheck} from './config-check.ts';
 import {configInit} from './config-init.ts';
@@ -62,6 +62,6 @@ async function addressOf(name: string): Promise<string | undefined> {
   }
 }
 
-function shared(dialog: Dialog): Dialog {
+function shared(dialog: LineDialog): LineDialog {
   return {...dialog, close: () => undefined};
 }

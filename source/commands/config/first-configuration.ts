@@ -1,6 +1,6 @@
 import {type ConfigurationPlaces, lacksConfiguration} from '../../config/find-configuration.ts';
 import {isYes} from '../io/ask-on-terminal.ts';
-import type {Dialog} from '../io/dialog.ts';
+import type {LineDialog} from '../io/dialog.ts';
 
 /** `written`: a configuration was created. `none`: nothing changed. A number: the exit status of a `config init` that wrote no file. */
 type FirstConfiguration = 'written' | 'none' | number;
@@ -8,7 +8,7 @@ type FirstConfiguration = 'written' | 'none' | number;
 /** Asks a person who has no configuration yet whether to start `pgaf config init`. */
 export async function offerConfiguration(
   places: ConfigurationPlaces,
-  open: () => Dialog | undefined,
+  open: () => LineDialog | undefined,
   init: () => Promise<number>,
 ): Promise<FirstConfiguration> {
   if (!(await lacksConfiguration(places))) return 'none';

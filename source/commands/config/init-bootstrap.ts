@@ -1,7 +1,7 @@
 import {isIP} from 'node:net';
 import {ownImages} from '../../bootstrap/files/own-image.ts';
-import {isLoopback} from '../../bootstrap/survey/host/peers.ts';
 import {failoverPresets, outageSeconds} from '../../cluster/analysis/failover-timeouts.ts';
+import {isLoopback} from '../../cluster/setup/network.ts';
 import {type BootstrapSettings, defaultBootstrap} from '../../config/configuration.ts';
 import type {BootstrapDraft} from '../../config/configuration-text.ts';
 import {usualRouterPorts} from '../../config/router-settings.ts';
@@ -82,7 +82,7 @@ async function askForAddresses(ask: Questions, hosts: readonly FoundHost[]): Pro
   for (const host of hosts) {
     const address = host.given.address ?? host.settings?.address ?? host.name;
     const {addresses = [], resolved = []} = host.network ?? {};
-    const isLocal = address === 'localhost' || isLoopback(address);
+    const isLocal = isLoopback(address);
     const isOpen = isLocal
       ? hosts.length > 1
       : addresses.length > 0 && !resolved.some(each => addresses.includes(each));

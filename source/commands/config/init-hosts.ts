@@ -5,7 +5,7 @@ import type {ConnectionAdapters} from './connection-adapters.ts';
 import {lacksMonitor, missingNodes, rowOf} from './find-cluster.ts';
 import type {ChosenMonitor, FoundHost} from './found-host.ts';
 import {askForNodes} from './init-nodes.ts';
-import {lookAtHost} from './look-at-host.ts';
+import {inspectHost} from './inspect-host.ts';
 import {isLocalName, type NameResolution} from './portable-address.ts';
 import {proposeHost} from './propose-host.ts';
 import type {Questions} from './questions.ts';
@@ -59,7 +59,7 @@ async function askForHost(
   const {given, settings, connection} = await reachHost(ask, name, environment);
   const unseen: FoundHost = {name, given, settings, docker: ['docker'], containers: undefined, names: [], nodes: []};
   if (connection === undefined || settings === undefined) return unseen;
-  const host = {...unseen, ...(await lookAtHost(ask, connection, settings, environment.adapters))};
+  const host = {...unseen, ...(await inspectHost(ask, connection, settings, environment.adapters))};
   return {...host, nodes: await askForNodes(ask, host, found, cluster)};
 }
 

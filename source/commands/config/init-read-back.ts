@@ -1,5 +1,5 @@
 import {clusterOfFile} from '../../bootstrap/files/compose-file.ts';
-import {madeOfLabel, projectName} from '../../bootstrap/files/compose-project.ts';
+import {configurationLabel, projectName} from '../../bootstrap/files/compose-project.ts';
 import {recordOf, serviceIn} from '../../bootstrap/files/compose-services.ts';
 import {desiredCluster, systemFolder} from '../../bootstrap/files/desired-cluster.ts';
 import {foundTimeouts} from '../../bootstrap/survey/found-timeouts.ts';
@@ -80,7 +80,7 @@ async function madeAs(
   const host = hosts.find(({node}) => node !== undefined);
   if (host?.node === undefined) return undefined;
   const run = (argv: readonly string[]) => adapters.open(host.ssh).run(argv, {deadlineMs: 15_000});
-  const format = `{{if index .Config.Labels "${madeOfLabel}"}}{{index .Config.Labels "com.docker.compose.project.working_dir"}}{{end}}`;
+  const format = `{{if index .Config.Labels "${configurationLabel}"}}{{index .Config.Labels "com.docker.compose.project.working_dir"}}{{end}}`;
   const answer = await run([...host.docker, 'container', 'inspect', '--format', format, host.node.container]);
   const folder = answer.ok ? answer.value.stdout.trim() : '';
   const file = folder.startsWith('/') ? await readHostFile(`${folder}/docker-compose.yml`, run) : undefined;

@@ -1,4 +1,4 @@
-import {isLoopback} from '../../bootstrap/survey/host/peers.ts';
+import {isLoopback} from '../../cluster/setup/network.ts';
 import {hostNamePattern} from '../../config/schema/configuration-schema.ts';
 import {isAt, isSameName, lacksMonitor, missingNodes} from './find-cluster.ts';
 import type {FoundHost} from './found-host.ts';
@@ -46,9 +46,7 @@ function wantedAddresses(found: readonly FoundHost[]): readonly string[] {
   const monitors = lacksMonitor(found)
     ? found.flatMap(({containers = []}) => containers.flatMap(({monitorAddress}) => monitorAddress ?? []))
     : [];
-  return [...nodes, ...monitors].filter(
-    address => address !== 'localhost' && !isLoopback(address) && !found.some(host => isAt(host, address)),
-  );
+  return [...nodes, ...monitors].filter(address => !isLoopback(address) && !found.some(host => isAt(host, address)));
 }
 
 async function aliasOf(

@@ -1,4 +1,4 @@
-import type {Dialog} from '../io/dialog.ts';
+import type {LineDialog} from '../io/dialog.ts';
 
 /** The person ended the dialog (ctrl-C, ctrl-D, hang-up): nothing more is asked. */
 export class DialogEnded extends Error {}
@@ -19,7 +19,7 @@ export type Questions = {
 
 type Read<T> = {value: T} | {complaint: string};
 
-export function questions(dialog: Dialog): Questions {
+export function questions(dialog: LineDialog): Questions {
   const ask = <T>(prompt: string, read: (answer: string) => Read<T>): Promise<T> =>
     dialog.inTurn(async () => {
       for (;;) {

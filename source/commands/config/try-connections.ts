@@ -4,7 +4,7 @@ import type {ClusterConfiguration, HostConfiguration} from '../../config/configu
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
 import type {ConnectionAdapters} from './connection-adapters.ts';
-import {type FoundIdentity, identityTrials, type Trial} from './try-identities.ts';
+import {type ConnectionTrial, type FoundIdentity, identityTrials} from './try-identities.ts';
 
 /**
  * Tests all hosts of a cluster in parallel: SSH, Docker, each container, psql in the node, and the monitor's database. Calls `tried` after each test.
@@ -13,8 +13,8 @@ import {type FoundIdentity, identityTrials, type Trial} from './try-identities.t
 export async function tryConnections(
   cluster: ClusterConfiguration,
   adapters: ConnectionAdapters,
-  tried: (trial: Trial) => void = () => undefined,
-): Promise<Trial[]> {
+  tried: (trial: ConnectionTrial) => void = () => undefined,
+): Promise<ConnectionTrial[]> {
   const found: FoundIdentity[] = [];
   let reading: MonitorReading | undefined;
   const facts = {
@@ -60,11 +60,11 @@ async function tryHost(
   host: HostConfiguration,
   cluster: ClusterConfiguration,
   adapters: ConnectionAdapters,
-  tried: (trial: Trial) => void,
+  tried: (trial: ConnectionTrial) => void,
   facts: Facts,
-): Promise<Trial[]> {
-  const trials: Trial[] = [];
-  const note = (trial: Trial) => {
+): Promise<ConnectionTrial[]> {
+  const trials: ConnectionTrial[] = [];
+  const note = (trial: ConnectionTrial) => {
     trials.push(trial);
     tried(trial);
   };
@@ -91,7 +91,7 @@ async function tryDocker(
   cluster: ClusterConfiguration,
   adapters: ConnectionAdapters,
   connection: HostConnection,
-  note: (trial: Trial) => void,
+  note: (trial: ConnectionTrial) => void,
   facts: Facts,
 ): Promise<void> {
   const docker = host.docker.join(' ');
@@ -142,7 +142,7 @@ function noteContainer(
   host: HostConfiguration,
   name: string,
   all: readonly Container[],
-  note: (trial: Trial) => void,
+  note: (trial: ConnectionTrial) => void,
 ): boolean {
   const container = all.find(each => each.name === name);
   const outcome = containerOutcome(host, name, container, all);
@@ -184,7 +184,12 @@ function containersOf({node, monitor}: HostConfiguration): string[] {
   ];
 }
 
-function judge<T>(host: HostConfiguration, what: string, outcome: Outcome<T>, remark: (value: T) => string): Trial {
+function judge<T>(
+  host: HostConfiguration,
+  what: string,
+  outcome: Outcome<T>,
+  remark: (value: T) => string,
+): ConnectionTrial {
   return outcome.ok
     ? {host: host.name, what, result: 'ok', remark: remark(outcome.value)}
     : {host: host.name, what, result: 'failed', problem: outcome.problem};

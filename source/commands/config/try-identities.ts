@@ -3,7 +3,7 @@ import {bad, type Outcome, type Problem} from '../../cluster/problem.ts';
 import type {MonitorNode, MonitorReading, NodeIdentity} from '../../cluster/snapshot.ts';
 
 /** The result of one test of `config check` on a host. `skipped` means that a test it depends on has failed. */
-export type Trial = {host: string; what: string} & (
+export type ConnectionTrial = {host: string; what: string} & (
   | {result: 'ok'; remark: string}
   | {result: 'failed'; problem: Problem}
   | {result: 'skipped'; because: string}
@@ -19,7 +19,7 @@ export type FoundIdentity = {host: string; container: string; identity: Outcome<
 export function identityTrials(
   found: readonly FoundIdentity[],
   reading: Pick<MonitorReading, 'nodes' | 'formation'>,
-): readonly Trial[] {
+): readonly ConnectionTrial[] {
   const rowOf = ({identity}: FoundIdentity) =>
     identity.ok ? reading.nodes.find(row => isNode(identity.value, row)) : undefined;
   const taken = new Set(found.map(rowOf));

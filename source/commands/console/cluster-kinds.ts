@@ -3,7 +3,7 @@ import {kindsOf} from '../../actions/custom-action.ts';
 import {good, type Outcome} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, ConsoleSettings} from '../../config/configuration.ts';
 import {bindings, bindingsOf, overridableCommands} from '../../console/keys/bindings.ts';
-import {type ChosenKeys, commandName, withChosenKeys} from '../../console/keys/key-map.ts';
+import {bindingName, type ChosenKeys, withChosenKeys} from '../../console/keys/key-map.ts';
 import {withOtherClusters} from '../../console/overview-bindings.ts';
 import {commandList, fixedWords, overridableWords} from '../command-line/command-list.ts';
 
@@ -28,7 +28,7 @@ export function kindsWithKeys(
   if (!found.ok) return found;
   const kinds = found.value;
   const usual = withOtherClusters(bindingsOf(kinds));
-  const names = usual.map(binding => commandName(binding, kinds));
+  const names = usual.map(binding => bindingName(binding, kinds));
   const isOfOthers = (name: string) =>
     !names.includes(name) && actions.includes(name) && cluster.actions.every(each => each.name !== name);
   const keys = Object.fromEntries(Object.entries(all).filter(([name]) => !isOfOthers(name)));

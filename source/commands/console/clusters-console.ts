@@ -9,7 +9,7 @@ import {askThroughStore, type Question} from '../../console/sessions/question.ts
 import {changeHook} from '../../serve/messages/on-change.ts';
 import {lacksWrites, summaryOf} from '../../watch/cluster-summary.ts';
 import {isSettled} from '../../watch/settled.ts';
-import {type ClusterWatch, watchClusters} from '../../watch/watch-clusters.ts';
+import {type ClustersWatch, watchClusters} from '../../watch/watch-clusters.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
 import {withPresentContainers} from '../target/load-cluster.ts';
 import {type ConsoleOptions, copyCommand, type OpenedConsole, openConsole} from './console.ts';
@@ -45,7 +45,7 @@ class ClustersSession {
   readonly #clusters: readonly OpenedCluster[];
   readonly #optionsOf: OptionsOfCluster;
   readonly #shared: SharedTerminal;
-  readonly #watch: ClusterWatch;
+  readonly #watch: ClustersWatch;
   readonly #overview: Overview;
   /** The visible console, and hidden consoles in which something was still running when the user left them. */
   readonly #open = new Map<string, OpenedConsole>();

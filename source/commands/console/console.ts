@@ -178,7 +178,7 @@ export async function openConsole(
     running,
     show() {
       hear(event => running.press(event));
-      running.setAttended(true);
+      running.setVisible(true);
       const screens = startScreens(running, terminal, remembered);
       const unsignal = signalVerdict(running.store, terminal.screen, {
         bell: cluster.bell,
@@ -187,7 +187,7 @@ export async function openConsole(
       return () => {
         // Ignore the keys that are typed until the next console is visible.
         hear(() => undefined);
-        running.setAttended(false);
+        running.setVisible(false);
         unsignal();
         screens.stop();
       };

@@ -1,6 +1,6 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, ConsoleSettings} from '../../config/configuration.ts';
-import {loadCluster} from '../../config/load-cluster.ts';
+import {loadConfiguredCluster} from '../../config/load-cluster.ts';
 import type {OpenedCluster, OpenedConfiguration} from '../../config/load-configuration.ts';
 import {openConfiguration, ownPlaces} from '../../config/load-configuration.ts';
 import {stateFolder} from '../../config/own-files.ts';
@@ -9,7 +9,7 @@ import type {PromptCommand} from '../../console/prompt/prompt.ts';
 import {recordingFolder} from '../../triage/recording/recording-files.ts';
 import {auditWriter} from '../audit/audit-writer.ts';
 import type {Flags} from '../command-line/arguments.ts';
-import {configCommand} from '../config/config-command.ts';
+import {configPromptCommand} from '../config/config-command.ts';
 import {withNamesOfNow} from '../target/load-cluster.ts';
 import {kindsWithKeys} from './cluster-kinds.ts';
 import {type ConsoleOptions, consoleCommand} from './console.ts';
@@ -67,8 +67,8 @@ function optionsOf(
   const {kinds, keys} = found.value;
   return good({
     recordings: recordingFolder(stateFolder(process.env), cluster.name),
-    commands: [configCommand(cluster, config)],
-    readAgain: () => loadCluster({config, formation, cluster: cluster.name}),
+    commands: [configPromptCommand(cluster, config)],
+    readAgain: () => loadConfiguredCluster({config, formation, cluster: cluster.name}),
     ...{readOnly, color, logFile, settings: {...settings, keys}, kinds},
     ...auditWriter(cluster, process.env),
   });

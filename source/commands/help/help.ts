@@ -8,7 +8,7 @@ export type HelpSection = {title: string; rows: readonly Row[]; note?: string};
 
 /** The text of --help, from the lists of commands and options, in lines of at most `columns`. */
 export function helpText(columns?: number): string {
-  return helpSections(exitSummary)
+  return commandHelpSections(exitSummary)
     .map(section => sectionText(section, columns))
     .join('\n\n');
 }
@@ -20,7 +20,7 @@ export function sectionText({title, rows, note}: HelpSection, columns = Number.P
 }
 
 /** The content of --help, for other forms such as the manual page. */
-export function helpSections(exits: readonly Row[]): readonly HelpSection[] {
+export function commandHelpSections(exits: readonly Row[]): readonly HelpSection[] {
   const all = [commonOptions, ...commandList.map(({options}) => options)].flatMap((options: Options) =>
     Object.entries(options),
   );

@@ -1,5 +1,5 @@
 import {commandList} from '../command-line/command-list.ts';
-import {exitRows, helpSections, type Row} from './help.ts';
+import {commandHelpSections, exitRows, type Row} from './help.ts';
 
 /** The manual page pgaf(1), from the same tables as --help. */
 export function manPage(version: string): string {
@@ -13,11 +13,13 @@ export function manPage(version: string): string {
     'pgaf \\- terminal console for a PostgreSQL cluster run by pg_auto_failover in Docker',
     ...['.SH SYNOPSIS', '.B pgaf', '[\\fICOMMAND\\fR] [\\fIOPTION\\fR]...'],
     ...['.SH DESCRIPTION', ...description.map(escaped)],
-    ...[...helpSections(exits), {title: 'Examples', rows: examples, note: undefined}].flatMap(({title, rows, note}) => [
-      `.SH ${title === 'Usage' ? 'COMMANDS' : escaped(title.toUpperCase())}`,
-      ...rows.flatMap(([left, right]) => ['.TP', `.B ${escaped(left)}`, escaped(right)]),
-      ...(note === undefined ? [] : ['.PP', escaped(note)]),
-    ]),
+    ...[...commandHelpSections(exits), {title: 'Examples', rows: examples, note: undefined}].flatMap(
+      ({title, rows, note}) => [
+        `.SH ${title === 'Usage' ? 'COMMANDS' : escaped(title.toUpperCase())}`,
+        ...rows.flatMap(([left, right]) => ['.TP', `.B ${escaped(left)}`, escaped(right)]),
+        ...(note === undefined ? [] : ['.PP', escaped(note)]),
+      ],
+    ),
     '.SH FILES',
     ...files.flatMap(([name, what]) => ['.TP', `.I ${escaped(name)}`, escaped(what)]),
     '',

@@ -1,6 +1,6 @@
 import type {Ask} from '../../ssh/ask.ts';
 import {safeLine} from '../../text/safe-line.ts';
-import {type Dialog, openControllingTerminal} from './dialog.ts';
+import {type LineDialog, openControllingTerminal} from './dialog.ts';
 
 /**
  * Shows SSH prompts on the controlling terminal, even when the standard streams are redirected. Without a terminal they stay unanswered. Commands use
@@ -14,11 +14,11 @@ export function askOnTerminal(): Ask {
  * Asks through a dialog that is opened for each question and closed after it, one question at a time. After ctrl-C nothing more is asked:
  * every answer is undefined.
  */
-export function askThrough(open: () => Dialog | undefined, interrupted: () => void = () => undefined): Ask {
+export function askThrough(open: () => LineDialog | undefined, interrupted: () => void = () => undefined): Ask {
   let last: Promise<unknown> = Promise.resolve();
   let over = false;
 
-  const inTurn = <T>(ask: (dialog: Dialog) => Promise<T | undefined>): Promise<T | undefined> => {
+  const inTurn = <T>(ask: (dialog: LineDialog) => Promise<T | undefined>): Promise<T | undefined> => {
     const answer = last.then(async () => {
       const dialog = over ? undefined : open();
       if (dialog === undefined) return undefined;

@@ -1,6 +1,6 @@
 import {safeLine} from '../../text/safe-line.ts';
 import {isYes} from './ask-on-terminal.ts';
-import {type Dialog, openControllingTerminal} from './dialog.ts';
+import {type LineDialog, openControllingTerminal} from './dialog.ts';
 
 /** `nobody`: there is no terminal on which a person could answer. */
 type Confirmation = 'yes' | 'no' | 'nobody';
@@ -14,7 +14,7 @@ const armMs = 300;
  */
 export async function confirmOnTerminal(
   expected: string,
-  open: () => Dialog | undefined = openControllingTerminal,
+  open: () => LineDialog | undefined = openControllingTerminal,
 ): Promise<Confirmation> {
   const dialog = open();
   if (dialog === undefined) return 'nobody';

@@ -5,7 +5,7 @@ import {setTimeout as delay} from 'node:timers/promises';
 import {ReadStream, WriteStream} from 'node:tty';
 
 /** A line-based dialog with the user. */
-export type Dialog = {
+export type LineDialog = {
   say(text: string): void;
   /**
    * Returns the typed line without its newline; undefined after ctrl-C, ctrl-D or a hang-up. With the option `typed`, a pasted line counts as an empty
@@ -28,7 +28,7 @@ const markPastes = '\u001b[?2004h';
 const doNotMarkPastes = '\u001b[?2004l';
 
 /** A dialog over any two streams. `terminal`: a person types there (line editing; hidden answers are not echoed). */
-export function openDialog(input: Readable, output: Writable, terminal: boolean): Dialog {
+export function openDialog(input: Readable, output: Writable, terminal: boolean): LineDialog {
   let hidden = false;
   let interrupted = false;
   let over = false;
@@ -111,7 +111,7 @@ export function openDialog(input: Readable, output: Writable, terminal: boolean)
 }
 
 /** The terminal that the person sits at, even when standard input and output lead elsewhere; undefined where there is none (cron, a service). */
-export function openControllingTerminal(): Dialog | undefined {
+export function openControllingTerminal(): LineDialog | undefined {
   let descriptor: number;
   try {
     descriptor = openSync('/dev/tty', 'r+');

@@ -5,7 +5,7 @@ import {withinMs} from '../../scheduling/timer.ts';
 import {callHeartbeat} from '../../serve/heartbeat.ts';
 import {type Draft, messageOf} from '../../serve/messages/message.ts';
 import {receiverName, send} from '../../serve/messages/send.ts';
-import type {Failure} from '../../serve/messages/transport.ts';
+import type {DeliveryFailure} from '../../serve/messages/transport.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {fewNames} from '../../text/words.ts';
 import type {Flags} from '../command-line/arguments.ts';
@@ -31,7 +31,7 @@ export async function testMessages(flags: Flags, io: CommandIo): Promise<number>
       io,
     );
   }
-  const report = async (attempt: Promise<Failure | undefined>, success: string) => {
+  const report = async (attempt: Promise<DeliveryFailure | undefined>, success: string) => {
     const failure = await attempt;
     io.stdout(`${safeLine(failure === undefined ? `ok      ${success}` : `FAILED  ${failure.why}`)}\n`);
     return failure === undefined;

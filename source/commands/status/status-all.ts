@@ -9,7 +9,7 @@ import {clusterColumns, clusterRow} from '../../screens/overview/cluster-columns
 import {tableLines} from '../../terminal/columns.ts';
 import {widestOf} from '../../terminal/span.ts';
 import {type ListedCluster, snapshotOfMonitor, worstFirst} from '../../watch/cluster-summary.ts';
-import {lookOnce} from '../../watch/poll-cluster.ts';
+import {readClusterOnce} from '../../watch/poll-cluster.ts';
 import {exitStatus, unreachableStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {withPresentContainers} from '../target/load-cluster.ts';
@@ -32,7 +32,7 @@ export async function statusOfAll(
       const cluster = await resolving.run(() => withHosts('all'));
       const now = Date.now();
       const {snapshot, at} = cluster.ok
-        ? await lookOnce(cluster.value, environment, timeout * 1000, io.signal)
+        ? await readClusterOnce(cluster.value, environment, timeout * 1000, io.signal)
         : {
             snapshot: snapshotOfMonitor(configuration, {error: cluster.problem, at: now, source: 'configuration'}),
             at: now,

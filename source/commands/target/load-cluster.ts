@@ -1,6 +1,6 @@
 import {good, type Outcome} from '../../cluster/problem.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
-import {loadCluster as load} from '../../config/load-cluster.ts';
+import {loadConfiguredCluster} from '../../config/load-cluster.ts';
 import type {OpenedCluster} from '../../config/load-configuration.ts';
 import type {Ask} from '../../ssh/ask.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
@@ -12,10 +12,10 @@ type OpenHost = (settings: HostSettings, adapters: {ask: Ask; now(): number; ran
 
 /** Loads the cluster that the command line selects, and looks up the current names of its containers. */
 export async function loadCluster(
-  flags: Parameters<typeof load>[0],
+  flags: Parameters<typeof loadConfiguredCluster>[0],
   use: NamesFor = 'act',
 ): Promise<Outcome<ClusterConfiguration>> {
-  const cluster = await load(flags);
+  const cluster = await loadConfiguredCluster(flags);
   return cluster.ok ? withNamesOfNow(cluster.value, use) : cluster;
 }
 

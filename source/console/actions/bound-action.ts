@@ -21,7 +21,7 @@ export function actionOf(
 }
 
 /** Returns the reason why a key does nothing at the moment; undefined when the key works. */
-export function unavailable(
+export function whyUnavailable(
   binding: Binding,
   state: Pick<ConsoleState, 'snapshot' | 'assessment' | 'now' | 'selectedNode' | 'kinds'>,
 ): string | undefined {

@@ -4,12 +4,12 @@ import {parseFilter} from '../../logs/filter.ts';
 import type {ScreenNamed} from '../screen.ts';
 import type {ConsoleState} from '../store.ts';
 
-export type SessionsScreen = ScreenNamed<'sessions'>;
+export type SessionsScreenState = ScreenNamed<'sessions'>;
 
 /** The servers on the sessions screen: live, or frozen while the screen is paused. Only the Connections view includes the monitor. */
 export function shownServers(
   {snapshot, assessment}: Pick<ConsoleState, 'snapshot' | 'assessment'>,
-  screen: Pick<SessionsScreen, 'scope' | 'paused' | 'view'>,
+  screen: Pick<SessionsScreenState, 'scope' | 'paused' | 'view'>,
 ): readonly Server[] {
   const servers = serversIn(screen.scope, screen.paused ?? serversOf(snapshot, assessment));
   return servers.filter(({role}) => role !== 'monitor' || screen.view === 'connections');
@@ -18,7 +18,7 @@ export function shownServers(
 /** The sorted and filtered rows of the sessions screen. An invalid filter expression hides nothing. */
 export function listedRows(
   servers: readonly Server[],
-  {view, order, filter}: Pick<SessionsScreen, 'view' | 'order' | 'filter'>,
+  {view, order, filter}: Pick<SessionsScreenState, 'view' | 'order' | 'filter'>,
 ): readonly ListedRow[] {
   const parsed = filter === undefined || filter.text === '' ? undefined : parseFilter(filter.text);
   return rowsOf(view, servers, {order, fits: parsed?.ok === true ? parsed.value.matches : undefined});
@@ -27,7 +27,7 @@ export function listedRows(
 /** The selected row: the first one until the user selects another. undefined when the selected session has ended. */
 export function selectedRow(
   rows: readonly ListedRow[],
-  {selected}: Pick<SessionsScreen, 'selected'>,
+  {selected}: Pick<SessionsScreenState, 'selected'>,
 ): ListedRow | undefined {
   return selected === undefined ? rows[0] : rows.find(({key}) => key === selected.key);
 }

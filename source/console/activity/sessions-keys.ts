@@ -5,7 +5,7 @@ import {clientText, type ListedRow, orders} from '../../cluster/sessions/session
 import {safeLine} from '../../text/safe-line.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {CommandHandlers} from '../keys/window-keys.ts';
-import {listedRows, type SessionsScreen, selectedRow, shownServers} from './listed-sessions.ts';
+import {listedRows, type SessionsScreenState, selectedRow, shownServers} from './listed-sessions.ts';
 import {rowDetails} from './row-details.ts';
 
 export type SessionsKeys = {handlers: CommandHandlers; move(by: number): void; select(key: string): void};
@@ -16,11 +16,11 @@ const idleMinutes = '10';
 /** Handles the keys of the sessions screen. `start` opens the dialog of an action. */
 export function sessionsKeys(context: ConsoleContext, start: (action: Action) => void): SessionsKeys {
   const {store, screen, show, replace, notify} = context;
-  const on = (work: (top: SessionsScreen, rows: readonly ListedRow[]) => void) => () => {
+  const on = (work: (top: SessionsScreenState, rows: readonly ListedRow[]) => void) => () => {
     const top = screen();
     if (top.name === 'sessions') work(top, listedRows(shownServers(store.getState(), top), top));
   };
-  const onRow = (work: (row: ListedRow, top: SessionsScreen) => void) =>
+  const onRow = (work: (row: ListedRow, top: SessionsScreenState) => void) =>
     on((top, rows) => {
       const row = selectedRow(rows, top);
       if (row !== undefined) work(row, top);
@@ -30,7 +30,7 @@ export function sessionsKeys(context: ConsoleContext, start: (action: Action) =>
           'warning',
         );
     });
-  const choose = (top: SessionsScreen, rows: readonly ListedRow[], index: number) => {
+  const choose = (top: SessionsScreenState, rows: readonly ListedRow[], index: number) => {
     const key = rows[index]?.key;
     if (key !== undefined) replace({...top, selected: {key, index}});
   };

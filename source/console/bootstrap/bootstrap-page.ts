@@ -4,10 +4,10 @@ import {isOwn} from '../../bootstrap/files/compose-project.ts';
 import {type DesiredCluster, hostsOf} from '../../bootstrap/files/desired-cluster.ts';
 import {inOrder, laterSentences, planSentences} from '../../bootstrap/plan/plan-sentences.ts';
 import {
+  bootstrapPlanLines,
   checkLines,
   checkMatrix,
   nothingToDo,
-  planLines,
   refusedLine,
   shortMatrix,
   wrongLines,
@@ -25,7 +25,12 @@ export function bootstrapPage({cluster, surveys, checks, plan}: Inspection): Boo
     wrong: wrongLines(checks),
     sentences: planSentences(plan, hosts),
     later: laterSentences(plan),
-    details: [...checkLines(checks, hosts), '', ...planLines(plan), ...(refusal === undefined ? [] : ['', refusal])],
+    details: [
+      ...checkLines(checks, hosts),
+      '',
+      ...bootstrapPlanLines(plan),
+      ...(refusal === undefined ? [] : ['', refusal]),
+    ],
     refusal,
   };
 }

@@ -5,7 +5,7 @@ import {
   type BootstrapWork,
   carryOut,
   type Inspection,
-  look,
+  inspectHosts,
   type WorkAdapters,
   whileLocked,
 } from '../../bootstrap/apply/run.ts';
@@ -78,7 +78,7 @@ function watchedBy({formation, hosts}: ClusterConfiguration): string {
 
 function lookAt(work: BootstrapWork, follower: BootstrapFollower): Promise<Outcome<Inspection>> {
   const {adapters} = work;
-  return followSurvey(host => look({...work, adapters: {...adapters, host}}), adapters.host, follower);
+  return followSurvey(host => inspectHosts({...work, adapters: {...adapters, host}}), adapters.host, follower);
 }
 
 const what = {options: [], forced: false};

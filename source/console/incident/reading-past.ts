@@ -18,7 +18,7 @@ import {ConnectionStory} from '../../triage/story/connection-story.ts';
 import {LockStory} from '../../triage/story/lock-story.ts';
 import {logStory} from '../../triage/story/log-story.ts';
 import {storyOf} from '../../triage/story/story.ts';
-import type {Told} from '../../triage/story/story-line.ts';
+import type {StoryFact} from '../../triage/story/story-line.ts';
 import {WriteGaps} from '../../triage/story/write-gaps.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {PastState} from './past-state.ts';
@@ -40,7 +40,7 @@ export type ReadingPast = {
 
 /** The answer to one query about the past. Logs are kept only as the story lines that were extracted from them. */
 type Heard = Omit<PastPiece, 'logs'> & {
-  told?: readonly Told[];
+  facts?: readonly StoryFact[];
   audit?: readonly AuditEntry[];
   reach?: readonly Reach[];
 };
@@ -63,14 +63,14 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
   const commits = new CommitStory();
   const locks = new LockStory();
   const writes = new WriteGaps();
-  const seen = () => [...connections.told, ...commits.told, ...locks.told];
+  const seen = () => [...connections.facts, ...commits.facts, ...locks.facts];
   /** The answers of the hosts, keyed by the name of the query. */
   const heard = new Map<string, Heard>();
   let asked: PastState['asked'];
   let askedAt = Number.NEGATIVE_INFINITY;
   /** The value of `newsOf` when the hosts were last queried. */
   let askedOf = '';
-  let facts = '';
+  let lastKey = '';
   let isStopped = false;
   /** The result of the last login test. It is dropped when the hosts are asked again. */
   let logins: readonly Reach[] | undefined;
@@ -89,7 +89,7 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
         audit: answers.flatMap((answer): readonly AuditEntry[] => answer.audit ?? []),
         gaps: writes.gaps,
         // Leave out later observations, because the user can rewind a recording.
-        told: [...seen().filter(({at}) => at <= known.now), ...answers.flatMap(({told = []}) => told)],
+        facts: [...seen().filter(({at}) => at <= known.now), ...answers.flatMap(({facts = []}) => facts)],
       },
       known.now - tellsSeconds * 1000,
     );
@@ -117,15 +117,15 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
         ? []
         : [['audit', audit(askedAt - tellsSeconds * 1000).then(answer => auditPiece(answer, snapshot))] as const]),
       ...readPieces(options).map(
-        ({what, piece}) => [what, piece.then(({logs = [], ...rest}) => ({...rest, told: logStory(logs)}))] as const,
+        ({what, piece}) => [what, piece.then(({logs = [], ...rest}) => ({...rest, facts: logStory(logs)}))] as const,
       ),
       ...askReach(options).map((answer, index) => [`reach ${index}`, answer.then(reach => ({reach}))] as const),
     ];
     const progress = {answered: 0, of: questions.length};
     asked = progress;
     // For a host that cannot be queried any more, keep its past events, but drop its current state.
-    for (const [what, {told = [], containers = []}] of heard)
-      if (!questions.some(([again]) => again === what)) heard.set(what, {told, containers});
+    for (const [what, {facts = [], containers = []}] of heard)
+      if (!questions.some(([again]) => again === what)) heard.set(what, {facts, containers});
     for (const [what, question] of questions) {
       void question
         .then(answer => heard.set(what, withOlder(answer, heard.get(what))))
@@ -153,9 +153,9 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
     if (screen !== 'events' && screen !== 'triage') return;
     const isStale = clock.now() - askedAt > againMs && newsOf(snapshot) !== askedOf;
     if (isStale) ask();
-    const next = factsOf(snapshot, seen());
-    if (next === facts && !isStale) return;
-    facts = next;
+    const next = changeKeyOf(snapshot, seen());
+    if (next === lastKey && !isStale) return;
+    lastKey = next;
     update();
   });
 
@@ -186,10 +186,10 @@ function isBetween(from: string, to: string): (reach: Reach) => boolean {
 /** When a query fails, keeps the events and containers from its previous answer. */
 function withOlder(answer: Heard, before: Heard = {}): Heard {
   if ((answer.missing ?? []).length === 0) return answer;
-  const {told = [], containers = []} = answer;
+  const {facts = [], containers = []} = answer;
   return {
     ...answer,
-    told: told.length === 0 ? (before.told ?? []) : told,
+    facts: facts.length === 0 ? (before.facts ?? []) : facts,
     containers: containers.length === 0 ? (before.containers ?? []) : containers,
   };
 }
@@ -207,8 +207,8 @@ function newsOf({events, hosts}: Snapshot): string {
 }
 
 /** What the console knows of the story without asking a host. The story is built again only when this changes. */
-function factsOf({events, hosts}: Snapshot, told: readonly Told[]): string {
+function changeKeyOf({events, hosts}: Snapshot, facts: readonly StoryFact[]): string {
   const containers = hosts.flatMap(({containers: sample}) => latest(sample)?.value ?? []);
   const ends = containers.map(({name, state, startedAt, finishedAt}) => [name, state, startedAt, finishedAt].join());
-  return [events.length, events.at(-1)?.id, told.length, told.at(-1)?.at, ...ends].join(' ');
+  return [events.length, events.at(-1)?.id, facts.length, facts.at(-1)?.at, ...ends].join(' ');
 }

@@ -10,7 +10,7 @@ import type {Binding} from './binding.ts';
 export type ChosenKeys = Readonly<Record<string, readonly string[]>>;
 
 /** The name of a command in the `keys:` section of the configuration, such as `logs`, `log:next` or `switchover`. */
-export function commandName({id}: Pick<Binding, 'id'>, kinds: readonly ActionKind[]): string {
+export function bindingName({id}: Pick<Binding, 'id'>, kinds: readonly ActionKind[]): string {
   const key = /^action:(.+)$/.exec(id)?.[1];
   const kind = key === undefined ? undefined : kinds.find(each => each.key === key);
   if (kind === undefined) return id;
@@ -28,7 +28,7 @@ export function withChosenKeys(
   kinds: readonly ActionKind[],
   chosen: ChosenKeys,
 ): Outcome<readonly Binding[]> {
-  const names = usual.map(binding => commandName(binding, kinds));
+  const names = usual.map(binding => bindingName(binding, kinds));
   for (const [name, keys] of Object.entries(chosen)) {
     const at = names.indexOf(name);
     if (at === -1) {

@@ -276,7 +276,7 @@ export class LogPane {
     const changed = change(this.#filters);
     const {view, place} = this.#content;
     view.setFilter(this.#filters.test(), {hint: this.#filters.hint(), around: place.held, width: nearby});
-    place.keepInSight();
+    place.keepVisible();
     this.search.count();
     this.#lookFurther();
     this.#changed(true);

@@ -100,7 +100,7 @@ export class LogPlace {
   }
 
   /** After a filter change, keeps the cursor's entry, or the next visible one, in the window. */
-  keepInSight(): void {
+  keepVisible(): void {
     if (this.#held === undefined) return;
     if (this.#last < 0) return;
     const hadMoved = this.#hasMoved;

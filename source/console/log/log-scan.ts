@@ -16,8 +16,8 @@ export class LogScan {
     if (!view.hasOlder && !view.hasNewer) return;
     this.#next = setImmediate(() => {
       const startedAt = performance.now();
-      if (view.hasNewer) view.lookOn(entries);
-      else view.lookBack(entries);
+      if (view.hasNewer) view.scanForward(entries);
+      else view.scanBack(entries);
       // Adapt the number of entries to the time taken, because some expressions are a hundred times slower than others.
       const share = Math.max(0.25, Math.min(2, turnMs / (performance.now() - startedAt)));
       this.begin(view, looked, Math.round(Math.max(width.least, Math.min(width.most, entries * share))));

@@ -66,7 +66,7 @@ function run(pane: LogPane, command: string, key: string, {notify, showPage, cop
       return;
     case 'log:error':
     case 'log:warning':
-      pane.search.lookFor(command === 'log:error' ? ['error', 'fatal'] : ['warning']);
+      pane.search.searchLevels(command === 'log:error' ? ['error', 'fatal'] : ['warning']);
       seek(1);
       return;
     case 'log:only':

@@ -113,7 +113,7 @@ export class LogSearch {
   }
 
   /** Makes the keys n and N look for entries of these levels. */
-  lookFor(levels: readonly LogLevel[]): void {
+  searchLevels(levels: readonly LogLevel[]): void {
     const test = ({level, component}: KeptEntry) => component !== 'pgaf' && levels.includes(level);
     this.#sought = {test, hint: undefined};
     this.soughtWord = levels.includes('error') ? 'error' : 'warning';

@@ -35,8 +35,8 @@ export class LogSeek {
       at = view.sequenceAt(edge) ?? at;
       if (next !== undefined) continue;
       if (!(step === 1 ? view.hasNewer : view.hasOlder)) return 'none';
-      if (step === 1) view.lookOn(mostAtOnce);
-      else view.lookBack(mostAtOnce);
+      if (step === 1) view.scanForward(mostAtOnce);
+      else view.scanBack(mostAtOnce);
     }
     this.#next = setImmediate(() => {
       const result = this.begin(content, {from: at, step, sought}, ended);

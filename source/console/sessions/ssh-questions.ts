@@ -3,13 +3,13 @@ import {askThroughStore, type Question} from './question.ts';
 
 /**
  * Shows SSH prompts while the console is visible, and dismisses them while it is hidden. The prompts of all clusters share one queue, so a hidden prompt
- * would block the others. `setAttended` returns whether a dismissed prompt should be repeated.
+ * would block the others. `setVisible` returns whether a dismissed prompt should be repeated.
  */
-export function askingWhoIsThere(show: (question: Question | undefined) => void): {
+export function askWhileVisible(show: (question: Question | undefined) => void): {
   ask: Ask;
-  setAttended(isThere: boolean): boolean;
+  setVisible(visible: boolean): boolean;
 } {
-  let isAttended = true;
+  let isVisible = true;
   let hasUnanswered = false;
   let open: Question | undefined;
   const leave = (question: Question) => {
@@ -19,15 +19,15 @@ export function askingWhoIsThere(show: (question: Question | undefined) => void)
   return {
     ask: askThroughStore(question => {
       open = question;
-      if (question !== undefined && !isAttended) leave(question);
+      if (question !== undefined && !isVisible) leave(question);
       else show(question);
     }),
-    setAttended(isThere) {
-      isAttended = isThere;
-      if (!isThere && open !== undefined) leave(open);
-      const isToAskAgain = isThere && hasUnanswered;
-      if (isThere) hasUnanswered = false;
-      return isToAskAgain;
+    setVisible(visible) {
+      isVisible = visible;
+      if (!visible && open !== undefined) leave(open);
+      const shouldAskAgain = visible && hasUnanswered;
+      if (visible) hasUnanswered = false;
+      return shouldAskAgain;
     },
   };
 }

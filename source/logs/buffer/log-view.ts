@@ -26,7 +26,7 @@ export class LogView {
 
   /**
    * Sets the filter. Without a test, every entry except the copies is shown. With a test, only the entries near `around`, or the newest ones, are
-   * tested at once. `lookBack` and `lookOn` test the others.
+   * tested at once. `scanBack` and `scanForward` test the others.
    */
   setFilter(
     test: EntryTest | undefined,
@@ -39,7 +39,7 @@ export class LogView {
     this.#begin = Math.max(first, Math.min(end, (around ?? end) + width / 2) - width);
     this.#looked = this.#begin;
     this.#hasNewer = test !== undefined && end - this.#begin > width;
-    if (this.#hasNewer) this.lookOn(width);
+    if (this.#hasNewer) this.scanForward(width);
   }
 
   /** Older entries have not been tested yet. */
@@ -53,7 +53,7 @@ export class LogView {
   }
 
   /** Tests the next batch of older entries. */
-  lookBack(width = atOnce): void {
+  scanBack(width = atOnce): void {
     if (!this.hasOlder) return;
     const begin = Math.max(this.#ring.first, this.#begin - width);
     this.#shown.prepend(this.#passing(begin, this.#begin));
@@ -61,15 +61,15 @@ export class LogView {
   }
 
   /** Tests the next batch of newer entries. */
-  lookOn(width = atOnce): void {
+  scanForward(width = atOnce): void {
     const end = Math.min(this.#ring.end, this.#looked + width);
     this.#take(end);
     this.#hasNewer = end < this.#ring.end;
   }
 
   /** Tests older entries until the one with this sequence number has been tested. */
-  lookBackTo(sequence: number): void {
-    while (this.hasOlder && this.#begin > sequence) this.lookBack();
+  scanBackTo(sequence: number): void {
+    while (this.hasOlder && this.#begin > sequence) this.scanBack();
   }
 
   /** How many entries there are to show. */

@@ -41,7 +41,7 @@ export function connectionValues(text: string): ReadonlyMap<string, string> | un
 }
 
 /** Every server that the values name, in their order. A single port is for all hosts. */
-export function serversOf(values: ReadonlyMap<string, string>): readonly {host: string; port: number}[] {
+export function hostsAndPorts(values: ReadonlyMap<string, string>): readonly {host: string; port: number}[] {
   const hosts = (values.get('hostaddr') ?? values.get('host') ?? '').split(',');
   const ports = (values.get('port') ?? '').split(',');
   return hosts

@@ -7,8 +7,8 @@ import {errorText} from '../../cluster/problem.ts';
 import {
   type ConnectionTarget,
   connectionValues,
+  hostsAndPorts,
   parseConnectionString,
-  serversOf,
 } from '../../monitor/connection/connection-string.ts';
 
 const attemptMs = 3000;
@@ -25,7 +25,7 @@ export async function tryLogin(url: string, signal: AbortSignal): Promise<LoginA
   // Remove what drivers add to the scheme, as in `jdbc:postgresql:` or `postgresql+psycopg:`.
   const plain = url.trim().replace(/^(?:jdbc:)?(postgres(?:ql)?)(?:\+\w+)?:/, '$1:');
   const [parsed, values] = [parseConnectionString(plain), connectionValues(plain)];
-  const servers = values === undefined ? [] : serversOf(values);
+  const servers = values === undefined ? [] : hostsAndPorts(values);
   if (!parsed.ok || values === undefined || parsed.value.user === undefined || servers.length === 0)
     return {result: 'untried', text: 'its address is not a PostgreSQL URL with a user and a host'};
   const {user: role, database = role} = parsed.value;

@@ -56,7 +56,7 @@ export function parseSequences(lines: readonly string[]): readonly Sequence[] {
 }
 
 /** Adds to each sequence pgaf's first reading of it, which shows how fast its numbers are used. */
-export function withFirstLooks(
+export function withFirstValues(
   before: Sample<SetupReading> | undefined,
   after: SetupReading,
   at: number,

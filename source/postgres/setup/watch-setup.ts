@@ -4,7 +4,7 @@ import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import type {ContainerOwner} from '../../docker/container-owner.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
-import {withFirstLooks} from '../clients/sequences.ts';
+import {withFirstValues} from '../clients/sequences.ts';
 import {parseOwner} from '../owner-only.ts';
 import {type PostgresOptions, psqlArgv} from '../postgres.ts';
 import {parseSetup} from './parse-setup.ts';
@@ -14,7 +14,7 @@ export type SetupWatch = {
   close(): void;
   refresh(): void;
   /** Resolves when a reading that began after this call has ended. */
-  lookAgain(): Promise<void>;
+  readAgain(): Promise<void>;
   /** Takes the server's hash of its setup, and reads the setup at once if the hash has changed. */
   see(stamp: string): void;
   /** Call this when PostgreSQL has stopped. The setup is then read soon, unless PostgreSQL is back by then. */
@@ -22,7 +22,7 @@ export type SetupWatch = {
 };
 
 /** The time between two readings of a sound setup. The hash misses some changes, such as a newly installed library. */
-const calmMs = 300_000;
+const idleMs = 300_000;
 /** The time until the next reading while the setup has a fault, because its repair may not change the hash of the files. */
 const soonMs = 30_000;
 /** How long to wait after PostgreSQL has stopped before reading the setup. A normal restart takes less time. */
@@ -92,7 +92,7 @@ export function watchSetup(
       ? {
           value:
             outcome.value.unvisited === undefined
-              ? withFirstLooks(sample, outcome.value, at)
+              ? withFirstValues(sample, outcome.value, at)
               : withLastVisit(sample, outcome.value),
           at,
           source,
@@ -100,16 +100,16 @@ export function watchSetup(
         }
       : failed(sample, outcome.problem, at, source);
     clearTimeout(timer);
-    timer = setTimeout(refresh, isVisitDue() ? 0 : isCalm(current(sample)) ? calmMs : soonMs);
+    timer = setTimeout(refresh, isVisitDue() ? 0 : isIdle(current(sample)) ? idleMs : soonMs);
     listener(sample);
   };
 
-  const lookAgain = () => {
+  const readAgain = () => {
     waiting ??= running.then(look);
     running = waiting;
     return running;
   };
-  const refresh = () => void lookAgain();
+  const refresh = () => void readAgain();
 
   refresh();
   return {
@@ -121,7 +121,7 @@ export function watchSetup(
       nextVisitAt = 0;
       refresh();
     },
-    lookAgain,
+    readAgain,
     seeStop() {
       clearTimeout(timer);
       timer = setTimeout(refresh, stoppedMs);
@@ -149,6 +149,6 @@ function withLastVisit(before: Sample<SetupReading> | undefined, after: SetupRea
   };
 }
 
-function isCalm(reading: SetupReading | undefined): boolean {
+function isIdle(reading: SetupReading | undefined): boolean {
   return reading?.server !== undefined && reading.badFiles.length === 0 && reading.replicationRefusal === undefined;
 }

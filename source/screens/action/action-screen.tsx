@@ -7,7 +7,7 @@ import {Paragraph} from '../../widgets/paragraph.tsx';
 import {useConsole} from '../hooks.tsx';
 import {Confirmation} from './confirmation.tsx';
 import {fittingConfirmation, smallestWindow} from './confirmation-layout.ts';
-import {Progress} from './progress.tsx';
+import {ActionProgress} from './progress.tsx';
 
 /** The screen of one action: its confirmation, its progress and its outcome. */
 export function ActionScreen({windowRows}: {windowRows: number}): ReactNode {
@@ -20,7 +20,7 @@ export function ActionScreen({windowRows}: {windowRows: number}): ReactNode {
         no action is open
       </Line>
     );
-  if (run.phase !== 'confirm') return <Progress run={run} />;
+  if (run.phase !== 'confirm') return <ActionProgress run={run} />;
   const layout = fittingConfirmation(run, columns, rows);
   if (mayRun(run) ? actionFits(run, {columns, rows, windowRows}) : layout.height <= rows)
     return <Confirmation run={run} layout={layout} expected={confirmationOf(run, cluster)} />;

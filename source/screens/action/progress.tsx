@@ -21,7 +21,7 @@ const outcomeSpans: Readonly<Record<ActionOutcome['kind'], Span>> = {
 };
 
 /** Shows a running or finished action: the elapsed time, what it waits for, each node's states, the commands, and their latest output. */
-export function Progress({run}: {run: ActionRun}): ReactNode {
+export function ActionProgress({run}: {run: ActionRun}): ReactNode {
   const rows = useRows();
   const {snapshot, now, probe} = useConsole(state => ({snapshot: state.snapshot, now: state.now, probe: state.probe}));
   const commit = probe === undefined || run.phase !== 'running' ? undefined : probeSentence(probe, now);

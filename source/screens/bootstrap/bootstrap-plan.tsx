@@ -35,7 +35,7 @@ export function bootstrapFits(page: BootstrapPage, {columns, rows}: {columns: nu
 }
 
 /** Shows the host checks, the steps of a bootstrap, and the confirmation field or the reason why it cannot start. */
-export function BootstrapPlan({question}: {question: BootstrapQuestion}): ReactNode {
+export function PlanConfirmation({question}: {question: BootstrapQuestion}): ReactNode {
   const [columns, rows] = [useColumns(), useRows()];
   const refusal = useConsole(state => refusalOf(question, state.snapshot));
   const expected = useConsole(state => bootstrapConfirmation(state.snapshot.cluster));

@@ -7,13 +7,13 @@ import {Hanging, Paragraph} from '../../widgets/paragraph.tsx';
 import {NodeTable, nodeTableHeight} from '../cluster/node-table.tsx';
 import {useConsole} from '../hooks.tsx';
 import {stopwatchText} from '../measures.ts';
-import {BootstrapPlan} from './bootstrap-plan.tsx';
+import {PlanConfirmation} from './bootstrap-plan.tsx';
 
 /** The bootstrap screen: first the inspection of the hosts, then the plan with its confirmation, then the progress. */
 export function BootstrapScreen(): ReactNode {
   const bootstrap = useConsole(state => state.bootstrap);
   if (bootstrap === undefined) return null;
-  if (bootstrap.phase === 'plan') return <BootstrapPlan question={bootstrap} />;
+  if (bootstrap.phase === 'plan') return <PlanConfirmation question={bootstrap} />;
   if (bootstrap.phase !== 'looking') return <Progress progress={bootstrap} />;
   return (
     <Paragraph left={1} right={1} tone="dim">

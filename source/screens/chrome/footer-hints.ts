@@ -2,7 +2,7 @@ import {situationOf} from '../../actions/context.ts';
 import type {ActionRun} from '../../actions/run/action-run.ts';
 import {problemOf} from '../../cluster/sample.ts';
 import {canStop, undoOf} from '../../console/actions/action-keys.ts';
-import {unavailable} from '../../console/actions/bound-action.ts';
+import {whyUnavailable} from '../../console/actions/bound-action.ts';
 import {isDone} from '../../console/bootstrap/bootstrap-keys.ts';
 import type {BootstrapState} from '../../console/bootstrap/bootstrap-state.ts';
 import {chosenIndex} from '../../console/incident/chosen-finding.ts';
@@ -156,7 +156,7 @@ function consoleHint(binding: Binding, state: ConsoleState): Offer {
   // Offer the retry key only while something is unreachable, because everything else is read once a second anyway.
   if (id === 'retry') return when(isCutOff(state), weights.usual);
   if (short === '') return {label: ''};
-  if (unavailable(binding, state) !== undefined) return {label: short, disabled: true, weight: weights.unavailable};
+  if (whyUnavailable(binding, state) !== undefined) return {label: short, disabled: true, weight: weights.unavailable};
   return {label: short, weight: suitsSelection(binding, state) ? weights.selection : weights.usual};
 }
 

@@ -7,7 +7,7 @@ import {Lines, Paragraph} from '../../widgets/paragraph.tsx';
 import {type ShownState, useConsole, useShown} from '../hooks.tsx';
 import {levelSpan} from '../level-tones.ts';
 import {alarmOf} from './header-facts.ts';
-import {Timeline} from './timeline.tsx';
+import {TimelineBar} from './timeline.tsx';
 import {ClustersRow, VerdictRow} from './title-rows.tsx';
 
 const summaryRows = 2;
@@ -22,7 +22,7 @@ export const Header = memo((): ReactNode => {
       <Box flexDirection="column" flexGrow={1}>
         <Summary />
       </Box>
-      <Timeline />
+      <TimelineBar />
     </>
   );
 });

@@ -17,7 +17,7 @@ const worstFirst: readonly Level[] = ['down', 'blocked', 'unknown', 'changing', 
 const halfDayMs = 43_200_000;
 
 /** Shows a recording in one row: its start and end, the verdict over time, and the current position. Gaps in the recording are blank. */
-export function Timeline(): ReactNode {
+export function TimelineBar(): ReactNode {
   const columns = useColumns();
   const {day, timeOfDay} = useClock();
   const shown = useConsole(({timeline, now}) => timeline && {...timeline, now});

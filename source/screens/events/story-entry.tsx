@@ -6,7 +6,7 @@ import {textWidth} from '../../terminal/span.ts';
 import type {Tones} from '../../terminal/style.ts';
 import type {Failover} from '../../triage/story/failover-reason.ts';
 import type {StoryLine} from '../../triage/story/story-line.ts';
-import {failoverWords} from '../../triage/triage-text.ts';
+import {failoverSummary} from '../../triage/triage-text.ts';
 import {Stack, useColumns} from '../../widgets/area.tsx';
 import {Line} from '../../widgets/label.tsx';
 import {Hanging, Paragraph} from '../../widgets/paragraph.tsx';
@@ -62,7 +62,7 @@ function Sentence({line: {until, times, text, tone, source}}: {line: StoryLine})
 
 function FailoverBlock({failover}: {failover: Failover}): ReactNode {
   const room = useColumns() - 2;
-  const {title, reason, phases, loss} = failoverWords(failover);
+  const {title, reason, phases, loss} = failoverSummary(failover);
   const inDanger = failover.endedAt === null || failover.dataLoss.possible === true;
   const heading: Tones = ['bold', inDanger && 'danger'];
   const titleLines = paragraph(title, room);

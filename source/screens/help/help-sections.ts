@@ -1,4 +1,4 @@
-import {unavailable} from '../../console/actions/bound-action.ts';
+import {whyUnavailable} from '../../console/actions/bound-action.ts';
 import type {Binding} from '../../console/keys/binding.ts';
 import {logCommandHelp} from '../../console/log/log-command-help.ts';
 import type {ConsoleState} from '../../console/store.ts';
@@ -43,7 +43,7 @@ function isOfSessions({id}: Binding): boolean {
 
 function entryOf(binding: Binding, state: ShownState): HelpEntry {
   const {keys, title, screens} = binding;
-  const reason = 'clusters' in state ? undefined : unavailable(binding, state);
+  const reason = 'clusters' in state ? undefined : whyUnavailable(binding, state);
   // If a key works on only one or two screens, its help names them.
   const isLocal =
     !('clusters' in state) &&

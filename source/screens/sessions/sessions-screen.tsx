@@ -4,7 +4,7 @@ import type {Scope, Server} from '../../cluster/sessions/servers.ts';
 import {connectionsOf, type ListedRow, orders, type View} from '../../cluster/sessions/session-rows.ts';
 import {
   listedRows,
-  type SessionsScreen as Shown,
+  type SessionsScreenState as Shown,
   selectedRow,
   shownServers,
 } from '../../console/activity/listed-sessions.ts';

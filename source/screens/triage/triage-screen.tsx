@@ -12,7 +12,7 @@ import type {Tones} from '../../terminal/style.ts';
 import {type PossibleAction, possibleActions} from '../../triage/possible-actions.ts';
 import {mostReached, reachLines} from '../../triage/reach.ts';
 import {remedyOffer} from '../../triage/remedy-action.ts';
-import {answerOf} from '../../triage/triage-text.ts';
+import {writableAnswer} from '../../triage/triage-text.ts';
 import {witnessesOf} from '../../triage/witnesses.ts';
 import {Stack, useColumns, useRows} from '../../widgets/area.tsx';
 import {Label, Line} from '../../widgets/label.tsx';
@@ -107,7 +107,7 @@ function Answer({verdict}: {verdict: Verdict}): ReactNode {
   const {writable, countdown, summary} = verdict;
   return (
     <Stack left={1}>
-      <Line tone={['bold', writable === null ? 'warning' : !writable && 'danger']}>{answerOf(verdict)}</Line>
+      <Line tone={['bold', writable === null ? 'warning' : !writable && 'danger']}>{writableAnswer(verdict)}</Line>
       {countdown !== undefined && !summary.includes(countdown.text) && (
         <Paragraph right={1}>{`Next, automatically: ${countdown.text}`}</Paragraph>
       )}

@@ -11,7 +11,7 @@ export type Stage = 'well' | 'degraded' | 'unseen' | 'outage';
  * one that is no switchover. `partly-unseen`: some node still answers, so the network of this machine is not the cause. `starting`: the cluster has
  * not been well since pgaf started.
  */
-export type Condition = Stage | 'writes' | 'no-proof' | 'stuck' | 'failure' | 'partly-unseen' | 'starting';
+export type ClusterCondition = Stage | 'writes' | 'no-proof' | 'stuck' | 'failure' | 'partly-unseen' | 'starting';
 
 export function stageOf({snapshot, assessment: {verdict, nodes, findings}}: Assessed): Stage {
   const {level, writable} = verdict;
@@ -26,9 +26,9 @@ export function stageOf({snapshot, assessment: {verdict, nodes, findings}}: Asse
     : 'degraded';
 }
 
-export function conditionsOf({assessment: {verdict, nodes}}: Assessed, stage: Stage): readonly Condition[] {
+export function conditionsOf({assessment: {verdict, nodes}}: Assessed, stage: Stage): readonly ClusterCondition[] {
   if (stage === 'well' || stage === 'degraded') return [stage, 'writes'];
-  const when = (holds: boolean, condition: Condition) => (holds ? [condition] : []);
+  const when = (holds: boolean, condition: ClusterCondition) => (holds ? [condition] : []);
   if (stage === 'unseen') {
     const answers = nodes.some(({error, host}) => error === null && host !== null);
     return [stage, 'no-proof', ...when(answers, 'partly-unseen')];

@@ -5,10 +5,10 @@ import {conditionsOf, primariesOf, stageOf} from './conditions.ts';
 import {incidentRule} from './incident-rule.ts';
 import type {Memory} from './memory.ts';
 import type {Draft} from './message.ts';
-import type {Moment, Rule, Step} from './moment.ts';
+import type {Moment, Rule, RuleResult} from './moment.ts';
 import {followPlanned, isExcused, plannedRule} from './planned-rule.ts';
-import {asTold, followTroubles, troublesIn, untold} from './troubles.ts';
-import {findingLines, primaryLines, verdictLine} from './wording.ts';
+import {asReported, followTroubles, troublesIn, unreported} from './troubles.ts';
+import {causeLines, primaryLines, verdictLine} from './wording.ts';
 import {followGap, lastOutageOf} from './write-gap.ts';
 
 export type Decision = {memory: Memory; drafts: readonly Draft[]};
@@ -49,7 +49,7 @@ function hasIncident({incident}: Memory): boolean {
 }
 
 /** Tells about a new primary that no other message explains, as after a failover while pgaf did not run. */
-function primaryRule(memory: Memory, {look, lasted}: Moment): Step | undefined {
+function primaryRule(memory: Memory, {look, lasted}: Moment): RuleResult | undefined {
   const primary = primariesOf(look);
   if (primary === null || primary === memory.primary || !lasted('writes', 0)) return undefined;
   const {incident, planned} = memory;
@@ -75,15 +75,19 @@ const warningMs = 30_000;
 const warningTimes = 3;
 
 /** Tells about new findings in a cluster whose nodes all do their work. The message names all warnings, because it replaces the last one. */
-function warningRule(memory: Memory, {look, at, stage}: Moment): Step | undefined {
+function warningRule(memory: Memory, {look, at, stage}: Moment): RuleResult | undefined {
   const {troubles, hasWarned} = memory;
   if (stage !== 'well' || hasIncident(memory) || isExcused(memory, at)) return undefined;
-  const added = untold(troubles, look.assessment, ({since, times}) => at - since >= warningMs || times >= warningTimes);
+  const added = unreported(
+    troubles,
+    look.assessment,
+    ({since, times}) => at - since >= warningMs || times >= warningTimes,
+  );
   const [first] = added;
   if (first !== undefined) {
-    const lines = [verdictLine(look), ...findingLines([...new Set([...added, ...troublesIn(look.assessment)])])];
+    const lines = [verdictLine(look), ...causeLines([...new Set([...added, ...troublesIn(look.assessment)])])];
     return {
-      memory: {...memory, hasWarned: true, troubles: asTold(troubles, 'warning')},
+      memory: {...memory, hasWarned: true, troubles: asReported(troubles, 'warning')},
       draft: {thread: 'warnings', kind: 'warning', urgency: 'normal', isOpen: true, title: first.title, lines},
     };
   }
@@ -96,7 +100,7 @@ function warningRule(memory: Memory, {look, at, stage}: Moment): Step | undefine
 }
 
 /** An outage that was too short for a message does not count towards the next incident. */
-function forgetShortGap(memory: Memory, {stage}: Moment): Step | undefined {
+function forgetShortGap(memory: Memory, {stage}: Moment): RuleResult | undefined {
   if (stage !== 'well' || hasIncident(memory) || memory.planned !== undefined || memory.gap.seconds === 0)
     return undefined;
   return {memory: {...memory, gap: {...memory.gap, seconds: 0, isMost: false}}};

@@ -3,10 +3,10 @@ import {duration} from '../../text/duration.ts';
 import type {Stage} from './conditions.ts';
 import {type Incident, type Memory, noGap} from './memory.ts';
 import type {Draft} from './message.ts';
-import {type Moment, newIncident, type Step} from './moment.ts';
+import {type Moment, newIncident, type RuleResult} from './moment.ts';
 import {isExcused} from './planned-rule.ts';
-import {asTold, troublesIn, untold, withoutGone} from './troubles.ts';
-import {findingLines, gapWords, primaryLines, verdictLine} from './wording.ts';
+import {asReported, troublesIn, unreported, withoutGone} from './troubles.ts';
+import {causeLines, gapWords, primaryLines, verdictLine} from './wording.ts';
 import {secondsOf} from './write-gap.ts';
 
 /** How many seconds a condition has to last before pgaf reports it. */
@@ -25,7 +25,7 @@ const unsteady = {writes: 120, well: 900};
 const relapseMs = 15 * 60_000;
 
 /** Decides on the messages of an incident: its begin, each change for the worse or the better, the reminders and its end. */
-export function incidentRule(memory: Memory, moment: Moment): Step | undefined {
+export function incidentRule(memory: Memory, moment: Moment): RuleResult | undefined {
   const {incident} = memory;
   const {stage, lasted} = moment;
   const isConnecting = lasted('starting', 0) && !lasted('starting', startingSeconds);
@@ -71,13 +71,13 @@ function addedTroubles({troubles}: Memory, {isPlanned}: Incident, {look, at}: Mo
   const consequenceMs = isPlanned ? Number.POSITIVE_INFINITY : 300_000;
   const waitMs = ({node, severity}: Finding) =>
     node === null || !known.includes(node) ? 10_000 : severity === 'critical' ? 30_000 : consequenceMs;
-  return untold(troubles, look.assessment, ({since}, finding) => at - since >= waitMs(finding));
+  return unreported(troubles, look.assessment, ({since}, finding) => at - since >= waitMs(finding));
 }
 
-function whileDown(memory: Memory, incident: Incident, moment: Moment): Step | undefined {
+function whileDown(memory: Memory, incident: Incident, moment: Moment): RuleResult | undefined {
   if (!incident.isStuck && moment.lasted('stuck', usual.stuck)) return worsened(memory, 'outage', moment);
   // Two primaries lose data with each second, so they do not wait for a reminder.
-  const split = untold(memory.troubles, moment.look.assessment, (_, {code}) => code === 'R29');
+  const split = unreported(memory.troubles, moment.look.assessment, (_, {code}) => code === 'R29');
   if (split.length > 0 && moment.stage === 'outage') return worsened(memory, 'outage', moment, split);
   const minutes = incident.stage === 'unseen' ? 60 : incident.reminders === 0 ? 5 : 15;
   if (moment.at - incident.toldAt < minutes * 60_000) return undefined;
@@ -90,7 +90,7 @@ function worsened(
   stage: Exclude<Incident['stage'], 'over'>,
   moment: Moment,
   added: readonly Finding[] = [],
-): Step {
+): RuleResult {
   const before = memory.incident;
   const isRelapse = before?.relievedAt !== undefined && moment.at - before.relievedAt < relapseMs;
   const isOpen = before !== undefined && before.stage !== 'over';
@@ -128,7 +128,7 @@ function troubleDraft(
     title: titles[stage === 'over' ? 'degraded' : stage],
     lines: [
       verdictLine(look),
-      ...findingLines(findings),
+      ...causeLines(findings),
       ...(planned === undefined ? [] : [`This began during ${action}.`]),
       ...(kind === 'reminder' && stage === 'outage' ? [`So far ${gapWords(gap, seconds)}.`] : []),
       ...(isUnsteady && kind === 'worse' ? ['The problem comes and goes.'] : []),
@@ -137,7 +137,7 @@ function troubleDraft(
   };
 }
 
-function better(memory: Memory, incident: Incident, moment: Moment): Step {
+function better(memory: Memory, incident: Incident, moment: Moment): RuleResult {
   const {look, at} = moment;
   const {gap} = memory;
   const draft: Draft = {
@@ -146,14 +146,14 @@ function better(memory: Memory, incident: Incident, moment: Moment): Step {
     lines: [
       verdictLine(look),
       ...primaryLines(incident.primary, look),
-      ...findingLines(troublesIn(look.assessment), 'Still wrong'),
+      ...causeLines(troublesIn(look.assessment), 'Still wrong'),
     ],
     secondsWithoutWrites: gap.seconds,
   };
   return told(memory, {...incident, stage: 'degraded', relievedAt: at}, draft, moment);
 }
 
-function ended(memory: Memory, incident: Incident, moment: Moment): Step {
+function ended(memory: Memory, incident: Incident, moment: Moment): RuleResult {
   const {look, at} = moment;
   const {gap} = memory;
   const lasted = duration(((memory.since.well ?? at) - incident.beganAt) / 1000);
@@ -165,7 +165,7 @@ function ended(memory: Memory, incident: Incident, moment: Moment): Step {
       `It lasted ${lasted}, and began with this: ${incident.cause}`,
       ...(gap.seconds > 0 ? [] : ['pgaf saw no time without writes.']),
       ...primaryLines(incident.primary, look),
-      ...findingLines(troublesIn(look.assessment), 'Still wrong'),
+      ...causeLines(troublesIn(look.assessment), 'Still wrong'),
     ],
     secondsWithoutWrites: gap.seconds,
   };
@@ -173,9 +173,9 @@ function ended(memory: Memory, incident: Incident, moment: Moment): Step {
   return told(after, {...incident, stage: 'over', relievedAt: at}, draft, moment);
 }
 
-function told(memory: Memory, incident: Incident, draft: Draft, {at}: Moment): Step {
+function told(memory: Memory, incident: Incident, draft: Draft, {at}: Moment): RuleResult {
   return {
-    memory: {...memory, incident: {...incident, toldAt: at}, troubles: asTold(memory.troubles, 'incident')},
+    memory: {...memory, incident: {...incident, toldAt: at}, troubles: asReported(memory.troubles, 'incident')},
     draft,
   };
 }

@@ -10,10 +10,10 @@ import {messageOf} from './message.ts';
 import {changeHook} from './on-change.ts';
 import {asOfNow, type Letter, nextFor, withDelivery, withMessage, withoutFinished} from './outbox.ts';
 import {receiverName, send} from './send.ts';
-import {type Clocks, openStateFile} from './stored-state.ts';
+import {type MessageClocks, openStateFile} from './stored-state.ts';
 import {retryMs} from './transport.ts';
 
-export type MessengerEnvironment = Clocks & {
+export type MessengerEnvironment = MessageClocks & {
   variables: Variables;
   /** Rewrites the commands in a remedy as they are typed in a shell. */
   typed(text: string): string;

@@ -1,5 +1,5 @@
 import type {Assessed} from '../../cluster/assess.ts';
-import type {Condition, Stage} from './conditions.ts';
+import type {ClusterCondition, Stage} from './conditions.ts';
 import type {Incident, Memory} from './memory.ts';
 import type {Draft} from './message.ts';
 import {troublesIn} from './troubles.ts';
@@ -10,13 +10,13 @@ export type Moment = {
   at: number;
   stage: Stage;
   /** Whether a condition holds now, and has held for this many seconds. */
-  lasted(condition: Condition, seconds: number): boolean;
+  lasted(condition: ClusterCondition, seconds: number): boolean;
 };
 
 /** The memory after a rule has applied, and the message of that rule. */
-export type Step = {memory: Memory; draft?: Draft};
+export type RuleResult = {memory: Memory; draft?: Draft};
 
-export type Rule = (memory: Memory, moment: Moment) => Step | undefined;
+export type Rule = (memory: Memory, moment: Moment) => RuleResult | undefined;
 
 /** An incident that begins now. */
 export function newIncident({primary}: Memory, {look, at}: Moment): Incident {

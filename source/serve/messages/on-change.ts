@@ -3,7 +3,7 @@ import {bad, type Problem} from '../../cluster/problem.ts';
 import {statusDocument} from '../../cluster/status-document.ts';
 import type {ChangeReceiver} from '../../config/configuration.ts';
 import {placeName, readAddress, type Variables} from '../../config/receivers.ts';
-import {call, type Failure, retryMs, runWith} from './transport.ts';
+import {call, type DeliveryFailure, retryMs, runWith} from './transport.ts';
 
 /** The verdict that the receiver last got, kept across a restart. */
 export type LastChange = {verdict: string | undefined; keep(verdict: string): void};
@@ -80,7 +80,11 @@ function verdictOf({assessment: {verdict}}: Assessed): string {
   return `${verdict.level} ${verdict.writable} ${verdict.primary}`;
 }
 
-async function deliver(receiver: ChangeReceiver, look: Assessed, variables: Variables): Promise<Failure | undefined> {
+async function deliver(
+  receiver: ChangeReceiver,
+  look: Assessed,
+  variables: Variables,
+): Promise<DeliveryFailure | undefined> {
   const document = statusDocument(look.snapshot, look.assessment, look.now);
   if (typeof receiver !== 'string' && !('environment' in receiver)) {
     const failure = await runWith(receiver, `${JSON.stringify(document)}\n`);

@@ -3,9 +3,9 @@ import {current} from '../../cluster/sample.ts';
 import {isReducedOnPurpose, isSteered} from './conditions.ts';
 import type {Memory, Planned} from './memory.ts';
 import type {Draft} from './message.ts';
-import {type Moment, newIncident, type Step} from './moment.ts';
-import {asTold, troublesIn, withoutGone} from './troubles.ts';
-import {asLine, findingLines, gapWords, primaryLines, verdictLine} from './wording.ts';
+import {type Moment, newIncident, type RuleResult} from './moment.ts';
+import {asReported, troublesIn, withoutGone} from './troubles.ts';
+import {asLine, causeLines, gapWords, primaryLines, verdictLine} from './wording.ts';
 
 /** An action excuses a degraded cluster for this long. A console that hangs could otherwise silence the watch. */
 const excusedMs = 30 * 60_000;
@@ -30,7 +30,7 @@ export function isExcused({planned}: Memory, at: number): boolean {
 }
 
 /** One quiet message after a planned action. If the action has gone wrong, the messages of an incident replace it. */
-export function plannedRule(memory: Memory, moment: Moment): Step | undefined {
+export function plannedRule(memory: Memory, moment: Moment): RuleResult | undefined {
   const {planned, incident, gap} = memory;
   const {look, at, stage, lasted} = moment;
   if (planned?.endedAt === undefined) return undefined;
@@ -56,12 +56,12 @@ export function plannedRule(memory: Memory, moment: Moment): Step | undefined {
       verdictLine(look),
       ...primaryLines(planned.primary, look),
       ...(seconds > 0 ? [asLine(gapWords(gap, seconds))] : []),
-      ...findingLines(troublesIn(look.assessment), 'Note'),
+      ...causeLines(troublesIn(look.assessment), 'Note'),
     ],
     secondsWithoutWrites: seconds,
   };
   if (!isIntended) return {memory: after, draft};
-  const troubles = asTold(withoutGone(memory.troubles), 'incident');
+  const troubles = asReported(withoutGone(memory.troubles), 'incident');
   if (open?.isPlanned === false) return {memory: {...after, troubles}, draft};
   // What the action leaves behind, such as a node in maintenance, is a silent incident: pgaf sends a message only if it gets worse.
   const left = stage === 'well' ? undefined : (open ?? {...newIncident(memory, moment), isPlanned: true});

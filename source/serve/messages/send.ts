@@ -2,7 +2,7 @@ import {good} from '../../cluster/problem.ts';
 import {placeName, type Receiver, readAddress, readSecret, type Variables} from '../../config/receivers.ts';
 import {ntfyRequest, pagerDutyEvents, slackBody} from './formats.ts';
 import type {Message} from './message.ts';
-import {call, type Failure, runWith} from './transport.ts';
+import {call, type DeliveryFailure, runWith} from './transport.ts';
 
 /** Names a receiver in a log, without its secrets. */
 export function receiverName(receiver: Receiver): string {
@@ -11,8 +11,12 @@ export function receiverName(receiver: Receiver): string {
 }
 
 /** Makes one attempt to deliver a message in the format of its receiver. A failure names the receiver. */
-export async function send(receiver: Receiver, message: Message, variables: Variables): Promise<Failure | undefined> {
-  const named = (failure: Failure | undefined) =>
+export async function send(
+  receiver: Receiver,
+  message: Message,
+  variables: Variables,
+): Promise<DeliveryFailure | undefined> {
+  const named = (failure: DeliveryFailure | undefined) =>
     failure && {...failure, why: `${receiverName(receiver)} ${failure.why}`};
   if (receiver.kind === 'command') {
     const given = {PGAF_TITLE: message.title, PGAF_TEXT: message.text};

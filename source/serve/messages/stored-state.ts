@@ -21,7 +21,7 @@ const fileSchema = stateSchema.extend({
 export type MessageState = z.infer<typeof stateSchema>;
 
 /** `now` is the clock of the machine. `elapsed` never jumps, but starts anywhere. */
-export type Clocks = {now(): number; elapsed(): number};
+export type MessageClocks = {now(): number; elapsed(): number};
 
 type StateFile = {
   /** The state from before the restart. */
@@ -33,7 +33,7 @@ type StateFile = {
 };
 
 /** Keeps the state of the messages of one cluster. If the file cannot be written, the messages continue from memory. */
-export function openStateFile(file: string, {now, elapsed}: Clocks, log: (line: string) => void): StateFile {
+export function openStateFile(file: string, {now, elapsed}: MessageClocks, log: (line: string) => void): StateFile {
   const stored = readState(file, log);
   const start = stored === undefined ? now() : stored.savedAt.steady + Math.max(0, now() - stored.savedAt.machine);
   const offset = start - elapsed();

@@ -2,7 +2,7 @@ import {spawn} from 'node:child_process';
 import type {ClientRequest, RequestOptions} from 'node:http';
 
 /** Why something was not delivered. `isFinal`: the receiver refuses this very content, so another attempt is useless. */
-export type Failure = {why: string; isFinal?: boolean};
+export type DeliveryFailure = {why: string; isFinal?: boolean};
 
 /** A request with a JSON body, or a GET without one. */
 export type Call = {url: URL; body?: string; token?: string | undefined};
@@ -15,8 +15,8 @@ export function runWith(
   [program = '', ...words]: readonly string[],
   document: string,
   variables: Readonly<Record<string, string>> = {},
-): Promise<Failure | undefined> {
-  const {promise, resolve} = Promise.withResolvers<Failure | undefined>();
+): Promise<DeliveryFailure | undefined> {
+  const {promise, resolve} = Promise.withResolvers<DeliveryFailure | undefined>();
   const child = spawn(program, words, {
     stdio: ['pipe', 'ignore', 'ignore'],
     env: {...process.env, ...variables},
@@ -34,10 +34,10 @@ export function runWith(
 }
 
 /** Calls an http or https address. A failure contains no part of the address. Redirects are not followed, because the body is meant only for this address. */
-export async function call({url, body, token}: Call, deadlineMs = callMs): Promise<Failure | undefined> {
+export async function call({url, body, token}: Call, deadlineMs = callMs): Promise<DeliveryFailure | undefined> {
   const open: (to: URL, options: RequestOptions) => ClientRequest =
     url.protocol === 'https:' ? (await import('node:https')).request : (await import('node:http')).request;
-  const {promise, resolve} = Promise.withResolvers<Failure | undefined>();
+  const {promise, resolve} = Promise.withResolvers<DeliveryFailure | undefined>();
   const signal = AbortSignal.timeout(deadlineMs);
   const headers = {
     ...(body === undefined ? {} : {'content-type': 'application/json', 'content-length': Buffer.byteLength(body)}),
@@ -65,7 +65,7 @@ export async function call({url, body, token}: Call, deadlineMs = callMs): Promi
   return promise;
 }
 
-function failureOf(status: number): Failure | undefined {
+function failureOf(status: number): DeliveryFailure | undefined {
   if (status >= 200 && status < 300) return undefined;
   if (status >= 300 && status < 400)
     return {

@@ -4,8 +4,8 @@ import type {Memory, Trouble} from './memory.ts';
 type Troubles = Memory['troubles'];
 
 /** pgaf remembers a reported finding this long after it has gone. So a finding that comes and goes causes one message. */
-const toldKeptMs = 30 * 60_000;
-const untoldKeptMs = 5 * 60_000;
+const reportedKeptMs = 30 * 60_000;
+const unreportedKeptMs = 5 * 60_000;
 
 /** The findings that are more than information, the worst first. */
 export function troublesIn({findings}: Assessment): readonly Finding[] {
@@ -13,39 +13,39 @@ export function troublesIn({findings}: Assessment): readonly Finding[] {
 }
 
 /** The severity is part of the key, so that pgaf reports a warning again when it becomes critical. */
-export function keyOf({code, node, severity}: Finding): string {
+export function troubleKey({code, node, severity}: Finding): string {
   return `${severity} ${code} ${node ?? ''}`;
 }
 
 /** Notes which findings have appeared and which have gone. */
 export function followTroubles(before: Troubles, assessment: Assessment, at: number): Troubles {
   const present = troublesIn(assessment).map((finding): [string, Trouble] => {
-    const known = before[keyOf(finding)];
+    const known = before[troubleKey(finding)];
     const isStill = known !== undefined && known.goneAt === undefined;
     const times = (known?.times ?? 0) + 1;
-    return [keyOf(finding), isStill ? known : {node: finding.node, since: at, times, told: known?.told}];
+    return [troubleKey(finding), isStill ? known : {node: finding.node, since: at, times, told: known?.told}];
   });
   const gone = Object.entries(before).flatMap(([key, trouble]): [string, Trouble][] => {
     const {goneAt = at, told} = trouble;
-    return at - goneAt < (told === undefined ? untoldKeptMs : toldKeptMs) ? [[key, {...trouble, goneAt}]] : [];
+    return at - goneAt < (told === undefined ? unreportedKeptMs : reportedKeptMs) ? [[key, {...trouble, goneAt}]] : [];
   });
   return Object.fromEntries([...gone, ...present]);
 }
 
 /** The present findings that no message has covered, if `isDue` holds for them. */
-export function untold(
+export function unreported(
   troubles: Troubles,
   assessment: Assessment,
   isDue: (trouble: Trouble, finding: Finding) => boolean,
 ): readonly Finding[] {
   return troublesIn(assessment).filter(finding => {
-    const trouble = troubles[keyOf(finding)];
+    const trouble = troubles[troubleKey(finding)];
     return trouble !== undefined && trouble.told === undefined && isDue(trouble, finding);
   });
 }
 
 /** Notes that a message has covered the present findings. */
-export function asTold(troubles: Troubles, told: NonNullable<Trouble['told']>): Troubles {
+export function asReported(troubles: Troubles, told: NonNullable<Trouble['told']>): Troubles {
   const marked = (trouble: Trouble) =>
     trouble.goneAt === undefined ? {...trouble, told: trouble.told ?? told} : trouble;
   return Object.fromEntries(Object.entries(troubles).map(([key, trouble]) => [key, marked(trouble)]));

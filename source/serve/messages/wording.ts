@@ -14,7 +14,7 @@ export function verdictLine({assessment: {verdict}}: Assessed): string {
 }
 
 /** The first finding with its remedy, and the titles of the next ones. */
-export function findingLines([first, ...others]: readonly Finding[], label = 'Cause'): readonly string[] {
+export function causeLines([first, ...others]: readonly Finding[], label = 'Cause'): readonly string[] {
   if (first === undefined) return [];
   const more = others.length - mostOthers;
   return [

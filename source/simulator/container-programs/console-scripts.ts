@@ -4,10 +4,10 @@ import {ownerScript} from '../../docker/container-owner.ts';
 import {identityScript} from '../../docker/node-identity.ts';
 import {postgresFilesScript} from '../../logs/scripts/postgres-files.ts';
 import {containerStreamScript, streamMark} from '../../monitor/connection/container-stream.ts';
-import {diskMark, nodeLookScript} from '../../postgres/node-look.ts';
 import {ownerMark} from '../../postgres/owner-only.ts';
 import {psqlScript} from '../../postgres/postgres.ts';
 import {probeMark, probeScript, readOnlyAnswer} from '../../postgres/probe-script.ts';
+import {diskMark, readNodeScript} from '../../postgres/read-node.ts';
 import {serverErrorsScript} from '../../postgres/server-errors.ts';
 import {setupScript} from '../../postgres/setup/setup-script.ts';
 import {psqlSessionScript, shellScript} from '../../session/container-session.ts';
@@ -68,7 +68,7 @@ export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
       await out(setupText(place.world, place.host, place.container));
       return 0;
     }
-    if (script === nodeLookScript) {
+    if (script === readNodeScript) {
       const status = await run({...process, stdin: afterFirstLine(process.stdin)}, place, psqlScript, parameters);
       await out(`${diskMark}\n`);
       await run(process, place, diskScript, []);

@@ -1,4 +1,4 @@
-import {said} from '../monitor-functions/election.ts';
+import {logged} from '../monitor-functions/election.ts';
 import {type MonitorRow, nodeText} from '../monitor-functions/tables.ts';
 import {routeBetween} from './machines/network.ts';
 import {whenThawed} from './machines/pause.ts';
@@ -93,7 +93,7 @@ function setHealth(simulation: Simulation, row: MonitorRow, health: 0 | 1): void
   row.healthchecktime = database.now();
   if (before === health) return;
   const message = `Node ${nodeText(row)} is marked as ${health === 1 ? 'healthy' : 'unhealthy'} by the monitor`;
-  database.record(row, said(database, message));
+  database.record(row, logged(database, message));
   database.commit();
 }
 

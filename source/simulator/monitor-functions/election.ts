@@ -107,7 +107,7 @@ function gatherCandidates(database: Database, rows: readonly MonitorRow[], synch
       database.assign(
         row,
         'report_lsn',
-        said(database, `Setting goal state of ${nodeText(row)} to report_lsn to find the failover candidate`),
+        logged(database, `Setting goal state of ${nodeText(row)} to report_lsn to find the failover candidate`),
       );
     }
   }
@@ -183,19 +183,19 @@ function promote(
   const after = primary === undefined ? '' : ` after ${nodeText(primary)} became unhealthy`;
   if (selected.reportedlsn === highest) {
     const message = `Setting goal state of ${nodeText(selected)} to prepare_promotion${after} and ${count} nodes reported their LSN position.`;
-    database.assign(selected, 'prepare_promotion', said(database, message));
+    database.assign(selected, 'prepare_promotion', logged(database, message));
     return;
   }
   const why = primary === undefined ? ` after ${count}` : `${after} and ${count}`;
   const message = `Setting goal state of ${nodeText(selected)} to fast_forward${why} nodes reported their LSN position.`;
-  database.assign(selected, 'fast_forward', said(database, message));
+  database.assign(selected, 'fast_forward', logged(database, message));
 }
 
 function restorePriority(database: Database, row: MonitorRow, by: number): void {
   row.candidatepriority += by;
   database.record(
     row,
-    said(database, `Updating candidate priority back to ${row.candidatepriority} for ${nodeText(row)}`),
+    logged(database, `Updating candidate priority back to ${row.candidatepriority} for ${nodeText(row)}`),
   );
 }
 
@@ -205,7 +205,7 @@ function followCandidate(database: Database, active: MonitorRow, candidate: Moni
   const row = database.node(active.nodeid);
   if (row === undefined) return false;
   const message = `Setting goal state of ${nodeText(active)} to join_secondary after ${nodeText(candidate)} got selected as the failover candidate.`;
-  database.assign(row, 'join_secondary', said(database, message));
+  database.assign(row, 'join_secondary', logged(database, message));
   return true;
 }
 
@@ -216,7 +216,7 @@ export function isWithin(row: MonitorRow, other: MonitorRow, bytes: number): boo
 }
 
 /** Sends a message on the channel `log`, and returns it for use as an event's description. */
-export function said(database: Database, message: string): string {
+export function logged(database: Database, message: string): string {
   database.say(message);
   return message;
 }

@@ -1,6 +1,6 @@
 import {type Notify, type Result, refusal, sqlState} from './answer.ts';
 import type {Database} from './database.ts';
-import {priorityIncrement, said} from './election.ts';
+import {logged, priorityIncrement} from './election.ts';
 import {othersOf} from './find-nodes.ts';
 import {canInitiateFailover, isCurrent} from './node-predicates.ts';
 import {proceedGroup} from './rules.ts';
@@ -27,7 +27,7 @@ export function failOver(database: Database, formation: string, group: number): 
   if (rows.length === 2) return failOverTo(database, primary, standby);
   const where = `${nodeText(primary)}at LSN ${lsnText(primary.reportedlsn)}`;
   const message = `Setting goal state of ${where} to draining after a user-initiated failover.`;
-  database.assign(primary, 'draining', said(database, message));
+  database.assign(primary, 'draining', logged(database, message));
   changePriority(database, primary, -priorityIncrement);
   const error = proceedGroup(database, standby);
   return error === undefined ? {value: null} : {error};
@@ -70,7 +70,7 @@ function failOverTo(database: Database, primary: MonitorRow, standby: MonitorRow
     });
   }
   const both = `${nodeText(primary)} to draining and ${nodeText(standby)} to prepare_promotion`;
-  const message = said(database, `Setting goal state of ${both} after a user-initiated failover.`);
+  const message = logged(database, `Setting goal state of ${both} after a user-initiated failover.`);
   database.assign(primary, 'draining', message);
   database.assign(standby, 'prepare_promotion', message);
   return {value: null};
@@ -78,5 +78,8 @@ function failOverTo(database: Database, primary: MonitorRow, standby: MonitorRow
 
 function changePriority(database: Database, row: MonitorRow, by: number): void {
   row.candidatepriority += by;
-  database.record(row, said(database, `Updating candidate priority to ${row.candidatepriority} for ${nodeText(row)}`));
+  database.record(
+    row,
+    logged(database, `Updating candidate priority to ${row.candidatepriority} for ${nodeText(row)}`),
+  );
 }

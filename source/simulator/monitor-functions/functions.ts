@@ -8,7 +8,7 @@ import {
   sqlState,
 } from './answer.ts';
 import type {Database} from './database.ts';
-import {said} from './election.ts';
+import {logged} from './election.ts';
 import {failOver, promoteNode} from './failover-functions.ts';
 import {othersOf, primaryOf} from './find-nodes.ts';
 import {startMaintenance, stopMaintenance} from './maintenance-functions.ts';
@@ -80,12 +80,12 @@ function removeNode(database: Database, nodeId: number, force: boolean): Result 
     for (const other of others) {
       if (['prepare_maintenance', 'wait_maintenance', 'maintenance'].includes(other.goalstate)) continue;
       const message = `Setting goal state of ${nodeText(other)} to report_lsn after primary node removal.`;
-      database.assign(other, 'report_lsn', said(database, message));
+      database.assign(other, 'report_lsn', logged(database, message));
     }
   }
   const from = `from formation "${row.formationid}" and group ${row.groupid}`;
   const message = `Setting goal state of ${nodeText(row)} ${from} to "dropped" to implement node removal.`;
-  database.assign(row, 'dropped', said(database, message));
+  database.assign(row, 'dropped', logged(database, message));
   lowerSyncStandbys(database, row.formationid, others.filter(other => other.replicationquorum).length - 1);
   if (wasPrimary) {
     const [first] = others;
@@ -102,7 +102,7 @@ function removeNode(database: Database, nodeId: number, force: boolean): Result 
     database.assign(
       primary,
       'apply_settings',
-      said(database, `Setting goal state of ${nodeText(primary)} to apply_settings ${why}`),
+      logged(database, `Setting goal state of ${nodeText(primary)} to apply_settings ${why}`),
     );
   }
   return {value: true};

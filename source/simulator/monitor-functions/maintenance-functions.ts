@@ -1,6 +1,6 @@
 import {type Notify, type Result, refusal, sqlState} from './answer.ts';
 import type {Database} from './database.ts';
-import {said} from './election.ts';
+import {logged} from './election.ts';
 import {isFailoverInProgress, othersOf, primaryOf, primaryOrDemotedOf} from './find-nodes.ts';
 import {countHealthyCandidates, isHealthySyncStandby} from './healthy.ts';
 import {isCurrent} from './node-predicates.ts';
@@ -47,12 +47,12 @@ export function startMaintenance(database: Database, nodeId: number, notify: Not
   }
   if (synchronous === 0 && healthy === 1 && isHealthySyncStandby(database, row)) {
     const both = `${nodeText(primary)} to wait_primary and ${nodeText(row)} to wait_maintenance`;
-    const message = said(database, `Setting goal state of ${both} ${byPerson}`);
+    const message = logged(database, `Setting goal state of ${both} ${byPerson}`);
     database.assign(primary, 'wait_primary', message);
     database.assign(row, 'wait_maintenance', message);
   } else {
     const message = `Setting goal state of ${nodeText(row)} to maintenance ${byPerson}`;
-    database.assign(row, 'maintenance', said(database, message));
+    database.assign(row, 'maintenance', logged(database, message));
   }
   return {value: true};
 }
@@ -77,12 +77,12 @@ export function stopMaintenance(database: Database, nodeId: number): Result {
   const call = 'after a user-initiated stop_maintenance call.';
   if (primary === undefined) {
     const message = `Setting goal state of ${nodeText(row)} to report_lsn  ${call}`;
-    database.assign(row, 'report_lsn', said(database, message));
+    database.assign(row, 'report_lsn', logged(database, message));
     return {value: true};
   }
   // The real monitor's message says catchingup even when it assigns report_lsn.
   const state = isFailoverInProgress(rows) ? 'report_lsn' : 'catchingup';
-  database.assign(row, state, said(database, `Setting goal state of ${nodeText(row)} to catchingup  ${call}`));
+  database.assign(row, state, logged(database, `Setting goal state of ${nodeText(row)} to catchingup  ${call}`));
   return {value: true};
 }
 
@@ -97,13 +97,13 @@ function startOnPrimary(database: Database, row: MonitorRow, rows: readonly Moni
   }
   if (rows.length === 2) {
     const first = `Setting goal state of ${nodeText(row)} to prepare_maintenance`;
-    database.assign(row, 'prepare_maintenance', said(database, `${first} ${byPerson}`));
+    database.assign(row, 'prepare_maintenance', logged(database, `${first} ${byPerson}`));
     const second = `${first} and ${nodeText(standby)} to prepare_promotion ${byPerson}`;
-    database.assign(standby, 'prepare_promotion', said(database, second));
+    database.assign(standby, 'prepare_promotion', logged(database, second));
     return {value: true};
   }
   const message = `Setting goal state of ${nodeText(row)} to maintenance ${byPerson}`;
-  database.assign(row, 'prepare_maintenance', said(database, message));
+  database.assign(row, 'prepare_maintenance', logged(database, message));
   const error = proceedGroup(database, standby);
   return error === undefined ? {value: true} : {error};
 }

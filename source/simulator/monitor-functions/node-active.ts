@@ -2,7 +2,7 @@ import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {DatabaseError} from './answer.ts';
 import {sqlState} from './answer.ts';
 import type {Database} from './database.ts';
-import {said} from './election.ts';
+import {logged} from './election.ts';
 import {proceedGroup} from './rules.ts';
 import {lsnText, nodeText} from './tables.ts';
 
@@ -37,7 +37,7 @@ export function nodeActive(
     active.reportedstate = report.state;
     active.reportedrepstate = report.syncState;
     active.reportedlsn = report.lsn;
-    database.record(active, said(database, `New state is reported by ${nodeText(row)}${separator}${message}`));
+    database.record(active, logged(database, `New state is reported by ${nodeText(row)}${separator}${message}`));
     row.reportedstate = report.state;
     row.statechangetime = now;
   }

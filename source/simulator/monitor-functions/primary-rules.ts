@@ -1,6 +1,6 @@
 import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {Database} from './database.ts';
-import {said} from './election.ts';
+import {logged} from './election.ts';
 import {othersOf} from './find-nodes.ts';
 import {isUnhealthy} from './healthy.ts';
 import {isCurrent} from './node-predicates.ts';
@@ -12,7 +12,7 @@ export function proceedPrimary(database: Database, primary: MonitorRow): void {
   const to = (state: ReplicationState, reason: string) => {
     const row = database.node(primary.nodeid);
     if (row === undefined) return;
-    database.assign(row, state, said(database, `Setting goal state of ${nodeText(primary)} to ${state} ${reason}`));
+    database.assign(row, state, logged(database, `Setting goal state of ${nodeText(primary)} to ${state} ${reason}`));
   };
   if (isCurrent(primary, 'single')) {
     const joining = others.find(row => isCurrent(row, 'wait_standby'));
@@ -37,7 +37,7 @@ function countStandbys(database: Database, others: readonly MonitorRow[]): Count
       counts.secondaries -= 1;
       counts.quorumSecondaries -= 1;
       const message = `Setting goal state of ${nodeText(row)} to catchingup after it became unhealthy.`;
-      database.assign(row, 'catchingup', said(database, message));
+      database.assign(row, 'catchingup', logged(database, message));
     } else if (!isCurrent(row, 'secondary')) {
       counts.secondaries -= 1;
       counts.quorumSecondaries -= 1;

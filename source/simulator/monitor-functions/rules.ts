@@ -2,7 +2,7 @@ import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {DatabaseError} from './answer.ts';
 import {sqlState} from './answer.ts';
 import type {Database} from './database.ts';
-import {isWithin, proceedElection, said} from './election.ts';
+import {isWithin, logged, proceedElection} from './election.ts';
 import {isFailoverInProgress, othersOf, primaryOrDemotedOf} from './find-nodes.ts';
 import {countHealthyCandidates, isHealthy, isUnhealthy} from './healthy.ts';
 import {isCurrent, isInMaintenance, isInPrimaryState} from './node-predicates.ts';
@@ -247,7 +247,7 @@ function assignBoth(
 
 function assign(database: Database, node: MonitorRow | undefined, state: ReplicationState, message: string): boolean {
   const row = node === undefined ? undefined : database.node(node.nodeid);
-  if (row !== undefined) database.assign(row, state, said(database, `Setting goal state of ${message}`));
+  if (row !== undefined) database.assign(row, state, logged(database, `Setting goal state of ${message}`));
   return row !== undefined;
 }
 

@@ -1,6 +1,6 @@
 import {type Notify, type Result, refusal, sqlState} from './answer.ts';
 import type {Database} from './database.ts';
-import {highestPriority, said} from './election.ts';
+import {highestPriority, logged} from './election.ts';
 import {othersOf, primaryOf} from './find-nodes.ts';
 import {isCurrent} from './node-predicates.ts';
 import {type MonitorRow, nodeText} from './tables.ts';
@@ -33,7 +33,7 @@ export function setPriority(
   }
   row.candidatepriority = priority;
   if (rows.length === 1) {
-    database.record(row, said(database, `Updating candidate priority to ${priority} for ${nodeText(row)}`));
+    database.record(row, logged(database, `Updating candidate priority to ${priority} for ${nodeText(row)}`));
     return {value: true};
   }
   return applySettings(database, row, `candidate priority to ${priority}`, 'candidate priority');
@@ -60,7 +60,7 @@ export function setQuorum(database: Database, formation: string, node: string, q
     }
   }
   if (rows.length === 1) {
-    database.record(row, said(database, `Updating replicationQuorum to ${quorum} for ${nodeText(row)}`));
+    database.record(row, logged(database, `Updating replicationQuorum to ${quorum} for ${nodeText(row)}`));
     return {value: true};
   }
   return applySettings(database, row, `replication quorum to ${quorum}`, 'replication quorum');
@@ -94,7 +94,7 @@ export function setNumberSyncStandbys(database: Database, formation: string, sta
   settings.number_sync_standbys = standbys;
   const why = `after updating number_sync_standbys to ${standbys} for formation ${formation}.`;
   const message = `Setting goal state of ${nodeText(primary)} to apply_settings ${why}`;
-  database.assign(primary, 'apply_settings', said(database, message));
+  database.assign(primary, 'apply_settings', logged(database, message));
   return {value: true};
 }
 
@@ -106,7 +106,7 @@ function applySettings(database: Database, row: MonitorRow, change: string, sett
     return refusal(`cannot set ${setting} ${when}`, {code: sqlState.objectNotInPrerequisiteState});
   }
   const message = `Setting goal state of ${nodeText(primary)} to apply_settings after updating ${nodeText(row)} ${change}.`;
-  database.assign(primary, 'apply_settings', said(database, message));
+  database.assign(primary, 'apply_settings', logged(database, message));
   return {value: true};
 }
 

@@ -2,7 +2,7 @@ import {baseName, parentOf} from '../model/machines/files.ts';
 import type {ContainerProgram} from '../model/machines/program.ts';
 import {df} from './disk-tools.ts';
 import {fileChanges} from './file-changes.ts';
-import {fileLooks} from './file-looks.ts';
+import {fileReaders} from './file-readers.ts';
 import {interruptible} from './interruptible.ts';
 import {machineTools} from './machine-tools.ts';
 import {print} from './output.ts';
@@ -18,7 +18,7 @@ export const tools: Readonly<Record<string, ContainerProgram>> = {
     dirname: print(({argv: [, path = '']}) => `${path.includes('/') ? parentOf(path) : '.'}\n`),
   }),
   // These tools read standard input, so they handle Ctrl-C themselves.
-  ...fileLooks,
+  ...fileReaders,
   ...textTools,
 };
 

@@ -39,7 +39,7 @@ export async function connectAny(name: string, port: number, signal: AbortSignal
     clearTimeout(next);
     const host = addresses.shift();
     if (host === undefined) {
-      if (attempts.size === 0) reject(mostTelling(errors));
+      if (attempts.size === 0) reject(mostInformative(errors));
       return;
     }
     const socket = connect({host, port, noDelay: true, keepAlive: true});
@@ -82,7 +82,7 @@ function alternating(found: readonly LookupAddress[]): string[] {
 }
 
 /** Chooses the error to report. If this machine has no route for IPv4 or IPv6, the error of the other family is the cause. */
-export function mostTelling(errors: readonly Error[]): Error {
+export function mostInformative(errors: readonly Error[]): Error {
   const noWay = (error: Error) =>
     'code' in error && /^(ENETUNREACH|EADDRNOTAVAIL|EAFNOSUPPORT)$/.test(String(error.code));
   return errors.find(error => !noWay(error)) ?? errors[0] ?? new Error('the name has no address');

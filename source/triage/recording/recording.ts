@@ -10,7 +10,7 @@ export type Observation = {at: number; snapshot: Snapshot; level?: Level | undef
 export type Recorded = {at: number; level: Level; since: number};
 
 /** The time between two recorded observations while nothing changes, and in the first minutes after a change. */
-const calmMs = 10_000;
+const idleMs = 10_000;
 const closeMs = 900;
 const eventfulMs = 300_000;
 
@@ -18,7 +18,7 @@ const eventfulMs = 300_000;
 export function isWorthRecording(before: Recorded | undefined, {at, level}: {at: number; level: Level}): boolean {
   if (before === undefined || before.level !== level) return true;
   const isEventful = level !== 'healthy' && at - before.since < eventfulMs;
-  return at - before.at >= (isEventful ? closeMs : calmMs);
+  return at - before.at >= (isEventful ? closeMs : idleMs);
 }
 
 /** The number of past events in the first observation of a recording. */

@@ -1,4 +1,4 @@
-import {mask, maskAndTell} from '../../cluster/secrets/mask-passwords.ts';
+import {mask, maskAndReport} from '../../cluster/secrets/mask-passwords.ts';
 import {escapeMarkdown} from './markdown.ts';
 
 export type TextFile = {path: string; text: string};
@@ -32,7 +32,7 @@ export function redact(files: readonly TextFile[]): Redacted {
       known = undefined;
     }
   };
-  const byRules = (text: string) => maskAndTell(text, found);
+  const byRules = (text: string) => maskAndReport(text, found);
   const withoutKnown = (text: string) => {
     // The longest first: one secret may be a part of another.
     known ??= [...secrets].sort((one, other) => other.length - one.length);

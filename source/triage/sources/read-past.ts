@@ -47,14 +47,14 @@ export async function readPast(options: PastOptions): Promise<Past> {
   ]);
   const {ofThisMachine} = clocksOf(options.snapshot);
   const observations = recorded.map(({at, snapshot}) => ({at: ofThisMachine(at), snapshot}));
-  const told = [...commitStory(recorded), ...lockStory(recorded)].map(line => ({...line, at: ofThisMachine(line.at)}));
+  const facts = [...commitStory(recorded), ...lockStory(recorded)].map(line => ({...line, at: ofThisMachine(line.at)}));
   const missing = [
     ...(audit.ok ? [] : [{what: 'what operators did', problem: audit.problem}]),
     ...read.missing,
     ...damaged,
   ];
   const gaps = writeGapsOf([...recorded, {at: lookedAt, snapshot: options.snapshot}], ofThisMachine);
-  const storySince = (moment: number) => storyOf({...read.sources, observations, told, gaps}, moment);
+  const storySince = (moment: number) => storyOf({...read.sources, observations, facts, gaps}, moment);
   return {...read, reach, missing, gaps, storySince, story: storySince(read.since)};
 }
 

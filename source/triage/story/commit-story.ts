@@ -2,7 +2,7 @@ import {assess} from '../../cluster/assess.ts';
 import type {Level} from '../../cluster/assessment.ts';
 import {exactDuration} from '../../text/duration.ts';
 import type {Observation} from '../recording/recording.ts';
-import type {StoryLine, Told} from './story-line.ts';
+import type {StoryFact, StoryLine} from './story-line.ts';
 
 const waiting = 'commits wait: no standby acknowledges them';
 const waitedFor = 'commits get through again, after ';
@@ -13,11 +13,11 @@ const briefMs = 2000;
 /** Records when commits waited for a standby, as a console saw it. Neither the monitor nor the logs record that. */
 export class CommitStory {
   #since: number | undefined;
-  #told: readonly Told[] = [];
+  #facts: readonly StoryFact[] = [];
 
   /** The story lines, oldest first. The same array is returned until the lines change. */
-  get told(): readonly Told[] {
-    return this.#told;
+  get facts(): readonly StoryFact[] {
+    return this.#facts;
   }
 
   /** Takes the current verdict. `canWrite` is called only when a wait may have ended. */
@@ -29,7 +29,7 @@ export class CommitStory {
       this.#tell(at, waiting, 'bad');
     } else if (level !== 'blocked' && at - this.#since < briefMs) {
       // Drop a brief wait. A standby only reconnected, or the verdict was a first guess about a primary that hangs.
-      this.#told = this.#told.slice(0, -1);
+      this.#facts = this.#facts.slice(0, -1);
       this.#since = undefined;
     } else if (level !== 'blocked' && canWrite()) {
       this.#tell(at, `${waitedFor}${exactDuration((at - this.#since) / 1000)}`, 'good');
@@ -37,16 +37,16 @@ export class CommitStory {
     }
   }
 
-  #tell(at: number, text: string, tone: Told['tone']): void {
-    this.#told = [...this.#told, {at, source: 'pgaf' as const, about: null, text, tone}].slice(-mostTold);
+  #tell(at: number, text: string, tone: StoryFact['tone']): void {
+    this.#facts = [...this.#facts, {at, source: 'pgaf' as const, about: null, text, tone}].slice(-mostFacts);
   }
 }
 
 /** The most story lines that are kept, because a console may be open for months. */
-const mostTold = 500;
+const mostFacts = 500;
 
 /** When commits waited for a standby, according to a recording. All times are by the clock of the recording machine. */
-export function commitStory(observations: readonly Observation[]): readonly Told[] {
+export function commitStory(observations: readonly Observation[]): readonly StoryFact[] {
   const story = new CommitStory();
   for (const {at, level, snapshot} of observations) {
     story.see(
@@ -55,7 +55,7 @@ export function commitStory(observations: readonly Observation[]): readonly Told
       () => assess(snapshot, at).verdict.writable === true,
     );
   }
-  return story.told;
+  return story.facts;
 }
 
 /** The lines of a story from which a reader learns that nobody could write, although the primary stayed the same. */

@@ -1,16 +1,16 @@
 import {problemOf} from '../../cluster/sample.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import type {Observation} from '../recording/recording.ts';
-import type {Told} from './story-line.ts';
+import type {StoryFact} from './story-line.ts';
 
 /** Records when a console lost and regained its connection to a host. After a power cut, no other source has that host's history. */
 export class ConnectionStory {
   #lost = new Set<string>();
-  #told: readonly Told[] = [];
+  #facts: readonly StoryFact[] = [];
 
   /** The story lines, oldest first. The same array is returned until the lines change. */
-  get told(): readonly Told[] {
-    return this.#told;
+  get facts(): readonly StoryFact[] {
+    return this.#facts;
   }
 
   /** Looks at the hosts. This happens many times a second, so the time is asked for only when there is something to tell. */
@@ -18,21 +18,21 @@ export class ConnectionStory {
     for (const {name, link} of hosts) {
       if (link === undefined || (problemOf(link) !== undefined) === this.#lost.has(name)) continue;
       const line = {at: now(), source: 'pgaf', about: null} as const;
-      const next: Told = this.#lost.delete(name)
+      const next: StoryFact = this.#lost.delete(name)
         ? {...line, text: `pgaf reaches ${name} again`, tone: 'good'}
         : {...line, text: `pgaf does not reach ${name}`, tone: 'bad'};
       if (next.tone === 'bad') this.#lost.add(name);
-      this.#told = [...this.#told, next].slice(-mostTold);
+      this.#facts = [...this.#facts, next].slice(-mostFacts);
     }
   }
 }
 
 /** The most story lines that are kept, because a console may be open for months. */
-const mostTold = 500;
+const mostFacts = 500;
 
 /** When connections to hosts were lost and came back, according to a recording. */
-export function connectionStory(observations: readonly Observation[]): readonly Told[] {
+export function connectionStory(observations: readonly Observation[]): readonly StoryFact[] {
   const story = new ConnectionStory();
   for (const {at, snapshot} of observations) story.see(() => at, snapshot.hosts);
-  return story.told;
+  return story.facts;
 }

@@ -1,18 +1,18 @@
 import type {ContainerEvent} from '../../docker/container-events.ts';
-import type {Told} from './story-line.ts';
+import type {StoryFact} from './story-line.ts';
 
 /** An event of Docker, and the node (or the monitor) whose container it is about. */
 export type NamedContainerEvent = {event: ContainerEvent; name: string};
 
 /** The lines of the story about containers that started or ended. */
-export function containerStory(events: readonly NamedContainerEvent[]): readonly Told[] {
+export function containerStory(events: readonly NamedContainerEvent[]): readonly StoryFact[] {
   return events.flatMap(({event, name}) => {
     const words = wordsOf(event, name);
     return words === undefined ? [] : [{at: event.at, source: 'docker', about: name, ...words}];
   });
 }
 
-function wordsOf({action, exitCode}: ContainerEvent, name: string): Pick<Told, 'text' | 'tone'> | undefined {
+function wordsOf({action, exitCode}: ContainerEvent, name: string): Pick<StoryFact, 'text' | 'tone'> | undefined {
   const container = `the container of ${name}`;
   switch (action) {
     case 'start':

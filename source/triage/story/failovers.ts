@@ -3,7 +3,7 @@ import {type EndedOutage, type Outage, outagesOf} from '../../cluster/analysis/h
 import type {ClusterEvent} from '../../cluster/snapshot.ts';
 import type {NamedContainerEvent} from './container-story.ts';
 import {type DataLoss, dataLossOf} from './data-loss.ts';
-import type {Told} from './story-line.ts';
+import type {StoryFact} from './story-line.ts';
 import type {WriteGap} from './write-gaps.ts';
 
 /** One time without a node that accepts writes, summed up. Times are milliseconds since 1970, lengths are seconds. */
@@ -32,7 +32,7 @@ type Phase = {name: string; seconds: number};
 type Witnesses = {
   containers: readonly NamedContainerEvent[];
   gaps: readonly WriteGap[];
-  told: readonly Told[];
+  facts: readonly StoryFact[];
   audit: readonly AuditEntry[];
 };
 
@@ -53,7 +53,7 @@ function summedUp(
   outage: AnyOutage,
   events: readonly ClusterEvent[],
   group: number,
-  {containers, gaps, told, audit}: Witnesses,
+  {containers, gaps, facts, audit}: Witnesses,
 ): SummedUp {
   const {cause, from, to, beganAt, endedAt} = outage;
   const isAsked = cause === 'switchover' || cause === 'maintenance';
@@ -61,7 +61,7 @@ function summedUp(
   const seen = isAsked ? undefined : seenAt(outage, gaps);
   const known =
     stopped === undefined || seen === undefined ? (stopped ?? seen) : seen < stopped - lateMs ? seen : stopped;
-  const lastCommit = isAsked || known !== undefined ? undefined : lastCommitAt(outage, told);
+  const lastCommit = isAsked || known !== undefined ? undefined : lastCommitAt(outage, facts);
   const writesEndedAt = Math.min(outage.writesEndedAt, known ?? lastCommit ?? outage.writesEndedAt);
   const during = events.filter(({at}) => at >= beganAt && (endedAt === null || at <= endedAt));
   const before = events.filter(({at}) => at < beganAt);
@@ -105,8 +105,11 @@ function seenAt({beganAt}: Outage, gaps: readonly WriteGap[]): number | undefine
 const unnoticedMs = 45_000;
 
 /** At its promotion, the new primary logs the time of the last commit that it has received. */
-function lastCommitAt({to, beganAt, endedAt, writesEndedAt}: AnyOutage, told: readonly Told[]): number | undefined {
-  const promotion = told.findLast(
+function lastCommitAt(
+  {to, beganAt, endedAt, writesEndedAt}: AnyOutage,
+  facts: readonly StoryFact[],
+): number | undefined {
+  const promotion = facts.findLast(
     ({about, at, committedAt}) => committedAt !== undefined && about === to && at >= beganAt && at <= (endedAt ?? 0),
   );
   const at = promotion?.committedAt;

@@ -3,22 +3,22 @@ import {type Culprit, culpritName} from '../../cluster/sessions/culprit.ts';
 import type {HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
 import {exactDuration} from '../../text/duration.ts';
 import type {Observation} from '../recording/recording.ts';
-import type {Told} from './story-line.ts';
+import type {StoryFact} from './story-line.ts';
 
 /** The story leaves out lock waits that are shorter than this. */
 const briefSeconds = 10;
 /** The most story lines that are kept, because a console may be open for months. */
-const mostTold = 500;
+const mostFacts = 500;
 
 /** Records which session made others wait for a lock, and for how long, as a console saw it. No log has this information. */
 export class LockStory {
   /** The session that currently blocks others, by host name. */
   readonly #blocking = new Map<string, {culprit: Culprit; since: number}>();
-  #told: readonly Told[] = [];
+  #facts: readonly StoryFact[] = [];
 
   /** The story lines, oldest first. The same array is returned until the lines change. */
-  get told(): readonly Told[] {
-    return this.#told;
+  get facts(): readonly StoryFact[] {
+    return this.#facts;
   }
 
   see(now: () => number, {hosts}: Snapshot): void {
@@ -50,14 +50,14 @@ export class LockStory {
     });
   }
 
-  #tell(line: Omit<Told, 'source'>): void {
-    this.#told = [...this.#told, {...line, source: 'pgaf' as const}].slice(-mostTold);
+  #tell(line: Omit<StoryFact, 'source'>): void {
+    this.#facts = [...this.#facts, {...line, source: 'pgaf' as const}].slice(-mostFacts);
   }
 }
 
 /** The lock waits in a recording, as story lines. All times are by the clock of the recording machine. */
-export function lockStory(observations: readonly Observation[]): readonly Told[] {
+export function lockStory(observations: readonly Observation[]): readonly StoryFact[] {
   const story = new LockStory();
   for (const {at, snapshot} of observations) story.see(() => at, snapshot);
-  return story.told;
+  return story.facts;
 }

@@ -1,7 +1,7 @@
 import {type LogEntry, maskEntry} from '../../logs/log-entry.ts';
 import {momentOf} from '../../text/moment.ts';
 import {clockTime} from '../time-text.ts';
-import type {Told} from './story-line.ts';
+import type {StoryFact} from './story-line.ts';
 
 /** An entry of a log, and the node (or the monitor) whose log it is. */
 export type NamedEntry = {entry: LogEntry; name: string};
@@ -10,7 +10,7 @@ export type NamedEntry = {entry: LogEntry; name: string};
 type Meaning = {
   pattern: RegExp;
   words(name: string, found: readonly (string | undefined)[]): string;
-  tone: Told['tone'];
+  tone: StoryFact['tone'];
   lastsMs?: number;
 };
 
@@ -143,8 +143,8 @@ const noise =
   /^(?:terminating (?:connection|walreceiver process|background worker)|the database system is|connection to client lost|could not receive data from client|unexpected EOF)/;
 
 /** Turns log entries into story lines. Known messages are put into plain words, and other fatal messages are quoted. */
-export function logStory(entries: readonly NamedEntry[]): readonly Told[] {
-  return entries.flatMap(({entry, name}): readonly Told[] => {
+export function logStory(entries: readonly NamedEntry[]): readonly StoryFact[] {
+  return entries.flatMap(({entry, name}): readonly StoryFact[] => {
     const {component, message, order: at, level} = entry;
     if (component !== 'postgres' && component !== 'pg_autoctl') return [];
     const source = component === 'postgres' ? 'PostgreSQL' : component;
@@ -166,6 +166,6 @@ export function logStory(entries: readonly NamedEntry[]): readonly Told[] {
   });
 }
 
-function meaning(pattern: RegExp, words: Meaning['words'], tone: Told['tone'] = 'plain'): Meaning {
+function meaning(pattern: RegExp, words: Meaning['words'], tone: StoryFact['tone'] = 'plain'): Meaning {
   return {pattern, words, tone};
 }

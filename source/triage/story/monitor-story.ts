@@ -1,21 +1,21 @@
 import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {ClusterEvent} from '../../cluster/snapshot.ts';
-import type {Told} from './story-line.ts';
+import type {StoryFact} from './story-line.ts';
 
 /** What the monitor's events tell, in sentences. Steps that mean nothing to a person are left out: a switchover alone has 25 events. */
-export function monitorStory(events: readonly ClusterEvent[]): readonly Told[] {
-  const told: Told[] = [];
+export function monitorStory(events: readonly ClusterEvent[]): readonly StoryFact[] {
+  const facts: StoryFact[] = [];
   const unreached = new Set<number>();
   const reported = new Map<number, ReplicationState>();
   for (const event of events) {
     const words = wordsOf(event, reported.get(event.nodeId), unreached);
     reported.set(event.nodeId, event.reportedState);
-    if (words !== undefined) told.push({at: event.at, source: 'monitor', about: event.nodeName, ...words});
+    if (words !== undefined) facts.push({at: event.at, source: 'monitor', about: event.nodeName, ...words});
   }
-  return told;
+  return facts;
 }
 
-type Words = Pick<Told, 'text' | 'tone' | 'isTurn'>;
+type Words = Pick<StoryFact, 'text' | 'tone' | 'isTurn'>;
 
 function wordsOf(event: ClusterEvent, before: ReplicationState | undefined, unreached: Set<number>): Words | undefined {
   const {description, nodeName: name} = event;

@@ -1,10 +1,10 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
 import {exactDuration} from '../../text/duration.ts';
 import {gapLength} from '../time-text.ts';
-import type {Told} from './story-line.ts';
+import type {StoryFact} from './story-line.ts';
 
 /** What people did through pgaf, each at the moment when it began. */
-export function operatorStory(entries: readonly AuditEntry[]): readonly Told[] {
+export function operatorStory(entries: readonly AuditEntry[]): readonly StoryFact[] {
   return entries.flatMap(({line, ended}) => {
     const {user, sudoUser} = line.who;
     const time = Date.parse(line.at);

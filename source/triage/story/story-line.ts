@@ -16,7 +16,7 @@ export type StoryLine = {
 };
 
 /** A line before repetitions are folded. */
-export type Told = Omit<StoryLine, 'until' | 'times'> & {
+export type StoryFact = Omit<StoryLine, 'until' | 'times'> & {
   /** The primary changes at this line, so equal lines before and after it are not folded together. */
   isTurn?: true;
   /** This step happens in every election. The story shows it only if it lasts for this many milliseconds. */

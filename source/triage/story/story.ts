@@ -9,7 +9,7 @@ import {failoversOf, type SummedUp} from './failovers.ts';
 import {logStory, type NamedEntry} from './log-story.ts';
 import {monitorStory} from './monitor-story.ts';
 import {operatorStory} from './operator-story.ts';
-import type {StoryLine, Told} from './story-line.ts';
+import type {StoryFact, StoryLine} from './story-line.ts';
 import type {WriteGap} from './write-gaps.ts';
 
 /** The sources for the story of an incident. The code that reads a source converts its times to one common clock. */
@@ -23,7 +23,7 @@ export type StorySources = {
   /** What a console on this machine saw, oldest first. */
   observations?: readonly Observation[];
   /** Story lines that were built earlier, from logs that are not kept and from commits that waited. */
-  told?: readonly Told[];
+  facts?: readonly StoryFact[];
   gaps?: readonly WriteGap[];
 };
 
@@ -35,12 +35,12 @@ export type Story = {
 
 /** One story of what the monitor, Docker, the logs and the operators know, in plain English. Nothing before `since` is told. */
 export function storyOf(sources: StorySources, since = Number.NEGATIVE_INFINITY): Story {
-  const {events, logs = [], containers = [], audit = [], observations = [], told: before = [], gaps = []} = sources;
+  const {events, logs = [], containers = [], audit = [], observations = [], facts: before = [], gaps = []} = sources;
   const logged = logStory(logs);
-  const failovers = failoversOf(events, {containers, gaps, audit, told: [...before, ...logged]}).filter(
+  const failovers = failoversOf(events, {containers, gaps, audit, facts: [...before, ...logged]}).filter(
     ({endedAt}) => endedAt === null || endedAt >= since,
   );
-  const told = [
+  const facts = [
     ...before,
     ...operatorStory(audit),
     ...connectionStory(observations),
@@ -49,11 +49,11 @@ export function storyOf(sources: StorySources, since = Number.NEGATIVE_INFINITY)
     ...monitorStory(events),
     ...failovers.flatMap(openedAgain),
   ];
-  const lines = folded(told.filter(({at}) => at >= since).sort((one, other) => one.at - other.at));
+  const lines = folded(facts.filter(({at}) => at >= since).sort((one, other) => one.at - other.at));
   return {lines, failovers: failovers.map(failover => ({...failover, reason: reasonOf(failover, lines)}))};
 }
 
-function openedAgain(failover: SummedUp): readonly Told[] {
+function openedAgain(failover: SummedUp): readonly StoryFact[] {
   const {to, endedAt, secondsWithoutWrites} = failover;
   if (to === null || endedAt === null || secondsWithoutWrites === null) return [];
   const text = `${to} accepts writes, after ${gapLength(secondsWithoutWrites, failover)} without`;
@@ -64,11 +64,11 @@ function openedAgain(failover: SummedUp): readonly Told[] {
 const foldedMs = 600_000;
 
 /** Folds repeated lines into one, at the time of the first. Lines are not folded across a change of the primary. */
-function folded(told: readonly Told[]): readonly StoryLine[] {
+function folded(facts: readonly StoryFact[]): readonly StoryLine[] {
   const lines: StoryLine[] = [];
   const brief = new Map<number, number>();
   const open = new Map<string, number>();
-  for (const {isTurn = false, lastsMs = 0, committedAt: _, ...line} of told) {
+  for (const {isTurn = false, lastsMs = 0, committedAt: _, ...line} of facts) {
     if (isTurn) open.clear();
     const key = `${line.source} ${line.text.replaceAll(/(?<![\w.])\d+/g, '0')}`;
     const index = open.get(key) ?? -1;

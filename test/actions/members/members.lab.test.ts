@@ -9,7 +9,7 @@ import {promotion} from '../../../source/actions/primary/promotion.ts';
 import {coldStart} from '../../../source/actions/procedures/cold-start.ts';
 import {coldStop} from '../../../source/actions/procedures/cold-stop.ts';
 import {rollingRestart} from '../../../source/actions/procedures/rolling-restart.ts';
-import {loadCluster} from '../../../source/config/load-cluster.ts';
+import {loadConfiguredCluster} from '../../../source/config/load-cluster.ts';
 import {lostRows} from '../../lab/clients/lost-rows.ts';
 import {movePrimary} from '../../lab/faults/move-primary.ts';
 import {sharedLab} from '../../lab/shared-lab.ts';
@@ -29,7 +29,7 @@ let hands: Hands;
 
 beforeAll(async () => {
   await ready();
-  const cluster = await loadCluster({config: lab.configFile});
+  const cluster = await loadConfiguredCluster({config: lab.configFile});
   if (!cluster.ok) throw new Error(cluster.problem.message);
   [observer, hands] = await Promise.all([openOperator(cluster.value), openHands(lab)]);
   await healthy();

@@ -5,7 +5,7 @@ import {restart} from '../../../source/actions/maintenance/restart.ts';
 import {reclone} from '../../../source/actions/members/reclone.ts';
 import {switchover} from '../../../source/actions/primary/switchover.ts';
 import {rollingRestart} from '../../../source/actions/procedures/rolling-restart.ts';
-import {loadCluster} from '../../../source/config/load-cluster.ts';
+import {loadConfiguredCluster} from '../../../source/config/load-cluster.ts';
 import {primaryOf} from '../../lab/clients/witness.ts';
 import type {LabServer} from '../../lab/lab.ts';
 import {sharedLab} from '../../lab/shared-lab.ts';
@@ -22,7 +22,7 @@ let removeApplication: () => Promise<void>;
 beforeAll(async () => {
   await lab.restore();
   removeApplication = await createApplication(lab);
-  const cluster = await loadCluster({config: lab.configFile});
+  const cluster = await loadConfiguredCluster({config: lab.configFile});
   if (!cluster.ok) throw new Error(cluster.problem.message);
   operator = await openOperator(cluster.value);
   await healthy();

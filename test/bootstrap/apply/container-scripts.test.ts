@@ -24,7 +24,7 @@ import {
 import {parseVolumeFacts, volumeFactsScript} from '../../../source/bootstrap/survey/host/facts.ts';
 import {parsePeers, peersScript} from '../../../source/bootstrap/survey/host/peers.ts';
 import {notedFile, setParametersScript} from '../../../source/bootstrap/survey/noted-parameters.ts';
-import {configurationLines} from '../../../source/bootstrap/survey/try-parameters.ts';
+import {parameterLines} from '../../../source/bootstrap/survey/try-parameters.ts';
 
 let root = '';
 beforeAll(() => {
@@ -140,7 +140,7 @@ describe('setting parameters', () => {
     program('initdb', 'mkdir "$2"');
     program('pg_ctl', `case "$*" in *start*) cp "$2/postgresql.auto.conf" "$PGDATA/tried"; ${postgres} ;; esac`);
     writeFileSync(path.join(data, 'postgresql.auto.conf'), "jit = 'off'\nwork_mem = '4MB'\n");
-    const changed = configurationLines([
+    const changed = parameterLines([
       {name: 'search_path', to: '"$user", public'},
       {name: 'application_name', to: "it's"},
     ]);

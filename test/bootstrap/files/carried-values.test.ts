@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {parse} from 'yaml';
-import {composeFile, monitorPlace} from '../../../source/bootstrap/files/compose-file.ts';
+import {composeFile, monitorAddress} from '../../../source/bootstrap/files/compose-file.ts';
 import {desiredCluster} from '../../../source/bootstrap/files/desired-cluster.ts';
 import {parseConnectionString} from '../../../source/monitor/connection/connection-string.ts';
 import {clusterOf, orders} from '../fixtures.ts';
@@ -20,7 +20,7 @@ describe('a value of the configuration', () => {
   });
 
   test.each(['10.0.0.13', 'db-3.example.com', 'fd00::13'])('is an address in the URI of the monitor: %s', address => {
-    const place = monitorPlace({...orders, monitor: {...orders.monitor, address}});
+    const place = monitorAddress({...orders, monitor: {...orders.monitor, address}});
     expect(parseConnectionString(`postgresql://autoctl_node@${place}`)).toMatchObject({
       ok: true,
       value: {host: address, port: 6000, user: 'autoctl_node', database: 'pg_auto_failover'},

@@ -2,7 +2,7 @@ import {describe, expect, test} from 'vitest';
 import type {DesiredCluster} from '../../../source/bootstrap/files/desired-cluster.ts';
 import {hbaBlock, hbaLines} from '../../../source/bootstrap/files/host-based-access.ts';
 import {planBootstrap} from '../../../source/bootstrap/plan/plan.ts';
-import {nothingToDo, planLines} from '../../../source/bootstrap/plan/plan-text.ts';
+import {bootstrapPlanLines, nothingToDo} from '../../../source/bootstrap/plan/plan-text.ts';
 import {titleOf} from '../../../source/bootstrap/plan/step.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import {parseNoted} from '../../../source/bootstrap/survey/noted-parameters.ts';
@@ -191,7 +191,7 @@ describe('what an option adds to the plan', () => {
       everything,
       hosts.map(host => bareHost(host)),
     );
-    const text = planLines(plan).join('\n');
+    const text = bootstrapPlanLines(plan).join('\n');
     expect(text).toContain("+ alter system set work_mem = '64MB';");
     expect(text).toContain('+ host all all 10.0.0.0/8 md5');
     expect(text).not.toContain(fresh.applicationPassword);

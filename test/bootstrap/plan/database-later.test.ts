@@ -4,7 +4,7 @@ import type {DesiredCluster} from '../../../source/bootstrap/files/desired-clust
 import {hbaBlock, hbaLines} from '../../../source/bootstrap/files/host-based-access.ts';
 import {planBootstrap} from '../../../source/bootstrap/plan/plan.ts';
 import {titleOf} from '../../../source/bootstrap/plan/step.ts';
-import {isMadeOf} from '../../../source/bootstrap/survey/compose-match.ts';
+import {matchesConfiguration} from '../../../source/bootstrap/survey/compose-match.ts';
 import type {ServerSurvey} from '../../../source/bootstrap/survey/server.ts';
 import {monitorReading} from '../../snapshots/snapshot.ts';
 import {bareServer, hosts, madeHostOf, orders} from '../fixtures.ts';
@@ -43,10 +43,12 @@ describe('a database that is added to a running cluster', () => {
     const renamed = {...orders, settings: {...orders.settings, database: {...database, name: 'store'}}};
     const made = {labels: labelsOf(withDatabase, 'pg_node1')};
     const server = {databases: new Map([['shop', {owner: 'shopper', isSuperuser: false}]])};
-    expect(isMadeOf(withDatabase, 'pg_node1', {labels: labelsOf(orders, 'pg_node1')}, undefined)).toBe(true);
-    expect(isMadeOf(orders, 'pg_node1', made, server)).toBe(true);
-    expect(isMadeOf(renamed, 'pg_node1', made, server)).toBe(true);
-    expect(isMadeOf({...withDatabase, image: 'another'}, 'pg_node1', made, server)).toBe(false);
+    expect(matchesConfiguration(withDatabase, 'pg_node1', {labels: labelsOf(orders, 'pg_node1')}, undefined)).toBe(
+      true,
+    );
+    expect(matchesConfiguration(orders, 'pg_node1', made, server)).toBe(true);
+    expect(matchesConfiguration(renamed, 'pg_node1', made, server)).toBe(true);
+    expect(matchesConfiguration({...withDatabase, image: 'another'}, 'pg_node1', made, server)).toBe(false);
   });
 });
 

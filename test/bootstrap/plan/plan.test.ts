@@ -4,7 +4,7 @@ import type {DesiredCluster} from '../../../source/bootstrap/files/desired-clust
 import {hbaBlock} from '../../../source/bootstrap/files/host-based-access.ts';
 import {scramVerifier} from '../../../source/bootstrap/files/secrets.ts';
 import {planBootstrap} from '../../../source/bootstrap/plan/plan.ts';
-import {nothingToDo, planLines} from '../../../source/bootstrap/plan/plan-text.ts';
+import {bootstrapPlanLines, nothingToDo} from '../../../source/bootstrap/plan/plan-text.ts';
 import type {Renewal} from '../../../source/bootstrap/plan/renewals.ts';
 import {titleOf} from '../../../source/bootstrap/plan/step.ts';
 import type {ContainerSurvey, HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
@@ -87,7 +87,7 @@ describe('the plan', () => {
     expect(all.indexOf('vm3: copy citusdata/pg_auto_failover:15 from vm1')).toBeLessThan(
       all.indexOf('vm3: start pg_monitor'),
     );
-    const lines = planLines({exists: [], steps, renewals: [], drift: []});
+    const lines = bootstrapPlanLines({exists: [], steps, renewals: [], drift: []});
     expect(lines).toContain('      sudo -n docker pull citusdata/pg_auto_failover:15');
   });
 

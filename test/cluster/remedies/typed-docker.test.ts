@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {advice, look, onHost, remedyText} from '../../../source/cluster/remedies/remedy.ts';
+import {advice, inspectMove, onHost, remedyText} from '../../../source/cluster/remedies/remedy.ts';
 import {withTypedDocker} from '../../../source/cluster/remedies/typed-docker.ts';
 
 const hosts = [
@@ -20,5 +20,5 @@ test.each([
 ])('on %s, `%s` is typed as `%s`', (host, line, typed) => {
   const write = withTypedDocker(hosts);
   expect(remedyText(write(advice`Wait. Then ${onHost(host, line)}`))).toBe(`Wait. Then on ${host}: ${typed}`);
-  expect(remedyText(write([look(host, line)]))).toBe(`On ${host}: ${typed}`);
+  expect(remedyText(write([inspectMove(host, line)]))).toBe(`On ${host}: ${typed}`);
 });

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {loadCluster} from '../../../source/config/load-cluster.ts';
+import {loadConfiguredCluster} from '../../../source/config/load-cluster.ts';
 import {askNobody} from '../../../source/ssh/ask.ts';
 import {collect} from '../../../source/watch/collect.ts';
 import {sharedLab} from '../../lab/shared-lab.ts';
@@ -15,7 +15,7 @@ async function lastEvent(): Promise<number> {
 }
 
 test('while another pgaf holds the formation: refused, and by whom; by force it runs beside that', async () => {
-  const cluster = await loadCluster({config: lab.configFile});
+  const cluster = await loadConfiguredCluster({config: lab.configFile});
   if (!cluster.ok) throw new Error(cluster.problem.message);
   const other = collect(cluster.value, {now: Date.now, random: Math.random, ask: askNobody, readOnly: false});
   try {

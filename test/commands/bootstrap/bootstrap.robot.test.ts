@@ -1,7 +1,7 @@
 import {existsSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
-import {loadCluster} from '../../../source/config/load-cluster.ts';
+import {loadConfiguredCluster} from '../../../source/config/load-cluster.ts';
 import {askNobody} from '../../../source/ssh/ask.ts';
 import {collect} from '../../../source/watch/collect.ts';
 import {closeAfterTest} from '../../ssh/hosts.ts';
@@ -26,7 +26,7 @@ async function stage(cluster: Readonly<Record<string, unknown>> = {}) {
 
 /** Another console that acts on the cluster; resolves with what ends that. */
 async function act(config: string): Promise<() => Promise<void>> {
-  const cluster = await loadCluster({config});
+  const cluster = await loadConfiguredCluster({config});
   if (!cluster.ok) throw new Error(cluster.problem.message);
   const other = closeAfterTest(
     collect(cluster.value, {now: Date.now, random: Math.random, ask: askNobody, readOnly: false}),

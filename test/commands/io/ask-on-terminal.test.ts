@@ -3,7 +3,7 @@ import {fileURLToPath} from 'node:url';
 import {spawn} from '@lydell/node-pty';
 import {describe, expect, test} from 'vitest';
 import {askThrough, isYes} from '../../../source/commands/io/ask-on-terminal.ts';
-import {type Dialog, openDialog} from '../../../source/commands/io/dialog.ts';
+import {type LineDialog, openDialog} from '../../../source/commands/io/dialog.ts';
 
 /** A dialog whose answers are given beforehand; what was said and how it was asked is kept. */
 function scripted(answers: (string | undefined)[]) {
@@ -11,7 +11,7 @@ function scripted(answers: (string | undefined)[]) {
   let open = 0;
   let most = 0;
   let interrupted = false;
-  const dialog = (): Dialog => {
+  const dialog = (): LineDialog => {
     open += 1;
     most = Math.max(most, open);
     return {

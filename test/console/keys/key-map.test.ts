@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
 import {actionKinds} from '../../../source/actions/registry.ts';
 import {bindings} from '../../../source/console/keys/bindings.ts';
-import {asUsual, commandName, withChosenKeys} from '../../../source/console/keys/key-map.ts';
+import {asUsual, bindingName, withChosenKeys} from '../../../source/console/keys/key-map.ts';
 import {withOtherClusters} from '../../../source/console/overview-bindings.ts';
 import type {Screen} from '../../../source/console/screen.ts';
 
@@ -17,7 +17,7 @@ function chosen(keys: Readonly<Record<string, readonly string[]>>) {
 }
 
 test('every command has a name of its own', () => {
-  const names = usual.map(binding => commandName(binding, actionKinds));
+  const names = usual.map(binding => bindingName(binding, actionKinds));
   expect(new Set(names).size).toBe(names.length);
   expect(names).toContain('switchover');
 });

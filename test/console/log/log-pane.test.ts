@@ -224,7 +224,7 @@ describe('looking for something', () => {
     const {pane, write, marked} = open(50);
     pane.add(anEntry(50, {level: 'fatal'}), 0, false);
     write(50);
-    pane.search.lookFor(['error', 'fatal']);
+    pane.search.searchLevels(['error', 'fatal']);
     expect([pane.search.next(1), marked(), pane.search.next(1)]).toEqual(['found', 50, 'none']);
     expect([pane.goToTime(20), marked(), pane.goToTime(1e9), marked()]).toEqual([true, 20, false, 20]);
     expect(pane.state().errors.total).toBe(1);

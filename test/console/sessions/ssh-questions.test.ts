@@ -1,10 +1,10 @@
 import {expect, test} from 'vitest';
 import type {Question} from '../../../source/console/sessions/question.ts';
-import {askingWhoIsThere} from '../../../source/console/sessions/ssh-questions.ts';
+import {askWhileVisible} from '../../../source/console/sessions/ssh-questions.ts';
 
 function opened() {
   const shown: (Question | undefined)[] = [];
-  return {...askingWhoIsThere(question => shown.push(question)), shown};
+  return {...askWhileVisible(question => shown.push(question)), shown};
 }
 
 test('a question of SSH waits for its answer while a person sees the console', async () => {
@@ -15,9 +15,9 @@ test('a question of SSH waits for its answer while a person sees the console', a
 });
 
 test('a question is given up when its console is left, and a later one is not shown', async () => {
-  const {ask, setAttended, shown} = opened();
+  const {ask, setVisible, shown} = opened();
   const open = ask.password('root', 'vm1', false);
-  setAttended(false);
+  setVisible(false);
   expect(await open).toBeUndefined();
   expect(await ask.password('root', 'vm2', false)).toBeUndefined();
   expect(shown.filter(question => question !== undefined)).toHaveLength(1);
@@ -25,11 +25,11 @@ test('a question is given up when its console is left, and a later one is not sh
 });
 
 test('whoever comes back is asked again, but only if there was a question', async () => {
-  const {ask, setAttended} = opened();
-  setAttended(false);
-  expect(setAttended(true)).toBe(false);
-  setAttended(false);
+  const {ask, setVisible} = opened();
+  setVisible(false);
+  expect(setVisible(true)).toBe(false);
+  setVisible(false);
   await ask.passphrase('id_ed25519', false);
-  expect(setAttended(true)).toBe(true);
-  expect(setAttended(true)).toBe(false);
+  expect(setVisible(true)).toBe(true);
+  expect(setVisible(true)).toBe(false);
 });

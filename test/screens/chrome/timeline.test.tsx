@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {Timeline as TimelineRow} from '../../../source/screens/chrome/timeline.tsx';
+import {TimelineBar as TimelineRow} from '../../../source/screens/chrome/timeline.tsx';
 import type {Timeline} from '../../../source/triage/recording/player.ts';
 import {healthy} from '../fixtures/assessments.ts';
 import {show} from '../fixtures/show.tsx';

@@ -3,7 +3,7 @@ import {readFileSync} from 'node:fs';
 import {createServer} from 'node:net';
 import {expect, test} from 'vitest';
 import type {HostSettings} from '../../../source/ssh/host-settings.ts';
-import {connectAny, type Lookup, mostTelling, shared} from '../../../source/ssh/transport/connect-any.ts';
+import {connectAny, type Lookup, mostInformative, shared} from '../../../source/ssh/transport/connect-any.ts';
 import {openSocket} from '../../../source/ssh/transport/open-socket.ts';
 import {openBlackHole} from '../../robot/driver/black-hole.ts';
 import {closeAfterTest} from '../hosts.ts';
@@ -52,8 +52,8 @@ test('an address that swallows packets does not hold up the next one', async () 
 test('when no address answers, the cause is not that this machine has no IPv6', () => {
   const noWay = Object.assign(new Error('no IPv6'), {code: 'ENETUNREACH'});
   const refused = Object.assign(new Error('refused'), {code: 'ECONNREFUSED'});
-  expect(mostTelling([noWay, refused])).toBe(refused);
-  expect(mostTelling([noWay])).toBe(noWay);
+  expect(mostInformative([noWay, refused])).toBe(refused);
+  expect(mostInformative([noWay])).toBe(noWay);
 });
 
 test('a name without an address says so', async () => {

@@ -121,7 +121,7 @@ test('a power cut is in the story, when a console was open', () => {
 test('commits that waited for a standby are in the story, when a console was open', () => {
   const steps = ['5 poweroff vm2', '5 kill pg_node3', '35 start pg_node3'];
   const observations = play(steps, 60).map(({snapshot, now, verdict}) => ({snapshot, at: now, level: verdict.level}));
-  expect(textsOf(storyOf({events: [], told: commitStory(observations)}))).toEqual([
+  expect(textsOf(storyOf({events: [], facts: commitStory(observations)}))).toEqual([
     'commits wait: no standby acknowledges them',
     expect.stringMatching(/^commits get through again, after (?:2[5-9]|3\d) s$/),
   ]);

@@ -1,4 +1,5 @@
 import type {Outcome, Problem} from '../../../cluster/problem.ts';
+import {isLoopback} from '../../../cluster/setup/network.ts';
 import type {CertificateSurvey} from '../../files/certificates.ts';
 import type {Secrets} from '../../files/secrets.ts';
 import {configurationScript} from '../autoctl-configuration.ts';
@@ -6,7 +7,7 @@ import type {RegistryAnswer} from '../image/registry-answer.ts';
 import type {Software} from '../image/software.ts';
 import type {ServerSurvey} from '../server.ts';
 import type {FolderSurvey} from './folder.ts';
-import {isLoopback, type PeerView} from './peers.ts';
+import type {PeerView} from './peers.ts';
 import type {HiddenFile} from './read-host-file.ts';
 
 /** How a container encrypts, as its PostgreSQL and its pg_autoctl say. */

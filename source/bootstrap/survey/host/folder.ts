@@ -1,4 +1,4 @@
-import {madeOfLabel, projectName} from '../../files/compose-project.ts';
+import {configurationLabel, projectName} from '../../files/compose-project.ts';
 import {type DesiredCluster, systemFolder} from '../../files/desired-cluster.ts';
 import type {Run} from './run-on-host.ts';
 
@@ -28,7 +28,7 @@ export const folderScript = [
   'exec 2>/dev/null',
   'case $("$@" info --format "{{.DockerRootDir}}") in /var/snap/*) snap=yes ;; esac',
   'writable() { at=$1; while [ ! -e "$at" ]; do at=$(dirname "$at"); done; [ -d "$at" ] && [ -w "$at" ] && [ -x "$at" ]; }',
-  `[ -n "$folder" ] || folder=$("$@" ps --all --filter label=${madeOfLabel} --filter "label=com.docker.compose.project=$project" \\`,
+  `[ -n "$folder" ] || folder=$("$@" ps --all --filter label=${configurationLabel} --filter "label=com.docker.compose.project=$project" \\`,
   `  --format '{{.Label "com.docker.compose.project.working_dir"}}' | grep ^/ | head -n 1)`,
   'if [ -n "$folder" ]; then :',
   `elif grep -qiF " of the cluster $cluster: " ${systemFolder}/docker-compose.yml; then folder=${systemFolder}`,

@@ -12,7 +12,7 @@ import {passwordFileName} from '../../files/password-file.ts';
 import {routerFileNames} from '../../files/router/router-service.ts';
 import {parseSecrets, secretsFileName} from '../../files/secrets.ts';
 import {containerOf, encryptionOf, registrationOf} from '../container.ts';
-import {lookIntoContainer, lookIntoImage, surveySoftware} from '../image/software.ts';
+import {containerSurveyCommand, imageSurveyCommand, surveySoftware} from '../image/software.ts';
 import type {ServerSurvey} from '../server.ts';
 import {surveyServer} from '../server.ts';
 import {surveyCertificates} from './certificate-files.ts';
@@ -85,7 +85,7 @@ export async function surveyHost(
       surveyServer(each, docker, run),
       registrationOf(container, docker, run),
       encryptionOf(each, docker, run),
-      surveySoftware(lookIntoContainer(docker, container), run),
+      surveySoftware(containerSurveyCommand(docker, container), run),
     ]);
     if (server !== undefined) servers.set(container, server);
     containers.set(container, {
@@ -198,7 +198,7 @@ async function imageOf(image: string, docker: readonly string[], run: Run): Prom
   const answer = await run([...docker, 'image', 'inspect', '--format', '{{.ID}} {{.Architecture}}', image]);
   if (!answer.ok || answer.value.exitCode !== 0) return undefined;
   const [id = '', architecture = ''] = answer.value.stdout.trim().split(' ');
-  return {id, architecture, software: await surveySoftware(lookIntoImage(docker, image), run)};
+  return {id, architecture, software: await surveySoftware(imageSurveyCommand(docker, image), run)};
 }
 
 /** The system identifier of a container's data, whether the container runs or not. */

@@ -39,8 +39,3 @@ export async function surveyPeers(addresses: readonly string[], run: Run): Promi
   const answer = await run(['sh', '-c', peersScript, 'survey', ...new Set(addresses)]);
   return answer.ok && answer.value.exitCode === 0 ? parsePeers(answer.value.stdout) : [];
 }
-
-/** Whether an address is a loopback address. Debian resolves a machine's own name to 127.0.1.1. */
-export function isLoopback(address: string): boolean {
-  return /^(::ffff:)?127\./.test(address) || address === '::1';
-}

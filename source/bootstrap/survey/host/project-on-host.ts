@@ -1,4 +1,4 @@
-import {madeOfLabel, projectNames} from '../../files/compose-project.ts';
+import {configurationLabel, projectNames} from '../../files/compose-project.ts';
 import type {DesiredCluster} from '../../files/desired-cluster.ts';
 import type {Run} from './run-on-host.ts';
 
@@ -30,7 +30,7 @@ export async function projectOn(cluster: DesiredCluster, docker: readonly string
     (await Promise.all(projects.map(project => list(argv, project, ...labels)))).flat();
   const [all, own, volumes, networks] = await Promise.all([
     ofProjects(['ps', '--all', '--format', '{{.Names}}|{{.Status}}']),
-    ofProjects(['ps', '--all', '--format', '{{.Names}}'], madeOfLabel),
+    ofProjects(['ps', '--all', '--format', '{{.Names}}'], configurationLabel),
     ofProjects(['volume', 'ls', '--format', '{{.Name}}']),
     ofProjects(['network', 'ls', '--format', '{{.Name}}']),
   ]);

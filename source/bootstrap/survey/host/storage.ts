@@ -27,7 +27,7 @@ export async function surveyStorage(
   const users = await run([...docker, 'ps', '--quiet', '--filter', `volume=${place}`]);
   const isInUse = users.ok && users.value.stdout.trim() !== '';
   const answer = await run(
-    [...lookInto(storage, docker), '--entrypoint', 'sh', image, '-c', volumeFactsScript, 'survey', 'pgaf', home],
+    [...runWithVolume(storage, docker), '--entrypoint', 'sh', image, '-c', volumeFactsScript, 'survey', 'pgaf', home],
     deadlineMs,
   );
   if (answer.ok && isMissingSource(answer.value.stderr)) return nothing;
@@ -35,7 +35,7 @@ export async function surveyStorage(
 }
 
 /** The start of a `docker run` command for a temporary container with the volume or folder at /volume. The caller appends image and command. */
-export function lookInto(storage: Storage, docker: readonly string[]): readonly string[] {
+export function runWithVolume(storage: Storage, docker: readonly string[]): readonly string[] {
   const mount = 'volume' in storage ? `type=volume,source=${storage.volume}` : `type=bind,source=${storage.path}`;
   return [...docker, 'run', '--rm', '--network', 'none', '--mount', `${mount},target=/volume,readonly`];
 }

@@ -38,7 +38,7 @@ const firstThat = {seesEveryImage: 23, asksOnlyToRead: 25};
 
 /** Interprets the error with which a registry was asked for an image. */
 export function refusedAnswer(words: string, {image, host, clientVersion, hasOwnWay}: Asked): RegistryAnswer {
-  const {cause, reason, remedy} = refusalOf(words, image, host);
+  const {cause, reason, remedy} = registryRefusalOf(words, image, host);
   const version = Number.parseInt(clientVersion, 10);
   if (
     (cause === 'unknown' && version < firstThat.seesEveryImage) ||
@@ -61,7 +61,11 @@ const causes: readonly (readonly [RegExp, Cause])[] = [
 ];
 
 /** Why an image cannot be pulled, in Docker's words in a line, and what helps. */
-export function refusalOf(words: string, image: string, host: string): {cause: Cause; reason: string; remedy: string} {
+export function registryRefusalOf(
+  words: string,
+  image: string,
+  host: string,
+): {cause: Cause; reason: string; remedy: string} {
   const last = words.split('\n').findLast(line => line.trim() !== '') ?? 'it does not say why';
   // Remove the local port of a failed DNS query, because it differs each time.
   const reason = last

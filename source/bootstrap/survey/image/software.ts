@@ -41,15 +41,15 @@ export const softwareScript = [
 ].join('\n');
 
 /** The command that runs `softwareScript` in a temporary container of an image. */
-export function lookIntoImage(docker: readonly string[], image: string): readonly string[] {
+export function imageSurveyCommand(docker: readonly string[], image: string): readonly string[] {
   return [...docker, 'run', '--rm', '--network', 'none', '--entrypoint', 'sh', image, '-c', softwareScript, 'software'];
 }
 
-export function lookIntoContainer(docker: readonly string[], container: string): readonly string[] {
+export function containerSurveyCommand(docker: readonly string[], container: string): readonly string[] {
   return [...docker, 'exec', container, 'sh', '-c', softwareScript, 'software'];
 }
 
-/** Runs the command from `lookIntoImage` or `lookIntoContainer`, and parses its output. */
+/** Runs the command from `imageSurveyCommand` or `containerSurveyCommand`, and parses its output. */
 export async function surveySoftware(argv: readonly string[], run: Run): Promise<Outcome<Software>> {
   const answer = await run(argv, 60_000);
   if (!answer.ok) return answer;

@@ -1,4 +1,4 @@
-import {madeOfLabel} from '../../../bootstrap/files/compose-project.ts';
+import {configurationLabel} from '../../../bootstrap/files/compose-project.ts';
 import {firstBranch} from '../postgres/history.ts';
 import {newPostgres} from '../postgres/postgres.ts';
 import type {ContainerState, DataNode, Host, ReplicationGroup, Simulation} from '../simulation.ts';
@@ -62,7 +62,7 @@ function usualLabels(name: string): Readonly<Record<string, string>> {
     'com.docker.compose.project.config_files': '/opt/pgaf/compose.yaml',
     'com.docker.compose.project.working_dir': '/opt/pgaf',
     'com.docker.compose.service': name,
-    [madeOfLabel]: 'an older configuration',
+    [configurationLabel]: 'an older configuration',
   };
 }
 

@@ -22,7 +22,7 @@ import {runSetup, setupInput, takeSetup} from './setup/setup-script.ts';
 export const diskMark = 'pgaf_disk';
 
 /** Runs psql, and then reads the disk and the setup. Both are read even if PostgreSQL is down, because they may be the cause. */
-export const nodeLookScript = `
+export const readNodeScript = `
 ${takeSetup}
 (
 ${psqlScript}
@@ -38,7 +38,7 @@ ${runSetup}
 exit "$status"`.trim();
 
 /** The callbacks that receive the parts of one reading of a node. */
-type NodeLook = {
+type NodeListeners = {
   identity(identity: NodeIdentity): void;
   postgres(sample: Sample<PostgresReading>): void;
   seldom(sample: Sample<SeldomReading>): void;
@@ -54,16 +54,16 @@ const deadlineMs = 8000;
  * Reads the identity, PostgreSQL, the disk and the setup of a node, once, with a single `docker exec`: each one costs the host a tenth of a second or more.
  * Reports each fact as soon as it is known. If the container's user does not own PGDATA, it reads again as the owner.
  */
-export function lookIntoNode(options: PostgresOptions, tell: NodeLook): {close(): void} {
+export function readNodeOnce(options: PostgresOptions, listeners: NodeListeners): {close(): void} {
   const abort = new AbortController();
-  void lookAs(undefined, options, tell, abort.signal);
+  void readAs(undefined, options, listeners, abort.signal);
   return {close: () => abort.abort()};
 }
 
-async function lookAs(
+async function readAs(
   owner: ContainerOwner | undefined,
   options: PostgresOptions,
-  tell: NodeLook,
+  listeners: NodeListeners,
   signal: AbortSignal,
 ): Promise<void> {
   const {host, docker, container, port, clock} = options;
@@ -82,36 +82,36 @@ async function lookAs(
     if (line === diskMark) ofDisk = [];
     if (owner === undefined) other ??= parseOwner(line);
     const identity = parseIdentity(line);
-    if (identity !== undefined) tell.identity(identity);
+    if (identity !== undefined) listeners.identity(identity);
     const seldom = parseSeldom(line);
-    if (seldom !== undefined) tell.seldom({value: seldom, at: clock.now(), source: `psql ${place}`});
+    if (seldom !== undefined) listeners.seldom({value: seldom, at: clock.now(), source: `psql ${place}`});
     const answer = parseAnswer(line);
     if (answer === undefined) return;
     const at = clock.now();
     postgres = {value: answer.reading, at, source: `psql ${place}`, tookMs: at - askedAt};
-    tell.postgres(postgres);
+    listeners.postgres(postgres);
   };
 
   const {exitCode, problem, stderr} = await run(options, owner, onLine, signal);
   if (signal.aborted) return;
-  if (other !== undefined) return lookAs(other, options, tell, signal);
+  if (other !== undefined) return readAs(other, options, listeners, signal);
   const end = {exitCode, stderr, host: host.name, docker, container};
   const at = clock.now();
   if (postgres === undefined) {
     postgres = failed(undefined, problem ?? postgresProblem({...end, port}), at, `psql ${place}`);
-    tell.postgres(postgres);
+    listeners.postgres(postgres);
   }
   const errors = isInTrouble(postgres) ? await readServerErrors(options, signal) : undefined;
   if (signal.aborted) return;
-  if (errors !== undefined) tell.errors(errors);
+  if (errors !== undefined) listeners.errors(errors);
   const setup = parseSetup(ofSetup);
-  tell.setup(
+  listeners.setup(
     setup === undefined
       ? failed(undefined, problem ?? postgresProblem({...end, port}), at, `files of ${place}`)
       : {value: setup, at, source: `files of ${place}`},
   );
   const disk = ofDisk && parseDisk(ofDisk.join('\n'));
-  tell.disk(
+  listeners.disk(
     disk === undefined
       ? failed(undefined, problem ?? diskProblem(end, ofDisk), at, `df ${place}`)
       : {value: disk, at, source: `df ${place}`},
@@ -126,7 +126,7 @@ async function run(
   signal: AbortSignal,
 ): Promise<ProcessEnd & {stderr: string}> {
   const {host, container} = options;
-  const started = await host.stream(psqlArgv(options, owner, nodeLookScript), {deadlineMs, signal, stdin: true});
+  const started = await host.stream(psqlArgv(options, owner, readNodeScript), {deadlineMs, signal, stdin: true});
   if (!started.ok) return {exitCode: null, signal: null, problem: started.problem, stderr: ''};
   const {stdout, stderr, ended, write, close} = started.value;
   let words = '';

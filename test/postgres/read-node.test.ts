@@ -3,7 +3,7 @@ import {join} from 'node:path';
 import {afterEach, beforeEach, expect, test, vi} from 'vitest';
 import {current, problemOf, type Sample} from '../../source/cluster/sample.ts';
 import type {DiskReading, NodeIdentity, PostgresReading} from '../../source/cluster/snapshot.ts';
-import {lookIntoNode} from '../../source/postgres/node-look.ts';
+import {readNodeOnce} from '../../source/postgres/read-node.ts';
 import {type LocalHost, openLocalHost} from '../docker/local-host.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
 
@@ -55,7 +55,7 @@ async function look() {
   const identities: NodeIdentity[] = [];
   const postgres: Sample<PostgresReading>[] = [];
   const disks: Sample<DiskReading>[] = [];
-  lookIntoNode(
+  readNodeOnce(
     {host, docker: ['docker'], container: 'pg_node1', port: 5432, clock: {now: Date.now, random: () => 0}},
     {
       identity: identity => identities.push(identity),

@@ -20,7 +20,7 @@ type Place = {
 };
 
 /** Finds out how docker is called on a host, and which containers of pg_auto_failover it has. */
-export async function lookAtHost(
+export async function inspectHost(
   ask: Questions,
   connection: HostConnection,
   settings: HostSettings,

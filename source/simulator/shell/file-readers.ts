@@ -7,7 +7,7 @@ import {takeLines} from './input.ts';
 import {outputOf} from './output.ts';
 
 /** Programs that look at files, as those of coreutils and dash do. */
-export const fileLooks: Readonly<Record<string, ContainerProgram>> = {
+export const fileReaders: Readonly<Record<string, ContainerProgram>> = {
   cat: fileTool(cat),
   test: fileTool(async call => examine(call, call.words)),
   '[': fileTool(bracket),
