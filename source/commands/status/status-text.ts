@@ -7,6 +7,7 @@ import {findingLines} from '../../cluster/verdict/finding-text.ts';
 import {wholeSummary} from '../../cluster/writes/words.ts';
 import {displayWidth} from '../../terminal/width.ts';
 import {safeLine} from '../../text/safe-line.ts';
+import {size} from '../../text/size.ts';
 import {aligned} from '../../text/words.ts';
 
 /**
@@ -60,7 +61,7 @@ const columns: readonly TableColumn[] = [
         ? '-'
         : node.lagBytes === null
           ? '?'
-          : `${node.lagBytes} B${node.lagSource === 'monitor' ? '~' : ''}`,
+          : `${node.lagSource === 'monitor' ? '~' : ''}${size(node.lagBytes)}`,
   },
   {header: 'HEALTH', value: node => node.health},
   {
