@@ -1,6 +1,7 @@
 import {randomBytes} from 'node:crypto';
 import {rm, stat, writeFile} from 'node:fs/promises';
 import {join} from 'node:path';
+import {errorText} from '../cluster/problem.ts';
 import type {Writer} from './backups-folder.ts';
 import {writerIn} from './partial-backup.ts';
 
@@ -10,11 +11,18 @@ export const inUsePattern = /^in-use-[0-9a-f]+\.json$/;
 /** An older mark was left behind: by another machine, or by a process whose number has been reused. */
 const longestUseMs = 7 * 86_400_000;
 
-/** Marks a backup as in use. Returns the function that removes the mark. A folder that cannot be written, such as a read-only copy, gets no mark. */
-export async function markInUse(folder: string, user: Writer): Promise<() => Promise<void>> {
+/** Marks a backup as in use, and returns the function that removes the mark. A folder that cannot be written only causes a warning, because a restore from a read-only copy has to work. */
+export async function markInUse(
+  folder: string,
+  user: Writer,
+  warn: (line: string) => void,
+): Promise<() => Promise<void>> {
   const file = join(folder, `in-use-${randomBytes(6).toString('hex')}.json`);
-  // A restore has to work without the mark. On a full disk the file may stay empty, which still counts as a mark.
-  await writeFile(file, `${JSON.stringify(user)}\n`, {mode: 0o600, flag: 'wx'}).catch(() => undefined);
+  await writeFile(file, `${JSON.stringify(user)}\n`, {mode: 0o600, flag: 'wx'}).catch(error =>
+    warn(
+      `warning: the backup cannot be marked as in use: ${errorText(error)}. If a schedule stores its backups there, stop \`pgaf serve\` until this has ended, or it may delete the backup`,
+    ),
+  );
   // A mark that cannot be removed stops counting when this process ends.
   return () => rm(file, {force: true}).catch(() => undefined);
 }

@@ -111,7 +111,7 @@ test('a copy, a renamed backup, a link and any other folder stay', async () => {
 });
 
 test('a backup stays while it is tried or restored', async () => {
-  const release = await markInUse(store(1), writer);
+  const release = await markInUse(store(1), writer, expect.unreachable);
   store(2);
   const machine = {writer, runs: () => true, now: Date.now};
   expect(await deleteOld(parent, '2', 1, machine)).toEqual([
@@ -121,9 +121,18 @@ test('a backup stays while it is tried or restored', async () => {
   expect(await leftAfter(2, 1)).toBe('2');
 });
 
+test('a backup that cannot be marked as in use causes a warning with the reason', async () => {
+  const warnings: string[] = [];
+  const release = await markInUse(join(store(1), 'backup.json'), writer, line => warnings.push(line));
+  await release();
+  expect(warnings).toEqual([
+    expect.stringMatching(/cannot be marked as in use: .*not a (directory|folder).*pgaf serve/),
+  ]);
+});
+
 test('the mark of a dead process keeps nothing, and that of another machine keeps a backup for a week', async () => {
-  await markInUse(store(1), writer);
-  await markInUse(store(2), {...writer, machine: 'there'});
+  await markInUse(store(1), writer, expect.unreachable);
+  await markInUse(store(2), {...writer, machine: 'there'}, expect.unreachable);
   store(3);
   expect(await leftAfter(3, 1, {runs: false})).toBe('2 3');
   expect(await leftAfter(3, 1, {runs: false, now: Date.now() + 8 * 86_400_000})).toBe('3');

@@ -132,7 +132,7 @@ export async function runTrial(work: BackupWork, backup: StoredBackup): Promise<
       remedy: '`pgaf status` shows what is wrong',
     });
   work.say(`Trial of ${backup.folder}`);
-  const release = await markInUse(backup.folder, thisWriter());
+  const release = await markInUse(backup.folder, thisWriter(), work.say);
   const sent = work.transfer('sent');
   try {
     return await tryBackup(backup, [from, ...others], {...adaptersOf(work), progress: sent.at});

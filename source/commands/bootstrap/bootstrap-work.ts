@@ -36,12 +36,12 @@ export async function restoring(
   found: Inspection,
   word: string,
   keepPassword: boolean | undefined,
-  atEnd: (release: () => Promise<void>) => void,
+  {atEnd, warn}: {atEnd(release: () => Promise<void>): void; warn(line: string): void},
 ): Promise<Outcome<Inspection>> {
   const {cluster} = found;
   const backup = await findBackup(word, folderOf(configuration), cluster.name);
   if (!backup.ok) return backup;
-  atEnd(await markInUse(backup.value.folder, thisWriter()));
+  atEnd(await markInUse(backup.value.folder, thisWriter(), warn));
   const docker = dockerByHost(configuration);
   const restoredFrom = await readRestoredFrom(cluster, collector.host, docker);
   const monitor = current(collector.snapshot().monitor);

@@ -110,7 +110,10 @@ export async function bootstrap(
     const restored =
       options.restore === undefined
         ? good(looked)
-        : await restoring(work, looked, options.restore, options.keepPassword, release => releases.push(release));
+        : await restoring(work, looked, options.restore, options.keepPassword, {
+            atEnd: release => releases.push(release),
+            warn: line => io.stderr(`${line}\n`),
+          });
     if (!restored.ok) return complain(restored.problem, configurationStatus, io);
     const found = restored.value;
     const {surveys, plan, checks} = found;
