@@ -1,14 +1,14 @@
 import {existsSync} from 'node:fs';
-import {startVitest} from 'vitest/node';
+import {createVitest, parseCLI, startVitest} from 'vitest/node';
 import {endWithChildren} from './end-with-children.ts';
 
 /**
- * Runs the tests: `node scripts/test.ts [--quick] [vitest filters]`. --quick leaves out what starts a server or needs a terminal. The lab
+ * Runs the tests: `node scripts/test.ts [--quick] [files and options of vitest]`. --quick leaves out what starts a server or needs a terminal. The lab
  * needs root on Debian with network namespaces; elsewhere its tests are left out and the run says so. In CI a lab that cannot run is a
  * failure.
  */
 const isQuick = process.argv[2] === '--quick';
-const filters = process.argv.slice(isQuick ? 3 : 2);
+const {filter: filters, options} = parseCLI(['vitest', ...process.argv.slice(isQuick ? 3 : 2)]);
 const labMissing = isQuick ? undefined : reasonWithoutLab();
 /** One after the other: a lab takes half a core while it rests, so none stands beside other tests, and never more than two at a time. */
 const rounds = isQuick
@@ -31,8 +31,9 @@ const counts = {passed: 0, failed: 0, skipped: 0};
 const failures: string[] = [];
 let failedToRun = false;
 for (const project of rounds) {
+  if (filters.length > 0 && !(await hasFiles(project))) continue;
   console.log(`Running ${project.join(', ')} ...`);
-  const vitest = await startVitest('test', filters, {run: true, watch: false, project, passWithNoTests: true});
+  const vitest = await startVitest('test', filters, {...options, run: true, watch: false, project});
   const files = vitest.state.getFiles();
   for (const file of files) count(file, file.name);
   for (const error of vitest.state.getUnhandledErrors()) failures.push(`outside a test: ${withCauses(error)}`);
@@ -45,12 +46,22 @@ for (const project of rounds) {
   await vitest.close();
 }
 
+if (counts.passed + counts.failed + counts.skipped === 0 && filters.length > 0)
+  failures.push(`no test ran for: ${filters.join(' ')}`);
 for (const failure of failures) console.log(`FAILED ${failure}`);
 if (labMissing !== undefined) console.error(`\nWARNING: THE LAB TESTS DID NOT RUN: ${labMissing}.\n`);
 console.log(
   `${counts.passed} passed, ${Math.max(counts.failed, failedToRun ? 1 : 0)} failed, ${counts.skipped} skipped`,
 );
 process.exit(failedToRun || counts.passed === 0 ? 1 : 0);
+
+/** Whether a filter matches a file of these projects. Without one, vitest would print all patterns of each project. */
+async function hasFiles(project: string[]): Promise<boolean> {
+  const vitest = await createVitest('test', {watch: false, project});
+  const files = await vitest.globTestSpecifications(filters);
+  await vitest.close();
+  return files.length > 0;
+}
 
 type Task = {
   name: string;
