@@ -44,11 +44,6 @@ export function stopwatchText(milliseconds: number): string {
   return seconds < 60 ? `${seconds.toFixed(1)} s` : durationText(seconds);
 }
 
-/** Formats a count with its noun: `1 node`, `3 nodes`. */
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
-
 /** Formats a number with spaces between the thousands: `100 000`. */
 export function grouped(count: number): string {
   return String(count).replace(/\B(?=(\d{3})+$)/g, ' ');

@@ -8,6 +8,11 @@ export function fewNames(names: readonly string[]): string {
   return `${shown.join(', ')} and ${names.length - shown.length} more`;
 }
 
+/** Formats a count with its noun: `1 node`, `3 nodes`. */
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
 /** A name from outside as a part of a sentence: one plain word as it is, everything else in quotes, so that it cannot be read as a sentence. */
 export function quotedName(name: string): string {
   return /^[\w.-]+$/.test(name) ? name : JSON.stringify(name);

@@ -2,6 +2,7 @@ import {fencingWords} from '../../cluster/analysis/failover-timeouts.ts';
 import {monitorReachability} from '../../cluster/analysis/monitor-reachability.ts';
 import {current} from '../../cluster/sample.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {counted} from '../../text/words.ts';
 import type {Check, Situation} from '../action.ts';
 import {isLoaded, monitorWouldStart, wouldStart} from '../setup/setup-guards.ts';
 import {check, warning} from './check.ts';
@@ -110,7 +111,7 @@ function writesGoOn(
       : `${needed} ${needed === 1 ? 'standby has' : 'standbys have'} to acknowledge a commit; left and healthy: ${names}`,
     {
       fault: `every commit would wait until ${node.name} is back (R58)`,
-      remedy: `each commit needs ${needed} healthy ${needed === 1 ? 'standby' : 'standbys'}; left without ${node.name}: ${names}`,
+      remedy: `each commit needs ${counted(needed, 'healthy standby')}; left without ${node.name}: ${names}`,
     },
   );
 }

@@ -1,3 +1,4 @@
+import {counted} from '../../text/words.ts';
 import {sizeOf} from '../files/container-memory.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
@@ -25,7 +26,7 @@ export function memoryCheck(
   const needed = here.map(each => ({each, buffers: (isMonitor(each) ? undefined : own) ?? tuned(memory)}));
   const limit = sizeOf(settings.memory);
   const sum = needed.reduce((total, {buffers}) => total + buffers + leastBeside, 0);
-  const text = `it has ${shown(memory)} of memory for ${here.length} server${here.length === 1 ? '' : 's'} with ${needed.map(({buffers}) => shown(buffers)).join(' and ')} of shared_buffers`;
+  const text = `it has ${shown(memory)} of memory for ${counted(here.length, 'server')} with ${needed.map(({buffers}) => shown(buffers)).join(' and ')} of shared_buffers`;
   if (sum > memory) {
     const remedy = 'lower bootstrap.parameters.shared_buffers, move a server to another host, or add memory';
     return refuse(host, 'memory', title, text, remedy);

@@ -4,6 +4,7 @@ import type {ActionOutcome, ActionRun, StepRun} from '../../actions/run/action-r
 import {isHarmless} from '../../actions/run/harmless-output.ts';
 import {shownCommand} from '../../ssh/quote.ts';
 import {exactDuration} from '../../text/duration.ts';
+import {counted} from '../../text/words.ts';
 
 /**
  * The plan and the checks of an action as text. Failed checks come last, next to the prompt. Passed checks are only counted, unless `listsPassed` is
@@ -30,7 +31,7 @@ export function planLines(
       ...(step.title === undefined ? [] : [`  # ${step.title}`]),
       `  on ${step.host}: ${shownCommand(step.argv)}`,
     ]),
-    ...(listsPassed || passed === 0 ? [] : [`  ok    ${passed} ${passed === 1 ? 'check' : 'checks'} passed`]),
+    ...(listsPassed || passed === 0 ? [] : [`  ok    ${counted(passed, 'check')} passed`]),
     ...listed.flatMap(check => [
       `  ${titles[check.result]}  ${checkSentence(check)}`,
       ...(check.remedy === undefined ? [] : [`        ${check.remedy}`]),

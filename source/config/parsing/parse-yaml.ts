@@ -1,5 +1,6 @@
 import {type Document, isScalar, LineCounter, type ParsedNode, parseDocument, visit} from 'yaml';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {counted} from '../../text/words.ts';
 import {byPosition, type Mistake, mistakeLine, mostMistakes} from './mistake.ts';
 import {codeFence, pastedInValues, pastedNear} from './pasted-characters.ts';
 
@@ -58,8 +59,7 @@ export function parseYaml(text: string, file: string, {mistake: remedy, empty}: 
 export function invalid(file: string, found: readonly Mistake[], remedy: string): Outcome<never> {
   const mistakes = [...new Set(found.toSorted(byPosition).map(mistake => mistakeLine(file, mistake)))];
   const [first = `${file} is not valid`, ...others] = mistakes;
-  const more =
-    others.length === 0 ? '' : ` (and ${others.length} more ${others.length === 1 ? 'mistake' : 'mistakes'})`;
+  const more = others.length === 0 ? '' : ` (and ${counted(others.length, 'more mistake')})`;
   const detail = others.length === 0 ? {} : {detail: mistakes.join('\n')};
   return bad('configuration', `${first}${more}`, {remedy, ...detail});
 }

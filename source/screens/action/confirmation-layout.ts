@@ -3,6 +3,7 @@ import {checkSentence} from '../../actions/checks/check.ts';
 import {type ActionRun, mayRun} from '../../actions/run/action-run.ts';
 import {paragraph} from '../../terminal/paragraph.ts';
 import {textWidth} from '../../terminal/span.ts';
+import {counted} from '../../text/words.ts';
 import {shellLine} from '../command-line.ts';
 
 /** The level of detail of a confirmation. The commands, the problems and the input field are always shown. */
@@ -116,7 +117,7 @@ function layOutChecks(checks: readonly Check[], columns: number, detail: Detail)
     }));
     return [...wrong, ...each];
   }
-  const count = `${passed.length} other check${passed.length === 1 ? '' : 's'} passed`;
+  const count = `${counted(passed.length, 'other check')} passed`;
   const words = detail.passed === 'count' ? count : `${count}: ${passed.map(({title}) => title).join('; ')}`;
   return [...wrong, {...plain, isCount: true, lines: paragraph(words, columns - 4)}];
 }

@@ -6,7 +6,8 @@ import type {Snapshot} from '../../cluster/snapshot.ts';
 import {returnWords} from '../../cluster/writes/words.ts';
 import type {ConsoleState} from '../../console/store.ts';
 import {type Span, spansWidth, widestOf} from '../../terminal/span.ts';
-import {counted, durationText, stopwatchText} from '../measures.ts';
+import {counted} from '../../text/words.ts';
+import {durationText, stopwatchText} from '../measures.ts';
 import {probeSpan} from '../probe-words.ts';
 
 /** A fact in the header, after the verdict's level. `width` is its maximum width, so that the next fact never moves. */

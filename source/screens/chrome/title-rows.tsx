@@ -5,12 +5,12 @@ import {clusterClock} from '../../cluster/cluster-clock.ts';
 import {environmentWord} from '../../cluster/environment.ts';
 import {writesWords} from '../../cluster/writes/words.ts';
 import {type Span, spansWidth, textWidth} from '../../terminal/span.ts';
+import {counted} from '../../text/words.ts';
 import {summaryOf} from '../../watch/cluster-summary.ts';
 import {useColumns} from '../../widgets/area.tsx';
 import {Label, Line} from '../../widgets/label.tsx';
 import {useClock, useConsole, useOverview} from '../hooks.tsx';
 import {levelSpan, levelTones} from '../level-tones.ts';
-import {counted} from '../measures.ts';
 import {shortName} from '../short-name.ts';
 import {type Activity, activitySpans, type Fact, factsOf} from './header-facts.ts';
 

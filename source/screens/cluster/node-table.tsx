@@ -3,12 +3,12 @@ import type {NodeAssessment} from '../../cluster/assessment.ts';
 import {fittingNodes, shownNodes} from '../../console/filters/node-filter.ts';
 import type {ConsoleState} from '../../console/store.ts';
 import {paragraph} from '../../terminal/paragraph.ts';
+import {counted} from '../../text/words.ts';
 import {Area, useColumns} from '../../widgets/area.tsx';
 import {Line} from '../../widgets/label.tsx';
 import {rowsAround, Table} from '../../widgets/table.tsx';
 import {fitWords} from '../fit-words.ts';
 import {useConsole, useReports} from '../hooks.tsx';
-import {counted} from '../measures.ts';
 import {fittingColumns, type NodeRow} from './node-columns.ts';
 
 type TableView = Pick<ConsoleState, 'snapshot' | 'assessment' | 'now' | 'changes' | 'nodeFilter'>;

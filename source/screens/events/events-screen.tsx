@@ -5,12 +5,12 @@ import {isReading, type PastState} from '../../console/incident/past-state.ts';
 import {storyItems} from '../../console/incident/story-items.ts';
 import type {ScreenNamed} from '../../console/screen.ts';
 import {itemsBelow} from '../../console/state/reading-position.ts';
+import {counted} from '../../text/words.ts';
 import {Tail, useRows} from '../../widgets/area.tsx';
 import {Label, Line} from '../../widgets/label.tsx';
 import {ScrollTitle} from '../../widgets/scroll-view.tsx';
 import {fitWords} from '../fit-words.ts';
 import {useClock, useConsole, useReports} from '../hooks.tsx';
-import {counted} from '../measures.ts';
 import {EventList, eventText, nodeWidthOf} from './event-list.tsx';
 import {needsDates, StoryEntry} from './story-entry.tsx';
 

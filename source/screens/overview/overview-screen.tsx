@@ -3,6 +3,7 @@ import {clusterFilter, selectedCluster, shownClusters} from '../../console/overv
 import {paragraph} from '../../terminal/paragraph.ts';
 import type {Tones} from '../../terminal/style.ts';
 import {duration} from '../../text/duration.ts';
+import {counted} from '../../text/words.ts';
 import {type ListedCluster, summaryOf, troublesOf} from '../../watch/cluster-summary.ts';
 import {Area, Stack, useColumns, useRows} from '../../widgets/area.tsx';
 import {Line} from '../../widgets/label.tsx';
@@ -11,7 +12,6 @@ import {rowsAround, Table} from '../../widgets/table.tsx';
 import {fitWords} from '../fit-words.ts';
 import {useOverview, useReports} from '../hooks.tsx';
 import {levelTones} from '../level-tones.ts';
-import {counted} from '../measures.ts';
 import {clusterColumns, clusterRow} from './cluster-columns.ts';
 
 const mostDetails = 8;
