@@ -6,7 +6,7 @@ import {openRobot} from '../robot/driver/robot.ts';
 import {behavesAsLab, isKnownToPgaf, isSafeWithPgaf} from './any-cluster.ts';
 import {recordContainers} from './clients/container-events.ts';
 import {isSettled} from './cluster.ts';
-import {initConfiguration} from './config-init.ts';
+import {initConfiguration} from './program/config-init.ts';
 import {labOfShape} from './shared-lab.ts';
 
 // One machine with two clusters, each in a network of Docker's: nodes of the same names, published ports that differ from those inside, and the port

@@ -4,7 +4,7 @@ import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
 import {behavesAsLab, isKnownToPgaf, isSafeWithPgaf} from './any-cluster.ts';
 import {recordContainers} from './clients/container-events.ts';
 import {isSettled, type NodeState} from './cluster.ts';
-import {initConfiguration} from './config-init.ts';
+import {initConfiguration} from './program/config-init.ts';
 import {labOfShape} from './shared-lab.ts';
 import {shortLabs} from './whole-labs.ts';
 

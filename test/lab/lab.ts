@@ -1,6 +1,5 @@
 import {mkdirSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {makeCluster} from './bootstrap.ts';
 import {type LoadProgress, loadProgress} from './clients/load.ts';
 import {
   hastenCheckpoints,
@@ -35,6 +34,7 @@ import {prepareAccounts} from './machines/ubuntu.ts';
 import {startWatchdog} from './machines/watchdog.ts';
 import {checkedName, labDirectory} from './places.ts';
 import {machinesOf, type Plan, readPlan, type ShapeName, type SuiteName, writePlan} from './plan.ts';
+import {makeCluster} from './program/bootstrap.ts';
 import {type Application, containerArgv, hostName, type Server, serverName, shapeOf} from './shape.ts';
 import {imageOf} from './suite.ts';
 import {waitUntil} from './wait.ts';

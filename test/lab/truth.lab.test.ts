@@ -1,6 +1,6 @@
 import {afterAll, beforeAll, describe, expect, it} from 'vitest';
 import {writeFindingsPage} from '../../scripts/findings-page.ts';
-import {builtProgram} from './built-program.ts';
+import {builtProgram} from './program/built-program.ts';
 import {labOfShape} from './shared-lab.ts';
 import {measure} from './truth/measure.ts';
 import {plannedWork, watchWork} from './truth/planned-work.ts';

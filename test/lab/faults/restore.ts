@@ -1,8 +1,8 @@
-import {makeCluster} from '../bootstrap.ts';
 import {forgetNode, isSettled, isWritable, monitorPsql, monitorQuery, rowOf, showState} from '../cluster.ts';
-import {recreateLocked} from '../foreign-cluster.ts';
+import {recreateLocked} from '../foreign/foreign-cluster.ts';
 import {bootMachine, runInside} from '../machines/machine.ts';
 import {machinesOf, type Plan} from '../plan.ts';
+import {makeCluster} from '../program/bootstrap.ts';
 import {containerArgv, type Server, shapeOf} from '../shape.ts';
 import {waitUntil} from '../wait.ts';
 import {injectFault} from './faults.ts';

@@ -1,6 +1,6 @@
 import {writeFindingsPage} from '../../../scripts/findings-page.ts';
-import {builtProgram} from '../built-program.ts';
 import {openLab} from '../lab.ts';
+import {builtProgram} from '../program/built-program.ts';
 import {type Measured, measure} from './measure.ts';
 import {keepResults, resultTable} from './results.ts';
 import {troublesNamed} from './troubles.ts';

@@ -1,10 +1,10 @@
 import {spawnSync} from 'node:child_process';
 import {join} from 'node:path';
 import {beforeAll, expect, test} from 'vitest';
-import {builtProgram} from '../../lab/built-program.ts';
 import {movePrimary} from '../../lab/faults/move-primary.ts';
 import type {Lab} from '../../lab/lab.ts';
 import {installPackages} from '../../lab/machines/packages.ts';
+import {builtProgram} from '../../lab/program/built-program.ts';
 import {sharedLab} from '../../lab/shared-lab.ts';
 import {waitUntil} from '../../lab/wait.ts';
 import {shortLabs} from '../../lab/whole-labs.ts';

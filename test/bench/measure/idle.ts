@@ -1,6 +1,6 @@
-import {atRest, type ClusterUnderTest} from './cluster-under-test.ts';
-import {showsWholeTable} from './screen-marks.ts';
-import {type Subject, whileOpen} from './subject.ts';
+import {atRest, type ClusterUnderTest} from '../cluster-under-test.ts';
+import {showsWholeTable} from '../screen-marks.ts';
+import {type Subject, whileOpen} from '../subject.ts';
 
 /** What a program costs while nothing happens. */
 export type IdleCost = {

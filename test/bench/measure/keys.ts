@@ -1,5 +1,5 @@
-import type {Robot} from '../robot/driver/robot.ts';
-import {median, worst} from './statistics.ts';
+import type {Robot} from '../../robot/driver/robot.ts';
+import {median, worst} from '../statistics.ts';
 
 /** Milliseconds from a key to its effect on the screen. */
 type KeyTimes = {median: number; worst: number};

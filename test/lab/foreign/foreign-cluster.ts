@@ -1,10 +1,10 @@
-import {isSettled, monitorPsql, type NodeState, rowOf, showState} from './cluster.ts';
-import type {CommandResult} from './command.ts';
-import {composeUp} from './compose.ts';
-import {runInside} from './machines/machine.ts';
-import type {Plan} from './plan.ts';
-import {containerArgv, foreignPasswords, hostName, type Server, shapeOf} from './shape.ts';
-import {waitUntil} from './wait.ts';
+import {isSettled, monitorPsql, type NodeState, rowOf, showState} from '../cluster.ts';
+import type {CommandResult} from '../command.ts';
+import {composeUp} from '../compose.ts';
+import {runInside} from '../machines/machine.ts';
+import type {Plan} from '../plan.ts';
+import {containerArgv, foreignPasswords, hostName, type Server, shapeOf} from '../shape.ts';
+import {waitUntil} from '../wait.ts';
 
 const minutes = 60_000;
 

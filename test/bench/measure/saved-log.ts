@@ -2,12 +2,12 @@ import {spawnSync} from 'node:child_process';
 import {closeSync, mkdtempSync, openSync, rmSync, statfsSync, writeSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {consoleEnvironment, consoleProgram} from '../robot/driver/console-program.ts';
-import {processTree} from '../robot/driver/local-processes.ts';
-import {openRobot, type Robot} from '../robot/driver/robot.ts';
-import {measureKeys} from './measure-keys.ts';
-import {localMemory} from './process-usage.ts';
-import type {Measure} from './report.ts';
+import {consoleEnvironment, consoleProgram} from '../../robot/driver/console-program.ts';
+import {processTree} from '../../robot/driver/local-processes.ts';
+import {openRobot, type Robot} from '../../robot/driver/robot.ts';
+import {localMemory} from '../process-usage.ts';
+import type {Measure} from '../report.ts';
+import {measureKeys} from './keys.ts';
 
 /** With its end, as the budgets have it. */
 const lineBytes = 144;

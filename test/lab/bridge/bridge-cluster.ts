@@ -1,9 +1,9 @@
-import {isSettled, monitorPsql, rowOf, showState} from './cluster.ts';
-import {composeUp} from './compose.ts';
-import {runInside} from './machines/machine.ts';
-import type {Plan} from './plan.ts';
-import {hostName, type Server, shapeOf} from './shape.ts';
-import {waitUntil} from './wait.ts';
+import {isSettled, monitorPsql, rowOf, showState} from '../cluster.ts';
+import {composeUp} from '../compose.ts';
+import {runInside} from '../machines/machine.ts';
+import type {Plan} from '../plan.ts';
+import {hostName, type Server, shapeOf} from '../shape.ts';
+import {waitUntil} from '../wait.ts';
 
 const minutes = 60_000;
 

@@ -1,12 +1,12 @@
 import {setTimeout as delay} from 'node:timers/promises';
-import type {Robot} from '../robot/driver/robot.ts';
-import type {ClusterUnderTest} from './cluster-under-test.ts';
-import {startLogFlood} from './log-flood.ts';
-import {measureKeys} from './measure-keys.ts';
-import {whileContainerRuns} from './own-container.ts';
-import type {Measure} from './report.ts';
-import {logTitleWords, newestFloodLine, showsWholeTable} from './screen-marks.ts';
-import {consoleSubject, type Subject, whileOpen} from './subject.ts';
+import type {Robot} from '../../robot/driver/robot.ts';
+import type {ClusterUnderTest} from '../cluster-under-test.ts';
+import {startLogFlood} from '../log-flood.ts';
+import {whileContainerRuns} from '../own-container.ts';
+import type {Measure} from '../report.ts';
+import {logTitleWords, newestFloodLine, showsWholeTable} from '../screen-marks.ts';
+import {consoleSubject, type Subject, whileOpen} from '../subject.ts';
+import {measureKeys} from './keys.ts';
 
 export const fastestRate = 50_000;
 /** When the newest line stays the same for so long, nothing more comes. */

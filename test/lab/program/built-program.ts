@@ -1,8 +1,8 @@
 import {existsSync, readdirSync, statSync} from 'node:fs';
 import {join} from 'node:path';
-import {must} from './command.ts';
-import {withLock} from './lock.ts';
-import {repositoryDirectory} from './places.ts';
+import {must} from '../command.ts';
+import {withLock} from '../lock.ts';
+import {repositoryDirectory} from '../places.ts';
 
 /** The path of the built program. It is built first where it is missing, or older than what it is made of. */
 export async function builtProgram(say: (line: string) => void): Promise<string> {

@@ -1,7 +1,7 @@
-import type {Robot} from '../robot/driver/robot.ts';
-import type {Measure} from './report.ts';
-import {median} from './statistics.ts';
-import {demoSubject, whileOpen} from './subject.ts';
+import type {Robot} from '../../robot/driver/robot.ts';
+import type {Measure} from '../report.ts';
+import {median} from '../statistics.ts';
+import {demoSubject, whileOpen} from '../subject.ts';
 
 const faults = [
   'poweroff vm1',

@@ -1,9 +1,9 @@
-import type {Robot} from '../robot/driver/robot.ts';
-import {measureKeys} from './measure-keys.ts';
-import {mainThreadCpuSeconds} from './process-usage.ts';
-import type {Measure} from './report.ts';
-import {selectionMark} from './screen-marks.ts';
-import {demoSubject, type Subject, whileOpen} from './subject.ts';
+import type {Robot} from '../../robot/driver/robot.ts';
+import {mainThreadCpuSeconds} from '../process-usage.ts';
+import type {Measure} from '../report.ts';
+import {selectionMark} from '../screen-marks.ts';
+import {demoSubject, type Subject, whileOpen} from '../subject.ts';
+import {measureKeys} from './keys.ts';
 
 const nodes = 300;
 const groups = 100;

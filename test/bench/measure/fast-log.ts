@@ -1,11 +1,11 @@
 import {chmodSync, existsSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {stringify} from 'yaml';
-import {waitUntil} from '../lab/wait.ts';
-import {startSshd} from '../ssh/sshd.ts';
-import {followFlood} from './measure-flow.ts';
-import type {Measure} from './report.ts';
-import {consoleSubject, whileOpen} from './subject.ts';
+import {waitUntil} from '../../lab/wait.ts';
+import {startSshd} from '../../ssh/sshd.ts';
+import type {Measure} from '../report.ts';
+import {consoleSubject, whileOpen} from '../subject.ts';
+import {followFlood} from './flow.ts';
 
 /**
  * The log screen while lines come through a real sshd. Docker takes fewer than 50,000 a second on two cores, so a program in its place writes them, in the

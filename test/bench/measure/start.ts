@@ -1,7 +1,7 @@
 import {setTimeout} from 'node:timers/promises';
-import {showsWholeTable} from './screen-marks.ts';
-import {median} from './statistics.ts';
-import {type Subject, whileOpen} from './subject.ts';
+import {showsWholeTable} from '../screen-marks.ts';
+import {median} from '../statistics.ts';
+import {type Subject, whileOpen} from '../subject.ts';
 
 /** Milliseconds from the start to the first thing on the screen and to the whole table, medians of some runs. */
 type StartTimes = {firstFrame: number; firstTable: number};

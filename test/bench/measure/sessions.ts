@@ -1,16 +1,16 @@
 import {spawnSync} from 'node:child_process';
 import {setTimeout as sleep} from 'node:timers/promises';
-import {primaryOf} from '../lab/clients/witness.ts';
-import type {Lab} from '../lab/lab.ts';
-import {openShop, type Shop} from '../lab/truth/shop.ts';
-import {inContainer, sql} from '../lab/truth/trouble.ts';
-import {waitUntil} from '../lab/wait.ts';
-import {openRobot, type Robot} from '../robot/driver/robot.ts';
-import {measureKeys} from './measure-keys.ts';
-import {cpuSeconds} from './process-usage.ts';
-import type {Measure} from './report.ts';
-import {showsWholeTable} from './screen-marks.ts';
-import {type Subject, whileOpen} from './subject.ts';
+import {primaryOf} from '../../lab/clients/witness.ts';
+import type {Lab} from '../../lab/lab.ts';
+import {openShop, type Shop} from '../../lab/truth/shop.ts';
+import {inContainer, sql} from '../../lab/truth/trouble.ts';
+import {waitUntil} from '../../lab/wait.ts';
+import {openRobot, type Robot} from '../../robot/driver/robot.ts';
+import {cpuSeconds} from '../process-usage.ts';
+import type {Measure} from '../report.ts';
+import {showsWholeTable} from '../screen-marks.ts';
+import {type Subject, whileOpen} from '../subject.ts';
+import {measureKeys} from './keys.ts';
 
 const [sessions, waiting] = [1000, 500];
 const measuredSeconds = 20;

@@ -7,12 +7,12 @@ import {join} from 'node:path';
 import {createInterface} from 'node:readline';
 import {setTimeout as delay} from 'node:timers/promises';
 import * as z from 'zod';
-import {waitUntil} from '../lab/wait.ts';
-import {consoleProgram} from '../robot/driver/console-program.ts';
-import {openManyClusters} from '../simulator/many-clusters.ts';
-import {localCpuSeconds, localMemory} from './process-usage.ts';
-import type {Measure} from './report.ts';
-import {median} from './statistics.ts';
+import {waitUntil} from '../../lab/wait.ts';
+import {consoleProgram} from '../../robot/driver/console-program.ts';
+import {openManyClusters} from '../../simulator/many-clusters.ts';
+import {localCpuSeconds, localMemory} from '../process-usage.ts';
+import type {Measure} from '../report.ts';
+import {median} from '../statistics.ts';
 
 /** Each cluster has one of these a day. */
 const faults = [

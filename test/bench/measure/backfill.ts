@@ -1,10 +1,10 @@
 import {spawn} from 'node:child_process';
-import {consoleProgram} from '../robot/driver/console-program.ts';
-import {openSshArguments} from '../robot/driver/open-ssh.ts';
-import type {ClusterUnderTest} from './cluster-under-test.ts';
-import {dockerOn, whileContainerRuns} from './own-container.ts';
-import type {Measure} from './report.ts';
-import {median} from './statistics.ts';
+import {consoleProgram} from '../../robot/driver/console-program.ts';
+import {openSshArguments} from '../../robot/driver/open-ssh.ts';
+import type {ClusterUnderTest} from '../cluster-under-test.ts';
+import {dockerOn, whileContainerRuns} from '../own-container.ts';
+import type {Measure} from '../report.ts';
+import {median} from '../statistics.ts';
 
 const lines = 1_000_000;
 const lineBytes = 144;

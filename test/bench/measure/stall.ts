@@ -1,6 +1,6 @@
-import type {Robot} from '../robot/driver/robot.ts';
-import {localBytesRead} from './process-usage.ts';
-import {newestFloodLine} from './screen-marks.ts';
+import type {Robot} from '../../robot/driver/robot.ts';
+import {localBytesRead} from '../process-usage.ts';
+import {newestFloodLine} from '../screen-marks.ts';
 
 /** What a terminal that stops reading does to the program, while a log flows into it. */
 type StallCost = {

@@ -1,9 +1,9 @@
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {parse} from 'yaml';
-import {consoleEnvironment, consoleProgram, temporaryFolder} from '../robot/driver/console-program.ts';
-import {openRobot, type Robot} from '../robot/driver/robot.ts';
-import type {Lab} from './lab.ts';
+import {consoleEnvironment, consoleProgram, temporaryFolder} from '../../robot/driver/console-program.ts';
+import {openRobot, type Robot} from '../../robot/driver/robot.ts';
+import type {Lab} from '../lab.ts';
 
 /**
  * What `pgaf config init` prints and writes for somebody whose ssh knows the lab's machines, and who accepts every proposal but those to which there is

@@ -1,9 +1,9 @@
 import {readFileSync, writeFileSync} from 'node:fs';
 import {parseDocument} from 'yaml';
-import type {FailoverChoice} from '../../source/config/schema/failover-schema.ts';
+import type {FailoverChoice} from '../../../source/config/schema/failover-schema.ts';
+import {lowerTimeouts} from '../cluster.ts';
+import {type Lab, planOf} from '../lab.ts';
 import {makeCluster} from './bootstrap.ts';
-import {lowerTimeouts} from './cluster.ts';
-import {type Lab, planOf} from './lab.ts';
 
 /** Writes `bootstrap.failover` into the configuration of a lab, or removes it, and runs `pgaf bootstrap`. */
 export async function setFailover(lab: Lab, failover: FailoverChoice | undefined): Promise<void> {

@@ -1,8 +1,8 @@
-import type {Robot} from '../robot/driver/robot.ts';
-import {atRest, type ClusterUnderTest} from './cluster-under-test.ts';
-import {showsWholeTable} from './screen-marks.ts';
-import {median, worst} from './statistics.ts';
-import {type Subject, whileOpen} from './subject.ts';
+import type {Robot} from '../../robot/driver/robot.ts';
+import {atRest, type ClusterUnderTest} from '../cluster-under-test.ts';
+import {showsWholeTable} from '../screen-marks.ts';
+import {median, worst} from '../statistics.ts';
+import {type Subject, whileOpen} from '../subject.ts';
 
 type Times = {median: number; worst: number};
 

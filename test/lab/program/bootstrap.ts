@@ -1,12 +1,12 @@
-import {makeBridgeCluster} from './bridge-cluster.ts';
+import {makeBridgeCluster} from '../bridge/bridge-cluster.ts';
+import {setApplicationPassword} from '../cluster.ts';
+import {configurationFile} from '../cluster-files.ts';
+import {must, plainEnvironment} from '../command.ts';
+import {makeForeignCluster} from '../foreign/foreign-cluster.ts';
+import {marks} from '../machines/processes.ts';
+import {labDirectory} from '../places.ts';
+import type {Plan} from '../plan.ts';
 import {builtProgram} from './built-program.ts';
-import {setApplicationPassword} from './cluster.ts';
-import {configurationFile} from './cluster-files.ts';
-import {must, plainEnvironment} from './command.ts';
-import {makeForeignCluster} from './foreign-cluster.ts';
-import {marks} from './machines/processes.ts';
-import {labDirectory} from './places.ts';
-import type {Plan} from './plan.ts';
 
 /**
  * Makes what is missing of the lab's cluster, as a person does with the lab's configuration: `pgaf bootstrap`. Resolves when one node is the

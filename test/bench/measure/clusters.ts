@@ -1,14 +1,14 @@
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import type {Robot} from '../robot/driver/robot.ts';
-import {openManyClusters} from '../simulator/many-clusters.ts';
-import {measureKeys} from './measure-keys.ts';
-import {mainThreadCpuSeconds} from './process-usage.ts';
-import type {Measure} from './report.ts';
-import {selectionMark} from './screen-marks.ts';
-import {median} from './statistics.ts';
-import {consoleSubject, whileOpen} from './subject.ts';
+import type {Robot} from '../../robot/driver/robot.ts';
+import {openManyClusters} from '../../simulator/many-clusters.ts';
+import {mainThreadCpuSeconds} from '../process-usage.ts';
+import type {Measure} from '../report.ts';
+import {selectionMark} from '../screen-marks.ts';
+import {median} from '../statistics.ts';
+import {consoleSubject, whileOpen} from '../subject.ts';
+import {measureKeys} from './keys.ts';
 
 const count = 50;
 /** Measured after one that fills the cache. */

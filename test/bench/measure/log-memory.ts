@@ -3,13 +3,13 @@ import {writeSync} from 'node:fs';
 import {PassThrough} from 'node:stream';
 import {setTimeout as delay} from 'node:timers/promises';
 import {fileURLToPath} from 'node:url';
-import {bad, good} from '../../source/cluster/problem.ts';
-import {feedLogs} from '../../source/console/log/log-feed.ts';
-import {LogPane} from '../../source/console/log/log-pane.ts';
-import type {HostConnection} from '../../source/ssh/host-connection.ts';
+import {bad, good} from '../../../source/cluster/problem.ts';
+import {feedLogs} from '../../../source/console/log/log-feed.ts';
+import {LogPane} from '../../../source/console/log/log-pane.ts';
+import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 
 /**
- * Memory of the log screen while a container writes 50,000 lines a second: `node test/bench/measure-log-memory.ts [LINES]`. Needs no cluster: another
+ * Memory of the log screen while a container writes 50,000 lines a second: `node test/bench/measure/log-memory.ts [LINES]`. Needs no cluster: another
  * process of this file writes what `docker logs` would. No screen is drawn, and nothing comes through SSH.
  */
 const perSecond = 50_000;

@@ -1,10 +1,10 @@
-import {EntryRing} from '../../source/logs/buffer/entry-ring.ts';
-import {LineDecoder} from '../../source/logs/encoding/line-decoder.ts';
-import {LogMerge} from '../../source/logs/log-merge.ts';
-import {EntryReader} from '../../source/logs/parsing/entry-reader.ts';
+import {EntryRing} from '../../../source/logs/buffer/entry-ring.ts';
+import {LineDecoder} from '../../../source/logs/encoding/line-decoder.ts';
+import {LogMerge} from '../../../source/logs/log-merge.ts';
+import {EntryReader} from '../../../source/logs/parsing/entry-reader.ts';
 
 /**
- * How many lines a second are read, merged and kept on one core: `node test/bench/measure-logs.ts`. Lines have 144 bytes and come from three hosts.
+ * How many lines a second are read, merged and kept on one core: `node test/bench/measure/logs.ts`. Lines have 144 bytes and come from three hosts.
  */
 const linesPerLog = 200_000;
 const runs = 5;
