@@ -8,7 +8,7 @@ import type {Proof} from '../docker/proven-command.ts';
  */
 export type ActionKind = {
   id: string;
-  /** The key that opens the action on the cluster and node screens, never the key that confirms. Kinds that share a key differ in `available`. */
+  /** The key that opens the action on the cluster and node screens. It never confirms the action. Kinds that share a key differ in `available`. */
   key?: string;
   /**
    * The syntax, the same after `pgaf` and after `:`. Capitals are placeholders: NODE for a node, NAME for a node or the monitor, and N, PID and
@@ -27,9 +27,9 @@ export type ActionKind = {
   byKey?(situation: Situation, request: Request): Request;
 };
 
-/** What a person asked for. */
+/** The arguments with which the user has asked for an action. */
 export type Request = {
-  /** The target: name of a node, or of the monitor's container. Absent for what concerns the whole formation. */
+  /** The target: the name of a node or of the monitor's container. Absent if the action concerns the whole formation. */
   node?: string;
   /** A new setting, as typed. */
   value?: string;
@@ -37,13 +37,13 @@ export type Request = {
   began?: number;
   /** The number of a group of the formation, as typed. */
   group?: string;
-  /** A time, as typed: see `momentOf`. */
+  /** A time as the user typed it. `momentOf` parses it. */
   since?: string;
   /** Long options of the usage that were given, without their dashes: `allow-failover`. */
   options?: readonly string[];
 };
 
-/** One action on its target. All functions are pure; running a plan is `runAction`. */
+/** One action on its target. All its functions are pure. `runAction` runs its plan. */
 export type Action = {
   kind: ActionKind;
   request: Request;
@@ -74,9 +74,9 @@ export type Availability = {available: true} | {available: false; reason: string
 export type Situation = {
   snapshot: Snapshot;
   assessment: Assessment;
-  /** Milliseconds of this machine's clock. */
+  /** The current time, in milliseconds of the local clock. */
   now: number;
-  /** `docker` prefix by host name, such as ['sudo', '-n', 'docker']. */
+  /** The command that runs Docker on each host, by host name, such as ['sudo', '-n', 'docker']. */
   docker: ReadonlyMap<string, readonly string[]>;
 };
 
@@ -96,10 +96,10 @@ export type Check = {
 };
 
 export type Plan = {
-  /** What the action does and what that means for clients, a sentence a line. */
+  /** What the action does and what that means for clients, with one sentence in each line. */
   meaning: readonly string[];
   steps: readonly Step[];
-  /** The name that a service action asks to be typed in production. */
+  /** The name that the user must type in production to confirm an action of the tier `service`. */
   confirmation: string;
   /** Old and new value of a setting. */
   change?: {what: string; from: string; to: string};
@@ -118,15 +118,15 @@ export type Step = {
   statement?: string;
   /** The standard input of the command. It holds secrets, so it is never shown, logged or recorded. */
   input?: string;
-  /** The step is skipped when this is true: its result is there already. */
+  /** Whether the result of the step already exists. The step is then skipped. */
   holds?(situation: Situation): boolean;
-  /** The step waits while this is pending, because the steps before it may have started a change. */
+  /** The step waits while this returns `pending`, because earlier steps may have started a change. */
   ready?(situation: Situation): Progress;
   /** Checks that run right before the command. A failed check stops the procedure at this step. */
   preflight?(situation: Situation): readonly Check[];
-  /** What has to be seen after the command before the next step begins; `before` is the situation when this step began. */
+  /** The condition that must hold after the command, before the next step begins. `before` is the situation at the start of this step. */
   until?(before: Situation, now: Situation): Progress;
-  /** What the host itself checks right before it runs the command. Nothing overrides it. */
+  /** A condition that the host itself checks right before it runs the command. Not even `--force` overrides it. */
   proof?(now: Situation): Proof;
   /** Exit statuses besides 0 that count as success. For example, `pg_autoctl perform` times out while the change continues. */
   tolerates?: readonly number[];
@@ -134,7 +134,7 @@ export type Step = {
 
 /** The state of a step, and its exit code once it has ended. */
 export type StepResult = {
-  /** `skipped`: its result was there already. `watching`: the command has ended, but its result is not there yet. */
+  /** `skipped`: the step's result already existed. `watching`: the command has ended, but its result has not appeared yet. */
   state: 'waiting' | 'running' | 'watching' | 'succeeded' | 'skipped' | 'failed' | 'unknown';
   exitCode: number | null;
 };

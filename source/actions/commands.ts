@@ -34,10 +34,10 @@ export function docker(situation: Situation, place: Place, argv: readonly string
   return harmless.includes(verb) ? step : {...step, proof: now => containerProof(situation, now, place)};
 }
 
-/** Docker commands that need no proof. They stop nothing, and may come right after a container has become another node. */
+/** The Docker commands that need no check of the container's identity. They stop nothing, and may run right after the identity has changed. */
 const harmless = ['start', 'run', 'update'];
 
-/** pg_autoctl in the monitor's container; undefined when no host has a monitor. */
+/** A step that runs pg_autoctl in the monitor's container. Undefined if no host has a monitor. */
 export function onMonitor(situation: Situation, argv: readonly string[]): Step | undefined {
   const place = monitorPlace(situation);
   return place === undefined ? undefined : inContainer(situation, place, ['pg_autoctl', ...argv]);
@@ -58,13 +58,16 @@ export function perform(situation: Situation, call: string, argv: readonly strin
 }
 
 /**
- * A function of the monitor that changes it, called by psql in its container. psql prints the server's notices on its standard error.
+ * A step that changes the cluster by calling a function of the monitor, with psql in the monitor's container. psql prints the server's notices on its
+ * standard error.
  *
- * The lock keeps reports of nodes out until the change is complete. In 2.0 to 2.2, a report that comes in between is judged by what the monitor
- * knew before (NodeActive in node_active_protocol.c). After an election, the old primary then accepts writes beside the new one until
- * primary_demote_timeout is over, and those are lost. Of two nodes, a dropped standby is promoted beside the primary. pg_autoctl does not take this
- * lock. Without the timeout, a forgotten transaction on the monitor would hold up all reports behind the lock, and the monitor would take every node
- * for dead.
+ * A table lock holds back the reports of nodes until the change is complete. In 2.0 to 2.2, the monitor judges a report that arrives during the
+ * change by the old state (NodeActive in node_active_protocol.c). After an election, the old primary then accepts writes beside the new one until
+ * primary_demote_timeout is over, and those writes are lost. With two nodes, a dropped standby is promoted beside the primary. pg_autoctl does not
+ * take this lock.
+ *
+ * The lock has a timeout, because a forgotten transaction on the monitor would otherwise hold up all reports, and the monitor would treat every node
+ * as dead.
  */
 export function monitorFunction(situation: Situation, call: string): Step | undefined {
   return monitorQuery(
@@ -78,7 +81,7 @@ export function monitorQuery(situation: Situation, sql: string, more: readonly s
   const place = monitorPlace(situation);
   if (place === undefined) return undefined;
   const psql = ['psql', '-XAtq', '-d', 'pg_auto_failover', '-p', String(place.port)];
-  // The container may set the user of an application, who may not read or change the monitor.
+  // The container's environment may name an application's role, which is not allowed to read or change the monitor.
   return inContainer(situation, place, [...psql, ...more, '-c', sql], {PGUSER: ''});
 }
 

@@ -1,6 +1,6 @@
 import type {Situation} from './action.ts';
 
-/** Builds the input of an action's functions. `docker` is needed to plan an action, but not to tell whether it is available. */
+/** Builds the input of an action's functions. `docker` is needed to plan an action, but not to decide whether it is available. */
 export function situationOf(
   {snapshot, assessment, now}: Omit<Situation, 'docker'>,
   docker: Situation['docker'] = new Map(),

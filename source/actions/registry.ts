@@ -20,7 +20,7 @@ import {setPriority} from './settings/set-priority.ts';
 import {setQuorum} from './settings/set-quorum.ts';
 import {setSyncStandbys} from './settings/set-sync-standbys.ts';
 
-/** Every action there is, in the order in which help and documentation list them. */
+/** All built-in actions, in the order in which help and documentation list them. */
 export const actionKinds: readonly ActionKind[] = [
   switchover,
   promotion,

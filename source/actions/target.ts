@@ -6,7 +6,7 @@ import type {ActionKind, Request, Situation} from './action.ts';
 import {monitorPlace} from './checks/cluster-facts.ts';
 import {readUsage} from './usage.ts';
 
-/** The names that can stand for a node, and those that can stand for a node or the monitor. */
+/** The names that are valid as a target: those of the nodes, and those of the nodes and the monitor together. */
 export function targetNames(situation: Situation): {nodes: readonly string[]; all: readonly string[]} {
   const nodes = situation.assessment.nodes.map(node => node.name);
   const monitor = monitorPlace(situation)?.container;

@@ -18,10 +18,10 @@ type UsagePart =
   | {part: 'choice'; words: readonly string[]}
   | {part: 'placeholder'; placeholder: Placeholder};
 
-/** An option of a usage, without its dashes; `takes` when a value follows it. */
+/** An option in an action's syntax, without its dashes. `takes` is set if a value follows the option. */
 type UsageOption = {name: string; takes: Placeholder | undefined};
 
-/** A usage such as `maintenance on NODE [--allow-failover]`, taken apart. */
+/** Parses the syntax of an action, such as `maintenance on NODE [--allow-failover]`. */
 export function readUsage(usage: string): {parts: readonly UsagePart[]; options: readonly UsageOption[]} {
   const options: UsageOption[] = [];
   const words = usage.replaceAll(/\[--(\S+?)(?: (\S+))?\]/g, (_, name: string, takes?: string) => {
@@ -37,7 +37,7 @@ export function readUsage(usage: string): {parts: readonly UsagePart[]; options:
   };
 }
 
-/** What a person types after `pgaf` for this request: `readRequest` understands it. */
+/** The words that the user types after `pgaf` for this request. `readRequest` parses them back. */
 export function requestWords({usage}: Pick<ActionKind, 'usage'>, request: Request): string {
   const {parts, options} = readUsage(usage);
   const {node, value, group, since} = request;

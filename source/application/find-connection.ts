@@ -11,32 +11,32 @@ import type {HostConnection} from '../ssh/host-connection.ts';
 import {type ApplicationSettings, parseApplicationFile} from './application-settings.ts';
 import {type NodeStorage, parseStorage, storageFormat} from './node-storage.ts';
 
-/** What the hosts and the monitor say of how to connect to a cluster. */
+/** What the hosts and the monitor report about how to connect to a cluster. */
 export type ConnectionFacts = {
   hosts: readonly HostFacts[];
   /** The last good reading of the monitor, also while the monitor is silent. */
   monitor: MonitorReading | undefined;
-  /** What `pg_autoctl show uri` prints for the formation, and for the monitor's own database; undefined: it did not answer. */
+  /** The output of `pg_autoctl show uri` for the formation, and for the monitor's own database. Undefined if the command did not answer. */
   formationUri: string | undefined;
   monitorUri: string | undefined;
 };
 
 export type HostFacts = {
   host: string;
-  /** Why the host could not be asked. */
+  /** The reason why pgaf could not read the host. */
   unreachable: Problem | undefined;
   application: ApplicationSettings | undefined;
   /** The path of the application's settings file, or the path that it would have. */
   path?: string;
-  /** The databases of the other applications that have a file there. */
+  /** The databases of the other applications that have a settings file on the host. */
   others?: readonly string[];
-  /** The file is there, and the SSH user may not read it. */
+  /** Set if the settings file exists, but the SSH user may not read it. */
   hidden: HiddenFile | undefined;
   /** Where the host's node keeps its data; undefined if Docker did not report it. */
   storage: NodeStorage | undefined;
-  /** The port of the host that leads to that node, where Docker publishes one. */
+  /** The host's port that leads to its node's PostgreSQL, if Docker publishes one. */
   published?: number;
-  /** The host's router runs. */
+  /** Whether a router runs on the host. */
   hasRouter?: boolean;
 };
 

@@ -14,10 +14,10 @@ import type {NodeStorage} from './node-storage.ts';
 /** The connection details of a cluster for the developers of an application. */
 export type Handover = {
   nodes: DatabaseAddress['nodes'];
-  /** The routers that run on the VMs. The one beside the monitor is last, because it sends through the others. */
+  /** The routers that run on the VMs. The router on the monitor's VM is last, because it forwards through the other routers. */
   routers: readonly {address: string; port: number; readPort: number}[];
   database: string;
-  /** undefined: not known, as on a cluster that pgaf did not create. */
+  /** The application's role. Undefined if it is not known, as on a cluster that pgaf did not create. */
   user: string | undefined;
   sslMode: string;
   /** The file with the password and the variables, and the hosts that have it; undefined: none was found. */
@@ -29,7 +29,7 @@ export type Handover = {
   notes: readonly string[];
 };
 
-/** Stands for a user that is not known. */
+/** The placeholder in a connection string for a user that is not known. */
 export const anyUser = 'USER';
 
 /** What an application needs to connect. `pgaf connect`, `:connect`, `:uri` and the end of a bootstrap all show this. */
@@ -97,7 +97,7 @@ export function handoverOf(configuration: ClusterConfiguration, facts: Connectio
   };
 }
 
-/** Connection strings of libpq with every node in them. */
+/** The libpq connection strings that list every node. */
 export function urlsOf({nodes, database, user = anyUser, sslMode}: Handover, password?: string) {
   const to = {nodes, database, user, ...(password === undefined ? {} : {password})};
   const others = {sslmode: sslMode, connect_timeout: String(connectTimeout)};
@@ -107,7 +107,7 @@ export function urlsOf({nodes, database, user = anyUser, sslMode}: Handover, pas
   };
 }
 
-/** A connection string with one host, for drivers that take no list. */
+/** A connection string with a router as its only host, for drivers that do not accept a list of hosts. */
 export function routerUrl(
   {database, user = anyUser, sslMode}: Handover,
   address: string,
@@ -120,7 +120,7 @@ export function routerUrl(
   );
 }
 
-/** node-postgres takes `sslmode=require` for `verify-full`, and then refuses a self-signed certificate. */
+/** node-postgres treats `sslmode=require` as `verify-full`, and then refuses a self-signed certificate. */
 export const nodePostgresNote = 'node-postgres: add &uselibpqcompat=true';
 
 type Place = DatabaseAddress['nodes'][number];
@@ -177,12 +177,12 @@ function certificateNote({bootstrap, hosts}: ClusterConfiguration, inside: strin
   return `The application needs the certificate of the authority (${place}): add sslrootcert=FILE to the URLs.`;
 }
 
-/** What the monitor says in the connection string of a formation, which names every node. */
+/** The parts of the connection string that the monitor returns for a formation. That string lists every node. */
 type FormationUri = {
   nodes: DatabaseAddress['nodes'];
   database: string;
   sslMode: string | undefined;
-  /** A path in the container of the monitor. */
+  /** The path of the root certificate inside the monitor's container. */
   rootCertificate: string | undefined;
 };
 

@@ -15,10 +15,10 @@ import type {ClusterConfiguration} from '../config/configuration.ts';
 import {usualRouterPorts} from '../config/router-settings.ts';
 import {anyUser, type Handover} from './handover.ts';
 
-/** The first words of the Compose file. They show that a folder may be written again. */
+/** The first words of the Compose file. They show that pgaf wrote the folder, and may overwrite it. */
 export const ownRouterMark = '# A router for the application, written by `pgaf connect --router`';
 
-/** The router for the application's own machine: its files by name, and where it listens. Its check logs in as the application. */
+/** The router for the application's own machine: its files by name, and where it listens. Its health check logs in as the application. */
 export type OwnRouter = {files: ReadonlyMap<string, string>; router: Router};
 
 export function ownRouter(
@@ -26,7 +26,7 @@ export function ownRouter(
   {nodes: places, database, user = anyUser, password = '', sslMode}: Handover,
   monitor: MonitorReading | undefined,
 ): Outcome<OwnRouter> {
-  // Addresses come from the monitor, and go into the files of HAProxy and of a shell.
+  // Accept only plain addresses, because they come from the monitor and are written into HAProxy's configuration and a shell file.
   const odd = places.find(({address}) => !/^[\w:][\w.:-]*$/.test(address));
   if (odd !== undefined) return bad('configuration', `a router cannot use the address ${JSON.stringify(odd.address)}`);
   if (!/^[\w.@-]+$/.test(database + user))

@@ -8,7 +8,7 @@ type AuditEnd = {lines: readonly AuditLine[]; broken: number; end: number};
 
 const blockBytes = 256 * 1024;
 
-/** Reads an audit log from its end, until a line is not wanted. A file that is not there has no lines. */
+/** Reads an audit log backwards from its end, until `isWanted` rejects a line. A missing file counts as empty. */
 export async function readAuditEnd(file: string, isWanted: (line: AuditLine) => boolean): Promise<Outcome<AuditEnd>> {
   const lines: AuditLine[] = [];
   let broken = 0;

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import {type AuditLine, withoutPasswords} from './audit-line.ts';
 
-/** One run of the audit log: its last line, and whether that records its end. */
+/** One run of an action in the audit log: the run's last line, and whether that line records the end of the run. */
 export type AuditEntry = {line: AuditLine; ended: boolean};
 
 const lineSchema: z.ZodType<AuditLine> = z.object({
@@ -59,7 +59,7 @@ export function parseAuditLine(text: string): AuditLine | undefined {
   }
 }
 
-/** The runs in the order in which they began, the newest last. The two lines of a run are one entry. */
+/** Merges the lines of the audit log into one entry for each run. The runs are in the order in which they began. */
 export function auditEntries(lines: readonly AuditLine[]): readonly AuditEntry[] {
   const entries = new Map<string, AuditEntry>();
   for (const line of lines) entries.set(line.id, {line, ended: line.event !== 'begin'});

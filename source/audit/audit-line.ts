@@ -19,10 +19,10 @@ export type AuditLine = {
   target: string | null;
   value: string | null;
   options: readonly string[];
-  /** The person asked to override failed checks. */
+  /** Whether the user asked to override failed checks. */
   forced: boolean;
   checks: readonly CheckRecord[];
-  /** `user` is the SSH user of the host. */
+  /** The commands of the run. In each step, `user` is the SSH user of the host. */
   steps: readonly (Pick<StepRun, 'host' | 'argv' | 'exitCode'> & {user: string | null; state: string})[];
   outcome: ActionOutcome['kind'] | null;
   message: string | null;
@@ -46,7 +46,7 @@ export type AuditPlace = {
   userOn(host: string): string | undefined;
 };
 
-/** What every line begins with: when, by whom, in which cluster. */
+/** The fields with which every audit line begins: the time, the operator and the cluster. */
 export function whoAndWhere(
   {operator, cluster, formation}: AuditPlace,
   now: number,
@@ -83,7 +83,7 @@ export function auditLine(run: ActionRun, id: string, place: AuditPlace, now: nu
   };
 }
 
-/** The line without the passwords that a person may have typed, in a command or in the value of an action. */
+/** Masks the passwords in an audit line. A user may have typed one in a command or in the value of an action. */
 export function withoutPasswords(line: AuditLine): AuditLine {
   const {title, target, value, options, checks, steps, message} = line;
   const masked = (text: string | null) => (text === null ? null : maskPasswords(text));

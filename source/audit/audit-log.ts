@@ -36,7 +36,7 @@ export function appendLine(file: string, line: AuditLine): Outcome<void> {
     mkdirSync(path.dirname(file), {recursive: true, mode: 0o700});
     const descriptor = openSync(file, 'a+', 0o600);
     try {
-      // A line that was cut off when the disk was full must not spoil this one.
+      // Start a new line if a full disk has cut off the last one. Otherwise this line would be unreadable too.
       const bytes = Buffer.from(`${endsALine(descriptor) ? '' : '\n'}${JSON.stringify(withoutPasswords(line))}\n`);
       if (writeSync(descriptor, bytes) !== bytes.length)
         return bad('internal', `${file} could not be written completely: is its disk full?`);

@@ -6,7 +6,7 @@ export type Operator = {
   /** SUDO_USER: the user who ran sudo to become `user`. */
   sudoUser: string | undefined;
   machine: string;
-  /** SSH_CONNECTION: from where this session came, `address port address port`. */
+  /** SSH_CONNECTION: the origin of the operator's SSH session, as `address port address port`. */
   sshConnection: string | undefined;
 };
 
@@ -16,7 +16,7 @@ export function thisOperator(environment: Readonly<Record<string, string | undef
   return {user: userName(), sudoUser, machine: os.hostname(), sshConnection};
 }
 
-/** `ann@bastion`, or `ann (root)@bastion` if ann became root with sudo. */
+/** Formats an operator as `ann@bastion`, or as `ann (root)@bastion` if ann became root with sudo. */
 export function operatorName({user, sudoUser, machine}: Operator): string {
   return `${sudoUser === undefined || sudoUser === user ? user : `${sudoUser} (${user})`}@${machine}`;
 }

@@ -22,14 +22,14 @@ import {verdictOf} from './verdict/verdict.ts';
 export type Assessed = {snapshot: Snapshot; assessment: Assessment; now: number};
 
 /**
- * What a snapshot means at `now` (this machine's clock, milliseconds): the verdict, one row a node, and the findings, worst first.
- * Pure; never throws. Ages are carried forward from the moment of each sample and never taken across two machines' clocks.
+ * Assesses a snapshot at `now`, in milliseconds of the local clock. Returns the verdict, one row for each node, and the findings, worst first. The
+ * function is pure and never throws. Ages count from the time of each sample, and never compare the clocks of two machines.
  */
 export function assess(snapshot: Snapshot, now: number): Assessment {
   return resultOf(assessInSteps(snapshot, now));
 }
 
-/** `assess` in steps, so that a key need not wait for the assessment of hundreds of nodes. */
+/** Does the work of `assess` in steps, so that a key press need not wait for the assessment of hundreds of nodes. */
 export function* assessInSteps(snapshot: Snapshot, now: number): Steps<Assessment> {
   const evidence = gatherEvidence(withMonitorBehindItsHost(withSilentHosts(snapshot, now)), now);
   yield;

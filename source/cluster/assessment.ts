@@ -5,7 +5,7 @@ import type {RouterAssessment} from './readings/router-reading.ts';
 import type {Move, Remedy} from './remedies/remedy.ts';
 import type {ReplicationState} from './replication-state.ts';
 
-/** What `assess` makes of a snapshot. */
+/** The result of `assess`: the verdict, the nodes and the findings of one snapshot. */
 export type Assessment = {
   verdict: Verdict;
   nodes: readonly NodeAssessment[];
@@ -19,16 +19,16 @@ export type Level = 'healthy' | 'degraded' | 'changing' | 'blocked' | 'down' | '
 
 export type Verdict = {
   level: Level;
-  /** Can the application write: proven yes, proven no, or not known. */
+  /** Whether the application can write. true and false are proven, and null means that it is not known. */
   writable: boolean | null;
-  /** One line in plain words: what is happening, since when, until when. */
+  /** One line in plain words that describes what is happening, since when, and for how much longer. */
   summary: string;
   primary: string | null;
   /** Seconds the present condition has lasted, by the monitor's clock; null when not known. */
   sinceSeconds: number | null;
-  /** How many more node failures leave writes possible; null when not known. */
+  /** How many more nodes can fail while writes stay possible. null if that is not known. */
   toleratesFailures: number | null;
-  /** Where the verdict comes from when it is not the monitor (`the nodes themselves`). */
+  /** What the verdict is based on, such as `the monitor` or `the nodes themselves`. */
   source: string;
   /** The change that is under way, such as a switchover. It can be present at any level. */
   change?: Change;
@@ -36,9 +36,9 @@ export type Verdict = {
   countdown?: Countdown;
   /** How long nobody could write, by the monitor's clock alone; absent while somebody can, or when not known. */
   noWritesSeconds?: number;
-  /** When writes are expected again without anybody's help; absent while they work, or when not known. */
+  /** Seconds until writes are expected to resume without help. Absent while writes work, or if the time is not known. */
   resumesInSeconds?: number;
-  /** false: the hosts are bare, and `pgaf bootstrap` can create the cluster; absent: there is one. */
+  /** False if the hosts are empty, so that `pgaf bootstrap` can create the cluster. Absent if a cluster exists. */
   isCreated?: boolean;
   /** In a formation of several groups: their number, how many are not healthy, and the worst group, which the other fields describe. */
   groups?: {total: number; unwell: number; worst: number};
@@ -49,7 +49,7 @@ export type Change = {
   kind: ChangeKind;
   /** The old primary. */
   from: string | null;
-  /** The node that takes over, or the one that the change is about. */
+  /** The node that takes over as the primary, or else the node that the change concerns. */
   to: string | null;
   /** Seconds since the change began, by the monitor's clock. */
   sinceSeconds: number | null;
@@ -61,11 +61,11 @@ export type Change = {
 
 export type ChangeKind = 'switchover' | 'failover' | 'maintenance' | 'settings' | 'join' | 'drop';
 
-/** One of the monitor's own timeouts that is running. */
+/** A timeout that is currently running on the monitor. */
 export type Countdown = {
   kind: 'failover' | 'demote-timeout';
   node: string;
-  /** 0 when it is due. For a failover an estimate: the monitor's health checks come in rounds. */
+  /** Seconds until the timeout expires, or 0 if it is due. For a failover this is an estimate, because health checks run periodically. */
   secondsLeft: number;
   text: string;
 };
@@ -82,7 +82,7 @@ export type Finding = {
   stops?: 'all' | 'some';
   title: string;
   evidence: readonly string[];
-  /** What to do, as a person reads it. */
+  /** The remedy as the text that the user reads. */
   remedy: string;
   /** The commands and actions that the remedy names, in their order. Absent if it names none. */
   moves?: readonly Move[];
@@ -107,7 +107,7 @@ export type NodeAssessment = {
   identified: boolean;
   reportedState: ReplicationState | null;
   assignedState: ReplicationState | null;
-  /** true when the two states come from the monitor now; false when they are old or from the node itself. */
+  /** True if the reported and assigned states come from a current reading of the monitor. False if they are old or come from the node. */
   statesCurrent: boolean;
   health: 'good' | 'bad' | 'unknown';
   writable: boolean | null;

@@ -1,4 +1,4 @@
-/** What a cluster is for, as far as pgaf has to know: changes in production are confirmed by typing a name. */
+/** The kind of environment that a cluster runs in. In production, the user confirms a change by typing a name. */
 type EnvironmentKind = 'production' | 'other' | 'unknown';
 
 const production = ['production', 'prod', 'prd', 'live', 'produktion', 'produccion', 'producao', 'produzione'];

@@ -1,16 +1,16 @@
 /**
- * What went wrong, in the words of the person who has to act. Every adapter (ssh, docker, monitor, postgres, configuration) turns its
- * errors into one of these; nothing past an adapter throws.
+ * An error, described for the user who has to act on it. Every adapter (ssh, docker, monitor, postgres, configuration) turns its errors into a
+ * `Problem`, so that no exception leaves an adapter.
  */
 export type Problem = {
   kind: ProblemKind;
-  /** One line: what happened, to what. No stack, no trailing full stop. */
+  /** One line that states what has failed. It has no stack trace and no full stop at the end. */
   message: string;
   /** A shorter message for a row of 80 columns, if the full one would lose its point there. The row shows the host's name before it. */
   brief?: string;
-  /** One line: what to do about it. */
+  /** One line that tells the user what to do about the problem. */
   remedy?: string;
-  /** The jump host that could not be reached on the way; the host behind it may be well. */
+  /** The jump host that could not be reached. The host behind it may be healthy. */
   jumpHost?: string;
   /** A host of the cluster that still gets answers from the monitor, although pgaf does not. */
   answers?: string;
@@ -19,7 +19,7 @@ export type Problem = {
 };
 
 export type ProblemKind =
-  // reaching a host
+  // Problems with reaching a host.
   | 'name-unknown'
   | 'refused'
   | 'timeout'
@@ -34,14 +34,14 @@ export type ProblemKind =
   | 'session-limit'
   | 'closed'
   | 'not-connected'
-  // docker on a host
+  // Problems with Docker on a host.
   | 'docker-missing'
   | 'docker-permission'
   | 'docker-down'
   | 'container-missing'
   | 'container-not-running'
   | 'command-failed'
-  // the monitor's database and the data nodes
+  // Problems with the monitor's database and the data nodes.
   | 'monitor-unknown'
   | 'monitor-refused'
   | 'monitor-authentication'
@@ -52,7 +52,7 @@ export type ProblemKind =
   | 'router-hangs'
   | 'no-free-connection'
   | 'query'
-  // pgaf itself
+  // Problems of pgaf itself.
   | 'configuration'
   | 'cancelled'
   | 'internal';
@@ -82,7 +82,7 @@ export function errorText(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Whether a file could not be read because there is none. */
+/** Whether an error means that a file does not exist. */
 export function isMissing(error: unknown): boolean {
   return error instanceof Error && 'code' in error && (error.code === 'ENOENT' || error.code === 'ENOTDIR');
 }

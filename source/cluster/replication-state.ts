@@ -26,12 +26,12 @@ export const replicationStates = [
 
 export type ReplicationState = (typeof replicationStates)[number];
 
-/** A state that this version does not know (a newer monitor) reads as `unknown`. */
+/** Parses the state of a node. A state that only a newer monitor has becomes `unknown`. */
 export function parseReplicationState(text: string): ReplicationState {
   return replicationStates.find(state => state === text) ?? 'unknown';
 }
 
-/** States in which the monitor counts on this node for writes (CanTakeWrites, node_metadata.c). */
+/** Whether the monitor expects a node in this state to accept writes (CanTakeWrites in node_metadata.c). */
 export function canTakeWrites(state: ReplicationState): boolean {
   return ['single', 'primary', 'wait_primary', 'join_primary', 'apply_settings'].includes(state);
 }

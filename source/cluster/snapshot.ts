@@ -11,30 +11,30 @@ import type {Sample} from './sample.ts';
 import type {SessionsReading} from './sessions/session.ts';
 import type {SetupReading} from './setup/setup-reading.ts';
 
-/** Everything known at one moment, immutable: what the screens and rules read. `assess` turns it into a verdict. */
+/** Everything that pgaf knows about a cluster at one moment. It is immutable. The screens read it, and `assess` turns it into a verdict. */
 export type Snapshot = {
   cluster: ClusterIdentity;
   hosts: readonly HostSnapshot[];
   monitor: Sample<MonitorReading> | undefined;
   /** The monitor's events, newest last. The console limits their number. */
   events: readonly ClusterEvent[];
-  /** Newest last: what the monitor said on its `log` channel and in NOTICEs; some reasons appear nowhere else. */
+  /** The monitor's messages from its `log` channel and from NOTICEs, newest last. Some reasons for its decisions appear nowhere else. */
   monitorMessages: readonly MonitorMessage[];
-  /** Why the monitor cannot connect to nodes that report to it. Only asked while there is such a node. */
+  /** Why the monitor cannot connect to nodes that report to it. pgaf tests these connections only while such a node exists. */
   refusals?: readonly Refusal[];
-  /** When the newest backup on this machine was taken, in milliseconds since 1970; null: there is none. Absent: nobody has looked. */
+  /** When the newest local backup was taken, in milliseconds since 1970. null if there is none. Absent if pgaf has not checked. */
   newestBackup?: number | null;
-  /** More about the backups on this machine, if there is one. */
+  /** Details of the backups on this machine. Present only if there is a backup. */
   localBackups?: LocalBackups | undefined;
-  /** Only while the primary archives its WAL, and only where somebody looks for local backups. */
+  /** The backups in the WAL archive. Read only while the primary archives its WAL, and only if pgaf also checks for local backups. */
   archiveBackups?: Sample<ArchiveBackups> | undefined;
   /** The configuration has no receiver for messages about incidents. */
   hasNoReceiver?: true;
   /** The operator whose pgaf acts on the cluster now, on any machine. Only `pgaf serve` reads it. */
   lockedBy?: string | undefined;
-  /** The last login with the address of the application, where the configuration has one. */
+  /** The result of pgaf's last login at the application's address, if the configuration has such an address. */
   login?: Sample<LoginAttempt>;
-  /** Only in a console, while its probe fails. */
+  /** The failure of the console's write probe (`:probe`). Present only while the probe fails. */
   probe?: ProbeFailure;
   /** The clock of a simulated cluster. Absent on a real cluster, which uses the local clock. */
   time?: ClusterTime;
@@ -63,18 +63,18 @@ export type HostSnapshot = {
   node: {container: string; port: number} | undefined;
   monitor: {container: string; port: number} | undefined;
   router?: {container: string; port: number; readPort: number};
-  /** Where the router sends. Absent until its container runs. */
+  /** The nodes to which the host's router sends connections. Absent until the router's container runs. */
   routing?: Sample<RouterReading> | undefined;
   /** The SSH connection to the host. Undefined while the first attempt is still under way. */
   link: Sample<HostLink> | undefined;
   containers: Sample<readonly Container[]> | undefined;
-  /** Which node the configured container is, by its own files. Absent until they were read. */
+  /** Which node the configured container is, according to the files in it. Absent until pgaf has read those files. */
   identity?: Sample<NodeIdentity>;
-  /** psql inside the configured node's container. */
+  /** The answer of psql inside the configured node's container. */
   postgres: Sample<PostgresReading> | undefined;
   /** The catalog reading, which the node's psql session makes every few seconds. */
   seldom?: Sample<SeldomReading>;
-  /** The sessions of the configured node, and of the monitor. Only read while somebody looks at them. */
+  /** The sessions of the configured node, and of the monitor. pgaf reads them only while the user views them. */
   nodeSessions?: Sample<SessionsReading> | undefined;
   monitorSessions?: Sample<SessionsReading> | undefined;
   /** How the configured node, and the monitor, are set up. Read after a change, and before an action. */
@@ -83,18 +83,18 @@ export type HostSnapshot = {
   /** The disks below the configured node, and below the monitor, as their containers see them. */
   nodeDisk: Sample<DiskReading> | undefined;
   monitorDisk: Sample<DiskReading> | undefined;
-  /** The last errors in PostgreSQL's own log. Only read while the server is down, or a standby that receives nothing. */
+  /** The last errors in PostgreSQL's own log. pgaf reads them only while the server is down, or is a standby that receives no WAL. */
   serverErrors?: Sample<readonly string[]> | undefined;
 };
 
-/** Which node a container is: what the keeper's state file and PostgreSQL's control file in it say. */
+/** Which node a container is, according to the keeper's state file and PostgreSQL's control file. */
 export type NodeIdentity = {
-  /** The monitor's number for the node. undefined: there is no keeper's state, as before a node has registered. */
+  /** The monitor's id for the node. Undefined if the keeper has no state file, as before the node has registered. */
   nodeId: number | undefined;
   systemIdentifier: string | undefined;
-  /** Whether its PostgreSQL runs, and accepts writes, at that moment. */
+  /** The role of the container's PostgreSQL at the time when the identity was read. */
   role: 'primary' | 'standby' | 'stopped';
-  /** What the keeper's configuration calls the node; some versions leave it out where nobody has given a name. */
+  /** The node's name in the keeper's configuration. Some versions leave it out if nobody has named the node. */
   name?: string;
 };
 
@@ -117,7 +117,7 @@ export type Container = {
   finishedAt: number | undefined;
   outOfMemory: boolean;
   health: 'starting' | 'healthy' | 'unhealthy' | undefined;
-  /** `no`, `always`, `unless-stopped`, `on-failure`. */
+  /** Docker's restart policy: `no`, `always`, `unless-stopped` or `on-failure`. */
   restartPolicy?: string;
   making?: ContainerMaking;
   /** The user and PGDATA that `docker exec` needs for psql and pg_autoctl in this container. Absent if it needs neither. */
@@ -138,7 +138,7 @@ export type Container = {
 export type ContainerMaking = {
   /** What the container runs: `pg_autoctl create postgres … --run`, `pg_autoctl run`, or a script of its own. */
   command: 'create' | 'run' | 'other';
-  /** PGDATA. */
+  /** The value of PGDATA in the container. */
   dataDirectory: string | undefined;
   /** The container's network, in the form that `docker run --network` accepts. */
   network: string;
@@ -151,18 +151,18 @@ export type MonitorReading = {
   version: string;
   /** The monitor's clock, milliseconds since 1970. */
   serverTime: number;
-  /** Seconds since the monitor's PostgreSQL started: nobody is judged unhealthy during the start-up grace period. */
+  /** Seconds since the monitor's PostgreSQL started. The monitor treats no node as unhealthy during its start-up grace period. */
   uptimeSeconds: number;
   formation: {name: string; kind: string; databaseName: string; numberSyncStandbys: number};
-  /** What the monitor asks of the primary of group 0; '' means asynchronous. */
+  /** The value that the monitor assigns to the primary of group 0. An empty text means asynchronous replication. */
   synchronousStandbyNames: string;
   settings: MonitorSettings;
   nodes: readonly MonitorNode[];
   /** Nodes of other formations. */
   elsewhere?: readonly {id: number; formation: string}[];
-  /** Connections of clients, and how many there may be without those for superusers. */
+  /** The used and the allowed number of client connections, without those that are reserved for superusers. */
   connections?: {used: number; allowed: number};
-  /** The table of its events, as its statistics estimate it. */
+  /** The size of the monitor's event table, as estimated by PostgreSQL's statistics. */
   eventTable?: {rows: number; bytes: number};
 };
 
@@ -202,10 +202,10 @@ export type MonitorNode = {
   reportedState: ReplicationState;
   assignedState: ReplicationState;
   postgresRunning: boolean;
-  /** `reportedrepstate`: on the primary the best sync_state of its standbys. */
+  /** The column `reportedrepstate`. On the primary, it is the best sync_state among the standbys. */
   replicationState: string;
   timeline: number;
-  /** On the primary the flush position, on a standby the received one; undefined while PostgreSQL is stopped. */
+  /** The flush LSN on the primary, or the received LSN on a standby. Undefined while PostgreSQL is stopped. */
   lsn: Lsn | undefined;
   health: 'good' | 'bad' | 'unknown';
   candidatePriority: number;
@@ -233,13 +233,13 @@ export type ClusterEvent = {
   description: string;
 };
 
-/** What the monitor said; `at` is this machine's clock. */
+/** A message of the monitor. `at` is a time of the local clock. */
 export type MonitorMessage = {at: number; text: string};
 
 /** One reading of psql inside a data node's container. */
 export type PostgresReading = {
   inRecovery: boolean;
-  /** `default_transaction_read_only` of the whole server: on while a promoted standby waits for the old primary's fence. */
+  /** `default_transaction_read_only` of the whole server. It is on while a promoted standby waits for the old primary to stop. */
   readOnly: boolean;
   timeline: number;
   systemIdentifier: string | undefined;
@@ -253,13 +253,13 @@ export type PostgresReading = {
   /** Standby: seconds since the last replayed transaction's commit; grows when the primary is idle. */
   replayAgeSeconds: number | undefined;
   replayPaused: boolean;
-  /** Standby: is a WAL receiver streaming, and from whom. */
+  /** On a standby: the status of the WAL receiver, and the host that it streams from. */
   receiverStatus: string | undefined;
   receiverHost: string | undefined;
   /** Standby: seconds since the last message of the primary. */
   receiverSilentSeconds?: number;
   synchronousStandbyNames: string;
-  /** Primary: one row a connected standby. */
+  /** On a primary: one row of pg_stat_replication for each connected standby. */
   replication: readonly ReplicationRow[];
   slots: readonly ReplicationSlot[];
   /** Backends whose commit waits for a synchronous standby (wait_event SyncRep). */
@@ -279,12 +279,12 @@ export type PostgresReading = {
   startedAt: number;
 };
 
-/** What `df` and `du` say in a container, and other facts that change slowly. Bytes. */
+/** The results of `df` and `du` in a container, in bytes, and other facts that change slowly. */
 export type DiskReading = ContainerChecks & {
-  /** The filesystem of PGDATA; that of pg_wal as well, when it has one of its own. */
+  /** The filesystem of PGDATA, and the filesystem of pg_wal if that is a different one. */
   filesystems: readonly Filesystem[];
   walBytes: number | undefined;
-  /** PGDATA's log folder. */
+  /** The size of the log folder in PGDATA. */
   logBytes: number | undefined;
   /** Names of copies that pg_basebackup left in the backup folder beside PGDATA. */
   leftovers: readonly string[];
@@ -316,7 +316,7 @@ export type ReplicationSlot = {
   /** For a logical slot: its output plugin and its database. */
   plugin?: string;
   database?: string;
-  /** `lost`: the WAL that its reader needs is gone. */
+  /** The slot's wal_status. `lost` means that PostgreSQL has removed WAL that the slot's consumer needs. */
   walStatus?: string;
   /** For an inactive slot: the retained WAL in the readings of the last minutes, oldest first. `at` is a time of the local clock. */
   trend?: readonly {at: number; bytes: number}[];

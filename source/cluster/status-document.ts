@@ -4,7 +4,7 @@ import {formatLsn} from './lsn.ts';
 import {current, latest, problemOf} from './sample.ts';
 import type {Snapshot} from './snapshot.ts';
 
-/** The document of `pgaf status --json`: its field names are a promise. `takenAt` in milliseconds since 1970. */
+/** The output of `pgaf status --json`. Programs rely on its field names, so they must not change. `takenAt` is in milliseconds since 1970. */
 export function statusDocument(snapshot: Snapshot, assessment: Assessment, takenAt: number) {
   const {verdict} = assessment;
   const monitorHost = snapshot.hosts.find(host => host.monitor !== undefined);

@@ -7,7 +7,7 @@ import type {HostConnection} from '../ssh/host-connection.ts';
 import {type JsonObject, number, parseJson, record, records, text} from '../text/json.ts';
 import {findServingServer} from './serving-server.ts';
 
-/** The exit status of the script where archive_command does not call pgBackRest. */
+/** The exit status of the script if archive_command does not call pgBackRest. */
 const withoutStatus = 20;
 
 /**
@@ -58,7 +58,7 @@ export async function readArchiveBackups(
   return bad('command-failed', `pgbackrest info failed in ${container}: ${reason || 'no answer'}`, {detail: stderr});
 }
 
-/** The status of a stanza that pgBackRest could not read. It exits with 0 then, and lists no backup. */
+/** The status code of a stanza that pgBackRest could not read. pgBackRest then exits with 0, and lists no backup. */
 const unreadStatus = 99;
 
 /** Parses the output of `archiveScript`. Only a backup of the database with this system identifier counts. */
@@ -66,7 +66,7 @@ export function parseArchiveBackups(output: string): Outcome<ArchiveBackups> {
   const [identifier = '', ...lines] = output.split('\n');
   // pgBackRest may print a warning first.
   const stanzas = records(parseJson(lines.find(line => line.startsWith('[')) ?? ''));
-  // JSON has the identifier as a number, which loses its last digits. Both sides lose the same ones.
+  // The system identifier is a JSON number, which loses its last digits when parsed. Both sides of the comparison lose the same digits.
   const isOurs = (database: JsonObject) => database['system-id'] === Number(identifier);
   const stanza = stanzas.length === 1 ? stanzas[0] : stanzas.find(({db}) => records(db).some(isOurs));
   const name = text(stanza?.name);

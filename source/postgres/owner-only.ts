@@ -1,7 +1,7 @@
 import type {ContainerOwner} from '../docker/container-owner.ts';
 import {dataScript} from '../docker/data-directory.ts';
 
-/** The first word of the line that says who owns PGDATA, and where it is. */
+/** The first word of the output line that gives the owner and the path of PGDATA. */
 export const ownerMark = 'pgaf_owner';
 
 /** The start of a script that has to run as the owner of PGDATA (`data`). Run as another user, the script prints the owner and exits. */

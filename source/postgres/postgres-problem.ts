@@ -2,7 +2,7 @@ import type {Problem} from '../cluster/problem.ts';
 import {dockerProblem} from '../docker/docker-problem.ts';
 import {waitsForSessions} from './serving-server.ts';
 
-/** Why psql in a container ended. `stderr` holds docker's words, or psql's. */
+/** How psql in a container ended. `stderr` holds the error message of Docker or of psql. */
 type PsqlEnd = {
   exitCode: number | null;
   stderr: string;
@@ -58,7 +58,7 @@ export function postgresProblem(end: PsqlEnd): Problem {
       `check the log: ${end.docker.join(' ')} logs --tail 50 ${container}`,
     );
   }
-  // The kernel accepts the connection for a PostgreSQL that hangs.
+  // A hung PostgreSQL causes a timeout and not a refusal, because the kernel still accepts the connection.
   if (/timeout expired/i.test(stderr))
     return problem(
       'timeout',

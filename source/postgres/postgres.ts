@@ -28,9 +28,9 @@ export type PostgresOptions = {
   container: string;
   /** The port of PostgreSQL as the container sees it. */
   port: number;
-  /** Default: postgres. */
+  /** The database to connect to. The default is `postgres`. */
   database?: string;
-  /** PGDATA, where the configuration has it. */
+  /** PGDATA, if the configuration sets it. */
   pgdata?: string | undefined;
   clock: AdapterClock;
   schedule?: PollSchedule;
@@ -62,7 +62,7 @@ const firstAnswerMs = 8000;
 const answersPerSpace = 4;
 /** The catalog statement (`askSeldom`) runs after the first answer, and then after every fifth. */
 const answersPerSeldom = 5;
-/** Rounds are some seconds apart, and the catalog reading must stay current. */
+/** An idle cluster is polled only every few seconds. Its catalog statement runs after every third answer, so that the reading stays current. */
 const roundsPerSeldom = 3;
 
 /** The psql command that prints the free disk space and the number of processes that the kernel has killed. */
@@ -81,10 +81,9 @@ type Aside = {
 };
 
 /**
- * Watches the PostgreSQL of one container: one long-lived psql in it, asked once a second, one question at a time, each with a deadline.
- * When psql ends or does not answer, the sample says why, and psql is started again with back-off. At each start the container says first
- * which node it is and how much room its disk has, also when its PostgreSQL is down. Where the container's user does not own PGDATA, psql is
- * started again as the owner, once.
+ * Watches the PostgreSQL of one container through one long-lived psql. It sends one query a second, never two at once, each with a deadline. When psql
+ * ends or does not answer, the sample gives the reason, and psql is started again with back-off. At each start, the container first reports which node
+ * it is and its free disk space, even if PostgreSQL is down. If the container's user does not own PGDATA, psql is started again once, as the owner.
  */
 export function watchPostgres(
   options: PostgresOptions,
@@ -103,7 +102,7 @@ export function watchPostgres(
   let timer: NodeJS.Timeout | undefined;
   let silent: Problem | undefined;
   let owner: ContainerOwner | undefined;
-  /** psql was started as somebody else than the owner, and has to be started again. */
+  /** Whether psql was started as another user than the owner of PGDATA, and has to be started again. */
   let isOther = false;
   /** The calls of `ask` that wait for their lines, the oldest first. */
   const questions: ((answer: Outcome<readonly string[]>) => void)[] = [];
@@ -265,8 +264,8 @@ ${findServingServer}
 exec psql "$@"`.trim();
 
 /**
- * psql over the container's own socket, as the owner of PGDATA and its role of the same name. The container's environment may set PGUSER
- * for pg_autoctl: an empty one means libpq's default. `script` starts psql with its arguments.
+ * The command that runs psql over the container's own socket, as the owner of PGDATA and with the role of the same name. PGUSER is emptied to get
+ * libpq's default, because the container may set it for pg_autoctl. `script` starts psql with its arguments.
  */
 export function psqlArgv(
   options: Omit<PostgresOptions, 'host'>,

@@ -1,7 +1,7 @@
 import {dataScript} from '../docker/data-directory.ts';
 import {findServingServer} from './serving-server.ts';
 
-/** The first word of each answer; number of the request, exit status and what psql printed follow. */
+/** The first word of each answer of the probe. The number of the request, the exit status and psql's output follow it. */
 export const probeMark = 'pgaf_probe';
 
 /** The probe prints this word instead of an LSN if the transaction is read-only. PostgreSQL itself would accept the logical message. */
@@ -13,12 +13,12 @@ export const readOnlyAnswer = 'read-only';
 export const probeStatement = `select case current_setting('transaction_read_only') when 'on' then '${readOnlyAnswer}' else pg_logical_emit_message(true, 'pgaf', '')::text end`;
 
 /**
- * Makes one commit for each line that it reads, each in a session of its own. Its arguments: seconds, port, database, statement. The wait for a
- * standby has no timeout in PostgreSQL, and continues when psql is killed. So psql is interrupted when the time is over: it asks the server to
- * cancel, which ends the wait and the session.
+ * A script that commits once for each line of its input, each time in a new session. Its arguments are seconds, port, database and statement.
+ * PostgreSQL waits for a standby without a timeout, even after psql is killed. So the script interrupts psql when the time is over, and psql's cancel
+ * request ends the wait and the session.
  *
- * It does not stay where it could get the process number that a killed PostgreSQL left in its pid file: pg_autoctl would take it for PostgreSQL, and
- * start none.
+ * The script exits if it could get the process ID that a killed PostgreSQL left in its pid file. pg_autoctl would mistake that process for
+ * PostgreSQL, and would not start the server.
  */
 export const probeScript = `
 ${dataScript}

@@ -43,7 +43,7 @@ type NodeListeners = {
   postgres(sample: Sample<PostgresReading>): void;
   seldom(sample: Sample<SeldomReading>): void;
   setup(sample: Sample<SetupReading>): void;
-  /** The errors in the log of a server that is down or does not stream. It is called before `disk`, which is always the last call. */
+  /** Called with the log errors of a server that is down or does not stream. This call comes before `disk`, which is always the last one. */
   errors(sample: Sample<readonly string[]>): void;
   disk(sample: Sample<DiskReading>): void;
 };

@@ -1,14 +1,14 @@
 import {waitsForLock} from './clients/clients-queries.ts';
 
-/** The name of the prepared statement; its only parameter is the number of the request, which comes back in front of the answer. */
+/** The name of the prepared statement. Its only parameter is the number of the request, which the answer repeats at its start. */
 export const statementName = 'pgaf_reading';
 
-/** What stands in front of an answer, so that nothing else that psql prints can be taken for one. */
+/** The first word of every answer, so that no other output of psql is mistaken for an answer. */
 export const answerMark = 'pgaf_answer';
 
 const isWaiting = `${waitsForLock} and backend_type = 'client backend' and query_start < clock_timestamp() - interval '5 s'`;
 
-/** Whether the whole server is read-only, given that this session is. If its role or database sets the parameter, the files decide. */
+/** Whether the whole server is read-only, given that this session is. If the session's role or database sets the parameter, the files decide. */
 export const readOnlyOfServer = `
 select case when s.source not in ('global', 'database', 'user', 'database user') or (
          select f.setting::bool from pg_file_settings f where lower(f.name) = s.name and f.applied order by f.seqno desc limit 1)
@@ -16,8 +16,8 @@ select case when s.source not in ('global', 'database', 'user', 'database user')
   from pg_settings s where s.name = 'default_transaction_read_only'`;
 
 /**
- * One reading of a server, primary or standby, as one line: mark, number, JSON. Functions that fail in recovery stand behind a CASE. The
- * control file lags behind after a promotion, so the timeline comes from where the WAL is written (primary) or received (standby).
+ * Reads a primary or standby, and prints one line with the mark, the request number and JSON. A CASE guards the functions that fail in recovery. The
+ * control file lags behind after a promotion, so the timeline comes from the WAL that is being written (primary) or received (standby).
  */
 const query = `
 select '${answerMark} ' || $1 || ' ' || json_build_object(
@@ -76,7 +76,7 @@ from (select pg_is_in_recovery() as in_recovery,
              extract(epoch from clock_timestamp() - min(query_start) filter (where ${isWaiting})) as longest_lock_wait
         from pg_stat_activity) a`;
 
-/** Sent once after psql starts, as one line. */
+/** The line that prepares the query. pgaf sends it once after psql has started. */
 export const prepareStatement = `prepare ${statementName}(bigint) as ${query.replaceAll(/\s+/g, ' ').trim()};\n`;
 
 /** The line that runs the prepared statement. pgaf sends it to psql at every poll. */

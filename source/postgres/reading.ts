@@ -4,7 +4,7 @@ import type {PostgresReading, ReplicationRow, ReplicationSlot} from '../cluster/
 import {type JsonObject, number, parseJsonObject, record, text} from '../text/json.ts';
 import {answerMark} from './reading-query.ts';
 
-/** The number and the reading in a line that psql printed; undefined for any other line. */
+/** Parses the request number and the reading from a line of psql's output. Returns undefined for any other line. */
 export function parseAnswer(line: string): {request: number; reading: PostgresReading} | undefined {
   const match = /^(\S+) (\d+) (\{.*\})$/.exec(line);
   if (match === null || match[1] !== answerMark) return undefined;
@@ -94,7 +94,7 @@ function parseSlot(row: JsonObject): ReplicationSlot {
   };
 }
 
-/** pg_auto_failover names a standby's connection and its slot after its id. */
+/** Extracts the node id from the name of a standby's connection or slot, which pg_auto_failover names after that id. */
 function nodeIdIn(name: string): number | undefined {
   const id = /^pgautofailover_standby_(\d+)$/.exec(name)?.[1];
   return id === undefined ? undefined : Number(id);

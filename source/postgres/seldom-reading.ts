@@ -15,7 +15,7 @@ const parts: Readonly<Record<string, string>> = {
 
 const fields = Object.entries(parts).map(([name, query]) => `'${name}', (${query})`);
 
-/** It hides the view of that name, so that all queries share one pass through the sessions. */
+/** This CTE shadows the view pg_stat_activity, so that all queries share one pass through the sessions. */
 const activity = 'with pg_stat_activity as (select * from pg_catalog.pg_stat_activity)';
 
 /** All queries as a single statement on one line, so that one statement_timeout limits them all. */
@@ -25,7 +25,7 @@ export const seldomStatement =
 /** The input that runs `seldomStatement` in the long-lived psql. An error, as from a locked catalog, must not end that psql. */
 export const askSeldom = `\\set ON_ERROR_STOP off\n${seldomStatement}\n\\set ON_ERROR_STOP on\n`;
 
-/** The reading in a line that psql printed; undefined for any other line. */
+/** Parses the catalog reading from a line of psql's output. Returns undefined for any other line. */
 export function parseSeldom(line: string): SeldomReading | undefined {
   const row = line.startsWith(`${seldomMark} `) ? parseJsonObject(line.slice(seldomMark.length)) : undefined;
   return row && {setupStamp: text(row.setup_stamp) ?? '', clients: parseClients(row)};

@@ -37,7 +37,7 @@ type LogPlace = {
   clock: AdapterClock;
 };
 
-/** The last errors in the log of a server; undefined: it cannot be read. */
+/** Reads the last errors in the log of a server. The result is undefined if the log cannot be read. */
 export async function readServerErrors(
   {host, docker, container, pgdata, clock}: LogPlace,
   signal: AbortSignal,

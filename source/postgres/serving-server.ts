@@ -2,16 +2,16 @@
 export const waitsForSessions = 'PostgreSQL waits until every session has ended';
 
 /**
- * Shell lines that set PGHOST to where the PostgreSQL of `data` takes connections, and end the script with status 2 while it serves nobody.
+ * Shell lines that set PGHOST to where the PostgreSQL of `data` accepts connections. They exit with status 2 while that server serves no clients.
  *
- * When a primary was killed and comes back, pg_autoctl first runs PostgreSQL for itself, without TCP, to recover. Then it stops it in the way that
- * waits for every session (SIGTERM). One session of ours would keep the node from coming back for as long as it is open.
+ * When a killed primary comes back, pg_autoctl first runs PostgreSQL without TCP to recover. It then stops PostgreSQL with SIGTERM, which waits for
+ * every session. So an open session of pgaf would keep the node from coming back.
  *
- * PostgreSQL writes its process into line 1 of its pid file, the folder of its socket into line 5, its TCP address into line 6, and
- * "stopping" into line 8. Without a socket it is asked on loopback. Where PGDATA cannot be read, psql finds out.
+ * The pid file has the process ID in line 1, the socket folder in line 5, the TCP address in line 6, and "stopping" in line 8. A server without a
+ * socket is reached on the loopback. If PGDATA cannot be read, psql simply tries to connect.
  *
- * psql connects as the role of the owner of PGDATA. A standby may have another owner than the server that it was copied from, and then there is no
- * such role: PGUSER becomes the one that pg_autoctl itself connects as, which its configuration has.
+ * psql connects with the role that is named after the owner of PGDATA. That role is missing on a standby with another owner than the server that it
+ * was copied from. PGUSER is then set to the role from pg_autoctl's configuration.
  */
 export const findServingServer = `
 pid=$data/postmaster.pid

@@ -8,7 +8,7 @@ import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
 import {postgresProblem} from './postgres-problem.ts';
 import {probeMark, probeScript, probeStatement, readOnlyAnswer} from './probe-script.ts';
 
-/** Whether a commit got through, with the time it took in the container; or why it did not. */
+/** The result of one commit of the probe: its latency inside the container, or the reason why it failed. */
 export type ProbeAnswer = {latencyMs: number} | {problem: Problem};
 
 export type ProbeOptions = {
@@ -81,7 +81,7 @@ export function probeWrites(options: ProbeOptions, listener: (answer: ProbeAnswe
   };
 }
 
-/** What psql printed, as an answer. */
+/** Turns the exit status and the output of psql into the result of one commit of the probe. */
 export function probeAnswerOf(end: Parameters<typeof postgresProblem>[0]): ProbeAnswer {
   const {exitCode, stderr: text, container, host} = end;
   const place = `PostgreSQL in ${container} on ${host}`;

@@ -7,7 +7,7 @@ import {text} from 'node:stream/consumers';
 import {errorText} from '../cluster/problem.ts';
 import {withinMs} from '../scheduling/timer.ts';
 
-/** `unknown`: the state folder allows no claim. The watch then runs without one. */
+/** The result of claiming a cluster for this `pgaf serve`. `unknown` means that the state folder allows no claim, so the watch runs without one. */
 export type Claim = {kind: 'held'; release(): void} | {kind: 'taken'; by: string} | {kind: 'unknown'; why: string};
 
 /** The longest path of a socket on macOS. Linux allows a few more bytes. */
@@ -44,7 +44,7 @@ export async function claimCluster(stateFolder: string, cluster: string): Promis
   }
 }
 
-/** The number of the process that watches a cluster, or `?` if it does not answer. Undefined if there is none. */
+/** The ID of the process that watches a cluster, or `?` if that process does not answer. Undefined if no process watches the cluster. */
 export async function claimant(stateFolder: string, cluster: string): Promise<string | undefined> {
   const socket = connect(socketOf(stateFolder, cluster));
   try {

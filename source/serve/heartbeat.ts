@@ -2,14 +2,14 @@ import {type Address, placeName, readAddress, type Variables} from '../config/re
 import {call, type DeliveryFailure} from './messages/transport.ts';
 
 type HeartbeatEnvironment = {
-  /** Why the watch does not work. Undefined while it works. */
+  /** The reason why `pgaf serve` cannot watch its clusters properly. Undefined while it can. */
   flaw(): string | undefined;
   variables: Variables;
   log(line: string): void;
 };
 
 const everyMs = 60_000;
-/** The pause after a call that has failed or was left out. */
+/** The pause after a heartbeat that has failed or was skipped. */
 const againMs = 5000;
 
 /** Calls an address once a minute while the watch works. Returns a function that stops it. */

@@ -13,11 +13,11 @@ import {type ClusterWatch, type WatchEnvironment, watchCluster} from './watch-cl
 
 /** A cluster that `pgaf serve` watches. */
 export type ServedCluster = {
-  /** With its hosts resolved. */
+  /** The cluster's configuration, with its hosts resolved. */
   configuration: ClusterConfiguration;
   /** The newest snapshot and its assessment, from memory. Undefined until every source has answered or failed once. */
   present(): Assessed | undefined;
-  /** Tells the receivers about a problem outside the verdict, such as a failed backup. `undefined` says that this topic is well again. */
+  /** Notifies the receivers of a problem outside the verdict, such as a failed backup. `undefined` means that the topic's problem is over. */
   alarm(topic: string, problem: Problem | undefined): void;
   /** Prints a line about this cluster to the log of the service. */
   log(line: string): void;
@@ -34,7 +34,7 @@ export type Service = {
   clusters(): readonly ServedCluster[];
   /** Watches these clusters from now on. A cluster whose configuration is unchanged keeps its connections. Changes nothing if another `pgaf serve` watches one of them. */
   use(clusters: readonly ClusterConfiguration[]): Promise<Outcome<void>>;
-  /** Why an incident might go untold now. Undefined while the watch works. */
+  /** The reason why an incident might not be reported now. Undefined while watching and delivery work. */
   flaw(): string | undefined;
   close(): Promise<void>;
 };
@@ -47,11 +47,11 @@ type Running = {
   close(): Promise<void>;
 };
 
-/** A timer can end up to a millisecond early. */
+/** A tick is scheduled this long after the full second, because a timer can fire up to a millisecond early. */
 const pastSecondMs = 2;
-/** Up to this many clusters are polled every second, also while they are well. */
+/** With at most this many clusters, each one is polled every second even while it is healthy. */
 const fewClusters = 10;
-/** The watch does not work if it has no assessment for this long, or if no receiver takes a message for this long. */
+/** The watch counts as broken if the last assessment is older than `staleMs`, or a message is undelivered for `undeliveredSeconds`. */
 const staleMs = 30_000;
 const undeliveredSeconds = 300;
 
@@ -61,13 +61,13 @@ export function startService(given: ServiceEnvironment): Service {
   /** The function that releases the claim on each cluster. */
   const claims = new Map<string, () => void>();
 
-  // The sources are polled just before each full second.
+  // Tick just after each full second, because the sources are polled just before it.
   const nextTick = () => setTimeout(tick, 1000 - (environment.now() % 1000) + pastSecondMs);
   let timer = nextTick();
   let second = 0;
   function tick(): void {
     second += 1;
-    // The rounds of the clusters begin in different seconds.
+    // Offset each cluster by its index, so that the clusters are not all polled in the same second.
     for (const [place, each] of running.entries()) each.tick(second + place, running.length > fewClusters);
     timer = nextTick();
   }

@@ -9,7 +9,7 @@ export type RunProgram = (
 
 type Starting = {
   run: RunProgram;
-  /** The number of the process that watches the clusters now. */
+  /** The ID of the process that watches the clusters now. */
   watcher(): Promise<string | undefined>;
   sleep(ms: number): Promise<void>;
 };

@@ -4,11 +4,11 @@ export const unitName = 'pgaf.service';
 export const ownMark = '# Written by `pgaf serve --install`';
 
 export type UnitParts = {
-  /** `system`: systemd starts it as root. `user`: the user's own instance of systemd starts it. */
+  /** `system`: the system's systemd starts the unit as root. `user`: the user's own instance of systemd starts the unit. */
   scope: 'system' | 'user';
   argv: readonly string[];
   directory: string;
-  /** The file with the variables. They include secrets, and everybody can read a unit. */
+  /** The file with the environment variables. They are not in the unit, because they include secrets and every user can read a unit. */
   variablesFile: string;
 };
 
@@ -19,7 +19,7 @@ export function unitText({scope, argv, directory, variablesFile}: UnitParts): st
     `${ownMark}, which replaces this file. For changes of your own, use \`systemctl edit\`.`,
     '[Unit]',
     'Description=pgaf: watches PostgreSQL clusters and sends messages about incidents',
-    // The systemd of a user does not have this target.
+    // A user's instance of systemd has no network-online.target.
     ...(isSystem ? ['Wants=network-online.target', 'After=network-online.target'] : []),
     'StartLimitIntervalSec=0',
     '',

@@ -26,9 +26,9 @@ export type ClusterWatch = {
 
 /** The pause before pgaf looks again for containers whose names were unclear. */
 const againMs = 60_000;
-/** A cluster at rest is polled in the first second of a round, and assessed a second later. A longer round would make its readings count as old. */
+/** An idle cluster is polled once in this many seconds, and assessed a second later. With a longer interval, its readings would count as old. */
 const roundSeconds = 3;
-/** A cluster rests after it has been well for this long, without news. */
+/** A cluster counts as idle, and is polled less often, after it has been healthy without news for this many seconds. */
 const calmSeconds = 10;
 
 /** Watches one cluster with the watchers of the console. `see` gets nothing until every source has answered or failed once. */
@@ -43,7 +43,7 @@ export function watchCluster(
   let timer: NodeJS.Timeout | undefined;
   let isWell = true;
   let calmFor = 0;
-  /** Undefined while the cluster does not rest. */
+  /** The second in which the current polling round began. Undefined while the cluster is not idle. */
   let round: number | undefined;
   let closed = false;
 
@@ -56,7 +56,7 @@ export function watchCluster(
       isWell = stageOf(assessed) === 'well';
       const wasResting = round !== undefined;
       if (!isWell) wake();
-      // The readings of a cluster at rest may just be old. The next second has new ones.
+      // An idle cluster may look unhealthy only because its readings are old. Wait for the new readings of the next second.
       if (isWell || !wasResting) see(assessed);
     },
     {intervalMs: 200, rest: 10},

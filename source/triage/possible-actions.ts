@@ -8,7 +8,7 @@ import {targetNames} from '../actions/target.ts';
 import {readUsage, standsForNode} from '../actions/usage.ts';
 import type {FindingCode} from '../cluster/codes/finding-code.ts';
 
-/** Something that a person on call may be tempted to do, and what the checks of pgaf say about it at this moment. */
+/** An action that the person on call may be tempted to start, with the current result of pgaf's checks for it. */
 export type PossibleAction = {
   /** The command as it is typed after `pgaf`, or after `:` in the console. */
   command: string;
@@ -19,13 +19,13 @@ export type PossibleAction = {
 
 const kinds: readonly ActionKind[] = [switchover, containerStart, maintenanceOff, maintenanceOn, containerRestart];
 
-/** Findings that say that an election would not end. The checks see that only when a node has been silent for some seconds. */
+/** The findings that mean that an election would not complete. An action's checks notice that only after a node has been silent for seconds. */
 const blockedElections: readonly FindingCode[] = ['next-failover-blocks', 'R05', 'R06', 'R07'];
 
 /** The most nodes for which an action is checked. Checking takes longer with every node, and nobody would read more. */
 const mostTargets = 8;
 
-/** What may be done now and what may not, by the same checks as those before an action. Changes nothing. */
+/** Lists which actions are safe now and which are not, using the same checks as a real run. This changes nothing in the cluster. */
 export function possibleActions(given: Situation): readonly PossibleAction[] {
   // Ignore the read-only mode, so that a read-only console still shows what somebody else could do.
   const cluster = {...given.snapshot.cluster, readOnly: false};

@@ -3,7 +3,7 @@ import {monitorName} from '../cluster/setup/flaws.ts';
 /** The layer at which a connection between two servers fails. `server` means that PostgreSQL answers but accepts no connections now. */
 type Layer = 'name' | 'route' | 'port' | 'server' | 'TLS' | 'HBA' | 'password';
 
-/** Whether PostgreSQL of one node, or of the monitor, answers where another one looks for it. */
+/** The result of a connection test from one server of the cluster to the PostgreSQL of another node or of the monitor. */
 export type Reach = {
   from: string;
   to: string;
@@ -31,7 +31,7 @@ const messages: ReadonlyArray<readonly [Layer, RegExp]> = [
 /** The exit status of `timeout` when the time is over. */
 const timedOut = 124;
 
-/** Tells from the exit status and the output of a connection attempt which layer failed. */
+/** Determines which layer failed, from the exit status and the output of a connection attempt. */
 export function reachOf(exitStatus: number, text: string): Pick<Reach, 'state' | 'layer'> {
   if (exitStatus === 0) return {state: 'open', layer: null};
   const found = messages.find(([, pattern]) => pattern.test(text))?.[0];
@@ -39,7 +39,7 @@ export function reachOf(exitStatus: number, text: string): Pick<Reach, 'state' |
   return {state: ['name', 'route', 'port'].includes(layer) ? 'no answer' : 'refuses', layer};
 }
 
-/** What to look at where a layer fails; `from` and `to` are names. */
+/** The advice for each layer at which a connection can fail. `from` and `to` are the names of the two servers. */
 const advice: Readonly<Record<Layer, (to: string, from: string) => string>> = {
   name: () => 'the name is not known there. Look at DNS or /etc/hosts',
   route: () => 'nothing comes back. Look at the network and the firewall',
@@ -50,7 +50,7 @@ const advice: Readonly<Record<Layer, (to: string, from: string) => string>> = {
   password: () => 'it refuses the password. Look at replication.password and .pgpass',
 };
 
-/** The sentence for when no connection has failed. It claims less if some were not tested, as to a node that is down. */
+/** The sentence that reports that no connection has failed. It is more cautious if some were not tested, for example to a stopped node. */
 function openWords(reach: readonly Reach[]): string {
   const names = [...new Set(reach.flatMap(({from, to}) => [from, to]))];
   const isEachTried = names.every(from =>

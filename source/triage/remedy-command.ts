@@ -5,10 +5,10 @@ import {byExitStatus} from '../actions/run/by-exit-status.ts';
 import type {CommandMove} from '../cluster/remedies/remedy.ts';
 import {current} from '../cluster/sample.ts';
 
-/** A command line for a host as an action: shown whole, confirmed, run as it is shown, and recorded. `remedy` is the text that names it. */
+/** Turns a remedy's command line into an action, which is shown in full, confirmed, run unchanged and recorded. `remedy` is the remedy's text. */
 export function commandAction({host, line}: CommandMove, remedy: string): Action | undefined {
   if (host === undefined) return undefined;
-  // Containers of several hosts may have the same name, and with it the same command.
+  // Compare the host too, because containers on several hosts may have the same name and therefore the same command.
   const stands = ({assessment}: Situation) =>
     assessment.findings.some(({moves = []}) =>
       moves.some(move => move.kind === 'command' && move.use === 'now' && move.host === host && move.line === line),

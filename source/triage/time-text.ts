@@ -5,7 +5,7 @@ export function dayTime(at: number): string {
   return textOf(at).slice(0, 19).replace('T', ' ');
 }
 
-/** `03:12:47` in UTC. */
+/** Formats a time as `03:12:47` in UTC. */
 export function clockTime(at: number): string {
   return textOf(at).slice(11, 19) || '?';
 }
@@ -15,7 +15,7 @@ function textOf(at: number): string {
   return Number.isNaN(time.getTime()) ? '?' : time.toISOString();
 }
 
-/** A time without writes, to the second however long it is: `1.9 s`, `at least 44 s`, `12 min 5 s`. */
+/** Formats a time without writes, precise to the second however long it is: `1.9 s`, `at least 44 s`, `12 min 5 s`. */
 export function gapLength(seconds: number, {isLeast, isMost} = {isLeast: false, isMost: false}): string {
   const whole = Math.round(seconds);
   const parts = [`${Math.floor(whole / 3600)} h`, `${Math.floor(whole / 60) % 60} min`, `${whole % 60} s`];

@@ -18,7 +18,7 @@ type TriageFacts = {
   reach: readonly Reach[];
 };
 
-/** The document of `pgaf triage --json`: that of `pgaf status --json` and more. Its field names are a promise. */
+/** The output of `pgaf triage --json`, which extends that of `pgaf status --json`. Programs rely on its field names, so they must not change. */
 export function triageDocument({snapshot, assessment, now, actions, witnesses, story, missing, reach}: TriageFacts) {
   const {countdown} = assessment.verdict;
   return {

@@ -47,8 +47,8 @@ const headings: ReadonlyArray<readonly [PossibleAction['state'], string]> = [
 ];
 
 /**
- * What may be done and what not, by the checks that pgaf makes before an action. Commands with the same reason stand together. `typed` is what
- * comes before a command: `pgaf ` in a shell, a colon in the console.
+ * Lists which actions are safe and which are not, according to pgaf's checks. Commands with the same reason are grouped. `typed` is the prefix of each
+ * command: `pgaf ` in a shell, or a colon in the console.
  */
 export function actionLines(actions: readonly PossibleAction[], typed: 'pgaf ' | ':'): readonly string[] {
   return headings.flatMap(([state, heading]) => {
@@ -90,13 +90,13 @@ export function pastLines(
   ];
 }
 
-/** `03:12:47  the monitor cannot connect to pg_node1`. */
+/** Formats a line of the story: `03:12:47  the monitor cannot connect to pg_node1`. */
 export function storyText({at, until, times, text}: StoryLine, isDated: boolean): string {
   const time = isDated ? dayTime : clockTime;
   return `${time(at)}  ${text}${times === 1 ? '' : ` (${times} times until ${time(until)})`}`;
 }
 
-/** A switchover or failover summed up. */
+/** Formats the summary of a switchover or failover as lines. */
 export function failoverLines(failover: Failover): readonly string[] {
   const {title, reason, phases, loss} = failoverSummary(failover);
   return [

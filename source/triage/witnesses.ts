@@ -11,13 +11,13 @@ export type Witness = {
   monitor: string;
   docker: string;
   postgres: string;
-  /** pg_autoctl's own state file. */
+  /** The node's state according to pg_autoctl's own state file. */
   keeper: string;
   /** The contradictions between the sources, one sentence each. */
   disagreements: readonly string[];
 };
 
-/** The monitor's, Docker's, PostgreSQL's and pg_autoctl's words side by side. `keepers` by the names of nodes, as far as they were read. */
+/** Compares what the monitor, Docker, PostgreSQL and pg_autoctl report about each node. `keepers` has the state files that were read, by node. */
 export function witnessesOf(
   snapshot: Snapshot,
   {nodes}: Assessment,

@@ -6,37 +6,37 @@ import type {MonitorReading, Snapshot} from '../cluster/snapshot.ts';
 import {worseFirst} from '../cluster/verdict/verdict.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 
-/** What is known of one cluster among several. */
+/** The latest assessment of one cluster in the list of all clusters. */
 export type ClusterSample = {
   assessment: Assessment;
-  /** This machine's clock when the assessment was made. */
+  /** The local time of the assessment. */
   at: number;
-  /** Why its monitor cannot be asked. */
+  /** The reason why the cluster's monitor does not answer. */
   problem?: Problem | undefined;
   /**
-   * The findings from the last check of all hosts that the monitor cannot see, such as a full disk. `known` has the findings that the monitor sees
-   * too, with the better remedies from that check.
+   * The result of the last check of all hosts. `findings` are those that the monitor cannot see, such as a full disk. `known` are those that the monitor
+   * sees too, with the better remedies from that check.
    */
   hidden?: {findings: readonly Finding[]; known: readonly Finding[]; at: number} | undefined;
 };
 
-/** A cluster in the list of all: the configuration without its hosts, and what is known; no sample: it has not answered yet. */
+/** An entry in the list of all clusters. Its configuration has no hosts. `sample` is undefined until the cluster has answered. */
 export type ListedCluster = {configuration: ClusterConfiguration; sample: ClusterSample | undefined};
 
-/** What one line says of a cluster. */
+/** The contents of a cluster's line in the list of all clusters. */
 export type ClusterSummary = {
-  /** null: no answer yet. */
+  /** The level of the cluster's verdict. null until the cluster has answered. */
   level: Level | null;
   /** False if the cluster has not been created on its hosts yet. */
   isCreated: boolean;
   /** How long the cluster has had this level. null if that is not known. */
   sinceSeconds: number | null;
   primary: string | null;
-  /** The worst finding, or what is happening; empty where all is well. */
+  /** The worst finding, or the change that is under way. Empty if the cluster is healthy. */
   trouble: string;
 };
 
-/** The snapshot of a cluster of which only the monitor is asked. */
+/** Builds a snapshot from the monitor's reading alone, for a cluster whose hosts pgaf does not read. */
 export function snapshotOfMonitor(
   {name, environment, formation, readOnly}: ClusterConfiguration,
   monitor: Sample<MonitorReading>,
@@ -50,7 +50,7 @@ export function snapshotOfMonitor(
 /** For this many seconds after a change, a cluster still has findings that disappear without help. */
 const settledSeconds = 30;
 
-/** The findings that only a reading of all hosts brings; undefined while the cluster changes. */
+/** The findings that appear only when pgaf reads all hosts. Undefined while the cluster is changing. */
 export function hiddenFindings(snapshot: Snapshot, now: number): ClusterSample['hidden'] {
   const {verdict, findings} = assess(snapshot, now);
   if (verdict.level === 'changing' || (verdict.sinceSeconds ?? settledSeconds) < settledSeconds) return undefined;
@@ -83,10 +83,10 @@ export function summaryOf(sample: ClusterSample | undefined, now: number): Clust
   };
 }
 
-/** A healthy node reports once a second. */
+/** A node counts as silent after this many seconds without a report. A healthy node reports once a second. */
 const silentSeconds = 5;
 
-/** How long a cluster has had its level. The verdict counts from the last state change, which fits only trouble that shows in a state. */
+/** How long a cluster has had its level. The verdict counts from the last change of a node's state, which is wrong if no state shows the fault. */
 function lastedSeconds({verdict, nodes}: Assessment): number | null {
   const {level, sinceSeconds} = verdict;
   if (level !== 'degraded' || sinceSeconds === null) return sinceSeconds;
@@ -122,7 +122,10 @@ function withRemedyOf(finding: Finding, known: readonly Finding[] = []): Finding
   return {...rest, remedy: whole.remedy, ...(whole.moves === undefined ? {} : {moves: whole.moves})};
 }
 
-/** The worst cluster first; of two with the same verdict one with a critical finding, then production, then the first one in the file. Those that have not answered are last. */
+/**
+ * Sorts clusters by their verdict, the worst first. Ties go to a cluster with a critical finding, then to production, and then follow the order of the
+ * configuration file. Clusters that have not answered are last.
+ */
 export function worstFirst(
   clusters: readonly ListedCluster[],
   now: number,

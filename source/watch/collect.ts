@@ -105,7 +105,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
           },
           urgent,
         );
-        // Tell the listeners about the monitor's news at once, without waiting for the other connections.
+        // Notify the listeners of the monitor's news at once, without waiting for the other connections.
         if (urgent) queueMicrotask(tell);
       },
     );
@@ -115,7 +115,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   }
 
   const {lastBackup} = environment;
-  // Like a missing backup, this matters only to a program that keeps watching a real cluster.
+  // A missing receiver for alerts, like a missing backup, matters only to a program that keeps watching a real cluster.
   if (lastBackup !== undefined && (cluster.notify ?? cluster.onChange) === undefined) change({hasNoReceiver: true});
   // Look for a backup early if the hosts are empty. Only a backup distinguishes hosts that have lost the cluster from new hosts.
   const isEmpty = Promise.withResolvers<void>();
@@ -209,7 +209,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   };
 }
 
-/** Whether the monitor has another set of nodes than when it was last read. */
+/** Whether the monitor's set of nodes has changed since the last reading. */
 function namesOtherNodes(before: Sample<MonitorReading> | undefined, now: Sample<MonitorReading>): boolean {
   const ids = (reading: MonitorReading | undefined) => reading?.nodes.map(node => node.id).join();
   const [old, next] = [ids(latest(before)?.value), ids(current(now))];

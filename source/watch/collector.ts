@@ -16,13 +16,13 @@ export type Collector = {
   snapshot(): Snapshot;
   host(name: string): HostConnection | undefined;
   /**
-   * Called after every change, `urgent` when the monitor said something, or something on a host has failed or works again. Changes within one turn
-   * of the event loop make one call, but news of the monitor comes at once.
+   * Calls the listener after every change. `urgent` is true if the monitor sent news, or if something on a host has failed or works again. Changes
+   * within one turn of the event loop cause one call, but news from the monitor is delivered at once.
    */
   subscribe(listener: (urgent: boolean) => void): () => void;
   /** Resolves when every source has answered or failed once, or when the deadline is over. */
   settled(deadlineMs: number): Promise<void>;
-  /** Resolves when all sources have answered, and each container of a node has said which node it is. Nothing is changed before that. */
+  /** Resolves when all sources have answered, and each node's container has reported which node it is. pgaf changes nothing before that. */
   identified(deadlineMs: number): Promise<void>;
   /** Retries now the connections that are waiting for their back-off. `asking` includes those that would ask the user again. */
   retryNow(asking: boolean): void;
@@ -39,11 +39,11 @@ export type Collector = {
     /** Runs a statement in the psql that is open in a host's node. */
     ask(host: string, statement: string): Promise<Outcome<readonly string[]>>;
   };
-  /** Says in the snapshot whether anything may be changed from here. */
+  /** Sets the snapshot's read-only flag, which decides whether this console may change the cluster. */
   setReadOnly(readOnly: boolean): void;
   /**
-   * Keeps other consoles from acting on this formation until the lock is released or this program ends. They see the operator's name. `tell` is
-   * called if somebody else has taken the lock while the monitor was away.
+   * Keeps other consoles from acting on this formation until the lock is released or this program ends. Those consoles see the operator's name.
+   * `onTaken` is called if somebody else has taken the lock while the monitor was unreachable.
    */
   lock(operator: string, tell?: (by: string) => void): Promise<KeptLock>;
   /** Only in a replayed recording: an overview of the whole recording. */
@@ -54,13 +54,13 @@ export type Collector = {
 export type CollectorEnvironment = AdapterClock & {
   ask: Ask;
   readOnly: boolean;
-  /** The time of an embedded cluster. */
+  /** Returns the simulated time of an embedded cluster. */
   time?: () => ClusterTime | undefined;
   /** The newest backup that this machine has of the cluster. */
   lastBackup?(): Promise<{at: number; local?: LocalBackups} | undefined>;
   /** The slots that limit concurrent SSH handshakes, shared with the other clusters that are being connected. */
   turns?: Slots;
-  /** With this function the snapshot has `lockedBy`. It returns whether a change of the holder is likely now, even without an event of the monitor. */
+  /** If this function is given, the snapshot has `lockedBy`. It returns whether the lock's holder is likely to change now, even without an event. */
   wantsHolder?: () => boolean;
   round?: PollRound;
   /** Read every source only once. No source then waits for the monitor, and as little as possible runs on the hosts. */

@@ -33,7 +33,7 @@ export function firstSnapshot(cluster: ClusterConfiguration, readOnly: boolean):
   };
 }
 
-/** The containers of a host as they are called now. */
+/** The current names of the configured containers of a host. */
 export function placesIn({node, monitor}: HostConfiguration): Pick<HostSnapshot, 'node' | 'monitor'> {
   return {
     node: node && {container: node.container, port: node.port},

@@ -12,7 +12,7 @@ const answerMs = 1500;
  */
 export class HeadStart {
   readonly forConnections: Promise<void>;
-  /** Resolves with true when the collector was closed in the meantime. */
+  /** Resolves when other commands may run on the hosts. The value is true if the collector was closed in the meantime. */
   readonly forCommands: Promise<boolean>;
   readonly #connect = Promise.withResolvers<void>();
   readonly #command = Promise.withResolvers<boolean>();
@@ -27,7 +27,7 @@ export class HeadStart {
     this.forCommands = this.#command.promise;
   }
 
-  /** The monitor's host has accepted the connection; it has not said anything yet. */
+  /** Call this when the monitor's host has accepted the TCP connection, before the SSH handshake. */
   hostReached(): void {
     if (this.#isOver || this.#isReached) return;
     this.#isReached = true;
@@ -46,7 +46,7 @@ export class HeadStart {
     this.#commandTimer = setTimeout(() => this.monitorSpoke(), answerMs);
   }
 
-  /** Lets the other hosts begin: the monitor has answered, or nothing has to come first. */
+  /** Ends the head start, so that the other hosts begin. Call this when the monitor has answered, or when there is nothing to wait for. */
   monitorSpoke(): void {
     this.#end(false);
   }

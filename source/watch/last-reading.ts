@@ -10,18 +10,18 @@ const fileName = 'last.json';
 /** The last reading is saved this often, so a console that is killed loses at most this many milliseconds. */
 const writeMs = 60_000;
 
-/** What the monitor said when a console was last open on this machine, with the time at which it said it. */
+/** Loads the monitor's last reading, with its time, from when a console was last open on this machine. */
 export function readLastReading(folder: string): Sample<MonitorReading> | undefined {
   try {
     const monitor = new ObservationReader().read(readFileSync(join(folder, fileName), 'utf8'))?.snapshot.monitor;
     return current(monitor) === undefined ? undefined : monitor;
   } catch {
-    // Nothing was kept yet.
+    // No reading has been saved yet.
     return undefined;
   }
 }
 
-/** Keeps the newest reading for the next start. `see` takes every snapshot, `end` writes the last one. */
+/** Saves the monitor's newest reading for the next start of the console. Call `see` with every snapshot. `end` writes the last one. */
 export function keepLastReading(folder: string): {see(snapshot: Snapshot): void; end(): void} {
   let last: Snapshot | undefined;
   /** When the next write is due. The first write is delayed too, so that it does not hold up the first node table. */

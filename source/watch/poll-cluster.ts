@@ -31,7 +31,7 @@ export type ClusterPoll = {
   close(): Promise<void>;
 };
 
-/** `problem`: why the monitor cannot be asked. */
+/** The result of one poll of a cluster. `problem` is the reason why the monitor does not answer. */
 type Seen = {snapshot: Snapshot; assessment: Assessment; at: number; problem?: Problem | undefined};
 type See = (seen: Seen) => void;
 

@@ -8,7 +8,7 @@ import type {Snapshot} from '../cluster/snapshot.ts';
  */
 export const answerMs = 15_000;
 
-/** Whether each source has said something, good or bad, for a first reading. */
+/** Whether every source has delivered its first reading, or has failed. */
 export function isSettled(snapshot: Snapshot): boolean {
   const hosts = snapshot.hosts.every(host => {
     if (host.link === undefined) return false;
@@ -34,7 +34,7 @@ export function isSettled(snapshot: Snapshot): boolean {
   return hosts && hasTried && (hasSpoken || (monitorAway && isAlone));
 }
 
-/** Whether every container of a node that is there has said which node it is. */
+/** Whether every existing container of a node has reported which node it is. */
 export function isIdentified({hosts}: Snapshot): boolean {
   return hosts.every(
     ({node, containers, identity}) =>

@@ -4,7 +4,7 @@ import {assess} from '../cluster/assess.ts';
 import {type ClusterConfiguration, dockerByHost} from '../config/configuration.ts';
 import type {Collector} from './collector.ts';
 
-/** What actions see of a cluster that is being watched, judged at each call. */
+/** Provides the input of actions for a cluster that is being watched. The snapshot is assessed again at each call. */
 export function currentSituation(
   configuration: Pick<ClusterConfiguration, 'hosts'>,
   {snapshot}: Pick<Collector, 'snapshot'>,

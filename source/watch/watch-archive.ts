@@ -6,12 +6,12 @@ import type {HostConfiguration} from '../config/configuration.ts';
 import {readArchiveBackups} from '../postgres/archive-backups.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
-/** The time between two readings. pgBackRest lists a folder for each, which may be in paid object storage. */
+/** The time between two calls of `pgbackrest info`. Each call lists a folder, which may cost money in object storage. */
 const idleMs = 600_000;
-/** The same while there is no backup, so that the finding ends soon after the first one. */
+/** The time between two readings while the archive has no backup. It is short, so that the finding ends soon after the first backup. */
 const soonMs = 60_000;
 
-/** Asks for the backups of the archive while a primary archives its WAL. Call `see` with every new snapshot. One reading at a time. */
+/** Reads the backups in the archive while a primary archives its WAL. Call `see` with every new snapshot. Readings never overlap. */
 export function watchArchive(
   hosts: readonly {configuration: Pick<HostConfiguration, 'name' | 'docker' | 'node'>; connection: HostConnection}[],
   now: () => number,

@@ -23,7 +23,7 @@ import {answerMs, isSettled} from './settled.ts';
 export type ClustersWatch = {
   /** All clusters, the worst first. */
   clusters(): readonly ListedCluster[];
-  /** Called with the name of a cluster when more than ages and countdowns has changed in it. */
+  /** Calls the listener with a cluster's name when something other than ages and countdowns has changed in that cluster. */
   subscribe(listener: (name: string) => void): () => void;
   /** Stops watching a cluster because a console has opened on it. That console reports what it sees through `tell`. */
   leaveTo(name: string): void;
@@ -81,7 +81,7 @@ export function watchClusters(
     const look = pollCluster(cluster, environment, ({snapshot, ...seen}) => {
       if (looks.get(name) !== look || over.signal.aborted) return;
       note(name, {...seen, hidden: sights.get(name)?.hidden});
-      // While the monitor does not answer, the listener hears nothing until the hosts have been asked.
+      // While the monitor does not answer, the listener is not called until pgaf has read the hosts.
       if (seen.problem === undefined) hear?.({snapshot, assessment: seen.assessment, now: seen.at});
     });
     looks.set(name, look);
@@ -106,7 +106,7 @@ export function watchClusters(
       over.signal,
     );
     const isShutOut = snapshot.hosts.some(isShut);
-    // A host that does not let pgaf in is left alone until a person opens its cluster: it might ban this machine.
+    // If a host refuses pgaf's login, stop checking its cluster until the user opens it. Repeated attempts might get this machine banned.
     if (isShutOut) lookedAt.set(name, Number.POSITIVE_INFINITY);
     const sample = sights.get(name);
     if (sample !== undefined) note(name, {...sample, hidden: isShutOut ? undefined : hiddenFindings(snapshot, at)});

@@ -3,10 +3,10 @@ import type {HostSnapshot} from '../cluster/snapshot.ts';
 import {type PostgresOptions, type PostgresWatch, watchPostgres} from '../postgres/postgres.ts';
 import {type SessionsWatch, watchSessions} from '../postgres/sessions/watch-sessions.ts';
 
-/** What somebody looks at: the sessions of the nodes, and with them those of the monitor or the times of the statements. */
+/** The sessions that the user is viewing. `monitor` and `statements` each add to `nodes`: the monitor's sessions, or the statement times. */
 export type SessionsWanted = 'nothing' | 'nodes' | 'monitor' | 'statements';
 
-/** The servers of a host. The node's psql is open anyway. */
+/** The servers on a host whose sessions can be read. The node's sessions use the psql that is already open. */
 export type Servers = {
   node?: {options: PostgresOptions; psql: PostgresWatch} | undefined;
   monitor?: PostgresOptions | undefined;

@@ -25,7 +25,7 @@ type WatchedHost = {
   connection: HostConnection;
   sessions: HostSessions;
   refresh(): void;
-  /** Resolves when the setup of its containers has been read again. */
+  /** Resolves when the setup of the host's containers has been read again. */
   readSetup(): Promise<unknown>;
   /** Reads the container's identity again. Call this when the monitor's set of nodes has changed, as the container may be another node now. */
   identifyAgain(): void;

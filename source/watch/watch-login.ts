@@ -6,7 +6,7 @@ const soonMs = 3000;
 /** The time until the next login after a refused password. Too many wrong passwords can lock out a role or an address. */
 const afterPasswordMs = 60_000;
 
-/** Logs in with the address in an environment variable, again and again unless `once`. Returns what stops it. */
+/** Logs in repeatedly, or only `once`, with the application's address from an environment variable. Returns a function that stops the logins. */
 export function watchLogin(
   variable: string,
   {now, once = false}: {now(): number; once?: boolean},

@@ -12,7 +12,7 @@ export function allOf(...conditions: readonly Availability[]): Availability {
   return conditions.find(condition => !condition.available) ?? available;
 }
 
-/** Nothing that changes the cluster can be started in a read-only console. */
+/** Available unless the console is read-only. A read-only console cannot start anything that changes the cluster. */
 export function mayChange(situation: Situation): Availability {
   return situation.snapshot.cluster.readOnly ? unavailable('pgaf is in read-only mode') : available;
 }

@@ -19,7 +19,7 @@ export function worstChecksFirst(checks: readonly Check[]): readonly Check[] {
   return checks.toSorted((a, b) => order[a.result] - order[b.result]);
 }
 
-/** A check as a sentence: what holds, or what is wrong. Everything that prints a check prints this. */
+/** Formats a check as a sentence that states what holds or what is wrong. Every output of a check uses this sentence. */
 export function checkSentence({result, title, evidence, fault}: Omit<Check, 'id'>): string {
   if (result === 'pass') return evidence === '' ? title : `${title}: ${evidence}`;
   return fault ?? `required: ${title}; found: ${evidence}`;

@@ -9,7 +9,7 @@ import type {Situation} from '../action.ts';
 /** A node's keeper counts as absent when its last report is older than this. A healthy keeper reports once a second. */
 export const freshReportSeconds = 5;
 
-/** What the monitor says now; undefined when it does not answer. */
+/** The current reading of the monitor. Undefined if the monitor does not answer. */
 export function monitorOf(situation: Situation): MonitorReading | undefined {
   return current(situation.snapshot.monitor);
 }
@@ -64,7 +64,7 @@ export function isInMaintenance(node: MonitorNode): boolean {
   return [node.reportedState, node.assignedState].some(state => state.includes('maintenance'));
 }
 
-/** A node in one of these states may be writing, or be the one that last did (R20). */
+/** Whether a node's state shows that it may accept writes, or was the last node that did (R20). */
 export function isPrimaryLike(node: MonitorNode): boolean {
   const states = [
     'single',
@@ -80,7 +80,7 @@ export function isPrimaryLike(node: MonitorNode): boolean {
   return [node.reportedState, node.assignedState].some(state => states.includes(state));
 }
 
-/** Where the container of a node, or of the monitor, is. */
+/** The host and the container of a node or of the monitor. */
 export type Place = {
   role: 'node' | 'monitor';
   host: HostSnapshot;
@@ -146,12 +146,12 @@ export function isMonitor(situation: Situation, name: string | undefined): boole
   return monitorPlace(situation)?.container === name;
 }
 
-/** What psql in the container of a node says now. */
+/** The current answer of psql in a node's container. */
 export function postgresOf(situation: Situation, name: string | undefined): PostgresReading | undefined {
   return current(placeOf(situation, name)?.host.postgres);
 }
 
-/** Whether a node streams from the primary, as the primary itself says; undefined when that cannot be asked. */
+/** Whether a node streams from the primary, according to the primary itself. Undefined if pgaf has no answer from the primary. */
 export function streams(
   situation: Situation,
   primary: MonitorNode | undefined,
@@ -162,7 +162,7 @@ export function streams(
   );
 }
 
-/** The keeper has reported within the last seconds, and the monitor was read just now. */
+/** Whether a node's keeper has reported within the last seconds, according to a fresh reading of the monitor. */
 export function reportsNow(situation: Situation, node: MonitorNode): boolean {
   return node.reportAgeSeconds + monitorAge(situation) <= freshReportSeconds;
 }
@@ -184,12 +184,12 @@ export function isHealthyStandby(situation: Situation, primary: MonitorNode | un
   );
 }
 
-/** True when the host of a place is connected now. */
+/** Whether pgaf is connected to the host of a container now. */
 export function isReachable({host}: Place): boolean {
   return current(host.link) !== undefined;
 }
 
-/** True when a finding says that the host of a place does not answer. After a power cut, that comes seconds before SSH fails. */
+/** Whether a finding reports that a container's host does not answer. After a power cut, the finding appears seconds before SSH fails. */
 export function isGone({assessment}: Situation, {host}: Place): boolean {
   const there = assessment.nodes.filter(node => node.host === host.name);
   return assessment.findings.some(

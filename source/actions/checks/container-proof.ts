@@ -8,7 +8,7 @@ import {isPrimaryLike, isSecondary, monitorOf, nodeIn, type Place} from './clust
 type Role = NodeIdentity['role'] | undefined;
 
 /**
- * A proof that a container is still the node that it was when the step was planned, and has the role that the guards of the step have just
+ * A check on the host that a container is still the same node as when the step was planned, and still has the role that the step's guards have just
  * seen. The monitor's container must not be a node.
  */
 export function containerProof(

@@ -33,7 +33,7 @@ export function standbyIsNotNeeded(
   ];
 }
 
-/** A sentence on how long commits on the primary have been waiting; undefined if they do not wait, or have only just begun to. */
+/** A sentence on how long commits on the primary have been waiting. Undefined if they do not wait, or have only just begun to wait. */
 export function waitingCommits(situation: Situation, primary: MonitorNode | undefined): string | undefined {
   const reading = postgresOf(situation, primary?.name);
   const stalled = reading?.commitsStalledSeconds ?? 0;

@@ -84,7 +84,7 @@ export function quorumReports(
     .map(node => quorumNode(node, age, placeOf(situation, node.name)?.inspected));
 }
 
-/** Docker tells that a node has stopped some seconds before the monitor misses its reports. */
+/** Docker reports a stopped node some seconds before the monitor misses the node's reports. */
 function quorumNode(node: MonitorNode, age: number, container: Container | undefined): Check {
   const isStopped = container !== undefined && container.state !== 'running';
   const sound =
@@ -240,7 +240,7 @@ function targetCanBePromoted(node: MonitorNode): Check {
   );
 }
 
-/** What a switchover would interrupt on the primary: long transactions and running base backups. */
+/** Checks what a switchover would interrupt on the primary: long transactions and running base backups. */
 export function clientsOfPrimary(situation: Situation, primary: MonitorNode | undefined): readonly Check[] {
   const activity = postgresOf(situation, primary?.name)?.activity;
   if (primary === undefined || activity === undefined) return [];
@@ -285,7 +285,7 @@ export function withMonitor(
   return reading === undefined ? [monitorSilent] : worstChecksFirst(checks(reading));
 }
 
-/** The checks of one node, or the failed check that the monitor or the node is not known. */
+/** Runs the checks for one node. Returns one failed check if the monitor does not answer or does not know the node. */
 export function withNode(
   situation: Situation,
   name: string | undefined,

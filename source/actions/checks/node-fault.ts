@@ -3,7 +3,7 @@ import {duration} from '../../text/duration.ts';
 import {freshReportSeconds} from './cluster-facts.ts';
 import {statesOf} from './node-states.ts';
 
-/** `pg_node1 last reported 9 s ago (limit 5 s)`; `age` is how long ago the monitor said so. */
+/** Formats `pg_node1 last reported 9 s ago (limit 5 s)`. `age` is the age of the monitor's reading, in seconds. */
 export function lastReport({name, reportAgeSeconds}: MonitorNode, age: number, limit = freshReportSeconds): string {
   return `${name} last reported ${tooLongAgo(reportAgeSeconds + age, limit)}`;
 }

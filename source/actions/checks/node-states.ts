@@ -1,12 +1,12 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {freshReportSeconds, isSecondary, standbysOf} from './cluster-facts.ts';
 
-/** `secondary -> catchingup`, or the one state when the node is where the monitor wants it. */
+/** Formats a node's states as `secondary -> catchingup`, or as one state if the node has reached its assigned state. */
 export function statesOf({reportedState, assignedState}: MonitorNode): string {
   return reportedState === assignedState ? reportedState : `${reportedState} -> ${assignedState}`;
 }
 
-/** The node accepts writes, and is in its assigned state. Only a `primary` has a standby that could take over. */
+/** Whether a node accepts writes and is in its assigned state. Only in the state `primary` does it have a standby that could take over. */
 export function acceptsWrites(node: MonitorNode): boolean {
   return (
     node.reportedState === node.assignedState && ['primary', 'wait_primary', 'single'].includes(node.reportedState)
@@ -48,7 +48,7 @@ function hasCountedStandby(reading: MonitorReading, primary: MonitorNode): boole
   );
 }
 
-/** The states of a node that the monitor may not know. */
+/** Formats the states of a node, and also handles a node that the monitor does not know. */
 export function statesIfKnown(node: MonitorNode | undefined): string {
   return node === undefined ? 'not registered' : statesOf(node);
 }

@@ -14,7 +14,7 @@ function inGroup(situation: Situation, group: number | undefined): Situation {
   return {...situation, snapshot: {...situation.snapshot, monitor: {value: {...reading, nodes}, at, source}}};
 }
 
-/** The groups of a formation. */
+/** The numbers of the groups in a formation. */
 export function groupsIn(reading: MonitorReading): readonly number[] {
   return [...new Set(reading.nodes.map(node => node.group))];
 }
@@ -34,7 +34,7 @@ export function checksOfGroups(
   return [...new Map(checks.map(each => [`${each.id} ${each.result} ${each.evidence}`, each])).values()];
 }
 
-/** An action that sees only one group. */
+/** Restricts an action, so that its functions see only the nodes of one group. */
 export function withinGroup(action: Action, groupOf: (situation: Situation) => number | undefined): Action {
   const seen = (situation: Situation) => inGroup(situation, groupOf(situation));
   return {

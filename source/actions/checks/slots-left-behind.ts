@@ -4,8 +4,8 @@ import type {Check, Situation} from '../action.ts';
 import {candidatesOf, postgresOf} from './cluster-facts.ts';
 
 /**
- * pg_auto_failover keeps slots for its own nodes on every node. Any other slot stays on the old primary, and its reader stops, or misses
- * changes without an error. A slot that the candidates have too (synchronized, or created there by hand) causes no trouble.
+ * Warns of replication slots that a change of the primary leaves behind. pg_auto_failover copies only the slots of its own nodes. Any other slot stays
+ * on the old primary, and its consumer stops or silently misses changes. A slot that the candidates have too, synchronized or created by hand, is safe.
  */
 export function slotsLeftBehind(
   situation: Situation,

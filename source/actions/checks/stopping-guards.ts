@@ -22,8 +22,8 @@ type Stopping = {
 };
 
 /**
- * What the other nodes need while one is stopped, even for seconds: stopping the primary amounts to a failover (R56), and commits must not
- * wait for a stopped standby (R58).
+ * The checks before a node is stopped, even for seconds. Stopping the primary amounts to a failover (R56), and commits must not wait for a stopped
+ * standby (R58).
  */
 export function stoppingGuards(
   situation: Situation,
@@ -37,7 +37,7 @@ export function stoppingGuards(
       monitorIsFresh(situation),
       ...standbyIsNotNeeded(situation, primary, node),
       writesGoOn(situation, reading, primary, node, stopping),
-      // R55: nothing is stopped while another node changes its state.
+      // R55: do not stop a node while another node is changing its state.
       nothingUnderWay(reading, node),
       ...wouldStart(situation, [node.name], stopping.startsAgain ? 'fail' : 'warn'),
     ];
@@ -117,8 +117,8 @@ function writesGoOn(
 }
 
 /**
- * With number-sync-standbys 0 the monitor lets the primary continue alone, but only once it has noticed that its last standby is gone. After
- * maintenance has begun, no commit waits.
+ * Warns that commits wait for a while. With number-sync-standbys 0, the monitor lets the primary continue alone only once it has noticed that the last
+ * standby is gone. If the standby is put into maintenance first, no commit waits.
  */
 function commitsWaitForAWhile(reading: MonitorReading, node: MonitorNode, startsAgain: boolean): Check {
   const seconds = reading.settings.nodeConsideredUnhealthyTimeout / 1000;

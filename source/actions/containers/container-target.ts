@@ -10,7 +10,7 @@ import {noStalePidfile} from '../checks/stale-pidfile.ts';
 import {docker} from '../commands.ts';
 import {nodeSettled} from '../maintenance/node-settled.ts';
 
-/** pg_autoctl and PostgreSQL get this long for a clean shutdown before they are killed (docker's own 10 s can be too short). */
+/** pg_autoctl and PostgreSQL get this many seconds for a clean shutdown before Docker kills them. Docker's default of 10 s can be too short. */
 const graceSeconds = 60;
 
 /** The parts in which the start, stop and restart of a container differ. */
@@ -26,7 +26,7 @@ type ContainerCommand = {
   undo?: string;
 };
 
-/** An action that is one command of docker on the container of a node or of the monitor. */
+/** Creates an action that runs one Docker command on the container of a node or of the monitor. */
 export function containerAction(kind: ActionKind, request: Request, command: ContainerCommand): Action {
   const {undo} = command;
   return withinGroupOfNode({

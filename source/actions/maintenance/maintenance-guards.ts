@@ -16,7 +16,7 @@ import {lastReport} from '../checks/node-fault.ts';
 import {isAlone, statesOf} from '../checks/node-states.ts';
 import {wouldStart} from '../setup/setup-guards.ts';
 
-/** What has to hold before a node goes into maintenance. */
+/** The checks before a node goes into maintenance. */
 export function guardsOn(
   situation: Situation,
   reading: MonitorReading,
@@ -140,7 +140,7 @@ function failoverWithout(reading: MonitorReading, primary: MonitorNode | undefin
   );
 }
 
-/** What has to hold before the maintenance of a node ends. */
+/** The checks before the maintenance of a node ends. */
 export function guardsOff(reading: MonitorReading, node: MonitorNode): readonly Check[] {
   return [
     check(

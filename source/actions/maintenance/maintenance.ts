@@ -172,7 +172,7 @@ function steps(
   return [isRunning ? step : {...step, title: `through the monitor's database: ${why}`}];
 }
 
-/** pg_autoctl waits 60 s and then fails, while the change continues. */
+/** The exit statuses with which pg_autoctl gives up after waiting 60 s. The change itself continues. */
 const gaveUpWaiting: readonly number[] = [6, 12];
 
 function verifyOn(before: Situation, now: Situation, name: string | undefined): Progress {

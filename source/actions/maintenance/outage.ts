@@ -26,8 +26,8 @@ import {setSyncStandbys} from '../settings/set-sync-standbys.ts';
 import {maintenanceOff} from './maintenance.ts';
 
 /**
- * Prepares a long outage of a standby, during which the others can still fail over: number-sync-standbys 0, the node out of the
- * quorum, then it may be stopped (R54). Maintenance alone does not give this (R06, R07).
+ * Prepares a long outage of a standby, so that the other nodes can still fail over (R54). It sets number-sync-standbys to 0 and removes the node from
+ * the quorum. The node may then be stopped. Maintenance alone may block a failover (R06, R07).
  */
 export const outageBegin: ActionKind = {
   id: 'outage-begin',
@@ -217,7 +217,7 @@ function endPlan(situation: Situation, name = ''): Plan {
   };
 }
 
-/** The value of number-sync-standbys before the outage, according to the monitor's events. They do not have a value that the monitor chose itself. */
+/** The value of number-sync-standbys before the outage, from the monitor's events. The events lack values that the monitor chose itself. */
 function formerSyncStandbys(situation: Situation): number {
   const present = monitorOf(situation)?.formation.numberSyncStandbys ?? 0;
   const set = situation.snapshot.events.map(({description}) =>
@@ -226,7 +226,7 @@ function formerSyncStandbys(situation: Situation): number {
   return [...set, present].findLast(value => value > 0) ?? usualSyncStandbys;
 }
 
-/** docker start does nothing to a container that runs; then only the wait is needed. */
+/** `docker start` does nothing to a running container, so the step then only waits for the node. */
 function start(situation: Situation, name: string): readonly Step[] {
   const place = placeOf(situation, name);
   if (place === undefined || !isReachable(place)) return [];

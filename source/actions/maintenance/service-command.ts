@@ -2,7 +2,7 @@ import type {MonitorReading} from '../../cluster/snapshot.ts';
 
 /**
  * The pg_autoctl command for its services: `do` up to 2.2, `manual` from 2.3 on. pg_autoctl works only with a monitor of its own version
- * (keeper_check_monitor_extension_version in keeper.c), so the monitor tells the version of every node.
+ * (keeper_check_monitor_extension_version in keeper.c), so every node has the monitor's version.
  */
 export function serviceCommand(reading: Pick<MonitorReading, 'version'> | undefined): readonly string[] {
   return ['pg_autoctl', isSince23(reading) ? 'manual' : 'do', 'service'];

@@ -118,7 +118,7 @@ function lostForGood(situation: Situation, node: MonitorNode, place: Place | und
   ];
 }
 
-/** Docker answers, but has no such container: the disk was wiped, or the machine was replaced. */
+/** Whether Docker answers but lacks the node's container, as after the disk was wiped or the machine was replaced. */
 function hasNoContainer({host, inspected}: Place): boolean {
   return inspected === undefined && current(host.containers) !== undefined;
 }
@@ -191,7 +191,7 @@ function verify(before: Situation, now: Situation, request: Request): Progress {
   return {state: 'pending', waitingFor: `pg_autoctl of ${name} to see that the node was dropped`};
 }
 
-/** What may still be under way when the row is gone: the primary applies the change, and the container stops. */
+/** What is still pending after a dropped node's row is gone: the primary has to apply the change, and the container has to stop. */
 function unfinished(before: Situation, now: Situation, name: string): string | undefined {
   const node = nodeNamed(before, name);
   const place = placeOf(before, name);

@@ -20,7 +20,7 @@ import {statesOf} from '../checks/node-states.ts';
 import {docker, ownerIn} from '../commands.ts';
 import {containerOfPlace, isSilent, isStopped, silentSeconds} from './leaving.ts';
 
-/** A standby that has been in one state for this long without streaming does not get out of it without help. */
+/** A standby that stays in one state for this many seconds without streaming is stuck, and needs help. */
 const stuckSeconds = 30;
 
 /**
@@ -100,7 +100,7 @@ export function primarySettles(situation: Situation, group: number | undefined):
     : {state: 'pending', waitingFor: `${moving.name}: ${statesOf(moving)}`};
 }
 
-/** Done when the node is registered and is a secondary on the primary's timeline. Otherwise says what it is doing, or why it cannot join. */
+/** Done when the node is registered and is a secondary on the primary's timeline. Otherwise describes what the node does, or why it cannot join. */
 export function joinProgress(now: Situation, place: Place): Progress {
   const reading = monitorOf(now);
   if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
@@ -169,7 +169,7 @@ export function onFilesOf(situation: Situation, place: Place, network: 'host' | 
   const {making, image = ''} = place.inspected ?? {};
   const environment = making?.dataDirectory === undefined ? [] : ['-e', `PGDATA=${making.dataDirectory}`];
   const where = network === 'host' ? (making?.network ?? 'host') : 'none';
-  // Steps with network run pg_autoctl, which refuses root. The others run as root, because the files may not belong to the image's user.
+  // Steps that use the network run pg_autoctl, which refuses root. The others run as root, because the files may not belong to the image's user.
   const as = network === 'host' ? ownerIn(place)?.user : '0';
   const user = as === undefined ? [] : ['-u', as];
   const container = [

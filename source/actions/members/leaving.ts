@@ -42,7 +42,7 @@ export function leavingSteps(situation: Situation, node: MonitorNode, place: Pla
   return isSilent(situation, node) ? [drop, before, after] : [before, drop, after];
 }
 
-/** Docker answers, and the container is known to be this node. */
+/** Whether pgaf can stop a node's container: Docker answers, and the container is known to be this node. */
 export function canBeStopped(place: Place): boolean {
   return isReachable(place) && place.inspected !== undefined && place.identified;
 }
@@ -68,7 +68,7 @@ export function forgetSteps(situation: Situation, node: MonitorNode): readonly S
             row?.assignedState === 'dropped',
             `${node.name} was dropped before`,
             row?.assignedState ?? '',
-            // Without a row the step is skipped, unless the monitor is silent.
+            // A missing row means here that the monitor is silent. If the monitor answered without the row, the step would have been skipped.
             {
               fault:
                 row === undefined ? 'the monitor does not answer' : `${node.name} is ${row.assignedState}, not dropped`,
@@ -92,7 +92,7 @@ export function forgetSteps(situation: Situation, node: MonitorNode): readonly S
   ];
 }
 
-/** True when the monitor answers and has no row of that name. */
+/** Whether the monitor answers and has no node of this name. */
 export function isUnregistered(situation: Situation, name: string): boolean {
   return monitorOf(situation) !== undefined && nodeNamed(situation, name) === undefined;
 }
@@ -216,13 +216,13 @@ export function stopContainer(situation: Situation, place: Place): Step {
   };
 }
 
-/** True when docker says that it does not run; false as well when docker cannot be asked. */
+/** Whether Docker reports that a container does not run. False if Docker does not answer. */
 export function isStopped(situation: Situation, place: Place): boolean {
   const state = containerOfPlace(situation, place)?.state;
   return state !== undefined && ['exited', 'created', 'dead'].includes(state);
 }
 
-/** The container as it is in this situation. */
+/** Finds a container in Docker's current list for its host. */
 export function containerOfPlace({snapshot}: Situation, {host, container}: Place): Container | undefined {
   const containers = current(snapshot.hosts.find(each => each.name === host.name)?.containers);
   return containers?.find(each => each.name === container);

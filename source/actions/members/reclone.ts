@@ -151,12 +151,12 @@ function withItsSettings(before: Situation, now: Situation, place: Place): Progr
   return progress.state === 'done' && !same ? {state: 'pending', waitingFor: 'its earlier settings'} : progress;
 }
 
-/** 50 is the default; a value outside of 0 to 100 comes from an election, not from a person (R50). */
+/** Whether a candidate priority need not be restored. 50 is the default, and only an election sets a value outside of 0 to 100 (R50). */
 function isUsual(priority: number): boolean {
   return priority === 50 || priority < 0 || priority > 100;
 }
 
-/** A node that registers gets its settings from its command line: those that a person changed are set again. */
+/** Restores the settings that somebody had changed, because a node that registers again gets its settings from its command line. */
 function settingsAgain(
   situation: Situation,
   {name, candidatePriority, replicationQuorum}: MonitorNode,

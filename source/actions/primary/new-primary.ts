@@ -4,7 +4,7 @@ import {freshReportSeconds, isInMaintenance, monitorOf, primaryOf, standbysOf} f
 import {whyAlone} from '../checks/missing-standby.ts';
 import {acceptsWrites, isAlone, statesOf} from '../checks/node-states.ts';
 
-/** `pg_autoctl perform …` gives up after 60 s while the election continues (R14): the monitor shows the result. */
+/** The exit statuses with which `pg_autoctl perform …` gives up after 60 s (R14). The election continues, and the monitor shows the result. */
 export const performTimesOut: readonly number[] = [6, 12];
 
 /** A warning shown before the confirmation. Once a change of the primary has begun, pg_auto_failover can neither undo it nor choose again. */
@@ -66,7 +66,7 @@ function followerOf(reading: MonitorReading, primary: MonitorNode): MonitorNode 
   return standbysOf(reading, primary).find(node => !isInMaintenance(node) && node.reportAgeSeconds <= followSeconds);
 }
 
-/** Which node the monitor waits for now, in the order of an election. */
+/** Describes which node the monitor is waiting for now, following the order of an election. */
 export function movingNodes(reading: MonitorReading): string {
   const moving = reading.nodes.filter(
     node => node.reportedState !== node.assignedState && node.assignedState !== 'dropped',

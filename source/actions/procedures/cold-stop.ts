@@ -107,7 +107,7 @@ function guardsOfGroup(situation: Situation, reading: MonitorReading): readonly 
   ];
 }
 
-/** A primary without a standby waits for no other node: its data is the newest. */
+/** Checks that a primary without a standby is healthy and reports. Its data is the newest, so no other node has to be checked. */
 function hasAllData(situation: Situation, reading: MonitorReading, primary: MonitorNode): Check {
   return check(
     'primary',

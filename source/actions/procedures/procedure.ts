@@ -5,8 +5,8 @@ import {isReachable, monitorOf, type Place} from '../checks/cluster-facts.ts';
 import {aboutToBePrimary, becomesPrimary, isGivenUp, statesOf} from '../checks/node-states.ts';
 
 /**
- * Turns an action into steps of a procedure, with the action's own checks and end condition. The steps are skipped if their result is already there,
- * so that an interrupted procedure can be started again.
+ * Turns an action into steps of a procedure, with the action's own checks and end condition. The steps are skipped if their result already exists, so
+ * that an interrupted procedure can be started again.
  */
 export function stepsOf(
   situation: Situation,
@@ -64,7 +64,7 @@ export function nothingMoves(situation: Situation): Progress {
     : {state: 'pending', waitingFor: becomesPrimary(alone)};
 }
 
-/** Without the monitor: whether the PostgreSQL in a container accepts writes, according to itself. */
+/** Whether the PostgreSQL in a container accepts writes, according to psql. This works without the monitor. */
 export function writesByItself({snapshot}: Situation, place: Place): boolean {
   const postgres = current(snapshot.hosts.find(host => host.name === place.host.name)?.postgres);
   return postgres !== undefined && !postgres.inRecovery;

@@ -29,10 +29,10 @@ import {promotion} from '../primary/promotion.ts';
 import {readyForElection} from '../setup/setup-guards.ts';
 import {both, canReachAll, nothingMoves, stepsOf} from './procedure.ts';
 
-/** A node whose container has to be restarted or recreated: by which command, and how to know that it was. */
+/** A node whose container has to be restarted or recreated, with the command that does it and a test of whether it has happened. */
 export type Restart = {name: string; place: Place; command: Step; isRestarted(situation: Situation): boolean};
 
-/** What has to hold before containers are restarted one after the other. */
+/** The checks before containers are restarted one after the other. */
 export function rollingGuards(situation: Situation, reading: MonitorReading): readonly Check[] {
   return checksOfGroups(situation, reading, guardsOfGroup);
 }
@@ -97,7 +97,7 @@ export function rollingSteps(
   return groupsIn(reading).flatMap(group => stepsOfGroup(situation, reading, group, restarts));
 }
 
-/** What is left to do, or that every container was restarted and no node changes its state any more. */
+/** Done when every container was restarted and no node changes its state any more. Otherwise describes what is left to do. */
 export function rollingProgress(now: Situation, restarts: readonly Restart[]): Progress {
   const reading = monitorOf(now);
   if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};

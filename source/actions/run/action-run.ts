@@ -10,12 +10,12 @@ export type ActionRun = {
   action: Action;
   phase: 'confirm' | 'running' | 'ended';
   checks: readonly Check[];
-  /** The person asked to override failed checks; recorded in the audit log. */
+  /** Whether the user asked to override failed checks. The audit log records this. */
   forced: boolean;
   plan: Plan;
   /** The action that undoes this run. It is determined before the start, because the old value is known only then. */
   undo: {kind: string; request: Request} | undefined;
-  /** What the person has typed so far into the confirmation. */
+  /** What the user has typed into the confirmation dialog so far. */
   typed: string;
   /** When the dialog was opened, by this machine's clock, like the times of key presses. */
   openedAt: number;
@@ -27,10 +27,10 @@ export type ActionRun = {
   steps: readonly StepRun[];
   /** The user has asked the run to stop before its next step. */
   stopping: boolean;
-  /** How each node's states moved since the start, oldest first. */
+  /** The state changes of all nodes since the start of the run, oldest first. */
   transitions: readonly Transition[];
   waitingFor: string | undefined;
-  /** Seconds without a proven writable primary since the start; null when none was lost. */
+  /** Seconds without a proven writable primary since the start of the run. null if writes never stopped. */
   withoutWritesSeconds: number | null;
   /** Writes were still impossible at the last poll, so the time without writes is not final. */
   lacksWrites: boolean;
@@ -53,7 +53,7 @@ export type ActionOutcome =
   | {kind: 'refused'; message: string}
   | {kind: 'unknown'; message: string};
 
-/** The first state of a run: preflight and plan, nothing started. */
+/** Creates the first state of a run, with its checks and its plan. No step is started. */
 export function openAction(action: Action, situation: Situation, forced = false): ActionRun {
   const plan = action.plan(situation);
   return {
@@ -101,12 +101,12 @@ export function refusedRun(run: ActionRun, message: string): ActionRun {
   return {...run, phase: 'ended', outcome: {kind: 'refused', message}, endedAt: run.openedAt};
 }
 
-/** True when there is something to run, and no failed check forbids it. */
+/** Whether a run has steps to run, and no failed check forbids it. */
 export function mayRun(run: Pick<ActionRun, 'checks' | 'forced' | 'plan'>): boolean {
   return refusalReason(run) === undefined;
 }
 
-/** Why a run may not begin; undefined when it may. */
+/** The reason why a run may not begin. Undefined if the run may begin. */
 export function refusalReason({
   checks,
   forced,

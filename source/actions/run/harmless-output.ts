@@ -1,6 +1,6 @@
 /**
- * Lines that pg_autoctl 2.0 to 2.2 prints around every action although nothing is wrong: it asks `get_nodes` with an empty group
- * (fixed by pull request 1133 of pg_auto_failover). What happened is judged by the monitor's states.
+ * Whether a line is one of the false errors that pg_autoctl 2.0 to 2.2 prints around every action, because it calls `get_nodes` with an empty group
+ * (fixed by pull request 1133 of pg_auto_failover). pgaf judges the outcome by the monitor's states instead.
  */
 export function isHarmless(line: string): boolean {
   return harmless.some(pattern => pattern.test(line));

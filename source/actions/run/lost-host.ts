@@ -8,7 +8,7 @@ import type {ActionRun} from './action-run.ts';
 /** A machine that reboots is back within this time. After that a run gives up on the machine and releases its lock, even if its budget is hours. */
 const patienceMs = 120_000;
 
-/** Watches the machines that a run needs. The function returns those that have stopped answering, once nobody should wait for them any more. */
+/** Watches the machines that a run needs. The returned function lists those that have been silent for too long to keep waiting. */
 export function watchHosts(before: Situation): (run: ActionRun, now: Situation) => readonly string[] {
   const since = new Map<string, number>();
   return (run, now) => {

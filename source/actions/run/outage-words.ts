@@ -2,7 +2,7 @@ import {clusterClock} from '../../cluster/cluster-clock.ts';
 import type {FindingCode} from '../../cluster/codes/finding-code.ts';
 import type {Situation} from '../action.ts';
 
-/** Findings of a change that cannot complete without help. Until it completes, nobody can write. */
+/** The findings that mean that a change cannot complete without help. Nobody can write until the change completes. */
 const deadlocks: readonly FindingCode[] = ['R04', 'R05', 'R06', 'R07', 'R08', 'R09', 'R10'];
 
 /** A node that has merely restarted reports again within this time. */
@@ -24,7 +24,7 @@ export function watchDeadlock(before: Situation): (now: Situation) => string | u
   };
 }
 
-/** Findings that say that a machine is away, or what another node does. They do not explain why nobody can write. */
+/** The findings about an unreachable machine or about another node. They do not explain why nobody can write. */
 const besides: readonly FindingCode[] = ['host-unreachable', 'monitor-unseen', 'not-fenced'];
 
 /** Says why writes have become impossible, and what to do. Returns undefined if no such outage is known, or its reason is unknown. */

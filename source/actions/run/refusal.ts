@@ -4,11 +4,11 @@ import {notRun} from '../../docker/proven-command.ts';
 type Refusal = {
   words: string;
   meaning: string | undefined;
-  /** Nobody refused anything: the command only stopped waiting. */
+  /** The message is no real refusal. The command only stopped waiting, and the change may continue. */
   mayGoOn?: true;
 };
 
-/** The refusal in the output of a command, when there is one (node_active_protocol.c, formation_metadata.c, cli_*.c of 2.0 to 2.2). */
+/** Finds a refusal in the output of a command (node_active_protocol.c, formation_metadata.c and cli_*.c of pg_auto_failover 2.0 to 2.2). */
 export function refusalIn(output: readonly string[]): Refusal | undefined {
   const lines = output.map(undecorated);
   for (const {pattern, ...refusal} of refusals) {

@@ -35,22 +35,21 @@ export type ActionAdapters = {
   lock(): Promise<KeptLock>;
   /** Records in the audit log that a run begins, has ended or was refused. If that fails a run does not begin, unless it is forced. */
   record(run: ActionRun): Outcome<void>;
-  /** The newest situation. */
   situation(): Situation;
   /** Reads the configuration files of the servers again. Resolves when the situation contains them. */
   readSetup?(): Promise<unknown>;
-  /** Calls the listener at every new snapshot; returns the unsubscriber. */
+  /** Calls the listener at every new snapshot. Returns a function that unsubscribes it. */
   subscribe(listener: () => void): () => void;
   now(): number;
   /** Called with every new state of the run. */
   onChange(run: ActionRun): void;
 };
 
-/** How a person stops a run. */
+/** The signals with which the user stops a run. */
 export type RunSignals = {
   /** Stops watching and begins no further step; the run ends with the outcome known by then. */
   leave?: AbortSignal;
-  /** No further step is begun. */
+  /** Lets the current step finish, and begins no further step. */
   stop?: AbortSignal;
 };
 
@@ -58,7 +57,7 @@ export type RunSignals = {
 const settleMs = 3000;
 /** If no new reading of the monitor arrives within this time after a command, the run stops waiting for one. */
 const silenceMs = 30_000;
-/** The monitor checks the health of a node three times within this time. */
+/** How long a step waits for its failed checks to recover. The monitor runs three health checks of a node within this time. */
 const recoveryMs = 15_000;
 const maximumOutputLines = 500;
 
@@ -244,7 +243,7 @@ async function runSteps(
     update(index, {state: 'running'});
     const outcome = await adapters.execute(step, add, step.proof?.(before));
     if (!outcome.ok) {
-      // The command may have reached the monitor before the connection was lost: only the monitor can tell.
+      // The command may have reached the monitor before the connection was lost, so only the monitor's states can show the outcome.
       update(index, {state: 'unknown'});
       add(outcome.problem.message);
       if (step.until === undefined) return;
@@ -310,7 +309,7 @@ function isHeard(since: number, {snapshot: {monitor}, now}: Situation): boolean 
   return monitor.at - tookMs - since >= settleMs;
 }
 
-/** The outcome of a run. `outage` says that nobody can write any more; the last message must say so, whatever the command has printed. */
+/** The outcome of a run. `outage` is set if nobody can write any more. The last message must state that, whatever the command printed. */
 function endOf(run: ActionRun, progress: Progress, outage: string | undefined): ActionOutcome {
   const also = outage === undefined ? '' : `. ${sentence(outage)}`;
   switch (progress.state) {

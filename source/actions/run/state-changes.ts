@@ -26,7 +26,7 @@ export function followStates(
   };
 }
 
-/** Writes have to come back only where they were possible before. */
+/** Whether writes work again. This is required only if writes worked before the action. */
 export function writesAreBack(before: Situation, situation: Situation): boolean {
   return situation.assessment.verdict.writable === true || before.assessment.verdict.writable !== true;
 }
@@ -65,7 +65,7 @@ function switchedMs(before: Situation, {snapshot: {events}}: Situation): number 
     .reduce((sum, {writesEndedAt, endedAt}) => sum + endedAt - writesEndedAt, 0);
 }
 
-/** The cluster's own time. That of an embedded cluster may run fast or stand still. */
+/** The current time by the cluster's clock. The clock of a simulated cluster may run fast or stand still. */
 export function clockOf({snapshot, now}: Situation): number {
   return clusterClock(snapshot, now);
 }

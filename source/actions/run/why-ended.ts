@@ -3,24 +3,24 @@ import type {Progress} from '../action.ts';
 import type {ActionRun} from './action-run.ts';
 import {refusalIn} from './refusal.ts';
 
-/** True when steps are left that will not run. */
+/** Whether a run has steps left that will never run. */
 export function stoppedEarly(run: ActionRun): boolean {
   return run.steps.some(step => step.state === 'waiting' || step.state === 'failed');
 }
 
-/** The monitor has refused the command, so nothing will follow. */
+/** Whether the monitor has refused the command. No change of the cluster follows then. */
 export function isRefused(run: ActionRun): boolean {
   const failed = run.steps.find(step => step.state === 'failed');
   return failed !== undefined && refusalIn(failed.output)?.meaning !== undefined;
 }
 
-/** The first command was not run, because its host found another container than the one that was confirmed: nothing was changed. */
+/** Whether the host refused the first command because the container is not the one that the user confirmed. Nothing was changed then. */
 export function isStoppedByProof(run: ActionRun): boolean {
   const first = run.steps.find(step => step.state !== 'skipped');
   return first?.state === 'failed' && first.output.some(line => line.startsWith(notRun));
 }
 
-/** Why the steps stopped early: the monitor's own words and what they mean, or the last line of the step. */
+/** Why the steps stopped early: the monitor's error message with its meaning, or else the last line of the step's output. */
 function endedBy(run: ActionRun): string | undefined {
   const failed = run.steps.find(step => step.state === 'failed');
   const lost = run.steps.find(step => step.state === 'unknown');
@@ -39,7 +39,7 @@ function endedBy(run: ActionRun): string | undefined {
 
 const resumes = 'start it again to resume there';
 
-/** What to say of a run whose steps have ended early: why, or what the cluster shows. */
+/** The message for a run whose steps have ended early. It gives the reason, or else the state of the cluster. */
 export function endMessage(run: ActionRun, progress: Progress): string {
   const why = endedBy(run);
   if (why !== undefined || progress.state !== 'pending') return why ?? progressMessage(progress);

@@ -11,7 +11,7 @@ import {duration} from '../../text/duration.ts';
 import type {Check} from '../action.ts';
 import {check, warning} from '../checks/check.ts';
 
-/** What a signal does to one session, and what that session is. */
+/** Describes one session, and what cancelling or terminating it does. */
 export function meaningForOne(signal: Signal, session: ServerSession, {sessions}: SessionsReading): readonly string[] {
   const blocks = blockedBy(session, sessions);
   const effect = signal === 'cancel' ? 'its statement fails, and it stays connected' : 'its connection ends';
@@ -46,7 +46,7 @@ function stateWords({state, stateSeconds}: ServerSession): string {
   return stateSeconds === null ? state : `${state} for ${duration(stateSeconds)}`;
 }
 
-/** What forbids a signal to this session. `--force` overrides none of it. */
+/** The checks that forbid a signal to a session. `--force` overrides none of them. */
 export function sessionChecks(signal: Signal, session: ServerSession, {source}: SessionsReading): readonly Check[] {
   const {pid, state} = session;
   const reason = protection(session.kind);

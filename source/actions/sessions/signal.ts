@@ -23,7 +23,7 @@ import {inContainer} from '../commands.ts';
 import {byExitStatus} from '../run/by-exit-status.ts';
 import {meaningForGroup, meaningForOne, sessionChecks} from './signal-words.ts';
 
-/** Which sessions a request means. */
+/** The sessions that a request selects, and the signal for them. */
 type Choice = {
   signal: Signal;
   title: string;
@@ -126,7 +126,7 @@ function signalKind(
   return kind;
 }
 
-/** The list of sessions is read every two seconds. */
+/** A list of sessions that is older than this is not used. pgaf reads the list every two seconds. */
 const currentMs = 10_000;
 /** A session that still exists after this time has not reacted to the signal. */
 const patienceMs = 8000;

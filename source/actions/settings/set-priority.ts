@@ -99,8 +99,8 @@ function guards(situation: Situation, reading: MonitorReading, node: MonitorNode
 }
 
 /**
- * R04: when a priority is set, the monitor decides again which standbys count. That frees the primary when no standby has to acknowledge, and when
- * the monitor no longer counts the dead ones.
+ * Checks that setting a priority unblocks a stuck primary (R04). The monitor then decides again which standbys count. That helps if no standby has
+ * to acknowledge commits, and the monitor no longer counts the dead standbys.
  */
 function freesPrimary(situation: Situation, reading: MonitorReading, primary: MonitorNode): Check {
   const title = `R04: ${primary.name} is stuck in ${primary.reportedState}; setting a priority lets the monitor decide anew`;

@@ -15,7 +15,7 @@ import {describe} from '../checks/guards.ts';
 import {nodeFault} from '../checks/node-fault.ts';
 import {movingNodes} from '../primary/new-primary.ts';
 
-/** The step that calls a setting's function; pg_autoctl 2.0 to 2.2 can take a valid value for an invalid one (cli_get_set_properties.c). */
+/** The step that changes a setting with the monitor's function. pg_autoctl 2.0 to 2.2 may reject a valid value (cli_get_set_properties.c). */
 export function byFunction(step: Step | undefined): readonly Step[] {
   return step === undefined ? [] : [{...step, title: "use the monitor's database: pg_autoctl may refuse valid values"}];
 }

@@ -4,7 +4,7 @@ import {check} from '../checks/check.ts';
 import {monitorOf, nodeIn, type Place, primaryOf} from '../checks/cluster-facts.ts';
 import {flawChecks, setupsIn} from './setup-guards.ts';
 
-/** The folders that a new copy of the primary fills beside PGDATA. */
+/** The tablespace folders that a new copy of the primary fills, in addition to PGDATA. */
 export function tablespacesFor(situation: Situation, place: Place): readonly string[] {
   const {setups} = setupsIn(situation);
   const [own, primary] = namesFor(situation, place);
@@ -27,7 +27,7 @@ export function copyGuards(situation: Situation, place: Place): readonly Check[]
   ];
 }
 
-/** A container that is created again keeps only its volumes. */
+/** Checks that a node's tablespaces are on volumes, because a recreated container keeps only its volumes. */
 export function survivesRecreation(situation: Situation, place: Place): readonly Check[] {
   const [own] = namesFor(situation, place);
   return tablespacesAreKept(place, setupsIn(situation).setups.get(own)?.tablespaces ?? []);

@@ -52,7 +52,7 @@ export function wouldStart(
   ];
 }
 
-/** Checks that a server would start. It may be stopped now, which is no reason for a warning. */
+/** Checks that a server would start with its current files. Warnings are left out, because the server may be stopped now. */
 export function startsNow(situation: Situation, name: string): readonly Check[] {
   const checks = wouldStart(situation, [name]).filter(({result}) => result !== 'warn');
   const isRead = setupsIn(situation).setups.has(name);
@@ -66,8 +66,8 @@ export function monitorWouldStart(situation: Situation): readonly Check[] {
 }
 
 /**
- * An election restarts PostgreSQL on every node of the group, and one of the standbys then gets the clients. `target`: the one that is promoted.
- * `restartsFirst`: each standby is restarted before that.
+ * Checks the setup of a group before an election. An election restarts PostgreSQL on every node, and one standby then gets the clients. `target` is the
+ * standby that will be promoted. `restartsFirst` means that each standby is restarted before the election.
  */
 export function readyForElection(
   situation: Situation,
@@ -95,7 +95,7 @@ export function readyForElection(
   ];
 }
 
-/** The primary is unhealthy already: a standby that differs from it is still better than none. */
+/** Checks the standbys that may replace an unhealthy primary. Differences in their setup only warn, because any primary is better than none. */
 export function standbysTakeOver(situation: Situation, names: readonly string[]): readonly Check[] {
   const differences = setupsIn(situation).flaws.filter(
     ({name, kind}) => names.includes(name) && ['clients', 'election', 'paused'].includes(kind),

@@ -6,9 +6,8 @@ import {type NodeEvidence, problemSince} from './evidence.ts';
 export type BlindSpots = {
   /** The hosts that have neither answered nor failed yet. */
   unheard: readonly string[];
-  /** A message on something that pgaf cannot read at the moment. It is no alarm, but the cluster is then not called healthy. */
+  /** Describes something that pgaf cannot read at the moment. This raises no alarm, but keeps the verdict from being healthy. */
   unreadable: string | undefined;
-  /** Hosts that cannot be reached. */
   unreachable: readonly string[];
 };
 

@@ -8,7 +8,7 @@ export function isBlockedByPriority(group: Group): boolean {
   return !standbys.some(canBePromoted) && standbys.some(stands) && electionObstacle(group) === undefined;
 }
 
-/** The node with the newest data: no commit is lost when it is the one that is promoted. */
+/** Returns the node with the highest LSN. Promoting that node loses no commit. */
 export function furthest(nodes: readonly GroupNode[]): GroupNode | undefined {
   return nodes
     .filter(node => reports(node) && !inMaintenance(node))

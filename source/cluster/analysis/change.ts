@@ -8,7 +8,7 @@ import {type Group, type GroupNode, reports} from './group.ts';
 import type {History} from './history.ts';
 import {isConnected, isSoundStandby} from './tolerance.ts';
 
-/** How long each kind of change may take before it is called overdue, in seconds (twice what was measured, and more). */
+/** How many seconds each kind of change may take before it counts as overdue. Each value is at least twice the measured time. */
 const budgets: Record<ChangeKind, number> = {
   switchover: 30,
   failover: 60,
@@ -22,7 +22,7 @@ const budgets: Record<ChangeKind, number> = {
 const aftermathSeconds = 60;
 /** Standbys that were running during a failover follow the new primary within this many seconds. */
 const followingSeconds = 10;
-/** The time that a standby gets to connect to the primary, and pgaf to read both nodes again. After that, a finding reports the problem. */
+/** Seconds for a standby to connect to the primary, and for pgaf to read both nodes again. After this time, a finding reports the problem. */
 const connectingSeconds = 5;
 
 /** The change that is under way in a group. The states of the nodes give its kind, and the monitor's events give its start time. */
@@ -124,7 +124,7 @@ function followChange(group: Group, history: History, monitor: MonitorEvidence):
   const followers = group.nodes.filter(
     node => node !== primary && (isOnItsWay(node) || (isRecent && isConnecting(group, node))),
   );
-  // With two nodes the new primary stays wait_primary while the other one is away: then the change is over.
+  // With two nodes, the new primary stays in wait_primary while the other node is down. The change counts as finished in that case.
   const awaited = group.nodes.some(
     node => node !== primary && reports(node) && !inMaintenance(node) && node.row?.assignedState !== 'dropped',
   );
@@ -213,7 +213,7 @@ function change(kind: ChangeKind, node: GroupNode, step: string): Change {
   return {kind, from: null, to: node.name, sinceSeconds, step, overdue: (sinceSeconds ?? 0) > budgets[kind]};
 }
 
-/** `secondary -> catchingup`, or the one state when both are the same. */
+/** Formats a node's reported and assigned state as `secondary -> catchingup`, or as one state if both are the same. */
 export function stateWords(node: GroupNode): string {
   const row = node.row;
   if (row === undefined) return 'not registered';

@@ -9,7 +9,7 @@ import type {Group, GroupNode} from './group.ts';
 import {canBePromoted, isSoundStandby} from './tolerance.ts';
 import {hasStopped} from './writable.ts';
 
-/** A healthy keeper reports once a second; one that has not for this long is called silent. */
+/** A keeper counts as silent after this many seconds without a report. A healthy keeper reports once a second. */
 export const silentAfterSeconds = 4;
 
 /** The allowed silence of a pg_autoctl whose PostgreSQL hangs. It waits for PostgreSQL in each round, so it reports less often. */
@@ -50,7 +50,7 @@ export function primarySilence(group: Group, monitor: MonitorEvidence | undefine
   return {node, seconds, countdown: {kind: 'failover', node: node.name, secondsLeft, text}, hindrance: undefined};
 }
 
-/** `the monitor fails over in about 12 s`. */
+/** Formats the time until a failover: `the monitor fails over in about 12 s`. */
 export function failoverWords(secondsLeft: number): string {
   return `the monitor fails over ${secondsLeft < 0.5 ? 'now' : `in about ${duration(secondsLeft)}`}`;
 }
@@ -67,7 +67,7 @@ export function secondsOfWaiting({
   primary,
 }: Group): number | undefined {
   const standbys = nodes.filter(node => node !== primary && node.row?.replicationQuorum === true);
-  // Where only PostgreSQL hangs, pg_autoctl still reports now and then.
+  // A standby whose PostgreSQL hangs does not count as gone, because its pg_autoctl still reports now and then.
   const areGone = standbys.every(
     node =>
       node.silent !== 'postgres' &&
@@ -79,7 +79,7 @@ export function secondsOfWaiting({
   return left < 0 ? undefined : left;
 }
 
-/** `writes resume in about 12 s`. */
+/** Formats the time until writes work again: `writes resume in about 12 s`. */
 export function resumeWords(secondsLeft: number): string {
   return secondsLeft < 0.5 ? 'writes resume now' : `writes resume in about ${duration(secondsLeft)}`;
 }
@@ -88,8 +88,8 @@ export function resumeWords(secondsLeft: number): string {
 const laterSeconds = 3;
 
 /**
- * The monitor has connected to the node's PostgreSQL since its keeper fell silent, so it does not replace the node (IsUnhealthy). That pgaf
- * reaches this PostgreSQL proves nothing: the monitor may be cut off from it.
+ * Whether the monitor has connected to a node's PostgreSQL since its keeper stopped reporting. The monitor does not replace such a node (IsUnhealthy).
+ * pgaf's own connection to PostgreSQL proves nothing here, because the monitor may be cut off from the node.
  */
 export function onlyKeeperIsSilent({
   row,
@@ -107,7 +107,7 @@ export function demoteTimeout(group: Group): Countdown | undefined {
   return {kind: 'demote-timeout', node: old.name, secondsLeft, text: resumeWords(secondsLeft)};
 }
 
-/** Longest time from a PostgreSQL that stops answering to health "bad": every try runs into its timeout. */
+/** The longest time until the monitor sets the health of a silent PostgreSQL to "bad". This assumes that every attempt times out. */
 function slowestHealthCheckSeconds(settings: MonitorSettings): number {
   const tries = settings.healthCheckMaxRetries + 1;
   const round = tries * settings.healthCheckTimeout + settings.healthCheckMaxRetries * settings.healthCheckRetryDelay;
@@ -134,7 +134,7 @@ function hindranceOf(group: Group, node: GroupNode, silent: number): string | un
   return undefined;
 }
 
-/** Completes `there is no failover: …`. */
+/** Describes the obstacle to an election, as the end of the sentence `there is no failover: …`. */
 function obstacleWords({kind, nodes}: Obstacle, group: Group): string {
   const names = fewNames(nodes.map(node => node.name));
   const are = nodes.length === 1 ? 'is' : 'are';

@@ -7,16 +7,16 @@ import {canBePromoted, isMissingNode} from './tolerance.ts';
 export type Election = {
   /** The node that the monitor has chosen to promote. Undefined before the choice. */
   candidate: GroupNode | undefined;
-  /** Quorum nodes whose report is awaited. */
+  /** The nodes in the replication quorum whose report the monitor is still waiting for. */
   awaited: readonly GroupNode[];
   /** The nodes that have to report and are silent. The monitor waits for them for ever. */
   missing: readonly GroupNode[];
   /** `candidates` counts the quorum nodes that report to the monitor. `required` is the number that the election needs. */
   candidates: number;
   required: number;
-  /** Candidate priority 0 on every node that could be chosen. */
+  /** Whether every node that could be promoted has candidate priority 0. */
   nobodyMayWin: boolean;
-  /** Why the election cannot complete without help, as a code of docs/findings.md. Undefined while it still can. */
+  /** Why the election cannot complete without help, as a code of docs/findings.md. Undefined if the election is not stuck. */
   stuck: 'R05' | 'R06' | 'R08' | 'R09' | 'R10' | undefined;
   /** The monitor's latest message about the election. */
   message: string | undefined;
@@ -53,12 +53,12 @@ export function electionOf(group: Group, messages: readonly MonitorMessage[], no
   return {...part, stuck: stuckRule(part, group), message: lastMessage(messages, now)};
 }
 
-/** Why an election could not complete if the primary were lost now; `nodes` are those that have to come back for it. */
+/** The reason why an election could not complete if the primary were lost now. `nodes` are the nodes that must come back first. */
 export type Obstacle = {kind: 'silent' | 'maintenance' | 'too-few'; nodes: readonly GroupNode[]};
 
 /**
- * The rules of the monitor for three nodes and more: every quorum node has to report its position, and number_sync_standbys + 1 of them
- * have to be candidates. A lone standby is promoted without an election.
+ * Applies the monitor's election rules for three or more nodes. Every quorum node must report its LSN, and number_sync_standbys + 1 nodes must be
+ * candidates. A lone standby is promoted without an election.
  */
 export function electionObstacle(group: Group): Obstacle | undefined {
   const others = group.nodes.filter(node => node !== group.primary && node.rowCurrent && !isGivenUp(node));
@@ -71,7 +71,7 @@ export function electionObstacle(group: Group): Obstacle | undefined {
   return {kind: away.length > 0 ? 'maintenance' : 'too-few', nodes: away};
 }
 
-/** The node is being promoted: chosen, not yet reported as the primary. */
+/** Whether the monitor has chosen a node for promotion, and the node does not report a primary state yet. */
 export function isChosen(node: GroupNode): boolean {
   const row = node.row;
   if (row === undefined || !node.rowCurrent) return false;
@@ -125,7 +125,7 @@ function stuckRule(
   return undefined;
 }
 
-/** The old primary is the only node left. The monitor assigns it a state that pg_autoctl cannot reach, again at each report. */
+/** Whether the old primary is the only node left. The monitor then keeps assigning it a state that pg_autoctl cannot reach. */
 function isLeftAlone({nobodyMayWin, awaited}: Pick<Election, 'nobodyMayWin' | 'awaited'>, {nodes}: Group): boolean {
   return nobodyMayWin && awaited.length === 1 && nodes.length === 1;
 }

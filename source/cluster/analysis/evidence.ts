@@ -24,13 +24,13 @@ export type MonitorEvidence = {
   reading: MonitorReading;
   current: boolean;
   ageSeconds: number;
-  /** The monitor's clock now, milliseconds since 1970. */
+  /** The current time by the monitor's clock, in milliseconds since 1970. */
   time: number;
 };
 
 /** Everything that was observed of one node. Ages are in seconds, at `now`; null when not known. */
 export type NodeEvidence = {
-  /** The name is unique: no other node has it, and neither has the monitor's container. */
+  /** The unique name of the node. It also differs from the name of the monitor's container. */
   name: string;
   /** The container has confirmed that it is this node, or that the monitor has no row for it. */
   identified: boolean;
@@ -54,7 +54,7 @@ export type NodeEvidence = {
   lastAnswerAge: number | null;
   /** Whether psql has answered so recently that its answer describes the present. */
   answersNow: boolean;
-  /** While psql is silent: whether PostgreSQL or the host is the part that does not answer. */
+  /** Whether PostgreSQL or the host is the part that does not answer. Set only while psql is silent. */
   silent: SilentPart | undefined;
   /** Seconds since the last sign of life of the node's machine, if everything on the machine fell silent together. Otherwise null. */
   gone: number | null;
@@ -111,7 +111,7 @@ export function findContainerAt<T>(word: string, all: readonly T[], at: (each: T
   return all.find(each => isAt(each, '')) ?? all.find(each => isAt(each, `-${container}`));
 }
 
-/** Seconds since the sample was made; never negative. */
+/** The age of a sample in seconds. The result is never negative. */
 function sampleAge(sample: Sample<unknown>, now: number): number {
   return Math.max(0, (now - sample.at) / 1000);
 }
@@ -232,7 +232,7 @@ export function problemSince({link}: HostSnapshot, sample: Sample<unknown> | und
   return (sample?.at ?? 0) < (current(link)?.connectedAt ?? 0) ? undefined : problemOf(sample);
 }
 
-/** `exited (137, out of memory)`, `restarting (12)`, `paused`. */
+/** Formats the state of a container: `exited (137, out of memory)`, `restarting (12)`, `paused`. */
 export function containerWords(container: Container): string {
   const facts = [
     ['running', 'paused'].includes(container.state) || container.exitCode === undefined

@@ -5,7 +5,7 @@ import {defaultMonitorSettings, type MonitorSettings, type Snapshot} from '../sn
 /** The `pgautofailover.*` parameters that time a failover, under their own names. Times are in seconds. */
 export type MonitorTimeouts = ReturnType<typeof monitorTimeouts>;
 
-/** What makes a primary stop when it is cut off: a parameter of PostgreSQL, and a setting of pg_autoctl. In seconds. */
+/** The timeouts that stop a primary that is cut off, in seconds. One is a parameter of PostgreSQL, the other a setting of pg_autoctl. */
 export type NodeTimeouts = {wal_sender_timeout: number; network_partition_timeout: number};
 
 export type FailoverTimeouts = MonitorTimeouts & NodeTimeouts;
@@ -29,8 +29,9 @@ const standard: FailoverTimeouts = {
 };
 
 /**
- * `standard`: the defaults of pg_auto_failover. With `quick`, a round of health checks fails within the 7 s, and its last try begins 4 s after the
- * first, so that it outlasts a short break of the network. The grace period stays, because the nodes need it to find a restarted monitor.
+ * The presets for the failover timeouts. `standard` has the defaults of pg_auto_failover. With `quick`, a round of health checks fails within 7 s. Its
+ * last attempt begins 4 s after the first, so a short network outage causes no failover. `quick` keeps the start-up grace period, because the nodes need
+ * that time to reconnect to a restarted monitor.
  */
 export const failoverPresets = {
   standard,
@@ -48,7 +49,7 @@ export const failoverPresets = {
 
 export type FailoverPreset = keyof typeof failoverPresets;
 
-/** Without a monitor, pg_autoctl looks at its situation only this often: it tries two connections, and each has 2 s (service_keeper.c). */
+/** Without a monitor, one round of pg_autoctl's main loop takes this long: it tries two connections of 2 s each (service_keeper.c). */
 const keeperRoundSeconds = 4;
 
 /** A promoted standby accepts writes this many seconds after the primary was lost, at the earliest (group_state_machine.c). */
@@ -57,9 +58,9 @@ export function takeoverSeconds(timeouts: MonitorTimeouts): number {
 }
 
 /**
- * A primary that is cut off stops its PostgreSQL after this many seconds, at the latest (is_network_healthy in service_keeper.c).
- * network_partition_timeout begins only when pg_stat_replication is empty. A standby that is out of reach stays there for wal_sender_timeout, and
- * one within reach until the election. pg_autoctl never stops a primary unless it has seen a standby there in a round without the monitor.
+ * The most seconds until a primary that is cut off stops its PostgreSQL (is_network_healthy in service_keeper.c). network_partition_timeout begins only
+ * when pg_stat_replication is empty. An unreachable standby stays in that view for wal_sender_timeout, and a reachable one until the election.
+ * pg_autoctl stops a primary only if it has seen a standby in that view while the monitor was unreachable.
  */
 export function fencingSeconds(timeouts: FailoverTimeouts): number {
   if (timeouts.wal_sender_timeout <= keeperRoundSeconds) return Number.POSITIVE_INFINITY;
@@ -68,8 +69,8 @@ export function fencingSeconds(timeouts: FailoverTimeouts): number {
 }
 
 /**
- * Says why an old primary could still run when the new one accepts writes. It would then acknowledge every commit that does not wait for a standby.
- * The defaults of pg_auto_failover leave no room for the round of pg_autoctl, so timeouts that are as long as they are need none either.
+ * Explains why an old primary could still run when the new one accepts writes. The old primary would then acknowledge every commit that does not wait
+ * for a standby. The defaults of pg_auto_failover do not allow for `keeperRoundSeconds`, so timeouts that are at least as long need not either.
  */
 export function timeoutsFlaw(timeouts: FailoverTimeouts): string | undefined {
   const [stops, starts] = [fencingSeconds(timeouts), takeoverSeconds(timeouts)];
@@ -81,7 +82,7 @@ export function timeoutsFlaw(timeouts: FailoverTimeouts): string | undefined {
   return `a primary that is cut off ${old}, but another node accepts writes after ${starts} s`;
 }
 
-/** The smallest change that ends the flaw. */
+/** The smallest change of a timeout that makes an old primary stop before the new one accepts writes. */
 export function timeoutsRepair(timeouts: FailoverTimeouts): {name: keyof FailoverTimeouts; seconds: number} {
   const stops = fencingSeconds(timeouts);
   return Number.isFinite(stops)
@@ -99,18 +100,18 @@ export function outageSeconds(timeouts: MonitorTimeouts): number {
   return Math.ceil((noticed + electionSeconds + timeouts.primary_demote_timeout) / 5) * 5;
 }
 
-/** `about 55 s`: the time without writes after the primary is lost. */
+/** Formats the usual time without writes after the primary is lost: `about 55 s`. */
 export function failoverTimeWords(settings: MonitorSettings): string {
   return `about ${duration(outageSeconds(monitorTimeouts(settings)))}`;
 }
 
-/** `10 to 30 s`: the time without failovers when the monitor restarts. Its grace period follows the restart itself. */
+/** Formats how long a restart of the monitor prevents failovers: `10 to 30 s`. This covers the restart and the start-up grace period. */
 export function monitorRestartWords({startupGracePeriod}: MonitorSettings): string {
   const grace = Math.round(startupGracePeriod / 1000);
   return `${grace} to ${grace + 20} s`;
 }
 
-/** `after 20 s`: when a primary without monitor and standby may stop PostgreSQL (R19). The node that is first counts. */
+/** Formats when a primary without monitor and standby may stop PostgreSQL (R19): `after 20 s`. The shortest timeout of all nodes counts. */
 export function fencingWords({hosts}: Snapshot): string {
   const known = hosts.flatMap(({nodeSetup}) => latest(nodeSetup)?.value.partitionSeconds ?? []);
   return `after ${duration(known.length === 0 ? standard.network_partition_timeout : Math.min(...known))}`;

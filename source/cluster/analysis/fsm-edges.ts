@@ -1,6 +1,6 @@
 import type {ReplicationState} from '../replication-state.ts';
 
-/** The transitions that a pg_auto_failover 2.x keeper knows (KeeperFSM in fsm.c); from anywhere to `dropped` as well. */
+/** The state transitions that a keeper of pg_auto_failover 2.x knows (KeeperFSM in fsm.c). Every state can also change to `dropped`. */
 const edges: Partial<Record<ReplicationState, readonly ReplicationState[]>> = {
   init: ['single', 'wait_standby', 'report_lsn'],
   dropped: ['single', 'wait_standby', 'report_lsn'],

@@ -17,12 +17,12 @@ const outlivesSeconds = 2;
 /** A standby that the primary still lists after this time is alive. The primary drops a dead one after wal_sender_timeout, which pg_autoctl sets to 30 s. */
 export const connectionProvesSeconds = 36;
 
-/** What the monitor knows now of the node on a machine. Ages in seconds, at `now`. */
+/** The ages of a node's last report and of the monitor's last connection to the node, in seconds at `now`. */
 type HeardByMonitor = {reportAge: number; connectedAge: number | undefined};
 
 /**
- * For how many seconds nothing has been heard from a machine, where SSH, Docker, PostgreSQL and pg_autoctl fell silent together: its power
- * or its network is gone. null as long as one of them gives a sign of life, or when nobody else answers.
+ * For how many seconds SSH, Docker, PostgreSQL and pg_autoctl on a machine have all been silent, as after a loss of power or network. Returns null if
+ * one of them still answers, or if no other machine answers either.
  */
 export function silenceOfMachine(
   snapshot: Snapshot,
@@ -49,7 +49,7 @@ export function silenceOfMachine(
   const acknowledgedAgo = nodeId === undefined ? undefined : acknowledgedAge(snapshot, nodeId, now);
   const silent = Math.min(heardAgo, acknowledgedAgo ?? heardAgo);
   if (silent <= longest) return null;
-  // If no other machine has answered since, pgaf's own network may be gone.
+  // If no other machine has answered in the meantime, pgaf's own network may be down.
   if (!snapshot.hosts.some(each => each !== host && answerAge(snapshot, each, now) < silent / 2)) return null;
   if (silent > connectionProvesSeconds && nodeId !== undefined && isShownStreaming(snapshot, nodeId)) return null;
   return silent;

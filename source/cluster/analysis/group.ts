@@ -30,8 +30,8 @@ export type Group = {
 };
 
 /**
- * Sorts the nodes into groups. Configured nodes that the monitor does not name belong to the first group; as long as no monitor was ever
- * read, those of one system identifier are a group: two primaries of two databases are no split.
+ * Sorts the nodes into groups. Configured nodes that the monitor does not list belong to the first group. If no registered nodes are known, the system
+ * identifier decides the group, so that the primaries of two unrelated databases do not look like a split brain.
  */
 export function groupsOf(evidence: Evidence): readonly Group[] {
   const registered = evidence.monitor?.reading.nodes.length ?? 0;

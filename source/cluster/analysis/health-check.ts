@@ -16,7 +16,7 @@ const punctualSeconds = 4;
 /** This long after a node has changed its state, the monitor has completed another round of health checks. */
 const settledSeconds = 15;
 
-/** The monitor cannot connect to PostgreSQL of this node, whose own pg_autoctl reports that it runs (R26). */
+/** Whether the monitor cannot connect to a node's PostgreSQL, although the node's pg_autoctl reports that PostgreSQL runs (R26). */
 export function refusesHealthCheck(
   row: MonitorNode,
   {reportAge, stateAge}: {reportAge: number; stateAge: number},

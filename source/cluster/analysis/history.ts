@@ -2,7 +2,7 @@ import {memoize} from '../../scheduling/memoize.ts';
 import {canTakeWrites, type ReplicationState} from '../replication-state.ts';
 import type {ClusterEvent} from '../snapshot.ts';
 
-/** What the monitor's events tell about the group's primary. Times are the monitor's clock, milliseconds since 1970. */
+/** The history of a group's primary, according to the monitor's events. Times are milliseconds since 1970 by the monitor's clock. */
 export type History = {
   /** The write outage that has not ended by the newest event. */
   outage: Outage | undefined;
@@ -14,7 +14,7 @@ export type History = {
 export type Outage = {
   /** The time of the event that took the primary out of service. */
   beganAt: number;
-  /** When writes ended: earlier than `beganAt` when the primary had been marked unhealthy before. */
+  /** When writes ended. This is earlier than `beganAt` if the monitor had already marked the primary as unhealthy. */
   writesEndedAt: number;
   from: string;
   cause: 'switchover' | 'failover' | 'maintenance' | 'drop';
@@ -25,7 +25,7 @@ export type EndedOutage = Outage & {endedAt: number; to: string; followed: Reado
 
 type NodeStates = {name: string; reported: ReplicationState; assigned: ReplicationState};
 
-/** How many of the newest events are replayed: far more than any change has. */
+/** How many of the newest events are replayed. No switchover or failover produces nearly that many. */
 const replayedEvents = 500;
 
 /** The history of every group that has events. It is memoized, because the events rarely change and are read many times a second. */
@@ -39,7 +39,7 @@ export function replayHistory(events: readonly ClusterEvent[], group: number): H
   return {outage, lastOutage: ended.at(-1)};
 }
 
-/** Replays the events, oldest first: every outage of a group. Knows nothing of what happened before the first event. */
+/** Replays the monitor's events, oldest first, and returns every outage of a group. Outages before the first event are not known. */
 export function outagesOf(
   events: readonly ClusterEvent[],
   group: number,

@@ -3,7 +3,7 @@ import type {ReplicationRow} from '../snapshot.ts';
 import type {NodeEvidence} from './evidence.ts';
 import {staleReportSeconds} from './writable.ts';
 
-/** Replay lag of a standby against its primary; null is "not known", never 0. */
+/** The replay lag of a standby behind its primary. An unknown value is null, never 0. */
 export type Lag = {
   bytes: number | null;
   seconds: number | null;
@@ -25,7 +25,7 @@ export function replicationLag(node: NodeEvidence, primary: NodeEvidence | undef
   return lagFromItself(node, primary) ?? lagFromMonitor(node, primary) ?? notKnown;
 }
 
-/** The primary's pg_stat_replication row of this standby: by node id, else by address. */
+/** Finds a standby's row in the primary's pg_stat_replication, by node id or else by address. */
 export function replicationRow(node: NodeEvidence, primary: NodeEvidence | undefined): ReplicationRow | undefined {
   const rows = primary?.postgres?.inRecovery === false ? primary.postgres.replication : [];
   const id = node.row?.id;
@@ -34,19 +34,19 @@ export function replicationRow(node: NodeEvidence, primary: NodeEvidence | undef
   return address === undefined ? undefined : rows.find(row => row.clientAddress === address);
 }
 
-/** True only when both timelines are known and differ and the standby is not connected to this primary. */
+/** Whether a standby is known to be on another timeline than the primary, and is not connected to that primary. */
 function onAnotherTimeline(node: NodeEvidence, primary: NodeEvidence | undefined): boolean {
   if (primary === undefined || replicationRow(node, primary) !== undefined) return false;
   return registeredElsewhere(node, primary) || differ(ownTimeline(node), ownTimeline(primary));
 }
 
-/** Whether the monitor has a disconnected standby on another timeline. A starting standby itself reports a wrong timeline until it connects. */
+/** Whether the monitor lists a disconnected standby on another timeline. A starting standby itself reports a wrong timeline until it connects. */
 export function registeredElsewhere(node: NodeEvidence, primary: NodeEvidence | undefined): boolean {
   if (primary === undefined || replicationRow(node, primary) !== undefined) return false;
   return differ(timelineOf(node), timelineOf(primary));
 }
 
-/** The timeline the monitor has for the node, or the node's own when the monitor has none now. */
+/** A node's timeline according to the monitor. If the monitor has no current value, the node's own value is used. */
 export function timelineOf(node: NodeEvidence): number | null {
   if (node.rowCurrent && node.row !== undefined) return node.row.timeline;
   return ownTimeline(node) ?? node.row?.timeline ?? null;
@@ -66,7 +66,7 @@ function lagOfRow(row: ReplicationRow): Lag {
   const bytes = row.replayLagBytes ?? null;
   return {
     bytes,
-    // PostgreSQL gives no time once a standby has replayed everything.
+    // PostgreSQL reports no replay lag once a standby has replayed everything.
     seconds: row.replayLagSeconds ?? (bytes === 0 ? 0 : null),
     source: 'node',
     steps: {

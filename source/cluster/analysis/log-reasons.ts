@@ -16,7 +16,7 @@ type LogReason = {
   remedy(node: NodeEvidence, primary: string, found: readonly (string | undefined)[], evidence: Evidence): Remedy;
 };
 
-/** With this role every node logs in to the monitor. */
+/** The role with which every node logs in to the monitor. */
 const monitorUser = 'autoctl_node';
 const replicationUser = 'pgautofailover_replicator';
 

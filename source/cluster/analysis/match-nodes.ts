@@ -1,7 +1,7 @@
 import {latest} from '../sample.ts';
 import type {HostSnapshot, MonitorNode, NodeIdentity} from '../snapshot.ts';
 
-/** One node of the cluster as the monitor registered it, as the configuration has it, or both. */
+/** One node of the cluster, with its row on the monitor, its configured host, or both. */
 export type NodeMatch = {
   /** The container has reported which node it is. Otherwise the match is a guess from names and addresses, and pgaf must not change the node. */
   identified: boolean;
@@ -42,7 +42,7 @@ export function matchNodes(rows: readonly MonitorNode[], hosts: readonly HostSna
   ];
 }
 
-/** Names that differ only in `-` and `_` are the same: Compose files and pg_auto_failover do not agree on them. */
+/** Compares two node names, and treats `-` and `_` as equal. Compose files and pg_auto_failover use them differently. */
 export function sameNodeName(one: string, other: string): boolean {
   return plain(one) === plain(other);
 }
@@ -69,8 +69,8 @@ function isStoppedRemainder(host: HostSnapshot, row: MonitorNode | undefined): b
 }
 
 /**
- * The hosts whose containers are identified, with their row; undefined where the monitor has none for them. Two containers that claim the
- * same row are copies of one: the one at the registered address is the node, and the other one stays unidentified.
+ * Maps each host with an identified container to its row on the monitor, or to undefined if the monitor has no such row. If two containers claim the
+ * same row, one is a copy. The container at the registered address is then the node, and the other one stays unidentified.
  */
 function matchIdentities(
   rows: readonly MonitorNode[],
@@ -131,7 +131,7 @@ const byEndpoint: Fit = {
   ofRow: row => `${row.host} ${row.port}`,
   ofHost: host => byAddress.ofHost(host).map(address => `${address} ${host.node?.port ?? ''}`),
 };
-/** Matches a row and a host by name without the domain, and by port. A node registers as `db1.example.com` where ssh says `db1`. */
+/** Matches a row and a host by port and by host name without the domain. A node may register as `db1.example.com` while ssh uses `db1`. */
 const byMachineAndPort: Fit = {
   ofRow: row => `${machineName(row.host)} ${row.port}`,
   ofHost: host => byAddress.ofHost(host).map(address => `${machineName(address)} ${host.node?.port ?? ''}`),

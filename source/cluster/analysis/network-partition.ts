@@ -5,7 +5,7 @@ import type {Evidence} from './evidence.ts';
 import {type GroupNode, reports} from './group.ts';
 
 const wasPrimary: readonly string[] = ['primary', 'wait_primary', 'join_primary', 'apply_settings', 'single'];
-/** A node that is cut off answers pgaf for longer than this after its last report. Seconds. */
+/** A node counts as cut off only if it still answered pgaf more than this many seconds after its last report to the monitor. */
 const outlivesReportSeconds = 3;
 /** A node that also fails the monitor's health check counts as cut off after this much silence. */
 const unheardSeconds = 6;
@@ -31,8 +31,8 @@ export function unheardBy(node: GroupNode, {monitor, snapshot}: Evidence): HostS
 }
 
 /**
- * The monitor's host, if the network has cut the node off from it. That needs an answer of PostgreSQL after the node's last report: otherwise
- * a pg_autoctl that hangs looks the same.
+ * Returns the monitor's host if the network has cut a node off from that host. PostgreSQL must have answered after the node's last report, because a
+ * hung pg_autoctl would otherwise look the same.
  */
 export function cutOffFrom(node: GroupNode, evidence: Evidence): HostSnapshot | undefined {
   return node.lastAnswerAge === null ? undefined : unheardBy(node, evidence);

@@ -13,7 +13,7 @@ export function isOfAnotherCluster(
   return configured && row === undefined && monitor !== undefined && hasOtherData(host, monitor.reading);
 }
 
-/** The configured container of a host has the data of another cluster, or is a node of another formation, whatever it is called. */
+/** Whether a host's configured container has the data of another cluster, or is a node of another formation. Its name does not matter. */
 export function hasOtherData(host: HostSnapshot | undefined, {nodes, elsewhere = []}: MonitorReading): boolean {
   if (nodes.length === 0) return false;
   const identity = latest(host?.identity)?.value;

@@ -2,7 +2,7 @@ import {clusterClock} from '../cluster-clock.ts';
 import type {Container} from '../snapshot.ts';
 import type {Evidence} from './evidence.ts';
 
-/** A container that has been up for this long is steady. Milliseconds. */
+/** A container counts as steady once it has been up for this many milliseconds. */
 const steadyMs = 60_000;
 /** A container that has run for this long has left its restart loop. */
 const servingMs = 15_000;

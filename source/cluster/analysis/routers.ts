@@ -3,10 +3,10 @@ import {current, problemOf} from '../sample.ts';
 import type {Container, HostSnapshot} from '../snapshot.ts';
 import type {Evidence} from './evidence.ts';
 
-/** A router is asked every second. An older answer does not describe the present. */
+/** An answer of a router that is older than this is ignored. pgaf polls each router every second. */
 const currentMs = 5000;
 
-/** The present answer of a host's router. */
+/** The answer of a host's router, if that answer is current. */
 export function routerReading({routing}: HostSnapshot, now: number): RouterReading | undefined {
   return routing !== undefined && now - routing.at <= currentMs ? current(routing) : undefined;
 }

@@ -44,7 +44,7 @@ export type Blocked = {
   source: 'node' | 'monitor';
 };
 
-/** Says that commits wait on this node, or that the next one will. */
+/** Describes that commits are waiting on a node, or that the next commit will wait. */
 export function waitingWords({waiting}: Blocked, name: string): string {
   if (waiting === 0) return `the next commit on ${name} will wait`;
   return waiting === 1 ? `1 commit on ${name} is waiting` : `${waiting} commits on ${name} are waiting`;
@@ -106,7 +106,7 @@ function toleratedNow(group: Group, redundancy: Redundancy): number | null {
 /** A standby that has heard from its primary within this time is still connected. An idle primary sends a message every 15 s. */
 const heardSeconds = 20;
 
-/** A state that has just changed is settled within this time; standbys reconnect in the meantime. */
+/** After a change of state, the standbys reconnect within this many seconds. */
 const settlingSeconds = 3;
 
 function blockedOf(group: Group): Blocked | undefined {
@@ -159,7 +159,7 @@ function mayFollow({postgres, proof}: GroupNode): boolean {
 /** Seconds without writes, calculated from the events and from the old primary's last report. Both use the monitor's clock. */
 function noWrites(evidence: Evidence, group: Group, history: History): number | undefined {
   const {monitor} = evidence;
-  // What happened while the monitor was down is not in its events.
+  // The monitor has no events for the time in which it was down.
   if (isStarting(monitor)) return undefined;
   if (monitor?.current !== true || group.nodes.some(node => node.proof.writable === true)) return undefined;
   if (group.unfenced.length > 0) return undefined;
@@ -168,7 +168,7 @@ function noWrites(evidence: Evidence, group: Group, history: History): number | 
   const old = group.nodes.find(node => node.row !== undefined && canTakeWrites(node.row.reportedState));
   const ages = [
     history.outage === undefined ? undefined : Math.max(0, (monitor.time - history.outage.writesEndedAt) / 1000),
-    // A keeper that is gone reports nothing: writes may have ended with its last report.
+    // If the old primary's keeper is silent, writes may have ended as early as its last report.
     old === undefined || reports(old) ? undefined : (old.reportAge ?? undefined),
   ].filter(age => age !== undefined);
   return ages.length === 0 ? undefined : Math.max(...ages);

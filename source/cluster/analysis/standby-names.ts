@@ -1,16 +1,16 @@
 import {canTakeWrites} from '../replication-state.ts';
 import type {MonitorNode} from '../snapshot.ts';
 
-/** What the monitor's choice of synchronous standbys depends on. */
+/** The fields of a node from which the monitor chooses the synchronous standbys. */
 type GroupMember = Pick<
   MonitorNode,
   'id' | 'reportedState' | 'assignedState' | 'candidatePriority' | 'replicationQuorum'
 >;
 
 /**
- * The `synchronous_standby_names` that the monitor asks of the primary of one group; '' means asynchronous. Follows
- * `pgautofailover.synchronous_standby_names()` (node_active_protocol.c), which pgaf never calls: in a group of two without a
- * writable node it crashes the monitor's PostgreSQL. Dead standbys, those in maintenance and Citus read replicas stay listed.
+ * The `synchronous_standby_names` that the monitor assigns to the primary of one group. An empty text means asynchronous replication. This reimplements
+ * `pgautofailover.synchronous_standby_names()` (node_active_protocol.c). pgaf never calls that function, because it crashes the monitor's PostgreSQL in
+ * a group of two without a writable node. Dead standbys, those in maintenance and Citus read replicas stay listed.
  */
 export function synchronousStandbyNames(members: readonly GroupMember[], numberSyncStandbys: number): string {
   const nodes = members.filter(node => node.assignedState !== 'dropped').sort((one, other) => one.id - other.id);

@@ -3,7 +3,7 @@ import type {NodeEvidence} from './evidence.ts';
 import {connectionProvesSeconds} from './gone-machine.ts';
 import {hasStopped} from './writable.ts';
 
-/** What a `synchronous_standby_names` value asks for; undefined when it is empty (asynchronous). */
+/** A parsed value of `synchronous_standby_names`. An empty value, which means asynchronous replication, is parsed as undefined. */
 type SynchronousStandbys = {required: number; names: readonly string[]};
 
 /** Parses `ANY 1 (a, b)`, `FIRST 2 (a)`, `2 (a, b)`, `a, b` and `*` as PostgreSQL does. */
@@ -18,19 +18,19 @@ export function parseSynchronousStandbyNames(text: string): SynchronousStandbys 
   return {required: list === null ? 1 : Number(list[1]), names};
 }
 
-/** Synchronous replication as the primary itself sees it; undefined without its own report. */
+/** The state of synchronous replication according to the primary itself. Undefined if the primary has not answered. */
 export type SynchronousReplication = {
-  /** Acknowledgements that a commit waits for; 0: asynchronous. */
+  /** The number of acknowledgements that a commit waits for. 0 means asynchronous replication. */
   required: number;
   /** The connected standbys that can acknowledge a commit now. */
   live: readonly ReplicationRow[];
-  /** Backends whose commit waits at this moment. */
+  /** The number of backends whose commit is waiting at this moment. */
   waiting: number;
   /** For how many seconds commits have waited without any acknowledgement. */
   stalledSeconds: number;
 };
 
-/** A standby that has been silent for this long is not counted on, although the primary shows its connection for 30 s more. */
+/** A standby that has been silent for this many seconds no longer counts, although the primary lists its connection for another 30 s. */
 const silentSeconds = 5;
 
 export function synchronousReplication(
@@ -64,7 +64,7 @@ export function synchronousReplication(
  */
 const stalledSeconds = 1.9;
 
-/** Whether no standby is there to acknowledge commits; false if that is not known. */
+/** Whether too few standbys are left to acknowledge commits. False if that is not known. */
 export function commitsWait(synchronous: SynchronousReplication | undefined): boolean {
   if (synchronous === undefined) return false;
   const {required, live, waiting} = synchronous;
@@ -81,7 +81,7 @@ function hasFlushedLately({flushedAgoSeconds}: PostgresReading, {applicationName
   return (flushedAgoSeconds?.get(applicationName) ?? Number.POSITIVE_INFINITY) <= silentSeconds;
 }
 
-/** Whether both keeper and psql of a standby are silent, and it is too early to tell from its connection that only the keeper died (R11). */
+/** Whether both keeper and psql of a standby are silent, and its replication connection cannot prove yet that only the keeper died (R11). */
 function isSilent(node: NodeEvidence | undefined): boolean {
   const age = node?.reportAge ?? 0;
   return (

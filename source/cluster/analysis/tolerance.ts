@@ -4,27 +4,27 @@ import {type Group, type GroupNode, reports} from './group.ts';
 /** The facts that decide whether a group survives the loss of a node. Standbys of one kind are interchangeable, so they are only counted. */
 export type Redundancy = {
   numberSyncStandbys: number;
-  /** Healthy standbys in the replication quorum, other than the primary: each can acknowledge commits and stand for election. */
+  /** The number of healthy standbys in the replication quorum. Each can acknowledge commits and take part in an election. */
   quorum: number;
   /** Healthy standbys outside the quorum that may be promoted. */
   asynchronous: number;
-  /** Standbys that acknowledge commits and cannot be promoted now (in maintenance: they keep streaming). */
+  /** The number of standbys that acknowledge commits but cannot be promoted now. A standby in maintenance, for example, keeps streaming. */
   acknowledging: number;
-  /** Quorum standbys that cannot report a position: an election would wait for each of them for ever. */
+  /** The number of quorum standbys that cannot report their LSN. An election would wait for each of them for ever. */
   missing: number;
-  /** Of the standbys that are counted, those that may be promoted at all. */
+  /** The number of healthy, connected standbys that may be promoted. */
   candidates: number;
   /** Whether the primary's keeper reports. Only the keeper can turn off synchronous replication when the monitor asks for that. */
   primaryReports: boolean;
-  /** The states of the primary are ones from which the monitor fails over. */
+  /** Whether the primary is in a state from which the monitor fails over. */
   failsOver: boolean;
   /** The number of registered standbys, dead or alive. The monitor promotes a lone standby without an election. */
   registered: number;
 };
 
 /**
- * How many more nodes can be lost, one after the other, with writes still possible after each (an automatic failover in between counts).
- * Follows the election test of pg_auto_failover 2.x: every quorum node has to report, and number_sync_standbys + 1 of them be candidates.
+ * How many more nodes can be lost, one after the other, while writes stay possible or return after an automatic failover. This follows the election rule
+ * of pg_auto_failover 2.x: every quorum node must report, and number_sync_standbys + 1 of them must be candidates.
  */
 export function toleratedFailures(redundancy: Redundancy): number {
   const {quorum, asynchronous} = redundancy;
@@ -35,7 +35,7 @@ export function toleratedFailures(redundancy: Redundancy): number {
   return Math.min(...losses.map(after => (after === undefined ? 0 : 1 + toleratedFailures(after))));
 }
 
-/** The group after its primary is lost and another took over; undefined when none could. */
+/** The redundancy that is left after the primary is lost and a standby has taken over. Undefined if no standby could take over. */
 export function afterPrimaryLoss(redundancy: Redundancy): Redundancy | undefined {
   const {numberSyncStandbys, quorum, asynchronous, missing, candidates, failsOver, registered} = redundancy;
   if (!failsOver || missing > 0 || candidates === 0) return undefined;
@@ -46,7 +46,7 @@ export function afterPrimaryLoss(redundancy: Redundancy): Redundancy | undefined
   return asynchronous > 0 ? {...next, asynchronous: asynchronous - 1} : undefined;
 }
 
-/** The group after a quorum standby is lost; undefined when commits would wait from then on. */
+/** The redundancy that is left after a quorum standby is lost. Undefined if commits would then wait. */
 export function afterQuorumLoss(redundancy: Redundancy): Redundancy | undefined {
   const {numberSyncStandbys, quorum, acknowledging, missing, primaryReports} = redundancy;
   const needed = numberSyncStandbys > 0 || primaryReports ? numberSyncStandbys : 1;
@@ -71,7 +71,7 @@ export function redundancyOf(group: Group): Redundancy {
   };
 }
 
-/** IsInPrimaryState (node_metadata.c): a primary that is lost on its way between other states is not replaced. */
+/** Whether the monitor would replace a lost primary. It does not during most changes of state (IsInPrimaryState in node_metadata.c). */
 function isReplaceable(row: GroupNode['row']): boolean {
   if (row === undefined) return false;
   const settled: readonly ReplicationState[] = ['primary', 'apply_settings'];
@@ -80,7 +80,7 @@ function isReplaceable(row: GroupNode['row']): boolean {
     : settled.includes(row.reportedState) && settled.includes(row.assignedState);
 }
 
-/** A standby that the monitor could promote now. */
+/** Whether a node is a standby that the monitor could promote now. */
 export function isSoundStandby(node: GroupNode): boolean {
   const row = node.row;
   return (

@@ -6,15 +6,15 @@ import type {NodeEvidence} from './evidence.ts';
 /** A disk with less room than this is full. */
 export const fullBytes = 1_048_576;
 
-/** A report older than this proves nothing. */
+/** A keeper's report that is older than this many seconds does not prove that the node accepts writes. */
 export const staleReportSeconds = 10;
 
-/** A keeper reports once a second; one that has not for this long is silent. */
+/** A keeper counts as silent after this many seconds without a report. It normally reports once a second. */
 const silentAfterSeconds = 4;
 /** A keeper's report counts as on time up to this age. */
 const punctualSeconds = 2.5;
 
-/** Whether a node accepts writes: proven (true), proven not (false), or not known (null); and from what that was concluded. */
+/** Whether a node accepts writes, with the reason and its source. true and false are proven, and null means that it is not known. */
 export type WriteProof = {writable: boolean | null; reason: string; source: 'node' | 'monitor' | null};
 
 /**
@@ -72,7 +72,7 @@ export function isBeingDemoted({reportedState, assignedState}: NodeStates): bool
 
 type NodeStates = {reportedState: ReplicationState; assignedState: ReplicationState};
 
-/** The pair of states alone says that the node accepts writes. */
+/** Whether the reported and the assigned state alone show that a node accepts writes. */
 function statesTakeWrites(reported: ReplicationState, assigned: ReplicationState): boolean {
   if (assigned === 'apply_settings') return ['primary', 'wait_primary', 'apply_settings'].includes(reported);
   if (reported === 'apply_settings') return canTakeWrites(assigned);

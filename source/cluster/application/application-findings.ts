@@ -13,7 +13,7 @@ import {type Served, servedBy, stopsSome} from './served.ts';
 import {standbyRefusalFindings, withRefusalsOf} from './standby-refusals.ts';
 import {wraparoundFindings} from './wraparound-findings.ts';
 
-/** What keeps the application from writing, now or soon, while every machine runs. */
+/** Reports problems that keep the application from writing, now or soon, although every machine runs. */
 export function applicationFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {nodes, primary} = situation.group;
   const all = nodes.map(node => servedBy(evidence, node));

@@ -47,13 +47,13 @@ const words: Readonly<Record<Exclude<LoginAttempt['result'], 'writable'>, {title
   },
 };
 
-/** A login as the application that has failed, although the primary accepts writes. */
+/** Reports that pgaf's login as the application has failed, although the primary accepts writes. */
 export function loginAttemptFindings(evidence: Evidence, served: Served): readonly Found[] {
   const login = loginOf(evidence, served);
   if (login === undefined || login.result === 'writable') return [];
   const {result, party = {}, text} = login;
   const isConnected = served.clients.sessions?.some(each => overlaps(party, each)) === true;
-  // pgaf's login may fail where the application's works: it has another route, and another line in pg_hba.conf.
+  // pgaf's login may fail even if the application's works, because pgaf takes another route and may match another line of pg_hba.conf.
   const mayBeOurs = result === 'unreached' || result === 'closed' || /pg_hba\.conf/.test(text);
   const harm = mayBeOurs && isConnected ? {severity: 'info' as const} : result === 'unreached' ? stopsSome : stopsAll;
   const age = readAge((evidence.now - (evidence.snapshot.login?.at ?? 0)) / 1000);

@@ -8,7 +8,7 @@ export type LoginAttempt = {
   result: 'writable' | 'read-only' | 'standby' | 'refused' | 'closed' | 'unreached' | 'untried';
   /** The role and database of the login. Absent if pgaf did not try to log in. */
   party?: Party;
-  /** What the server or the network answered, or the server that it reached. Never the password. */
+  /** The error from the server or the network, or else the server that the login reached. It never contains the password. */
   text: string;
 };
 

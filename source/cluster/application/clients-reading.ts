@@ -1,7 +1,7 @@
 import type {Crowd, Culprit} from '../sessions/culprit.ts';
 /** What a server knows about its clients, and about what keeps them from writing. An absent field means that there is nothing to report. */
 export type ClientsReading = {
-  /** The only ordinary role and the only database, where there is just one. */
+  /** The server's ordinary role and ordinary database. Each is present only if the server has exactly one. */
   only: Party;
   /** The client sessions in groups, largest group first. The sessions of pgaf and pg_autoctl are left out. */
   sessions?: readonly Sessions[];
@@ -30,7 +30,7 @@ export type Sessions = Required<Party> & {count: number; newestSeconds: number};
 
 export const barrierKinds = ['read-only', 'read-write', 'no-login', 'expired', 'limit'] as const;
 
-/** What the catalogs say of a role, a database or both. `limit`: their connection limit is reached. `read-write` is an exception to `read-only`. */
+/** A catalog setting that restricts a role, a database or both. `limit`: the connection limit is reached. `read-write` overrides `read-only`. */
 export type Barrier = Party & {kind: (typeof barrierKinds)[number]};
 
 export const messageKinds = [
@@ -54,7 +54,7 @@ export type LoggedMessage = Party & {
 
 export type Blocker = {kind: 'prepared'} | ({kind: 'session'} & Culprit);
 
-/** Transaction IDs or multixacts, in the database that has used up most of them. */
+/** The counter of transaction IDs or of multixacts, in the database that is closest to wraparound. */
 export type Counter = {
   kind: 'transaction' | 'multixact';
   database: string;

@@ -6,7 +6,7 @@ import {clientWords} from '../sessions/session.ts';
 import {problemDetailLines} from '../verdict/node-facts.ts';
 import {logged, quote, type Served, stopsAll, stopsSome} from './served.ts';
 
-/** pgaf warns when this part of the allowed connections is in use. */
+/** pgaf warns when this fraction of the allowed connections is in use. */
 const crowded = 0.95;
 
 /** Reports a server with almost no free connection. On the primary, that stops the application. */

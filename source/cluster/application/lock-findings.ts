@@ -12,7 +12,7 @@ const manyWaits = 5;
 /** This many lock timeouts in a minute are a problem. Fewer are normal for a migration that retries. */
 const manyTimeouts = 5;
 
-/** Statements on the primary that wait for another transaction, or that give up waiting again and again. */
+/** Reports statements on the primary that wait for another transaction's lock, or that repeatedly hit a lock timeout. */
 export function lockFindings(served: Served): readonly Found[] {
   const {node, clients} = served;
   const {blocker} = clients;

@@ -29,7 +29,7 @@ function byCatalog(served: Served): readonly Found[] {
     const refusal = logged(served, kind === 'expired' ? 'password' : kind).find(
       ({role, database}) => role === barrier.role && database === barrier.database,
     );
-    // These two need a logged refusal as proof: a pool may be exactly as large as its limit, and an expired role may need no password.
+    // `limit` and `expired` need a logged refusal as proof. A pool may be exactly as large as its limit, and an expired role may need no password.
     if (refusal === undefined && (kind !== 'no-login' || !isApplication(served, barrier))) return [];
     const {cause, seen, statement} = barrierWords(barrier);
     const change = inCase(sqlOn(served.node, statement));
@@ -109,7 +109,7 @@ function letIn({node}: Served, {role = '', database = '', address = ''}: Party):
 
 /** How long a refused password stays a finding. Only a later session would prove the repair, and that may be too short for pgaf to see. */
 const unprovenSeconds = 30;
-/** An application that is still refused has tried again within this time. Seconds. */
+/** An application that is still being refused retries within this many seconds. */
 const stillSeconds = 5;
 /** This many refused passwords in a minute come from a program. A person mistypes less often. */
 const manyRefusals = 3;

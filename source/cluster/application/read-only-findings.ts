@@ -20,7 +20,7 @@ const parameter = 'default_transaction_read_only';
 /** pg_autoctl turns off default_transaction_read_only before it reports the end of a promotion. psql sees that within this many seconds. */
 const promotedSeconds = 3;
 
-/** A primary whose transactions begin read-only: all of them, or those of a role or a database. */
+/** Reports a primary on which transactions begin read-only, either for everybody or for one role or database. */
 export function readOnlyFindings(served: Served): readonly Found[] {
   return served.node.postgres?.readOnly === true ? ofServer(served) : ofParty(served);
 }

@@ -14,7 +14,7 @@ export type Served = {
   application: Party | undefined;
 };
 
-/** The clients are read every five seconds. */
+/** A reading of the clients is ignored after this many seconds. pgaf reads the clients every five seconds. */
 const currentForSeconds = 15;
 
 export function servedBy({snapshot, now}: Evidence, node: NodeEvidence): Served {
@@ -36,13 +36,13 @@ export function logged(
   return (clients.messages ?? []).filter(message => message.kind === kind && message.agoSeconds <= seconds);
 }
 
-/** A message as a line of evidence. */
+/** Formats a logged message as a line of evidence for a finding. */
 export function quote({node}: Served, {text, agoSeconds, lastMinute, standby}: LoggedMessage): string {
   const times = lastMinute > 1 ? `, ${lastMinute} times in a minute` : '';
   return `log of ${standby ?? node.name}, ${duration(agoSeconds)} ago${times}: ${text}`;
 }
 
-/** Whether these clients may be among those of the party. */
+/** Whether two sets of clients may overlap in role, database and address. */
 export function overlaps(party: Party, clients: Party): boolean {
   return (['role', 'database', 'address'] as const).every(
     key => party[key] === undefined || clients[key] === undefined || party[key] === clients[key],
@@ -74,7 +74,7 @@ export function harmTo(served: Served, party: Party): Pick<Found, 'severity' | '
 export const stopsAll = {severity: 'critical', stops: 'all'} as const;
 export const stopsSome = {severity: 'warning', stops: 'some'} as const;
 
-/** `the role shop in the database orders`. */
+/** Describes a set of clients: `the role shop in the database orders`. */
 export function partyWords({role, database}: Party): string {
   const parts = [role && `the role ${role}`, database && `the database ${database}`].filter(part => part !== undefined);
   return parts.length === 0 ? 'every role' : parts.join(' in ');

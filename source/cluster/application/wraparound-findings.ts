@@ -16,7 +16,7 @@ const fewLeft = 40_000_000;
 /** The rate at which IDs are used counts only when it was measured over at least this many seconds. */
 const measurableSeconds = 10;
 
-/** Transaction IDs and multixacts that run out, because VACUUM does not get through. */
+/** Reports transaction IDs and multixacts that are running out because VACUUM does not complete. */
 export function wraparoundFindings({node, clients}: Served): readonly Found[] {
   return (clients.counters ?? []).map(counter => {
     const {kind, database, age, left, lately, vacuumFailure} = counter;
@@ -48,7 +48,7 @@ export function wraparoundFindings({node, clients}: Served): readonly Found[] {
   });
 }
 
-/** `in about 12 d`. */
+/** Formats the time that is left: `in about 12 d`. */
 export function timeLeftWords(seconds: number): string {
   return seconds > 365 * 86_400 ? 'in more than a year' : `in about ${duration(seconds)}`;
 }

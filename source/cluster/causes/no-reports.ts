@@ -22,7 +22,7 @@ function secondsWithoutReports({monitor, nodes}: Evidence): number | undefined {
 /** Nodes that fall silent within this time of each other probably have one cause: the monitor refuses them. */
 const togetherSeconds = 5;
 
-/** The monitor runs, and the nodes cannot report to it. pg_autoctl opens a new connection for each report. */
+/** Reports a running monitor to which no node can report. pg_autoctl opens a new connection for each report. */
 export function noReportFindings(evidence: Evidence): readonly Found[] {
   const {monitor, snapshot, nodes} = evidence;
   const problem = problemOf(snapshot.monitor);

@@ -5,7 +5,7 @@ import type {FindingCode} from '../codes/finding-code.ts';
 import type {Remedy} from '../remedies/remedy.ts';
 import {errorsOf} from './node-errors.ts';
 
-/** Why standbys that run receive nothing from a primary that runs. `cause` is there where pgaf knows the error. */
+/** The reason why running standbys receive no WAL from a running primary. `cause` is set if pgaf recognizes the error. */
 type NoStream = {cause?: {code: FindingCode; title: string}; evidence: readonly string[]; remedy: Remedy};
 
 const ofReceiver =

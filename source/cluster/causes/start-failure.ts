@@ -1,6 +1,6 @@
 import {maskPasswords} from '../secrets/mask-passwords.ts';
 
-/** A line of PostgreSQL's log, also where pg_autoctl repeats it in its own. A tab begins a further line of a statement. */
+/** Matches a line of PostgreSQL's log, even if pg_autoctl repeats it in its own log. A line that begins with a tab continues a statement. */
 const entryPattern = /^(?!\t)(.*?)\b(LOG|WARNING|ERROR|FATAL|PANIC|DETAIL|HINT|CONTEXT|STATEMENT|QUERY): {2}(.*)$/;
 
 /** Errors that end one session or one attempt to connect, and never the server. */
@@ -16,8 +16,8 @@ const mostReasons = 3;
 type Entry = {prefix: string; level: string; text: string};
 
 /**
- * The error with which PostgreSQL has ended or failed to start, one entry a line: FATAL or PANIC, its DETAIL and HINT, then what the same
- * process had logged before it in the same moment. undefined: the log has none. Passwords are masked.
+ * Finds the error with which PostgreSQL has exited or failed to start, with passwords masked. Each entry is one line: the FATAL or PANIC, its DETAIL and
+ * HINT, and then what the same process logged just before. Returns undefined if the log has no such error.
  */
 export function startFailureIn(log: string): string | undefined {
   const entries = log.split('\n').flatMap((line): readonly Entry[] => {

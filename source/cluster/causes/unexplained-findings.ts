@@ -1,6 +1,6 @@
 import type {Finding, Found, Verdict} from '../assessment.ts';
 
-/** A verdict that is not healthy always has a finding that says what to do, also where no rule knows a cause. */
+/** Adds a finding with a remedy to a verdict that is not healthy, if no rule has found a cause. */
 export function unexplainedFindings({level, summary, change}: Verdict, findings: readonly Finding[]): readonly Found[] {
   if (level === 'healthy' || findings.some(({severity}) => severity !== 'info')) return [];
   if (level === 'changing' || level === 'unknown') {

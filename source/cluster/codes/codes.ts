@@ -27,7 +27,7 @@ export const codeTopics: ReadonlyArray<{title: string; codes: readonly Explained
 
 export const explainedCodes: readonly ExplainedCode[] = codeTopics.flatMap(({codes}) => codes);
 
-/** The code that somebody typed, in any letter case; `r5` is R05. */
+/** Finds the finding code that the user typed, ignoring case. `r5` means R05. */
 export function codeNamed(typed: string): ExplainedCode | undefined {
   const word = typed.trim().toLowerCase();
   const number = /^r?(\d{1,2})$/.exec(word)?.[1];

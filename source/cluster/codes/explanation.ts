@@ -22,7 +22,7 @@ export function explanationLines({meaning, effect, whatToDo, avoid = []}: Explai
 
 const colonNote = 'Words after a colon are typed in the console. In a shell, write pgaf in place of the colon.';
 
-/** A command this long stands on a line of its own. */
+/** A command of this length is printed on a line of its own. */
 const longCommand = 60;
 
 function stepLines(step: string): readonly string[] {

@@ -1,6 +1,6 @@
 /**
- * Every code that a finding can have. `R` and a number is a known failure of pg_auto_failover. A code is a promise to those who read
- * `status --json`: add new ones, rename none. For each, `test/advice` shows that its remedy does no harm.
+ * Every code that a finding can have. `R` and a number stands for a known failure of pg_auto_failover. Programs read the codes in `status --json`, so
+ * never rename one. For each code, `test/advice` shows that its remedy does no harm.
  */
 export const findingCodes = [
   'R03',

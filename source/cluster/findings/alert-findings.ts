@@ -2,7 +2,7 @@ import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 import {isProduction} from '../environment.ts';
 
-/** Reports a production cluster about which nobody gets a message. */
+/** Reports a production cluster for which no receiver of alerts is configured. */
 export function alertFindings({snapshot, nodes}: Evidence): readonly Found[] {
   const isSilent = snapshot.hasNoReceiver === true && isProduction(snapshot.cluster.environment);
   if (!isSilent || nodes.every(({row}) => row === undefined)) return [];

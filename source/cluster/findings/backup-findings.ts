@@ -7,7 +7,7 @@ import {latest, problemOf} from '../sample.ts';
 
 /** A backup that is older than this many seconds gets a finding, because few users can afford to lose that much data. */
 const oldSeconds = 7 * 86_400;
-/** A backup of pgBackRest may be a day older, because many take one every week. */
+/** The age limit for a pgBackRest backup is one day longer, because many users take one backup a week. */
 const oldInArchiveSeconds = 8 * 86_400;
 
 /** Reports a cluster without a recent backup that works. Standbys do not replace a backup, because they replicate every mistake. */

@@ -4,7 +4,7 @@ import type {Found} from '../assessment.ts';
 import {clusterClock} from '../cluster-clock.ts';
 import {current, type Sample} from '../sample.ts';
 
-/** Clocks that differ by no more than this are called the same. Milliseconds. */
+/** Clocks that differ by at most this many milliseconds count as equal. */
 const toleratedSkew = 2000;
 
 /** Reports hosts whose clocks differ (R51). Ages do not depend on these clocks, but the order of merged logs does. */
@@ -30,7 +30,7 @@ export function skewFindings(evidence: Evidence): readonly Found[] {
   ];
 }
 
-/** How many milliseconds a host's clock is ahead. `offset` assumes that it was read when the answer arrived, `most` when the query was sent. */
+/** How many milliseconds a host's clock is ahead. `offset` assumes that the clock was read when the answer arrived, `most` when the query left. */
 type ClockOffset = {offset: number; most: number};
 
 export function clockOffsets({snapshot}: Pick<Evidence, 'snapshot'>): (ClockOffset & {host: string})[] {

@@ -17,7 +17,7 @@ import {nodeFacts} from '../verdict/node-facts.ts';
 /** Seconds before pgaf advises commits without a standby. A cut link often recovers, and a keeper that has just died still looks alive. */
 const lastingSeconds = 10;
 
-/** R03 (standbys lost) and R30 (all report, and none streams): commits wait for an acknowledgement that does not come. */
+/** Reports commits that wait for an acknowledgement in vain. Either the standbys are lost (R03), or they report but do not stream (R30). */
 export function commitFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {blocked, group} = situation;
   const {primary} = group;
@@ -73,7 +73,7 @@ function waitRemedy({silence}: GroupSituation): Remedy | undefined {
   return `Do nothing: ${failoverWords(silence.countdown.secondsLeft)}. Maintenance of a standby would prevent that`;
 }
 
-/** The order matters. If number_sync_standbys is set to 0 first, the primary waits in apply_settings for an unreachable standby (R04). */
+/** The order of these steps matters. If number_sync_standbys is set to 0 first, the primary waits in apply_settings for a cut-off standby (R04). */
 function cutRemedy(
   {group}: GroupSituation,
   {stalledSeconds}: Blocked,

@@ -18,7 +18,7 @@ const soon = {warning: 3600, critical: 900};
 /** A disk reading that is older than this many seconds is ignored. Three newer readings should have arrived by then. */
 const currentForSeconds = 90;
 
-/** R32: disks that are full or soon will be. A full one stops PostgreSQL, and a failover follows. */
+/** Reports disks that are full or soon will be (R32). A full disk stops PostgreSQL, and a failover follows. */
 export function diskFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly Found[] {
   return evidence.snapshot.hosts.flatMap(host =>
     disksOf(evidence, host).flatMap(disk => {
@@ -125,7 +125,7 @@ function rateLine(filesystem: Filesystem): readonly string[] {
   return [`it fills by ${size(rate)} a second, measured over ${duration((last.at - first.at) / 1000)}`];
 }
 
-/** Slots that nobody reads from, and that keep more than a few segments; the largest first. */
+/** The replication slots without a consumer that retain more than a few WAL segments, the largest first. */
 function pinning(node: NodeEvidence | undefined): readonly ReplicationSlot[] {
   return (node === undefined ? [] : unreadSlots(node))
     .filter(slot => (slot.retainedBytes ?? 0) > 67_108_864)

@@ -14,7 +14,7 @@ import {problemOf} from '../sample.ts';
 import {nextStandbyLoss} from '../verdict/fatal-loss.ts';
 import {nodeFacts} from '../verdict/node-facts.ts';
 
-/** Elections that cannot complete, and the ones that could not if the primary were lost now. */
+/** Reports elections that cannot complete, and those that could not complete if the primary were lost now. */
 export function electionFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   if (situation.election !== undefined) return stuckElection(evidence, situation);
   return [...noFailover(evidence, situation), ...nextFailover(evidence, situation)];
@@ -124,14 +124,14 @@ function restartCandidate(candidate: GroupNode | undefined): Remedy {
   return advice`Restart it, ${onHost(candidate.host?.name, `docker restart ${containerWord(candidate)}`)}`;
 }
 
-/** Advice for a candidate that reported last. The monitor may tell such a node to fetch WAL from itself, which never ends. */
+/** Advice for a candidate that reported last. The monitor may order such a node to fetch WAL from itself, which never ends. */
 function fromItself(candidate: GroupNode | undefined): string {
   if (candidate?.row === undefined) return '';
   const sql = `update pgautofailover.node set goalstate = 'report_lsn' where nodeid = ${candidate.row.id} and goalstate = 'fast_forward'`;
   return `. If its own log says that it fetches from itself, start the election again: in the monitor's database, as its superuser, ${sql}`;
 }
 
-/** The primary is silent, and the monitor cannot replace it (R27). */
+/** Reports a silent primary that the monitor cannot replace (R27). */
 function noFailover(evidence: Evidence, {group, silence}: GroupSituation): readonly Found[] {
   // If only the keeper is silent and PostgreSQL runs, the finding R11 covers that.
   if (silence?.hindrance === undefined || onlyKeeperIsSilent(silence.node)) return [];

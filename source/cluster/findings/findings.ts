@@ -56,7 +56,7 @@ const rules: readonly Rule[] = [
 /** Findings that blame a node for its silence, or pgaf's own connection to the monitor. They would mislead while the monitor refuses everybody. */
 const ofSilentNodes: readonly FindingCode[] = ['R11', 'R27', 'node-silent', 'next-failover-blocks', 'monitor-unseen'];
 
-/** All that is wrong or worth knowing, worst first. */
+/** Runs all rules, and returns the findings, worst first. */
 export function* findingsOf(evidence: Evidence, situations: readonly GroupSituation[]): Steps<readonly Found[]> {
   const found = [...noReportFindings(evidence)];
   const misleading = found.length === 0 ? [] : ofSilentNodes;

@@ -34,7 +34,7 @@ export function goneFinding(
   };
 }
 
-/** What the monitor does about a lost primary; undefined when it does nothing. */
+/** Describes what the monitor does next about a lost primary. Undefined if the monitor does nothing. */
 function nextStep({silence, change, group, election}: GroupSituation, {name}: NodeEvidence): string | undefined {
   if (silence?.node.name === name && silence.countdown !== undefined) {
     return failoverWords(silence.countdown.secondsLeft);

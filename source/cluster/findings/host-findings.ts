@@ -15,7 +15,7 @@ import {hasFullDisk} from './disk-findings.ts';
 import {stillThere} from './reach-findings.ts';
 import {silentPostgres} from './silent-postgres-findings.ts';
 
-/** Docker that does not answer, containers that do not run, psql that fails. */
+/** Reports a Docker daemon that does not answer, containers that do not run, and failures of psql. */
 export function hostFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly Found[] {
   return evidence.snapshot.hosts.flatMap(host => {
     // Without an SSH connection to the host, a failed command is not Docker's fault.

@@ -11,10 +11,10 @@ import {culpritName, culpritState, endCulprit} from '../sessions/culprit.ts';
 
 /** The lag in seconds at which a standby gets a finding. Its queries may delay the replay for 30 s (max_standby_streaming_delay). */
 const noteworthySeconds = {arriving: 10, replaying: 40};
-/** Standbys acknowledge WAL within milliseconds. One that is silent for this long receives none, or hangs. */
+/** A standby that acknowledges no WAL for this many seconds receives none, or hangs. A healthy one acknowledges within milliseconds. */
 const owedForSeconds = 6;
 
-/** Standbys that fall behind: by time, and by size (R24: too far to win an election), with the step that is slow. */
+/** Reports standbys that lag by time or by size, and names the slow replication step. R24 means that the lag is too large for a promotion. */
 export function lagFindings(evidence: Evidence, {group, blocked}: GroupSituation): readonly Found[] {
   const {primary, settings} = group;
   // If commits are blocked, the finding about the commits replaces those about lag.

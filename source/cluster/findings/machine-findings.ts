@@ -7,7 +7,7 @@ import {current, type Sample} from '../sample.ts';
 import type {DiskReading, HostSnapshot} from '../snapshot.ts';
 import {readAge} from '../verdict/node-facts.ts';
 
-/** With less than this part of the memory free, the kernel will soon kill a process. */
+/** With less than this fraction of the memory free, the kernel will soon kill a process. */
 const littleMemory = 0.04;
 /** How long the finding stays after the kernel has killed a process. */
 const toldSeconds = 1800;

@@ -11,7 +11,7 @@ import {problemOf} from '../sample.ts';
 import {problemDetailLines, readAge} from '../verdict/node-facts.ts';
 import {stillThere} from './reach-findings.ts';
 
-/** No reading of the monitor: it is down, or only pgaf cannot see it. */
+/** Reports that pgaf cannot read the monitor. Either the monitor is down, or only pgaf cannot reach it. */
 export function monitorAwayFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly Found[] {
   const {snapshot, monitor} = evidence;
   if (snapshot.monitor === undefined || monitor?.current === true) return [];

@@ -146,7 +146,7 @@ const catchingUp: Rule = (node, _evidence, {group}) => {
   const {row} = node;
   if (row?.assignedState !== 'catchingup' || (node.stateAge ?? 0) <= 60) return undefined;
   if (registeredElsewhere(node, group.primary)) return undefined;
-  // A node that does not report is not catching up: what keeps it away has its own finding.
+  // A node that does not report is not catching up. The cause of its silence has a finding of its own.
   if (!reports(node)) return undefined;
   const copy = copyProgress(group.primary, node.stateAge ?? 0);
   return {

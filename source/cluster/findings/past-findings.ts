@@ -23,7 +23,7 @@ export function pastFindings(evidence: Evidence, {group}: GroupSituation): reado
   });
 }
 
-/** The events of each group in which the monitor has given up a node. Both findings need such an event. */
+/** The events by group, only for the groups in which the monitor has marked a node as unhealthy. The findings about the past need such an event. */
 const troubledGroups = memoize((events: readonly ClusterEvent[]): ReadonlyMap<number, readonly ClusterEvent[]> => {
   const groups = [...Map.groupBy(events, event => event.group)];
   return new Map(groups.filter(([, own]) => own.some(({description}) => description.includes('became unhealthy'))));
@@ -86,7 +86,7 @@ function stoppedSince({container, containerCurrent}: GroupNode): number {
   return container.finishedAt ?? 0;
 }
 
-/** After the start of a container the monitor may find PostgreSQL down for this long. Milliseconds. */
+/** For this many milliseconds after a container has started, the monitor may still find its PostgreSQL down. */
 const startMs = 60_000;
 
 /** Whether the monitor lost the node several times while its container kept running. A manual stop cannot explain that. */
@@ -98,13 +98,13 @@ function isLostWhileItRan({container}: GroupNode, events: readonly ClusterEvent[
   return lost.length > 1;
 }
 
-/** The last run of times in the list that are at most `apartMs` apart. */
+/** The last series of times in the list in which neighbours are at most `apartMs` apart. */
 function lastSeries(times: readonly number[]): readonly number[] {
   const begin = times.findLastIndex((at, index) => index > 0 && at - (times[index - 1] ?? at) > apartMs);
   return times.slice(Math.max(0, begin));
 }
 
-/** The finding stays for this long after the network works again. Milliseconds. */
+/** The finding about a cut network stays for this many milliseconds after the network works again. */
 const toldMs = 600_000;
 
 /** Reports a node that was unreachable and silent while its container kept running. The network was cut, or the container was paused. */

@@ -60,7 +60,7 @@ function jumpFinding(
   };
 }
 
-/** The primary of the monitor's last reading, however old. */
+/** The primary according to the monitor's last reading, however old that reading is. */
 function lastPrimary(nodes: GroupSituation['group']['nodes']): string | undefined {
   return nodes.find(node => node.row?.assignedState === 'primary')?.name;
 }

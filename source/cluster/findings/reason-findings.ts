@@ -9,7 +9,7 @@ import {containerWord} from '../remedies/exec-command.ts';
 import {advice, inCase} from '../remedies/remedy.ts';
 import {reportLine} from '../verdict/node-facts.ts';
 
-/** Findings that say only that a node does not start or follow. Its log may say why. */
+/** The findings that state only that a node does not start or follow. The node's log may give the reason. */
 const vague: readonly FindingCode[] = [
   'R12',
   'R23',

@@ -9,7 +9,7 @@ import type {MonitorNode, Snapshot} from '../snapshot.ts';
 
 type Refused = Omit<Found, 'node'>;
 
-/** R26: the health check of the monitor fails while the node reports that all is well. R46: it looks for the node at an old address. */
+/** Reports a node that fails the monitor's health check although it reports no fault (R26), or that is registered with an old address (R46). */
 export function refusedFinding(node: NodeEvidence, row: MonitorNode, {snapshot, now}: Evidence): Refused {
   const refusal = snapshot.refusals?.find(({nodeId}) => nodeId === row.id);
   const address = `${row.host}:${row.port}`;

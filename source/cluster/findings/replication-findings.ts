@@ -26,7 +26,7 @@ import {nodeFacts} from '../verdict/node-facts.ts';
 import {commitFindings} from './commit-findings.ts';
 import {lagFindings} from './lag-findings.ts';
 
-/** The data path: two primaries, commits that wait, asynchronous commits, timelines, lag. */
+/** Reports faults of replication: two primaries, commits that wait, asynchronous commits, different timelines, and lag. */
 export function replicationFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   return [
     ...split(evidence, situation),
@@ -40,7 +40,7 @@ export function replicationFindings(evidence: Evidence, situation: GroupSituatio
   ];
 }
 
-/** R29: more than one node proves that it accepts writes, or one does that should not. */
+/** Reports a split brain (R29): several nodes provably accept writes, or one node accepts writes that should not. */
 function split(evidence: Evidence, {group}: GroupSituation): readonly Found[] {
   const stray = group.nodes.filter(
     node =>
@@ -79,13 +79,13 @@ function split(evidence: Evidence, {group}: GroupSituation): readonly Found[] {
   return [...unfenced(evidence, group), ...strayFindings(evidence, group, stray)];
 }
 
-/** Whether pg_autoctl of a node reports, or only the network keeps it from that. It then stops PostgreSQL within the time that the monitor allows. */
+/** Whether a node's pg_autoctl reports, or is only cut off by the network. Such a pg_autoctl stops PostgreSQL within the demote timeout. */
 function hasKeeper(evidence: Evidence, node: GroupNode, {settings}: GroupSituation['group']): boolean {
   const isCutOff = cutOffFrom(node, evidence) !== undefined;
   return reports(node) || (isCutOff && (node.stateAge ?? 0) * 1000 < settings.primaryDemoteTimeout);
 }
 
-/** A new primary is there, and the old one was never seen stopping: its keeper or its machine is gone. */
+/** Reports an old primary that was never seen to stop, although a new primary exists. Its keeper or its machine is gone. */
 function unfenced(evidence: Evidence, group: GroupSituation['group']): readonly Found[] {
   if (group.primary?.proof.writable !== true) return [];
   return group.nodes
@@ -113,7 +113,7 @@ function strayFindings(
   group: GroupSituation['group'],
   stray: readonly GroupNode[],
 ): readonly Found[] {
-  // A living keeper stops its PostgreSQL within seconds; a dead one never does.
+  // A running keeper stops its PostgreSQL within seconds. A dead keeper never stops it.
   const lasting = stray.filter(node => (node.stateAge ?? 0) > (hasKeeper(evidence, node, group) ? 10 : 2));
   return lasting.map(node => ({
     code: 'not-fenced',
@@ -155,7 +155,7 @@ function stuckSettings(evidence: Evidence, {group}: GroupSituation): readonly Fo
   ];
 }
 
-/** R21 and single nodes: writes continue with nobody to acknowledge them. */
+/** Reports a primary whose commits no standby acknowledges, although writes continue (R21). This includes a single node. */
 function asynchronous(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {group, change} = situation;
   const {primary} = group;
@@ -253,7 +253,7 @@ function pausedReplay(evidence: Evidence, {group}: GroupSituation): readonly Fou
 /** The longest time that a normal promotion takes. */
 const promotionSeconds = 5;
 
-/** A primary that runs as a standby. Its keeper reports a running PostgreSQL, so the monitor finds nothing wrong. */
+/** Reports a primary whose PostgreSQL is in recovery. Its keeper reports a running PostgreSQL, so the monitor finds nothing wrong. */
 function primaryInRecovery(evidence: Evidence, {group, change}: GroupSituation): readonly Found[] {
   const {primary} = group;
   const {row, postgres} = primary ?? {};

@@ -8,10 +8,10 @@ import {advice, inCase, inspectMove, onHost, type Remedy} from '../remedies/reme
 import {problemOf} from '../sample.ts';
 import type {HostSnapshot} from '../snapshot.ts';
 
-/** A router needs about a second to follow a new primary, and pgaf another one to see that. */
+/** The time that a router gets to follow a new primary. The router needs about a second, and pgaf needs another one to notice. */
 const followSeconds = 8;
 
-/** Routers that are down, or do not send writes to the primary. Only the applications that use such a router fail. */
+/** Reports routers that are down, or that do not send writes to the primary. Only the applications that use such a router fail. */
 export function routerFindings(evidence: Evidence, [situation]: readonly GroupSituation[]): readonly Found[] {
   const primary = situation?.group.primary;
   const isSettled = primary?.proof.writable === true && (primary.stateAge ?? followSeconds) >= followSeconds;
@@ -88,7 +88,7 @@ function wrongFinding(router: RouterAssessment, reading: RouterReading, primary:
   };
 }
 
-/** A router that cannot follow a failover to one of the standbys. */
+/** Reports a router that could not follow a failover to one of the standbys. */
 function blindFindings(
   router: RouterAssessment,
   {nodes}: RouterReading,

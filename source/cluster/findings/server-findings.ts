@@ -12,7 +12,7 @@ import {readAge} from '../verdict/node-facts.ts';
 
 /** A transaction that has been open for this many seconds was probably forgotten. */
 const forgottenSeconds = 3600;
-/** A failure to archive that is older than this is over: PostgreSQL retries every minute. */
+/** An archive failure that is older than this many seconds counts as resolved, because PostgreSQL retries every minute. */
 const retriedSeconds = 180;
 /** An archive failure within this many seconds of a success is not reported, because the next attempt usually succeeds. */
 const passingSeconds = 60;

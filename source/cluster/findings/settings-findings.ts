@@ -57,7 +57,7 @@ function leftAtZero({group}: GroupSituation): readonly Found[] {
 function notApplied(evidence: Evidence, {group}: GroupSituation): readonly Found[] {
   const own = group.primary?.postgres?.synchronousStandbyNames;
   const computed = evidence.monitor?.reading.synchronousStandbyNames;
-  // The monitor's value is that of group 0 only.
+  // pgaf reads the monitor's synchronous_standby_names only for group 0.
   if (group.number !== 0 || own === undefined || computed === undefined) return [];
   if (normal(own) === normal(computed) || (group.primary?.stateAge ?? 0) <= 10) return [];
   return [
@@ -73,7 +73,7 @@ function notApplied(evidence: Evidence, {group}: GroupSituation): readonly Found
   ];
 }
 
-/** R50: what an interrupted switchover leaves behind. */
+/** Reports the candidate priorities that an interrupted switchover has left behind (R50). */
 function stalePriorities({group}: GroupSituation): readonly Found[] {
   return group.nodes
     .filter(node => isElectionPriority(node.row?.candidatePriority) && (group.primary?.stateAge ?? 0) > 10)

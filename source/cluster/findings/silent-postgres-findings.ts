@@ -9,7 +9,7 @@ import {actionMove, advice, inCase, onHost, type Remedy} from '../remedies/remed
 import type {HostSnapshot} from '../snapshot.ts';
 import {lastSeen, problemDetailLines, reportLine} from '../verdict/node-facts.ts';
 
-/** Why psql gets no answer from a node whose container runs. `ofPrimary`: the situation of its group, if it is the primary. */
+/** Explains why psql gets no answer from a node whose container runs. `ofPrimary` is set only if the node is the primary. */
 export function silentPostgres(
   evidence: Evidence,
   host: HostSnapshot,
@@ -31,7 +31,7 @@ export function silentPostgres(
   };
 }
 
-/** The host has no SSH session left for psql. That says nothing about PostgreSQL. */
+/** The finding for a host that has no SSH session left for psql. PostgreSQL itself may be healthy. */
 function notLookedAt(node: NodeEvidence, problem: Problem): Found {
   const reports = node.rowCurrent && node.reportAge !== null && node.reportAge < 10;
   return {
@@ -47,7 +47,7 @@ function notLookedAt(node: NodeEvidence, problem: Problem): Found {
 /** Seconds of silence before pgaf advises a restart of the primary, which stops all writes. A slow disk or a busy machine may be the cause. */
 const hangsAfterSeconds = 30;
 
-/** PostgreSQL runs and answers nobody. The monitor does not replace it while its pg_autoctl reports. */
+/** The finding for a PostgreSQL that runs but answers nobody. The monitor does not replace the node while its pg_autoctl reports. */
 function hangingFinding(
   evidence: Evidence,
   host: HostSnapshot,

@@ -52,7 +52,7 @@ export function unreadSlots({postgres}: NodeEvidence): readonly ReplicationSlot[
   );
 }
 
-/** The disk with pg_wal. */
+/** The filesystem that holds a node's pg_wal. */
 function diskOf({host}: NodeEvidence): Filesystem | undefined {
   const disks = current(host?.nodeDisk)?.filesystems ?? [];
   return disks.find(({holds}) => holds === 'WAL') ?? disks[0];

@@ -27,12 +27,12 @@ export function standingFindings(evidence: Evidence, hasNoIncident: boolean): re
 
 /** A container of the cluster, with what the last reading of it has shown. */
 type Watched = {
-  /** `pg_node1`, or `the monitor`. */
+  /** The name for messages: a node's name such as `pg_node1`, or `the monitor`. */
   name: string;
   node: string | null;
   host: HostSnapshot;
   reading: DiskReading;
-  /** The certificate from the setup reading if there is one. That reading follows every change of the file, wherever the file is. */
+  /** The TLS certificate, preferably from the setup reading, because that reading notices every change of the file in any location. */
   certificate: DiskReading['certificate'];
   isDown: boolean;
   /** Whether the node is the primary, so that recreating its container stops writes. */

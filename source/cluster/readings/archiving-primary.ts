@@ -1,7 +1,7 @@
 import {current, latest} from '../sample.ts';
 import type {HostSnapshot, Snapshot} from '../snapshot.ts';
 
-/** The host of the primary, if that runs with `archive_mode`. */
+/** The host of the primary, if the primary runs with `archive_mode` on. */
 export function archivingPrimary({hosts}: Pick<Snapshot, 'hosts'>): HostSnapshot | undefined {
   return hosts.find(
     ({postgres, nodeSetup}) =>

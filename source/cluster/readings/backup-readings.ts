@@ -8,13 +8,13 @@ export type LocalBackups = {
   failed?: {name: string; reason: string};
 };
 
-/** What is known about the backups in the archive of the primary. pgaf can ask only pgBackRest. */
+/** What is known about the backups in the primary's archive. pgBackRest is the only backup tool that pgaf can query. */
 export type ArchiveBackups =
   | {tool: 'other'; newestAt?: undefined}
   | {
       tool: 'pgbackrest';
       stanza: string;
-      /** When its newest backup of this cluster ended, in milliseconds since 1970; null: it has none. */
+      /** When pgBackRest's newest backup of this cluster ended, in milliseconds since 1970. null if there is no backup. */
       newestAt: number | null;
       /** The status of the stanza, such as `no valid backups`. */
       status: string;

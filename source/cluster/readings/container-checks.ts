@@ -5,23 +5,23 @@ export type ContainerChecks = {
   containerMemory?: ContainerMemory;
   /** The TLS certificate that PostgreSQL shows to clients. Absent without TLS. `expiresAt` is in milliseconds since 1970. */
   certificate?: {expiresAt: number; isSelfSigned: boolean};
-  /** pg_autoctl's state is on a volume: a new container finds it (R16). */
+  /** Whether pg_autoctl's state is on a volume, so that a recreated container still has it (R16). */
   keepsState?: boolean;
-  /** pg_autoctl's pidfile is on a disk: it is still there after a power cut (R36). */
+  /** Whether pg_autoctl's pidfile is on a disk, so that it survives a power cut (R36). */
   keepsPidfile?: boolean;
 };
 
-/** Processes that the kernel has ended because no memory was left. */
+/** The processes that the kernel has killed for lack of memory. */
 type Kills = {
   killed: number;
   /** When pgaf last saw the number of killed processes rise, by the local clock. */
   killedAt?: number;
 };
 
-/** The memory of the whole machine, with the kills since it started. */
+/** The memory of the whole machine, with the number of out-of-memory kills since its boot. */
 export type MachineMemory = Kills & {totalBytes: number; availableBytes: number};
 
-/** The limit of a container, the most that it has used, and the kills since it started. */
+/** A container's memory limit, its peak memory, and the number of out-of-memory kills since its start. */
 export type ContainerMemory = Kills & {limitBytes: number; peakBytes?: number};
 
 /** Adds `killedAt` to a memory reading: the time of the last reading in which the number of killed processes rose. */

@@ -9,7 +9,7 @@ const shortestMs = 15_000;
 /** The least growth that counts as a trend. WAL grows in segments of 16 MiB, and one or two more mean nothing. */
 const leastGrowthBytes = 33_554_432;
 
-/** pgaf forecasts a full disk only if less than this part is free. Otherwise every nightly backup would raise an alarm. */
+/** pgaf forecasts a full disk only if less than this fraction is free. Otherwise every nightly backup would raise an alarm. */
 const halfFull = 0.5;
 
 /** Adds the free space of the last minutes to each filesystem of a sample. That history starts again when somebody frees space. */
@@ -41,7 +41,7 @@ export function freePart({usedBytes, freeBytes}: Pick<Filesystem, 'usedBytes' | 
   return usable <= 0 ? 0 : freeBytes / usable;
 }
 
-/** How many bytes a second a filesystem fills by. Undefined if it is not filling, or if the rate is not known yet. */
+/** The rate at which a filesystem fills, in bytes per second. Undefined if it is not filling, or if the rate is not known yet. */
 export function fillRate({trend = []}: Filesystem): number | undefined {
   const [first, last] = [trend[0], trend.at(-1)];
   if (first === undefined || last === undefined || last.at - first.at < shortestMs) return undefined;

@@ -9,8 +9,8 @@ const ownError =
   /^(?!\t)(?:(?!\b(?:LOG|NOTICE|WARNING|DETAIL|HINT|CONTEXT|STATEMENT|QUERY): {2}).)*?\b(?:FATAL|PANIC|ERROR):?\s+(?!invalid input |syntax error at )(\S.*)$/;
 
 /**
- * The last different errors in a log of pg_autoctl (`08:00:01 1 FATAL text`) or PostgreSQL (`… [12] FATAL:  text`), oldest first, without their times.
- * The error with which PostgreSQL has ended comes last, in several lines (`startFailureIn`). Passwords are masked.
+ * Returns the last distinct errors in a log of pg_autoctl (`08:00:01 1 FATAL text`) or PostgreSQL (`… [12] FATAL:  text`), oldest first and without
+ * their times. The error with which PostgreSQL exited comes last, in several lines (`startFailureIn`). Passwords are masked.
  */
 export function logErrorsIn(log: string): readonly string[] {
   const found = log.split('\n').flatMap(line => ownError.exec(line)?.[1] ?? []);

@@ -1,9 +1,9 @@
-/** What a router says of itself. The names are those of the nodes. */
+/** The status that a router reports. All names in it are names of nodes. */
 export type RouterReading = {
   /** The node that gets new connections for writes; undefined if the router refuses them. */
   writes: string | undefined;
   reads: readonly string[];
-  /** What the router takes each node for: `primary`, `standby`, `silent`, … docs/router.md lists the words. */
+  /** The state of each node according to the router, such as `primary`, `standby` or `silent`. docs/router.md lists all states. */
   nodes: readonly {name: string; state: string}[];
 };
 
@@ -18,7 +18,7 @@ export type RouterAssessment = {
   reads: readonly string[];
 };
 
-/** Groups the routers that do the same, and says that in words: `:5000 → pg_node1`. */
+/** Groups the routers that route in the same way, and describes each group: `:5000 → pg_node1`. */
 export function routerRows(
   routers: readonly RouterAssessment[],
 ): readonly {hosts: string; words: string; isWell: boolean}[] {

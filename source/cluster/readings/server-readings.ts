@@ -2,9 +2,9 @@ import type {ClientsReading} from '../application/clients-reading.ts';
 
 /** Facts from a node's catalogs that rarely change. pgaf reads them every few seconds. */
 export type SeldomReading = {
-  /** Changes when something has changed that the `SetupReading` describes. */
+  /** A hash that changes whenever something in the `SetupReading` has changed. */
   setupStamp: string;
-  /** Absent in older recordings. */
+  /** The server's clients. Absent in older recordings. */
   clients?: ClientsReading;
 };
 
@@ -16,7 +16,7 @@ export type ServerActivity = {
   baseBackups: number;
   /** How many bytes of these base backups the server has sent, and their total size. */
   copied?: {sentBytes: number; totalBytes: number};
-  /** Connections of clients, and how many there may be; those that PostgreSQL keeps for superusers are left out. */
+  /** The used and the allowed number of client connections, without those that are reserved for superusers. */
   connections?: {used: number; allowed: number};
   /** Statements that wait for a lock and have run for 5 s or longer; `writers` of them change rows. */
   lockWaits?: {count: number; longestSeconds: number; writers?: number};

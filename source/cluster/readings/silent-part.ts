@@ -11,7 +11,7 @@ const givenUpMs = 5000;
 /** SSH counts as silent after this many milliseconds without an answer. pgaf makes a round trip every 5 s. */
 const roundTripMs = 7500;
 
-/** What does not answer while psql is silent. undefined: psql answers, or another cause is known. */
+/** Finds the part that does not answer while psql is silent. Returns undefined if psql answers, or if another cause is known. */
 export function silentPart(host: HostSnapshot, now: number): SilentPart | undefined {
   if (!isSilent(host.postgres, now) || isFromBefore(host)) return undefined;
   // If Docker has timed out too, SSH may be the cause. A hung Docker daemon is reported as a different problem.

@@ -34,7 +34,7 @@ function withTrend(slot: ReplicationSlot, before: ReplicationSlot | undefined, a
   return {...slot, trend: [...(advanced ? [] : recent), {at, bytes: slot.retainedBytes}]};
 }
 
-/** How many bytes a second the WAL of a slot grows by. Undefined if it does not grow, or if the rate is not known yet. */
+/** The growth of a slot's retained WAL, in bytes per second. Undefined if it does not grow, or if the rate is not known yet. */
 export function slotGrowth({trend = []}: ReplicationSlot): number | undefined {
   const [first, last] = [trend[0], trend.at(-1)];
   if (first === undefined || last === undefined || last.at - first.at < shortestMs) return undefined;

@@ -6,7 +6,7 @@ import {problemOf} from '../sample.ts';
 import {actionMove, joinRemedies, movesOf, type Remedy} from './remedy.ts';
 import {startRemedy} from './start-remedy.ts';
 
-/** The command or the repair that brings a node back, by what is known of its machine and its container. */
+/** The remedy that brings a node back. It depends on the state of the node's machine and container. */
 export function bringBack(node: NodeEvidence): Remedy {
   const {host, container, name} = node;
   if (host === undefined) return `start ${name}`;

@@ -47,7 +47,7 @@ function quoted(statement: string): string {
   return /["$`\\!]/.test(statement) ? singleQuoteWord(statement) : `"${statement}"`;
 }
 
-/** What psql needs in the container of a node to find its port. */
+/** The options that psql needs in a node's container to connect to the right port. */
 export function portOptions({host, container}: NodeEvidence): readonly string[] {
   const port = portInside(host?.node?.port ?? 5432, container);
   return port === 5432 ? [] : ['-p', String(port)];
@@ -61,7 +61,7 @@ function portInside(port: number, container: Container | undefined): number {
     : (ports.find(({outside}) => outside === port)?.inside ?? port);
 }
 
-/** How to read the log of a node's container: the key of the console first, then the command to paste. */
+/** A remedy that shows the log of a node's container. It names the key in the console first, and then the command to paste. */
 export function readLogRemedy(node: NodeEvidence): Remedy {
   const command = inspectMove(node.host?.name, `docker logs --tail 100 ${containerWord(node)}`);
   return node.configured ? advice`press l on its row, or ${command}` : [command];

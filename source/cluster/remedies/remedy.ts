@@ -1,6 +1,6 @@
 import {sentence} from '../../text/words.ts';
 
-/** What to do about a finding: sentences, and the actions and commands that they name. `remedyText` writes it out. */
+/** What to do about a finding: sentences, with the actions and commands that they name. `remedyText` turns a remedy into text. */
 export type Remedy = string | readonly Part[];
 type Part = string | Move;
 
@@ -8,15 +8,15 @@ type Part = string | Move;
 export type Move = (ActionMove | CommandMove) & {use: Use};
 
 /**
- * When to use a move. `now`: it is right as it stands, so the key `!` starts it. `case`: the user must first check a condition or do some work.
- * `look`: it only shows something.
+ * When to use an action or command of a remedy. `now`: it can run at once, so the key `!` starts it. `case`: the user must first check a condition or do
+ * some work. `look`: it only shows something.
  */
 type Use = 'now' | 'case' | 'look';
 
 export type ActionMove = {
   kind: 'action';
   action: keyof typeof actionForms;
-  /** A node, or the monitor's container where the action allows it. */
+  /** The target of the action: a node, or the monitor's container if the action allows that. */
   node?: string;
   value?: number;
   options?: readonly string[];
@@ -26,7 +26,7 @@ export type ActionMove = {
 
 export type CommandMove = {
   kind: 'command';
-  /** undefined: nobody knows on which host the container is. */
+  /** The host on which to run the command. Undefined if the container's host is not known. */
   host: string | undefined;
   line: string;
 };
@@ -51,7 +51,7 @@ export const actionForms = {
   'terminate-like': 'terminate NAME like N',
 } as const;
 
-/** An action of pgaf. */
+/** Creates the part of a remedy that names an action of pgaf. */
 export function actionMove(
   action: ActionMove['action'],
   node?: string,
@@ -60,12 +60,12 @@ export function actionMove(
   return {kind: 'action', action, ...(node === undefined ? {} : {node}), ...more, use: 'now'};
 }
 
-/** A command line for a host. */
+/** Creates the part of a remedy that names a command line for a host. */
 export function onHost(host: string | undefined, line: string): Move {
   return {kind: 'command', host, line, use: 'now'};
 }
 
-/** A command line for a host that only shows something. */
+/** Creates the part of a remedy that names a read-only command line for a host. */
 export function inspectMove(host: string | undefined, line: string): Move {
   return {...onHost(host, line), use: 'look'};
 }
@@ -98,7 +98,7 @@ export function remedyText(remedy: Remedy): string {
   }, '');
 }
 
-/** `:container start pg_node2`, or `on vm2: docker unpause pg_node2`. */
+/** Formats an action or command of a remedy: `:container start pg_node2`, or `on vm2: docker unpause pg_node2`. */
 export function moveText(move: Move): string {
   if (move.kind === 'command') return `on ${move.host ?? 'its host'}: ${move.line}`;
   const {action, node = '', value = '', options = [], isForced = false} = move;

@@ -18,7 +18,7 @@ export function stalePidfileRemedy(container: Container, host: string): Remedy {
   return advice`${onHost(host, replace)}. Do not create the container again: its configuration is not on a volume`;
 }
 
-/** A volume covers the folder above PGDATA, where pg_autoctl has its configuration and its state as well. */
+/** Whether a volume covers the folder above PGDATA, which also holds pg_autoctl's configuration and state. */
 function keepsItsHome({mounts = [], making}: Container): boolean {
   const data = making?.dataDirectory;
   return data !== undefined && mounts.some(mount => data.startsWith(`${mount.replace(/\/$/, '')}/`));

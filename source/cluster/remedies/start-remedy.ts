@@ -16,7 +16,7 @@ export function startRemedy(container: Container, host: HostSnapshot, name: stri
   return [actionMove('container-start', name)];
 }
 
-/** What brings a monitor back that is down. */
+/** The remedy that starts a monitor that is down. */
 export function startMonitor({host, isGone}: MonitorReachability): Remedy {
   const name = host?.monitor?.container ?? 'pg_monitor';
   const container = current(host?.containers)?.find(each => each.name === name);

@@ -6,8 +6,8 @@ import {type Remedy, withMoves} from './remedy.ts';
 type Named = Pick<NodeAssessment, 'name' | 'container' | 'host'>;
 
 /**
- * How to name each node in a command such that it means no other. A node's name may also be that of another node's container or host. pgaf refuses
- * such a word, so the command gets the container and host of the node that is meant. The monitor goes by the name of its container.
+ * Returns an unambiguous name for each node, for use in commands. A node's name may also be the name of another node's container or host. pgaf refuses
+ * such a name, so the command then uses the node's container and host. The monitor is named by its container.
  */
 function uniqueNames(
   nodes: readonly Named[],
@@ -17,7 +17,7 @@ function uniqueNames(
     monitor === undefined ? [] : [{name: monitor.container, container: monitor.container, host}],
   );
   const all = [...nodes, ...monitors];
-  /** How many nodes a word can mean. */
+  /** The number of nodes that each name matches. */
   const meanings = new Map<string | null, number>();
   for (const {name, container, host} of all)
     for (const word of new Set([name, container, host])) meanings.set(word, (meanings.get(word) ?? 0) + 1);

@@ -1,23 +1,23 @@
 import {type SecretRule, secretName, secretRules} from './rules.ts';
 
-/** What stands in the place of a secret. */
+/** The text that replaces a secret. */
 export const mask = '***';
 
 /** A callback that gets every masked secret and the name of the rule that found it. */
 type MaskListener = (secret: string, rule: string) => void;
 
-/** Most lines of a log have no word that any rule needs. */
+/** A quick first test that skips most log lines, because they contain no word that any rule needs. */
 const anyHint = new RegExp([...new Set(secretRules.map(({hint}) => hint.source))].join('|'), 'i');
 
 /**
- * A text without the passwords, keys and tokens in it. This is the one redactor of pgaf: for the screen, logs, the audit log, recordings and reports.
- * In doubt it masks too much. For what is kept or shown, never for what is run.
+ * Masks the passwords, keys and tokens in a text. The screen, logs, the audit log, recordings and reports all use this function. In doubt it masks too
+ * much. Use it for text that is stored or shown, never for a command that is run.
  */
 export function maskPasswords(text: string): string {
   return maskAndReport(text, () => undefined);
 }
 
-/** Masks the secrets in a text, and tells the listener what it has masked. */
+/** Masks the secrets in a text, and passes each masked secret to the listener. */
 export function maskAndReport(text: string, found: MaskListener): string {
   if (!anyHint.test(text)) return text;
   return secretRules.reduce((masked, rule) => (rule.hint.test(masked) ? maskBy(masked, rule, found) : masked), text);
@@ -47,7 +47,7 @@ const assignment = new RegExp(`^(-{0,2}${secretName}=)[\\s\\S]+$`, 'i');
 const option = new RegExp(`^--${secretName}$`, 'i');
 const setting = new RegExp(`^[a-z]\\w*\\.${secretName}$`, 'i');
 
-/** Masks the secrets in the words of a command. There, a password may have blanks without quotes, or be a word of its own. */
+/** Masks the secrets in the arguments of a command. In an argument, a password may contain unquoted blanks, or be the whole argument. */
 export function maskArgv(argv: readonly string[]): readonly string[] {
   return argv.map((word, index) => {
     const previous = argv[index - 1] ?? '';

@@ -17,7 +17,7 @@ const mistyped = '\\b(?:pa*s+w*o*r*w*o*d\\w*|pass\\w*|pwd)\\b';
 const ofRole = /role|user|group/i;
 const roleStatement = '\\b(?:alter|create)\\s+(?:role|user|group)\\s+(?!mapping\\b)';
 
-/** What may stand between two words of SQL. */
+/** Matches the white space and comments that may separate two words of SQL. */
 const sqlBlank = '(?:\\s|/\\*[\\s\\S]{0,1000}?\\*/|--[^\\n]{0,1000}\\n)*';
 const literal = "(?=(?:e|u&)?'|\\$\\w*\\$)";
 
@@ -30,7 +30,7 @@ const near = 2000;
 const secretWord = new RegExp(`${mistyped}|${secretName}|crypt\\w*\\(`, 'i');
 const secretColumn = new RegExp(`(?<![\\w.-])${secretName}["\\s]*[,)]`, 'i');
 
-/** A secret that is known by its form, whatever stands before it. */
+/** Creates a rule for a secret that is recognized by its own format, whatever text precedes it. */
 function shape(name: string, hint: RegExp, form: string): SecretRule {
   return {name, hint, before: new RegExp(`(?=${form})`, 'g'), end: matching(new RegExp(form, 'y'))};
 }
@@ -63,7 +63,7 @@ const shapes: readonly SecretRule[] = [
   shape('key of a cloud', /A[KS]IA/, '\\b(?:AKIA|ASIA)[0-9A-Z]{16}\\b'),
 ];
 
-/** Where PostgreSQL repeats a part of a statement that has a secret. */
+/** Rules for the messages in which PostgreSQL quotes a part of a statement that contains a secret. */
 const repetitions: readonly SecretRule[] = [
   behind('SQL', /or near/i, 'at or near "', (text, start) => {
     const isSecret = text[start] === "'" || secretWord.test(text.slice(start, start + near));

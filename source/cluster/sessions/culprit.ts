@@ -2,7 +2,7 @@ import {duration} from '../../text/duration.ts';
 import {actionMove, advice, type Remedy} from '../remedies/remedy.ts';
 import {clientWords, protection, type SessionKind} from './session.ts';
 
-/** The session that a finding blames. `began`: seconds since 1970. A recording of an older pgaf has no `application` and no `of`. */
+/** The session that a finding blames. `began` is in seconds since 1970. Recordings of older versions lack `application` and `of`. */
 export type Culprit = {
   pid: number;
   began: number;
@@ -21,12 +21,12 @@ export type Crowd = Required<Pick<Culprit, 'pid' | 'role' | 'application' | 'add
   seconds: number;
 };
 
-/** `session 4711 of shop (psql) from 10.0.0.5`. */
+/** Names a session: `session 4711 of shop (psql) from 10.0.0.5`. */
 export function culpritName(culprit: Culprit): string {
   return `session ${culprit.pid} of ${clientWords(culprit)}`;
 }
 
-/** `it is idle in transaction, and its transaction began 2 min ago`. */
+/** Describes the state of a session: `it is idle in transaction, and its transaction began 2 min ago`. */
 export function culpritState({state, transactionSeconds}: Culprit): string {
   return `it is ${state}, and its transaction began ${duration(transactionSeconds)} ago`;
 }

@@ -37,7 +37,7 @@ export function lockTrees(sessions: readonly ServerSession[]): readonly LockTree
   return [...roots, ...blockers].flatMap(grow);
 }
 
-/** How many sessions wait for this one, to any depth. */
+/** How many sessions wait for this session, directly or indirectly. */
 export function blockedBy({pid}: ServerSession, sessions: readonly ServerSession[]): number {
   const find = (trees: readonly LockTree[]): number =>
     trees.reduce((found, tree) => found || (tree.session.pid === pid ? tree.blocks : find(tree.waiters)), 0);

@@ -15,7 +15,7 @@ export type Server = {
 /** The servers whose sessions are shown: all of them, the current primary, or one node. */
 export type Scope = 'all' | 'primary' | {node: string};
 
-/** The nodes in the order of their table, then the monitor. */
+/** Lists the nodes in the order of the node table, and then the monitor. */
 export function serversOf({hosts}: Snapshot, {nodes}: Assessment): readonly Server[] {
   const server = (
     name: string,
@@ -24,7 +24,7 @@ export function serversOf({hosts}: Snapshot, {nodes}: Assessment): readonly Serv
     away?: Problem | null,
   ): Server => ({
     ...{name, role, reading: current(sample)},
-    // A server without a free connection is not away: its list of processes is being read.
+    // A lack of free connections is not shown as a problem, because pgaf then reads the server's process list instead.
     problem: sample !== undefined || away?.kind === 'no-free-connection' ? problemOf(sample) : (away ?? undefined),
   });
   const ofNodes = nodes.flatMap(node => {

@@ -3,12 +3,12 @@ import {type LockTree, lockTrees} from './lock-tree.ts';
 import type {Server} from './servers.ts';
 import type {ServerSession, SessionsReading, StatementTime} from './session.ts';
 
-/** `key` stays the same for as long as the row is about the same thing. */
+/** The `key` of a row stays the same as long as the row shows the same session, client or statement. */
 type Keyed = {key: string; server: string};
 
 export type SessionRow = Keyed & {view: 'now'; session: ServerSession; depth: number; blocks: number};
 
-/** The sessions of one user, application and client. `most` is one of those in its most frequent state. */
+/** A row for all sessions of one user, application and client address. `most` is a session in the most frequent state of that group. */
 export type ConnectionRow = Keyed & {
   view: 'connections';
   sessions: readonly ServerSession[];
@@ -30,7 +30,7 @@ export const orders = {
 
 type Order<Of extends View> = (typeof orders)[Of][number];
 
-/** `fits` is absent without a filter. */
+/** The sort order and the filter of the session list. `fits` is absent if no filter is set. */
 export type SessionSelection = {order: number; fits?: ((text: string) => boolean) | undefined};
 
 export function rowsOf(view: View, servers: readonly Server[], selection: SessionSelection): readonly ListedRow[] {

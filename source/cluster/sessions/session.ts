@@ -9,14 +9,14 @@ export type ServerSession = {
   /** The client's address, or `local`. */
   address: string;
   database: string;
-  /** As pg_stat_activity has it: `active`, `idle`, `idle in transaction`, … */
+  /** The state of the session as in pg_stat_activity, such as `active`, `idle` or `idle in transaction`. */
   state: string;
-  /** `Lock:relation`, `IPC:SyncRep`; empty when it waits for nothing, or only for its client. */
+  /** The wait event, such as `Lock:relation` or `IPC:SyncRep`. Empty if the session waits for nothing, or only for its client. */
   wait: string;
   /** null if the session has no transaction, or if the process list does not show it. */
   transactionSeconds: number | null;
   stateSeconds: number | null;
-  /** Microseconds since 1970. With `pid` and `began`, it names one statement. */
+  /** The start of the statement, in microseconds since 1970. With `pid` and `began`, it identifies one statement. */
   queryBegan: number | null;
   /** Whether the session's transaction has changed or locked rows. null if that is not known. */
   hasWritten: boolean | null;
@@ -28,12 +28,12 @@ export type ServerSession = {
   query: string;
 };
 
-/** Only a `client` or `autovacuum` may get a signal. */
+/** The kinds of session. pgaf may cancel or terminate only a `client` or an `autovacuum`. */
 export type SessionKind = 'client' | 'autovacuum' | 'backup' | 'replication' | 'pg_autoctl' | 'pgaf';
 
-/** The sessions of one server. It is read only while somebody looks at it, and no recording has it. */
+/** The sessions of one server. pgaf reads them only while the user views them, and leaves them out of recordings. */
 export type SessionsReading = {
-  /** `processes`: PostgreSQL has no free connection, so this comes from the process list of its container. */
+  /** `processes` means that PostgreSQL has no free connection, so the sessions come from the container's process list. */
   source: 'server' | 'processes';
   /** When the sessions were read, in the unit of `began`. */
   readAt: number;
@@ -78,7 +78,7 @@ export function kindOf({backendType, role, application, address, isOwner}: Origi
   return isNameless || [role, application].some(name => fits(ownPatterns.pgAutoctl, name)) ? 'pg_autoctl' : 'client';
 }
 
-/** Why pgaf signals no session of this kind; undefined where it may. */
+/** The reason why pgaf never cancels or terminates a session of this kind. Undefined if pgaf may do so. */
 export function protection(kind: SessionKind): string | undefined {
   const owners = {backup: 'a backup', replication: 'replication', pg_autoctl: 'pg_autoctl', pgaf: 'pgaf itself'};
   return kind === 'client' || kind === 'autovacuum' ? undefined : `belongs to ${owners[kind]}`;
@@ -89,7 +89,7 @@ export function waitsForStandby({wait}: Pick<ServerSession, 'wait'>): boolean {
   return wait.endsWith('SyncRep');
 }
 
-/** `shop (psql) from 10.0.0.5`. */
+/** Describes the client of a session: `shop (psql) from 10.0.0.5`. */
 export function clientWords({
   role,
   application,
@@ -99,7 +99,7 @@ export function clientWords({
   return `${role || 'PostgreSQL'}${program}${address === undefined ? '' : ` from ${address}`}`;
 }
 
-/** Whether two sessions are of one client and in one state. Processes also need the same title, by which they are signalled. */
+/** Whether two sessions have the same client and state. Sessions from a process list also need the same title, which selects them for a signal. */
 export function isAlike(one: ServerSession, other: ServerSession): boolean {
   const ofTitle = one.hasWritten === null ? (['database', 'query'] as const) : [];
   return (['kind', 'role', 'application', 'address', 'state', ...ofTitle] as const).every(

@@ -3,7 +3,7 @@ import {type AccessRule, decidingRules, type Login, matches, ruleText} from './a
 import {isLoopback} from './network.ts';
 import type {Client, ServerSetup} from './setup-reading.ts';
 
-/** A login that the primary lets in by `rule`. The standby decides by `instead`, or has no rule for it. */
+/** A login that the primary's pg_hba.conf accepts by `rule`. `instead` is the standby's rule for that login, if it has one. */
 export type AccessDifference = {login: Login; rule: AccessRule; instead: AccessRule | undefined};
 
 /** The roles that are not compared. pg_autoctl writes their pg_hba.conf rules, which differ from node to node. */

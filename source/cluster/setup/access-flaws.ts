@@ -8,7 +8,7 @@ import {isFatal} from './start-flaws.ts';
 /** The most rules in one suggested command. Nobody would read a longer one. */
 const mostRules = 4;
 
-/** The pg_hba.conf of a server would refuse a new connection of somebody who is connected to it now. */
+/** Finds connected clients whose next connection the server's pg_hba.conf would refuse. */
 export function lockouts(server: ServerWithSetup): readonly Flaw[] {
   const own = server.setup.server;
   if (own === undefined || !isLoadable(own.access)) return [];

@@ -16,13 +16,13 @@ export type AccessRule = {
   error?: string;
 };
 
-/** `database` is `replication` for a standby. `address`: an IP address, `local` for the socket, or the address of a rule. */
+/** A login to match against pg_hba.conf. `database` is `replication` for a standby. `address` is an IP address, `local`, or a rule's address. */
 export type Login = {user: string; database: string; address: string; isEncrypted: boolean};
 
 /** Whether a rule matches a login. `maybe` means that this depends on DNS, on the machine's interfaces or on the members of a role. */
 type Match = 'yes' | 'no' | 'maybe';
 
-/** The rules that may decide on a login, in their order, up to the first that certainly does. None: the login is refused. */
+/** The pg_hba.conf rules that may match a login, in order, up to the first that certainly matches. With no such rule, the login is refused. */
 export function decidingRules(rules: readonly AccessRule[], login: Login): readonly AccessRule[] {
   const possible = rules.filter(rule => matches(rule, login) !== 'no');
   const certain = possible.findIndex(rule => matches(rule, login) === 'yes');

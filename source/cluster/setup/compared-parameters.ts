@@ -7,7 +7,7 @@ export const requiredParameters: readonly string[] = [
   'max_locks_per_transaction',
 ];
 
-/** A client notices when these change: its statements mean something else, or fail. Parameters that only tune a machine may differ. */
+/** The parameters that change the meaning of a client's statements, or make them fail. Tuning parameters may differ between nodes. */
 export const clientParameters: readonly string[] = [
   ...['search_path', 'timezone', 'datestyle', 'intervalstyle', 'standard_conforming_strings', 'bytea_output'],
   ...['default_transaction_isolation', 'default_tablespace', 'default_text_search_config', 'row_security'],
@@ -19,7 +19,7 @@ export const clientParameters: readonly string[] = [
 /** The parameters that list libraries for PostgreSQL to load. */
 export const libraryParameters: readonly string[] = ['shared_preload_libraries', 'session_preload_libraries'];
 
-/** With one of these a standby stops its replay at a certain point. */
+/** The recovery target parameters. Each of them makes a standby stop its replay at a certain point. */
 export const targetParameters: readonly string[] = ['', '_lsn', '_name', '_time', '_xid'].map(
   kind => `recovery_target${kind}`,
 );

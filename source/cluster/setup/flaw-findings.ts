@@ -6,7 +6,7 @@ import {requiredParameters} from './compared-parameters.ts';
 import type {Flaw} from './flaw.ts';
 import {flawTitle, monitorFlaws} from './flaws.ts';
 
-/** The flaws that keep a node down or cut off now. They are the cause of what the other findings say about it. */
+/** Reports the setup flaws that keep a node down or disconnected now. They are the cause of the node's other findings. */
 export function acuteFlawFindings(_evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {group, blocked} = situation;
   const hasStopped = blocked !== undefined || group.primary?.proof.writable !== true;

@@ -14,7 +14,7 @@ export type Flaw = {
    */
   kind: 'start' | 'login' | 'lockout' | 'clients' | 'election' | 'paused';
   code: FindingCode;
-  /** A node, or `the monitor`. */
+  /** The name of a node, or `the monitor`. */
   name: string;
   /** What is wrong, as the end of a sentence. */
   cause: string;
@@ -46,7 +46,7 @@ export function inFiles(server: ServerWithSetup, argv: readonly string[], as: 'o
   return onHost(host?.name, [exec, program, ...words].join(' '));
 }
 
-/** Turns a line into a comment. */
+/** A command that comments out one line of a server's configuration file. */
 export function disableLine(server: ServerWithSetup, {file, line}: FilePosition): Move {
   return inFiles(server, ['sed', '-i', `${line}s/^/#/`, file]);
 }

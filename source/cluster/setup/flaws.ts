@@ -11,10 +11,10 @@ import {userMapFlaws, userMapLockouts} from './user-map-flaws.ts';
 
 export const monitorName = 'the monitor';
 
-/** pg_autoctl writes the rules for a node that has joined, and pgaf reads them, within this time. Seconds. */
+/** Within this many seconds after a node has joined, pg_autoctl writes its pg_hba.conf rules and pgaf reads them. */
 const joiningSeconds = 10;
 
-/** What stands in the way of a restart or a promotion in a group, for each node the worst first. */
+/** Finds the setup flaws that would break a restart or a promotion in a group. The worst flaw of each node comes first. */
 export function flawsOf(evidence: Evidence, group: Group): readonly Flaw[] {
   const members = group.nodes.filter(({row}) => row?.assignedState !== 'dropped');
   const servers = members.flatMap(node => serverOf(node) ?? []);
@@ -37,7 +37,7 @@ export function flawsOf(evidence: Evidence, group: Group): readonly Flaw[] {
   });
   const ofPrimary = all.filter(({name, kind}) => name === primary?.name && (kind === 'start' || kind === 'lockout'));
   if (ofPrimary.length === 0) return all;
-  // Nobody should be advised to copy the mistake of the primary.
+  // If the primary's own setup is faulty, skip the comparisons with it. Their remedies would copy its mistake to the standbys.
   const others = all.filter(flaw => !ofPrimary.includes(flaw) && flaw.kind !== 'clients' && flaw.kind !== 'election');
   return [...ofPrimary, ...others];
 }
@@ -112,7 +112,7 @@ function comparison(
   };
 }
 
-/** The flaw in one sentence. `isDown`: its PostgreSQL does not run. */
+/** Describes a flaw in one sentence. `isDown` means that the server's PostgreSQL does not run. */
 export function flawTitle({kind, name, cause}: Flaw, isDown = false): string {
   const what: Readonly<Record<Flaw['kind'], string>> = {
     start: `PostgreSQL of ${name} ${isDown ? 'does not start' : 'would not start again'}`,

@@ -53,7 +53,7 @@ export function lowValues(
   }));
 }
 
-/** A standby has stopped at CREATE TABLESPACE, because only the primary has the folder. */
+/** Finds a standby whose replay has stopped at CREATE TABLESPACE, because only the primary has the folder. */
 export function newTablespaces(standby: ServerWithSetup, primary: ServerWithSetup): readonly Flaw[] {
   return standby.setup.badFiles
     .filter(({need, path}) => need === 'replay' && primary.setup.tablespaces.includes(path))
@@ -113,7 +113,7 @@ export function refusedReplication(
   ];
 }
 
-/** The remedy for any other refusal. Its ALTER ROLE commits locally, because no standby may be able to connect until it has committed. */
+/** The remedy for an unrecognized refusal of replication. Its ALTER ROLE commits locally, because no standby may be able to connect before. */
 function otherRefusal(said: string, primary: NodeEvidence | undefined): Remedy {
   if (primary === undefined || !/not permitted to log in|replication role|WAL sender/.test(said))
     return 'Correct what this message names, before the standby reconnects';

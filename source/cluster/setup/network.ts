@@ -1,7 +1,7 @@
-/** The first `length` of the `size` bits of an IP address. */
+/** An IP network: the first `length` bits of an address that has `size` bits. */
 type Network = {bits: bigint; size: 32 | 128; length: number};
 
-/** `10.0.0.5`, `10.0.0.0/24` or `fd00::/8`; undefined for anything else, such as a host name. */
+/** Parses `10.0.0.5`, `10.0.0.0/24` or `fd00::/8`. Returns undefined for anything else, such as a host name. */
 export function parseNetwork(text: string): Network | undefined {
   const [, address = '', length] = /^([^/]*)(?:\/(\d+))?$/.exec(text) ?? [];
   const size = address.includes(':') ? 128 : 32;

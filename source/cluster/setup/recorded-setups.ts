@@ -5,7 +5,10 @@ import type {Snapshot} from '../snapshot.ts';
 import {flawsOf, monitorFlaws} from './flaws.ts';
 import type {SetupReading} from './setup-reading.ts';
 
-/** Parameters, rules and libraries are most of a snapshot. While there is no flaw, the verdict is the same without them, so a recording leaves them out. */
+/**
+ * Removes parameters, pg_hba.conf rules and libraries from a snapshot before it is recorded, because they make up most of its size. They stay if the
+ * setup has a flaw, because the verdict then depends on them.
+ */
 export function withShortSetups(snapshot: Snapshot, now: number): Snapshot {
   const evidence = gatherEvidence(snapshot, now);
   const flaws = [...monitorFlaws(evidence), ...groupsOf(evidence).flatMap(group => flawsOf(evidence, group))];

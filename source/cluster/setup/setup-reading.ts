@@ -1,12 +1,12 @@
 import type {Sequence} from '../readings/sequence.ts';
 import type {AccessRule, Login} from './access-rules.ts';
 
-/** How the PostgreSQL of a container is set up, according to its files. The files count at its next start, whatever is in effect now. */
+/** The setup of a container's PostgreSQL according to its files. The files apply at the next start, and may differ from what is in effect now. */
 export type SetupReading = {
   dataDirectory: string;
   /** The user ID of the owner of PGDATA. */
   userId: number;
-  /** What `postgres` says when it refuses its configuration files. */
+  /** The messages with which `postgres` rejects its configuration files. */
   refusal: readonly string[];
   /** Files and folders that PostgreSQL needs, and could not use. */
   badFiles: readonly BadFile[];
@@ -14,13 +14,13 @@ export type SetupReading = {
   sharedMemoryBytes?: number;
   /** The machine's memory including swap, and the size of its huge pages in total. */
   memory?: {totalBytes: number; hugeBytes: number};
-  /** The folders of its tablespaces. */
+  /** The folders of the server's tablespaces. */
   tablespaces: readonly string[];
-  /** The libraries of its PostgreSQL, without `.so`. Only read on a primary. */
+  /** The installed libraries of PostgreSQL, without `.so`. They are read only on a primary. */
   libraries?: readonly string[];
-  /** While PostgreSQL does not run: the values in its files that must not be lower than on the primary. */
+  /** The configured values of the parameters that must not be lower than on the primary. Read only while PostgreSQL does not run. */
   stoppedValues?: Readonly<Record<string, string>>;
-  /** On a standby that does not run: the primary's last values of the same parameters, from the standby's control file. */
+  /** The primary's last values of the parameters in `stoppedValues`, from the control file of a standby that does not run. */
   replayedValues?: Readonly<Record<string, string>>;
   /** The TLS certificate that the server's configuration names. Absent without TLS. */
   certificate?: Certificate;
@@ -32,28 +32,31 @@ export type SetupReading = {
   unvisited?: {lastAt?: number};
   /** network_partition_timeout in the configuration of pg_autoctl. */
   partitionSeconds?: number;
-  /** Absent while PostgreSQL does not answer. */
+  /** The part of the setup that only a running server can report. Absent while PostgreSQL does not answer. */
   server?: ServerSetup;
 };
 
-/** `need`: the parameter that names the file, or `data`, `tablespace`, `leftover`, `function` (its library) or `replay` (the folder of a new tablespace). */
+/**
+ * A file that PostgreSQL cannot use. `need` is the parameter that names the file, or `data`, `tablespace`, `leftover`, `function` (the library of a
+ * function) or `replay` (the folder of a new tablespace).
+ */
 export type BadFile = {need: string; path: string; fault: FileFault};
 
 export const fileFaults = ['missing', 'unreadable', 'unwritable', 'open', 'foreign', 'invalid', 'mismatch'] as const;
 export type FileFault = (typeof fileFaults)[number];
 
-/** `names`: the host names and addresses that it is valid for. Milliseconds since 1970. */
+/** A TLS certificate. `names` are the host names and addresses that it is valid for. `expiresAt` is in milliseconds since 1970. */
 export type Certificate = {issuer: string; isSelfSigned: boolean; expiresAt: number; names: readonly string[]};
 
-/** What a running PostgreSQL says about its files. */
+/** What a running PostgreSQL reports about its configuration files. */
 export type ServerSetup = {
   /** When PostgreSQL started, in milliseconds since 1970 by the server's clock. */
   startedAt: number;
   /** The role that pgaf and pg_autoctl log in as. */
   owner: string;
-  /** The parameters that pgaf compares, and those that are written but not in effect, by their names in lower case. */
+  /** The parameters that pgaf compares, and those that are changed in a file but not in effect yet. The keys are in lower case. */
   parameters: Readonly<Record<string, Parameter>>;
-  /** Lines of its configuration files that it cannot apply. */
+  /** The lines of the configuration files that PostgreSQL cannot apply. */
   mistakes: readonly SettingError[];
   accessFile: string;
   /** The rules of pg_hba.conf in their order. Absent when the file cannot be read. */
@@ -66,15 +69,15 @@ export type ServerSetup = {
   clients: readonly Client[];
   /** The databases of applications, with their encodings. */
   databases: readonly {name: string; encoding: string}[];
-  /** wal_sender_timeout as it is in effect. */
+  /** The value of wal_sender_timeout that is in effect. */
   walSenderSeconds?: number;
   /** The encoding that a new database gets. */
   defaultEncoding: string;
 };
 
 /**
- * Numbers are in the parameter's own unit, and switches are `on` or `off`. A text that may hold a secret is replaced by `#` and a short hash.
- * `waitsFor`: what would put `next` into effect. `isCustom`: PostgreSQL only keeps it for an application.
+ * The current and the next value of a parameter. Numbers are in the parameter's own unit, and booleans are `on` or `off`. A text that may hold a secret
+ * is replaced by `#` and a short hash. `waitsFor` is what would put `next` into effect. `isCustom` marks a parameter of an application.
  */
 export type Parameter = {
   now: string;
@@ -92,5 +95,5 @@ export type UserMapping = FilePosition & {map: string; systemUser: string; role:
 
 export type SettingError = FilePosition & {parameter?: string; error: string};
 
-/** `standby`: the monitor's number of the node that replicates through this connection. */
+/** A connected client. For a replication connection, `standby` is the monitor's id of the node that replicates. */
 export type Client = Login & {password: 'none' | 'md5' | 'scram'; standby?: number};

@@ -13,12 +13,12 @@ import {
 } from './flaw.ts';
 import type {BadFile, FileFault, FilePosition} from './setup-reading.ts';
 
-/** What the cluster asks of each of its nodes, because each may become the primary. */
+/** The standbys and slots that every node must be able to serve, because every node may become the primary. */
 export type Demands = {standbys: number; slots: number; hasLogicalSlots: boolean};
 
 const shortestTimeoutMs = 100;
 
-/** Why PostgreSQL would not start with the files that it has. `demands` is absent for the monitor. */
+/** Finds the reasons why PostgreSQL would not start with its current files. `demands` is absent for the monitor. */
 export function startFlaws(server: ServerWithSetup, demands: Demands | undefined): readonly Flaw[] {
   return [
     ...refusedConfiguration(server),
@@ -38,7 +38,7 @@ export function startFlaw(
   return {kind: 'start', code: 'would-not-start', name, cause, evidence, remedy};
 }
 
-/** PostgreSQL lists a rule for TLS as an error while TLS is off, and starts all the same. */
+/** Whether an error in pg_hba.conf prevents a start. PostgreSQL lists a TLS rule as an error while TLS is off, but still starts. */
 export function isFatal({type, error}: AccessRule): boolean {
   // For some errors, pg_hba_file_rules has no message and lists the line without a type.
   return type === '' || (error !== undefined && !/cannot match because/.test(error));
@@ -146,7 +146,7 @@ function belowReplayed(server: ServerWithSetup): readonly Flaw[] {
     );
 }
 
-/** Values that PostgreSQL accepts one by one, and refuses when it starts or when it is a standby. */
+/** Finds parameter values that are valid on their own, but that PostgreSQL refuses at its start or as a standby. */
 function impossibleValues(server: ServerWithSetup, demands: Demands | undefined): readonly Flaw[] {
   const {server: running, memory} = server.setup;
   if (running === undefined) return [];
@@ -185,7 +185,7 @@ function impossibleValues(server: ServerWithSetup, demands: Demands | undefined)
     [['wal_level'], text('wal_level') === 'minimal' && count('max_wal_senders') > 0, 'which rules out replication'],
     ...(demands === undefined ? [] : demanded(demands, text, count)),
     ...targetParameters.map(name => {
-      // pg_autoctl sets a target itself while a standby fetches WAL for an election.
+      // pg_autoctl itself sets a recovery target while a standby fetches WAL for an election.
       const isOwn = running.parameters[name]?.place?.file.endsWith('-standby.conf') === true;
       return [[name], demands !== undefined && text(name) !== '' && !isOwn, 'so its replay would end there'] as const;
     }),

@@ -32,7 +32,7 @@ export function userMapLockouts(server: ServerWithSetup): readonly Flaw[] {
   ];
 }
 
-/** A standby lacks lines of the primary's pg_ident.conf that logins from other machines need. */
+/** Finds the lines of the primary's pg_ident.conf that a standby lacks, and that logins from other machines need. */
 export function userMapFlaws(standby: ServerWithSetup, primary: ServerWithSetup): readonly Flaw[] {
   const [own, serving] = [standby.setup.server?.userMaps, primary.setup.server];
   if (own === undefined || serving?.userMaps === undefined) return [];

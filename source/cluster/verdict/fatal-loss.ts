@@ -6,7 +6,7 @@ import {type GroupNode, reports} from '../analysis/group.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import {afterPrimaryLoss, afterQuorumLoss, isConnected, isSoundStandby} from '../analysis/tolerance.ts';
 
-/** Which loss would now stop writes, and how; undefined when the cluster survives the loss of any one node. */
+/** Describes which node's loss would now stop writes, and how. Undefined if the cluster survives the loss of any single node. */
 export function lossWords({group, redundancy, tolerates}: GroupSituation): string | undefined {
   const {primary} = group;
   if (primary === undefined || tolerates === null || tolerates > 0) return undefined;

@@ -5,7 +5,7 @@ import type {GroupNode} from '../analysis/group.ts';
 import type {Problem} from '../problem.ts';
 import {latest, type Sample} from '../sample.ts';
 
-/** What the monitor, Docker and the node itself say about a node, one line each, each with its age. */
+/** What the monitor, Docker and the node itself report about a node. Each source gets one line, with the age of its reading. */
 export function nodeFacts(evidence: Evidence, node: GroupNode): readonly string[] {
   return [monitorFact(evidence, node), containerFact(evidence, node), postgresFact(node)].filter(
     fact => fact !== undefined,

@@ -53,7 +53,7 @@ function allLost({hosts, cluster}: Snapshot, {verdict, nodes}: Assessment, ageSe
   };
 }
 
-/** While a bootstrap creates the cluster, what is still missing is no outage. */
+/** The assessment while a bootstrap is creating the cluster. Parts that are still missing do not count as an outage. */
 export function asBeingCreated({verdict, nodes}: Assessment): Assessment {
   const summary = 'the cluster is being created';
   return {

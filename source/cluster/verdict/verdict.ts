@@ -16,7 +16,7 @@ import {verdictOfEmptyMonitor, verdictWithoutMonitor} from './nodes-verdict.ts';
 /** The levels of a verdict, the worst first. */
 export const worseFirst: readonly Level[] = ['down', 'blocked', 'unknown', 'changing', 'degraded', 'healthy'];
 
-/** The answer to: can the application write, how much more can fail, what is happening. The worst group speaks for the formation. */
+/** Decides whether the application can write, how many more nodes can fail, and what is happening. The worst group decides for the formation. */
 export function verdictOf(
   evidence: Evidence,
   situations: readonly GroupSituation[],
@@ -186,7 +186,7 @@ const patienceSeconds = 5;
 
 function isStuck({election, change}: GroupSituation): boolean {
   if (change === undefined || election === undefined) return false;
-  // Nodes that are away, and nodes in maintenance, do not come back by themselves.
+  // An election that waits for a silent node (R05) or a node in maintenance (R06) is stuck at once, because these do not return without help.
   if (change.overdue || election.stuck === 'R05' || election.stuck === 'R06') return true;
   return election.stuck !== undefined && (change.sinceSeconds ?? patienceSeconds) >= patienceSeconds;
 }

@@ -5,7 +5,7 @@ import {hasStopped} from '../analysis/writable.ts';
 import type {ReplicationState} from '../replication-state.ts';
 import {latest} from '../sample.ts';
 
-/** In these states a standby has left the old primary. */
+/** The states in which a standby no longer follows the old primary. */
 const leftStates: readonly ReplicationState[] = ['report_lsn', 'fast_forward', 'prepare_promotion', 'stop_replication'];
 
 /**
@@ -27,7 +27,7 @@ function hasLeft(standby: GroupNode): boolean {
   return hasStopped(standby) || leftStates.some(state => standby.row?.reportedState === state);
 }
 
-/** The silence of a machine counts from its last answer, and it may have lived this much longer. Seconds. */
+/** A machine may have kept running for this many seconds after its last answer, which is when its silence begins to count. */
 const outlivedSeconds = 1.5;
 
 function hearsNothing({postgres, postgresAge}: GroupNode, silentFor: number | null): boolean {
@@ -36,10 +36,10 @@ function hearsNothing({postgres, postgresAge}: GroupNode, silentFor: number | nu
   return postgres.receiverStatus !== 'streaming' || heardAgo + (postgresAge ?? 0) >= silentFor - outlivedSeconds;
 }
 
-/** An election and a promotion take about this long, and so does a whole switchover. Seconds. */
+/** An election with its promotion takes about this many seconds, and so does a whole switchover. */
 const promotionSeconds = 2;
 
-/** When writes are expected again without anybody's help; undefined: nobody knows, or never. */
+/** Seconds until writes are expected to resume without help. Undefined if the time is not known, or if writes will not resume. */
 export function secondsUntilWrites({group, silence, change, election, blocked}: GroupSituation): number | undefined {
   const fence = group.settings.primaryDemoteTimeout / 1000;
   if (silence?.countdown !== undefined) return silence.countdown.secondsLeft + promotionSeconds + fence;

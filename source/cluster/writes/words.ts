@@ -1,7 +1,7 @@
 import {duration} from '../../text/duration.ts';
 import type {Verdict} from '../assessment.ts';
 
-/** Whether the application can write, for the first line. */
+/** States in words whether the application can write, for the first line of the status. */
 export function writesWords({writable}: Pick<Verdict, 'writable'>): string {
   return writable === null ? 'writes ?' : writable ? 'can write' : 'NO WRITES';
 }
@@ -13,7 +13,7 @@ export function returnWords({writable, level, resumesInSeconds: seconds}: Verdic
   return writable === false && (level === 'down' || level === 'blocked') ? 'until repaired' : undefined;
 }
 
-/** The summary of a verdict as a line that stands alone: it always says whether the application can write. */
+/** The summary of a verdict as a line that can stand alone. It always states whether the application can write. */
 export function wholeSummary(verdict: Verdict): string {
   const {writable, summary, isCreated} = verdict;
   const isSaid = isCreated === false || (writable === true && /^(?:\S+|.* groups) accepts? writes/.test(summary));

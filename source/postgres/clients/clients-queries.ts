@@ -33,7 +33,7 @@ select case when (select count(*) from pg_stat_activity) > 0.8 * current_setting
            (array_agg(pid order by state_change))[1] as pid, ${age('min(state_change)')} as age
       from pg_stat_activity where ${isClient} and state is not null group by 1, 2, 3, 4 order by 5 desc limit 1) c) end`;
 
-/** The largest groups of sessions. */
+/** Groups the client sessions by role, database and address, and returns the largest groups. */
 const sessions = `
 select jsonb_agg(s) from (
   select usename as role, datname as database, coalesce(host(client_addr), 'local') as address, count(*) as count,
@@ -43,7 +43,7 @@ select jsonb_agg(s) from (
 const ordinaryRoles = `pg_roles where rolcanlogin and not rolsuper and rolname not like 'pgautofailover%' and rolname <> 'autoctl_node'`;
 const ordinaryDatabases = `pg_database where not datistemplate and datconnlimit <> -2 and datname <> 'postgres'`;
 
-/** The role and the database of the application, where there is only one. */
+/** Finds the application's role and database. Each is returned only if the server has exactly one. */
 const only = `
 select jsonb_build_object('role', (select min(rolname::text) from ${ordinaryRoles} having count(*) = 1),
                           'database', (select min(datname::text) from ${ordinaryDatabases} having count(*) = 1))`;
@@ -67,8 +67,8 @@ select jsonb_agg(b) from (
   limit 50) b`;
 
 /**
- * The session at the head of the queue of the statement that has waited longest. pg_blocking_pids() holds up the lock manager for a moment, so it is
- * called only for that one queue, and only after seconds of waiting. 0 is a prepared transaction.
+ * Finds the session at the root of the longest lock wait. The process ID 0 means a prepared transaction. pg_blocking_pids() briefly holds up the lock
+ * manager, so it is called only for that one queue, and only after seconds of waiting.
  */
 const blocker = `
 with recursive queue(pid, depth) as (

@@ -3,7 +3,7 @@ import {latest, type Sample} from '../../cluster/sample.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import {number, parseJsonObject, text} from '../../text/json.ts';
 
-/** The sequences that can run out, by their own limit or by the type of their column. */
+/** Selects the sequences that can run out, because of their own limit or the type of their column. */
 const narrow = `
 select s.seqrelid, s.seqstart, a.attrelid, a.attnum, row_number() over () / 25 as batch,
        case when s.seqincrement > 0 then least(s.seqmax, t.most) else greatest(s.seqmin, -t.most - 1) end as last

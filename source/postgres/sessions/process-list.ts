@@ -7,7 +7,7 @@ for process in /proc/[0-9]*; do
   case $title in postgres:*) read -r stat <"$process/stat" && set -- \${stat##*) } && echo "\${process#/proc/} \${20} $title" ;; esac
 done 2>/dev/null; true`.trim();
 
-/** `postgres: CLUSTER_NAME: ROLE DATABASE ADDRESS(PORT) ACTIVITY`, as ps_status.c and postmaster.c write it. */
+/** Matches a process title as ps_status.c and postmaster.c write it: `postgres: CLUSTER_NAME: ROLE DATABASE ADDRESS(PORT) ACTIVITY`. */
 const title = /^(\d+) (\d+) postgres: (?:.*?: )?(walsender )?(\S+) (?:(\S+) )?(?:\[local\]|(\S+)\(\d+\))(?: (.*))?$/;
 
 export function parseProcesses(output: string): SessionsReading {

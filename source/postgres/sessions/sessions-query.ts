@@ -5,9 +5,9 @@ import {number, text} from '../../text/json.ts';
 const epoch = (time: string) => `date_part('epoch', ${time})`;
 
 /**
- * What each session waits for. pg_locks and pg_blocking_pids() hold up the lock manager for a moment. So pg_locks is read only while somebody waits,
- * and pg_blocking_pids() is called once for each lock and mode, with the first in the queue: what blocks it blocks those behind it too. A session that
- * waits for a row waits for a transaction, and its lock on the tuple names the table.
+ * Finds the lock and the blocker that each session waits for. pg_locks and pg_blocking_pids() briefly hold up the lock manager. So pg_locks is read only
+ * while some session waits, and pg_blocking_pids() is called only for the first waiter of each lock and mode. The later waiters have the same blocker. A
+ * session that waits for a row really waits for a transaction, so its tuple lock supplies the name of the table.
  */
 const waits = `
 locks as materialized (
@@ -95,7 +95,7 @@ export function parseSessions(
   };
 }
 
-/** The lines that are arrays of JSON. */
+/** Parses the lines that are JSON arrays, and skips all others. */
 export function jsonRows(lines: readonly string[]): readonly (readonly unknown[])[] {
   return lines.flatMap(line => {
     try {

@@ -4,8 +4,8 @@ import {literal} from '../../text/quoting.ts';
 export type Signal = 'cancel' | 'terminate';
 
 /**
- * Signals the sessions that fit a condition, which proves in the same statement that they are the ones that were shown. A commit that waits for a standby
- * never gets a signal: after a cancel its client would hear that the commit has succeeded, although no standby has it.
+ * A statement that signals the sessions that match a condition. The condition ensures that they are still the sessions that the user saw. A commit that
+ * waits for a standby is never signalled: after a cancel, its client would see a successful commit that no standby has.
  */
 export function signalStatement(signal: Signal, condition: string): string {
   return `select count(pg_${signal}_backend(pid)) || ' signalled' from pg_stat_activity where ${condition} and wait_event is distinct from 'SyncRep'`;
@@ -27,7 +27,7 @@ export function isLike({role, application, address, state}: ServerSession, readA
   return `(usename, application_name, coalesce(host(client_addr), 'local'), state) = (${client}) and backend_type = 'client backend' and backend_start <= ${timestamp(readAt)}`;
 }
 
-/** The sessions of clients that have been idle since a moment. It leaves out what `kindOf` protects. */
+/** An SQL condition for the client sessions that have been idle since a given time. It leaves out the sessions that `kindOf` protects. */
 export function isIdleSince(since: number): string {
   const names = `application_name !~* '${Object.values(ownPatterns).join('|')}' and usename !~* '${ownPatterns.pgAutoctl}'`;
   const isNamed = `(client_addr is not null or usename <> session_user or application_name <> '')`;

@@ -49,7 +49,7 @@ export function watchSessions(
     if (!answer.ok) return answer;
     let parsed = parseSessions(answer.value, tables.nameOf);
     if (parsed === undefined) return bad('query', `${container} on ${host.name} did not list its sessions within 2 s`);
-    // The first list does not wait for the names of its tables.
+    // The first list of sessions is delivered without waiting for the names of the locked tables.
     const naming = tables.lookUp();
     if (sample !== undefined && (await naming)) parsed = parseSessions(answer.value, tables.nameOf) ?? parsed;
     const {reading, statementsSchema} = parsed;

@@ -6,7 +6,7 @@ const units = new Map(
   }),
 );
 
-/** A value from a file as pg_settings would show it, so that `1GB` and `1024 MB` are the same. `type` and `unit` are those of pg_settings. */
+/** Normalizes a value from a file as pg_settings would show it, so that `1GB` equals `1024 MB`. `type` and `unit` come from pg_settings. */
 export function parameterValue(written: string, type: string | undefined, unit: string | undefined): string {
   if (type === 'integer' || type === 'real') {
     const amount = (amountOf(written, unit) ?? Number.NaN) / (amountOf(unit ?? '1', undefined) ?? 1);
@@ -16,11 +16,11 @@ export function parameterValue(written: string, type: string | undefined, unit: 
   const word = written.toLowerCase();
   if (/^(t|true|y|yes|1)$/.test(word)) return 'on';
   if (/^(f|false|n|no|0)$/.test(word)) return 'off';
-  // Old names of a wal_level.
+  // `hot_standby` and `archive` are old names of the wal_level `replica`.
   return word === 'hot_standby' || word === 'archive' ? 'replica' : word;
 }
 
-/** `8kB` is 8192. A number without a unit has the unit `usual`. */
+/** Converts a value with a unit to a number: `8kB` is 8192. A number without a unit has the unit `usual`. */
 function amountOf(text: string, usual: string | undefined): number | undefined {
   const [, digits = '', unit = ''] = /^\s*([-+]?[\d.]*(?:e[-+]?\d+)?)\s*([a-zA-Z]*)\s*$/.exec(text) ?? [];
   if (digits === '' && unit === '') return undefined;

@@ -5,7 +5,7 @@ import type {Client, Parameter, ServerSetup, SettingError} from '../../cluster/s
 import {type JsonObject, number, records, text, texts} from '../../text/json.ts';
 import {parameterValue} from './parameter-value.ts';
 
-/** What the statements about the setup have answered; undefined when the server has not answered them. `wanted`: more parameters to keep. */
+/** Parses the answers to the setup queries. Returns undefined if the server has not answered. `wanted` lists further parameters to keep. */
 export function parseServer(row: JsonObject, wanted: readonly string[]): ServerSetup | undefined {
   const startedAt = number(row.started_at);
   if (startedAt === undefined || !('parameters' in row && 'mistakes' in row)) return undefined;
@@ -47,7 +47,7 @@ function parseParameter(row: JsonObject): Parameter {
   const [file, line] = [text(row.file), number(row.line)];
   const isComputed = row.source === 'override' || row.source === 'environment variable';
   const next = file !== undefined ? value(row.written) : isComputed ? now : value(row.default);
-  // The role and the database of the session can have values of their own.
+  // A value that is set for the session's role or database is not the server's value, so it may differ from the files.
   const isOfServer = [null, 'session', 'default', 'configuration file'].some(source => source === row.source);
   const isUnloaded =
     row.unloaded === true && row.context !== 'postmaster' && isOfServer && now.toLowerCase() !== next.toLowerCase();

@@ -9,7 +9,7 @@ import {setupMark} from './setup-queries.ts';
 /** Returns the script's output lines about one subject, without the mark and the subject at their start. */
 type Said = (subject: string) => readonly string[];
 
-/** What the script printed; undefined when it has not come to its end. */
+/** Parses the output of the setup script. Returns undefined if the script did not run to its end. */
 export function parseSetup(lines: readonly string[]): SetupReading | undefined {
   if (!lines.includes(`${setupMark} end`)) return undefined;
   const said: Said = subject => {

@@ -1,6 +1,6 @@
 import {comparedParameters, targetParameters} from '../../cluster/setup/compared-parameters.ts';
 
-/** The first word of every line about the setup. The second says what the line is about. */
+/** The first word of every output line about the setup. The second word names the subject of the line. */
 export const setupMark = 'pgaf_setup';
 
 const list = (names: readonly string[]) => names.map(name => `'${name}'`).join(', ');
@@ -102,7 +102,7 @@ export const setupStatements = [
   ...[mistakesQuery, parametersQuery, accessQuery, userMapsQuery, serverQuery].map(asJson),
   `select 'libraries ' || setting from pg_config where name = 'PKGLIBDIR';`,
   `${oneLine(neededFilesQuery)};`,
-  // Only plain database names are listed, because they become part of psql's input. A primary with standbys leaves this work to them.
+  // Only plain database names are listed, because they become part of psql's input. A primary with standbys lists none: its standbys read them.
   `select 'database ' || datname from pg_database where (pg_is_in_recovery() or not exists (select from pg_stat_replication where application_name like 'pgautofailover_standby%')) and datallowconn and not datistemplate and datconnlimit <> -2 and datname ~ '^[[:alnum:]_][[:alnum:]_.-]*$';`,
 ].join('\n');
 

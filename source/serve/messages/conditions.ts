@@ -3,13 +3,13 @@ import type {Assessed} from '../../cluster/assess.ts';
 import type {NodeAssessment, Verdict} from '../../cluster/assessment.ts';
 import {current} from '../../cluster/sample.ts';
 
-/** `well` allows warnings, as long as every node does its work. `unseen`: pgaf cannot tell whether writes work. */
+/** The state of a cluster for alerts. `well` allows warnings, as long as every node works. `unseen`: pgaf does not know whether writes work. */
 export type Stage = 'well' | 'degraded' | 'unseen' | 'outage';
 
 /**
- * Besides the stages: `writes` is well or degraded, and `no-proof` is the opposite. `stuck` is an outage that does not end without help, and `failure`
- * one that is no switchover. `partly-unseen`: some node still answers, so the network of this machine is not the cause. `starting`: the cluster has
- * not been well since pgaf started.
+ * A condition whose duration decides on a message. Every stage is one. `writes`: the stage is `well` or `degraded`. `no-proof`: it is neither. `stuck`:
+ * an outage that does not end without help. `failure`: an outage that is not a switchover. `partly-unseen`: some node still answers, so this machine's
+ * network is not the cause. `starting`: the cluster has not been well since pgaf started.
  */
 export type ClusterCondition = Stage | 'writes' | 'no-proof' | 'stuck' | 'failure' | 'partly-unseen' | 'starting';
 
@@ -42,7 +42,7 @@ export function isSteered({change}: Verdict): boolean {
   return change !== undefined && change.from !== null && ['switchover', 'maintenance'].includes(change.kind);
 }
 
-/** A node reports once a second. */
+/** A node counts as silent after this many seconds without a report. A healthy node reports once a second. */
 const silentSeconds = 10;
 
 function isSound({error, health, reportedState, assignedState, reportAgeSeconds}: NodeAssessment): boolean {
@@ -50,7 +50,7 @@ function isSound({error, health, reportedState, assignedState, reportAgeSeconds}
   return error === null && health === 'good' && isAtWork && (reportAgeSeconds ?? 0) < silentSeconds;
 }
 
-/** Whether all that is missing in a cluster was put into maintenance, stopped or dropped on purpose. */
+/** Whether every missing node of a cluster was put into maintenance, stopped or dropped on purpose. */
 export function isReducedOnPurpose({snapshot, assessment}: Assessed): boolean {
   const isStopped = (host: string | null | undefined, name: string | null | undefined) =>
     (current(snapshot.hosts.find(each => each.name === host)?.containers) ?? []).some(

@@ -15,7 +15,7 @@ export type Decision = {memory: Memory; drafts: readonly Draft[]};
 
 const rules: readonly Rule[] = [primaryRule, incidentRule, plannedRule, warningRule, forgetShortGap];
 
-/** Decides which messages an assessment calls for. Pure. `at` is a steady clock in milliseconds. */
+/** Decides which messages to send for an assessment. The function is pure. `at` is a time of a monotonic clock, in milliseconds. */
 export function decide(before: Memory, look: Assessed, at: number): Decision {
   // Hosts that wait for their bootstrap have no incident.
   if (look.assessment.verdict.isCreated === false && before.primary === null) return {memory: before, drafts: []};
@@ -31,7 +31,7 @@ export function decide(before: Memory, look: Assessed, at: number): Decision {
     ...before,
     since,
     gap: followGap(before.gap, look, stage, at),
-    // A finding has not gone just because pgaf cannot see the cluster.
+    // Keep the known findings while pgaf cannot see the cluster, because they may still be true.
     troubles: stage === 'unseen' ? before.troubles : followTroubles(before.troubles, look.assessment, at),
     planned: followPlanned(before, look, at),
   };
@@ -48,7 +48,7 @@ function hasIncident({incident}: Memory): boolean {
   return incident !== undefined && incident.stage !== 'over';
 }
 
-/** Tells about a new primary that no other message explains, as after a failover while pgaf did not run. */
+/** Reports a new primary that no other message explains, as after a failover while pgaf did not run. */
 function primaryRule(memory: Memory, {look, lasted}: Moment): RuleResult | undefined {
   const primary = primariesOf(look);
   if (primary === null || primary === memory.primary || !lasted('writes', 0)) return undefined;
@@ -74,7 +74,7 @@ function primaryRule(memory: Memory, {look, lasted}: Moment): RuleResult | undef
 const warningMs = 30_000;
 const warningTimes = 3;
 
-/** Tells about new findings in a cluster whose nodes all do their work. The message names all warnings, because it replaces the last one. */
+/** Reports new findings in a cluster whose nodes all work. The message names all warnings, because it replaces the previous message. */
 function warningRule(memory: Memory, {look, at, stage}: Moment): RuleResult | undefined {
   const {troubles, hasWarned} = memory;
   if (stage !== 'well' || hasIncident(memory) || isExcused(memory, at)) return undefined;
@@ -109,7 +109,7 @@ function forgetShortGap(memory: Memory, {stage}: Moment): RuleResult | undefined
 /** pgaf reports the same problem again after this time. So a nightly job that keeps failing causes a message each night. */
 const alarmAgainMs = 20 * 3_600_000;
 
-/** Decides on the message about a problem outside the verdict, such as a failed backup. `undefined`: that topic is well. */
+/** Decides on the message about a problem outside the verdict, such as a failed backup. `undefined` means that the topic has no problem. */
 export function decideAlarm(memory: Memory, topic: string, problem: Problem | undefined, at: number): Decision {
   const {[topic]: open, ...others} = memory.alarms;
   const thread = `alarm-${topic}`;

@@ -36,7 +36,7 @@ export function ntfyRequest(topicAddress: URL, {title, text, urgency, isOpen}: M
  */
 export function pagerDutyEvents(message: Message, routingKey: string): readonly object[] {
   const {thread, kind, urgency, isOpen, cluster, title, text, at} = message;
-  // A key has at most 255 characters, and the end of a thread makes it unique.
+  // PagerDuty allows at most 255 characters in a key. Keep the end of the thread's name, because that part makes the key unique.
   const key = `pgaf/${thread.slice(-200)}`;
   const writesKey = `${key}/writes`;
   const resolve = (alert: string) => ({routing_key: routingKey, event_action: 'resolve', dedup_key: alert});
@@ -49,6 +49,6 @@ export function pagerDutyEvents(message: Message, routingKey: string): readonly 
   if (kind === 'cleared') return [resolve(key)];
   if (!isOpen) return [resolve(writesKey), resolve(key)];
   if (urgency === 'urgent') return [trigger(writesKey, 'critical')];
-  // This may replace an undelivered message which said that writes work again.
+  // This message may replace an undelivered one which reported that writes work again.
   return [trigger(key, 'warning'), ...(kind === 'better' || kind === 'worse' ? [resolve(writesKey)] : [])];
 }

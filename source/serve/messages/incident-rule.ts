@@ -11,12 +11,12 @@ import {secondsOf} from './write-gap.ts';
 
 /** How many seconds a condition has to last before pgaf reports it. */
 const usual = {outage: 2, failure: 2, stuck: 5, partlyUnseen: 5, unseen: 20};
-/** A planned action may stop writes for a moment, and may restart what pgaf reads. */
+/** The waiting times in seconds during a planned action. Such an action may briefly stop writes, and may restart what pgaf reads. */
 const duringAction = {outage: 45, failure: 8, stuck: 10, partlyUnseen: 45, unseen: 45};
 const degradedSeconds = 5;
 /** After its start, pgaf may need this long to connect to many hosts. Until then it reports only an outage. */
 const startingSeconds = 45;
-/** An outage stays an outage for this long when pgaf loses sight of it. */
+/** An outage still counts as an outage for this many seconds after pgaf can no longer see the cluster. */
 const lostSightSeconds = 60;
 /** How long writes have to work, and how long the cluster has to be well, before a message says so. */
 const steady = {writes: 10, well: 60};
@@ -24,7 +24,7 @@ const unsteady = {writes: 120, well: 900};
 /** A problem that comes back within this time belongs to the same incident. */
 const relapseMs = 15 * 60_000;
 
-/** Decides on the messages of an incident: its begin, each change for the worse or the better, the reminders and its end. */
+/** Decides on the messages of an incident: its start, each change for the worse or the better, the reminders and its end. */
 export function incidentRule(memory: Memory, moment: Moment): RuleResult | undefined {
   const {incident} = memory;
   const {stage, lasted} = moment;
@@ -59,7 +59,7 @@ export function incidentRule(memory: Memory, moment: Moment): RuleResult | undef
   return added.length === 0 ? undefined : worsened(memory, 'degraded', moment, added);
 }
 
-/** Whether writes work again, and the last message has said otherwise. */
+/** Whether writes work again, although the last message reported an outage or an unknown state. */
 function isRecovering(incident: Incident | undefined, stage: Stage): boolean {
   return stage === 'degraded' && (incident?.stage === 'outage' || incident?.stage === 'unseen');
 }
@@ -76,7 +76,7 @@ function addedTroubles({troubles}: Memory, {isPlanned}: Incident, {look, at}: Mo
 
 function whileDown(memory: Memory, incident: Incident, moment: Moment): RuleResult | undefined {
   if (!incident.isStuck && moment.lasted('stuck', usual.stuck)) return worsened(memory, 'outage', moment);
-  // Two primaries lose data with each second, so they do not wait for a reminder.
+  // A split brain is reported without waiting for the next reminder, because two primaries lose data every second.
   const split = unreported(memory.troubles, moment.look.assessment, (_, {code}) => code === 'R29');
   if (split.length > 0 && moment.stage === 'outage') return worsened(memory, 'outage', moment, split);
   const minutes = incident.stage === 'unseen' ? 60 : incident.reminders === 0 ? 5 : 15;

@@ -5,20 +5,20 @@ import * as z from 'zod';
 const incident = z.object({
   thread: z.string(),
   beganAt: z.number(),
-  /** The title of its first finding. */
+  /** The title of the incident's first finding. */
   cause: z.string(),
   primary: z.string().nullable(),
-  /** What the last message said. */
+  /** The stage of the incident that the last message reported. */
   stage: z.enum(['degraded', 'unseen', 'outage', 'over']),
   toldAt: z.number(),
-  /** When a message last said that writes work again, or that the incident is over. */
+  /** When a message last reported that writes work again, or that the incident is over. */
   relievedAt: z.number().optional(),
   reminders: z.number(),
-  /** A message has said that writes do not resume without help. */
+  /** Whether a message has reported that writes will not resume without help. */
   isStuck: z.boolean(),
-  /** The problem came back soon after a message had said that it was gone. */
+  /** Whether the problem came back soon after a message had reported that it was gone. */
   isUnsteady: z.boolean(),
-  /** Somebody has caused it on purpose, for example with a maintenance. */
+  /** Whether somebody caused the incident on purpose, for example with a maintenance. */
   isPlanned: z.boolean(),
 });
 
@@ -28,9 +28,9 @@ const planned = z.object({
   beganAt: z.number(),
   endedAt: z.number().optional(),
   primary: z.string().nullable(),
-  /** The seconds without writes that were counted before it began. */
+  /** The seconds without writes that had been counted before the planned action began. */
   secondsBefore: z.number(),
-  /** It has gone wrong, and the messages of an incident tell the rest. */
+  /** Whether the planned action has failed. The messages of an incident then report what follows. */
   hasFailed: z.boolean(),
 });
 
@@ -41,16 +41,16 @@ const gap = z.object({
   /** The start of the present outage. */
   since: z.number().optional(),
   endedAt: z.number().optional(),
-  /** pgaf could not see the cluster, or did not run, since it last saw this outage. */
+  /** Whether pgaf was stopped, or could not see the cluster, at some time since it last saw this outage. */
   isUnseen: z.boolean(),
   /** pgaf does not know when an outage ended, so `seconds` is an upper limit. */
   isMost: z.boolean(),
 });
 
-/** A finding that is more than information. */
+/** A finding whose severity is warning or critical. */
 const trouble = z.object({
   node: z.string().nullable(),
-  /** When it last appeared, and how often it has appeared. */
+  /** When the finding last appeared, and how often it has appeared. */
   since: z.number(),
   times: z.number(),
   goneAt: z.number().optional(),
@@ -68,7 +68,7 @@ export const memorySchema = z.object({
   /** The present incident, or the last one. */
   incident: incident.optional(),
   planned: planned.optional(),
-  /** A message about warnings is open. */
+  /** Whether pgaf has sent a message about warnings, and has not reported their end yet. */
   hasWarned: z.boolean(),
   /** The open problems outside the verdict, by topic. */
   alarms: z.record(z.string(), z.object({text: z.string(), toldAt: z.number()})),

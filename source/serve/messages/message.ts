@@ -2,28 +2,28 @@ import * as z from 'zod';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import {safeLine} from '../../text/safe-line.ts';
 
-/** One message to the person on call. Webhooks and commands get these fields, so their names are a promise. */
+/** One message to the person on call. Webhooks and commands rely on these field names, so they must not change. */
 export const messageSchema = z.object({
-  /** The same at every attempt to deliver the message. */
+  /** The ID of a message stays the same at every attempt to deliver it. */
   id: z.string(),
-  /** Shared by all messages about one incident. A newer message of a thread makes the older ones outdated. */
+  /** All messages about one incident have the same thread. A newer message of a thread makes the older ones outdated. */
   thread: z.string(),
   kind: z.enum(['begin', 'worse', 'reminder', 'better', 'end', 'planned', 'missed', 'warning', 'cleared', 'test']),
-  /** `urgent`: writes are down, or pgaf cannot tell. `quiet`: nobody has to do anything. */
+  /** `urgent`: writes are down, or pgaf does not know whether they work. `quiet`: nobody has to do anything. */
   urgency: z.enum(['urgent', 'normal', 'quiet']),
   /** The problem lasts, and another message of this thread will say when it is over. */
   isOpen: z.boolean(),
   cluster: z.string(),
   at: z.string(),
   title: z.string(),
-  /** Lines of plain text. */
+  /** The body of the message, as lines of plain text. */
   text: z.string(),
   secondsWithoutWrites: z.number().nullable(),
 });
 
 export type Message = z.infer<typeof messageSchema>;
 
-/** What a rule decides about a message. */
+/** The parts of a message that a rule decides on. `messageOf` completes them. */
 export type Draft = Pick<Message, 'thread' | 'kind' | 'urgency' | 'isOpen' | 'title'> & {
   lines: readonly string[];
   secondsWithoutWrites?: number;
@@ -31,7 +31,7 @@ export type Draft = Pick<Message, 'thread' | 'kind' | 'urgency' | 'isOpen' | 'ti
 
 const longestTitle = 200;
 const longestLine = 700;
-/** ntfy takes 4096 bytes. This leaves room for the lines that a late message gets. */
+/** The size limit for a message's text. ntfy accepts 4096 bytes, and this leaves room for the lines that are added to a late message. */
 const mostTextBytes = 2800;
 
 /** Completes a draft. Its text quotes names and errors from the cluster, so it is cleaned, masked and cut. */

@@ -20,7 +20,7 @@ export type MessengerEnvironment = MessageClocks & {
   log(line: string): void;
 };
 
-/** The messages about one cluster. */
+/** Decides on the messages about one cluster, and delivers them. */
 export type Messenger = {
   /** Takes every assessment, and sends what is due. */
   see(look: Assessed): void;
@@ -31,7 +31,7 @@ export type Messenger = {
   close(): Promise<void>;
 };
 
-/** Each receiver has its own turn, so one that hangs delays no other. */
+/** The state of the deliveries to one receiver. Each receiver has its own, so that a hung receiver delays no other. */
 type Lane = {
   receiver: Receiver;
   /** Stands for the receiver in the stored state. */

@@ -4,7 +4,7 @@ import type {Incident, Memory} from './memory.ts';
 import type {Draft} from './message.ts';
 import {troublesIn} from './troubles.ts';
 
-/** What the rules for messages know of the present. `at` is the steady clock, and `look.now` the clock of the machine. */
+/** The current state of a cluster, as input for the message rules. `at` is by the monotonic clock, and `look.now` by the machine's clock. */
 export type Moment = {
   look: Assessed;
   at: number;
@@ -18,7 +18,7 @@ export type RuleResult = {memory: Memory; draft?: Draft};
 
 export type Rule = (memory: Memory, moment: Moment) => RuleResult | undefined;
 
-/** An incident that begins now. */
+/** Creates an incident that begins now. */
 export function newIncident({primary}: Memory, {look, at}: Moment): Incident {
   return {
     thread: `incident-${new Date(look.now).toISOString()}`,

@@ -14,9 +14,9 @@ const mostWaiting = 20;
 const commandsAtOnce = 3;
 
 /**
- * Returns a function that takes every assessed snapshot. When the verdict has changed, it passes the document of `pgaf status --json` to the
- * receiver. A change that fails is tried again until a newer one replaces it. It calls `tell` at a failure, and again only when it fails for another
- * reason or after a success.
+ * Returns a function that takes every assessed snapshot. When the verdict has changed, it passes the document of `pgaf status --json` to the receiver. A
+ * failed delivery is retried until a newer change replaces it. `onFailure` is called at the first failure, and again only for another reason or after a
+ * success.
  */
 export function changeHook(
   receiver: ChangeReceiver,
@@ -29,7 +29,7 @@ export function changeHook(
   let before = last?.verdict;
   let newest: Assessed | undefined;
   let seenAt = 0;
-  /** The failures of the newest change, and the time of the last one while its next attempt is still to come. */
+  /** How often the delivery of the newest change has failed. The time of the last failure is kept until the retry begins. */
   let failures = 0;
   let failedAt: number | undefined;
   let running = 0;

@@ -4,7 +4,7 @@ import {duration} from '../../text/duration.ts';
 import {type Message, messageSchema, plainLine} from './message.ts';
 import {verdictLine} from './wording.ts';
 
-/** The messages that are not delivered to all receivers, and the open ones, which a receiver that is added later gets too. Oldest first. */
+/** The messages that some receiver still lacks, oldest first. Messages about ongoing problems stay too, for receivers that are added later. */
 export const outboxSchema = z.array(
   z.object({message: messageSchema, decidedAt: z.number(), deliveredTo: z.array(z.string())}),
 );
@@ -12,7 +12,7 @@ export const outboxSchema = z.array(
 export type Outbox = z.infer<typeof outboxSchema>;
 export type Letter = Outbox[number];
 
-/** A message about something that is over is outdated after this time, or when too many wait. */
+/** An undelivered message about a problem that is over is dropped after this time, or when too many such messages wait. */
 const outdatedMs = 24 * 3_600_000;
 const mostClosed = 20;
 /** A message that is delivered later than this also says how the cluster is now. */
@@ -35,7 +35,7 @@ export function withoutFinished(outbox: Outbox, receivers: readonly string[], at
   return outbox.filter(each => each.message.isOpen || waiting.includes(each));
 }
 
-/** The oldest message that a receiver does not have. */
+/** The oldest message that has not been delivered to a receiver yet. */
 export function nextFor(outbox: Outbox, receiver: string): Letter | undefined {
   return outbox.find(({deliveredTo}) => !deliveredTo.includes(receiver));
 }

@@ -7,15 +7,15 @@ import {type Moment, newIncident, type RuleResult} from './moment.ts';
 import {asReported, troublesIn, withoutGone} from './troubles.ts';
 import {asLine, causeLines, gapWords, primaryLines, verdictLine} from './wording.ts';
 
-/** An action excuses a degraded cluster for this long. A console that hangs could otherwise silence the watch. */
+/** A planned action suppresses messages about a degraded cluster for at most this long. A hung console could otherwise silence them for ever. */
 const excusedMs = 30 * 60_000;
-/** After its end, an action has this long to leave the cluster well. */
+/** After a planned action has ended, the cluster gets this much time to become healthy again. */
 const settleMs = 20_000;
-/** The lock ends with a restart of the monitor, although the action continues. */
+/** How long to wait after a planned action while the monitor is silent. Restarting the monitor releases the lock, although the action continues. */
 const withoutMonitorMs = 60_000;
 const wellSeconds = 3;
 
-/** Notes when a planned action begins and ends. The lock on the monitor names its operator, on whichever machine that pgaf runs. */
+/** Records when a planned action begins and ends. The lock on the monitor names the operator, whichever machine runs the action. */
 export function followPlanned({planned, primary, gap}: Memory, look: Assessed, at: number): Planned | undefined {
   const by = look.snapshot.lockedBy ?? null;
   if (by === null && !isSteered(look.assessment.verdict))
@@ -29,7 +29,7 @@ export function isExcused({planned}: Memory, at: number): boolean {
   return planned !== undefined && !planned.hasFailed && at - planned.beganAt < excusedMs;
 }
 
-/** One quiet message after a planned action. If the action has gone wrong, the messages of an incident replace it. */
+/** Sends one quiet message after a planned action. If the action has failed, the messages of an incident are sent instead. */
 export function plannedRule(memory: Memory, moment: Moment): RuleResult | undefined {
   const {planned, incident, gap} = memory;
   const {look, at, stage, lasted} = moment;
@@ -43,7 +43,7 @@ export function plannedRule(memory: Memory, moment: Moment): RuleResult | undefi
   if (!lasted('writes', 0)) return undefined;
   const open = incident?.stage === 'over' ? undefined : incident;
   const isIntended = stage === 'well' || isReducedOnPurpose(look);
-  // Without its excuse, the degraded cluster begins an incident.
+  // Mark the planned action as failed, so that the degraded cluster starts an incident.
   if (!isIntended && open === undefined)
     return {memory: {...memory, planned: {...planned, hasFailed: true, endedAt: at}}};
 

@@ -8,7 +8,7 @@ import {outboxSchema} from './outbox.ts';
 const stateSchema = z.object({
   memory: memorySchema,
   outbox: outboxSchema,
-  /** The verdict that `onChange` last got. */
+  /** The verdict that was last delivered to the `onChange` receiver. */
   lastChange: z.string().optional(),
 });
 
@@ -20,7 +20,7 @@ const fileSchema = stateSchema.extend({
 
 export type MessageState = z.infer<typeof stateSchema>;
 
-/** `now` is the clock of the machine. `elapsed` never jumps, but starts anywhere. */
+/** `now` is the machine's clock. `elapsed` is monotonic: it never jumps, but its starting point is arbitrary. */
 export type MessageClocks = {now(): number; elapsed(): number};
 
 type StateFile = {
@@ -40,7 +40,7 @@ export function openStateFile(file: string, {now, elapsed}: MessageClocks, log: 
   const steady = () => Math.round(offset + elapsed());
   let saved: string | undefined;
   let failed = false;
-  /** The difference between the two clocks in the file. */
+  /** The difference between the machine's clock and the steady clock, as last saved in the file. */
   let savedSkew = 0;
   return {
     initial: {

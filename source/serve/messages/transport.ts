@@ -1,7 +1,7 @@
 import {spawn} from 'node:child_process';
 import type {ClientRequest, RequestOptions} from 'node:http';
 
-/** Why something was not delivered. `isFinal`: the receiver refuses this very content, so another attempt is useless. */
+/** The reason why a delivery failed. `isFinal` means that the receiver rejects this content, so a retry is useless. */
 export type DeliveryFailure = {why: string; isFinal?: boolean};
 
 /** A request with a JSON body, or a GET without one. */
@@ -74,7 +74,7 @@ function failureOf(status: number): DeliveryFailure | undefined {
   return {why: `answered with status ${status}`, isFinal: status === 413 || status === 422};
 }
 
-/** The pause after this many failures in a row. A command rests longer, because it may have done half of its work each time. */
+/** The pause after this many failures in a row. A command waits longer, because each attempt may have done half of its work. */
 export function retryMs(failures: number, isCommand: boolean): number {
   return Math.min(isCommand ? 300_000 : 15_000, 1000 * 2 ** (failures - 1));
 }

@@ -7,7 +7,7 @@ type Troubles = Memory['troubles'];
 const reportedKeptMs = 30 * 60_000;
 const unreportedKeptMs = 5 * 60_000;
 
-/** The findings that are more than information, the worst first. */
+/** The findings whose severity is warning or critical, the worst first. */
 export function troublesIn({findings}: Assessment): readonly Finding[] {
   return findings.filter(({severity}) => severity !== 'info');
 }
@@ -51,7 +51,7 @@ export function asReported(troubles: Troubles, told: NonNullable<Trouble['told']
   return Object.fromEntries(Object.entries(troubles).map(([key, trouble]) => [key, marked(trouble)]));
 }
 
-/** Forgets the findings of an incident that is over, so that the next incident tells them again. */
+/** Forgets the findings of an incident that is over, so that the next incident reports them again. */
 export function withoutGone(troubles: Troubles): Troubles {
   return Object.fromEntries(
     Object.entries(troubles).filter(([, {goneAt, told}]) => goneAt === undefined || told === 'warning'),

@@ -6,7 +6,7 @@ import type {HostSnapshot} from '../../cluster/snapshot.ts';
 /** A value with its own labels. A value that is not known is null or undefined, and is left out. */
 export type Reading = readonly [value: number | boolean | null | undefined, labels?: Readonly<Record<string, string>>];
 
-/** A gauge of each cluster. */
+/** A gauge that is exported for every cluster. */
 export type ClusterMetric = {
   name: string;
   help: string;
@@ -16,11 +16,14 @@ export type ClusterMetric = {
 
 const levels: readonly Level[] = ['healthy', 'degraded', 'changing', 'blocked', 'down', 'unknown'];
 
-/** The monitor and PostgreSQL are read every second, and disks twice a minute. A reading stays in the snapshot until the next attempt has failed. */
+/**
+ * Older readings are not exported, because the snapshot keeps a reading until the next attempt has failed. pgaf reads the monitor and PostgreSQL every
+ * second, and the disks twice a minute.
+ */
 const freshMs = 10_000;
 const freshDiskMs = 90_000;
 
-/** Names and labels are a promise, like the fields of `status --json`. docs/metrics.md lists them. */
+/** The exported metrics, which docs/metrics.md lists. Programs rely on their names and labels, so these must not change. */
 export const clusterMetrics: readonly ClusterMetric[] = [
   {
     name: 'pgaf_verdict',
@@ -65,7 +68,7 @@ export const clusterMetrics: readonly ClusterMetric[] = [
   ),
   ofNodes('pgaf_node_lag_bytes', 'The WAL that a standby has not replayed.', node => node.lagBytes),
   ofNodes('pgaf_node_lag_seconds', 'The time by which the replay of a standby is behind.', node => node.lagSeconds),
-  // PostgreSQL's reading has the timeline 0 where it is not known.
+  // In a reading of PostgreSQL, the timeline 0 means that the timeline is not known.
   ofNodes(
     'pgaf_node_timeline',
     'The timeline of the node.',

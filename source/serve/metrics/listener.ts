@@ -10,10 +10,10 @@ export type Listener = {
   close(): void;
 };
 
-/** At a boot, the address of an interface may come later than pgaf. */
+/** The pause before pgaf tries to listen again. At boot, a network interface may get its address after pgaf has started. */
 const againMs = 5000;
 
-/** Serves the pages. The watch matters more than they do: an address that cannot be used is logged once, and tried again until it works. */
+/** Serves the HTTP pages. If the address cannot be used, the clusters are still watched: the error is logged once, and pgaf keeps retrying. */
 export function createListener(watched: Watched, environment: {now(): number; log(line: string): void}): Listener {
   const pages = createPages(watched, environment.now);
   let server: Server | undefined;

@@ -7,20 +7,20 @@ import {clusterMetrics} from './cluster-metrics.ts';
 
 export type Page = {status: number; type: string; body: Buffer};
 
-/** What the pages need of the service. */
+/** The part of `pgaf serve` that the HTTP pages read. */
 export type Watched = {
   clusters(): readonly Pick<ServedCluster, 'configuration' | 'present'>[];
-  /** Why the watch does not work; undefined while it does. */
+  /** The reason why `pgaf serve` cannot watch its clusters properly. Undefined while it can. */
   flaw(): string | undefined;
 };
 
-/** Each cluster is assessed once a second. An assessment of this age is no longer the present. */
+/** An assessment of this age counts as outdated. Each cluster is normally assessed once a second. */
 const outdatedMs = 15_000;
 
-/** The large pages are rendered at most this often, so that no number of requests takes the processor from the watch. */
+/** The large pages are rendered at most once in this time, so that a flood of requests cannot take the CPU from watching the clusters. */
 const reuseMs = 200;
 
-/** Answers the paths of `pgaf serve` from memory. */
+/** Answers the HTTP requests to `pgaf serve` from memory. */
 export function createPages(watched: Watched, now: () => number): (url: URL) => Promise<Page> | Page {
   const clusters = () =>
     watched.clusters().map(({configuration: {name, environment}, present}) => {

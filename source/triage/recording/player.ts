@@ -14,10 +14,10 @@ type Kept = {
 /** If two observations are more than this many milliseconds apart, no console was open between them. */
 const gapMs = 30_000;
 
-/** A time in which the level stayed the same and a console was open. */
+/** A period of the recording in which a console was open and the level of the verdict stayed the same. */
 export type Stretch = {from: number; to: number; level: Level};
 
-/** The whole recording at a glance, and how it is played. */
+/** An overview of the whole recording, with the state of the playback. */
 export type Timeline = {stretches: readonly Stretch[]; isPaused: boolean; speed: number};
 
 /** Replays a recording one observation at a time, at an adjustable speed, and can jump to any moment. */
@@ -29,7 +29,7 @@ export class Player {
   readonly #kept: readonly Kept[];
   #index = 0;
   #observation: Observation;
-  /** This machine's clock when the present observation was due. */
+  /** The local time at which the current observation was due to be shown. */
   #shownAt: number;
 
   private constructor(kept: readonly Kept[], first: Observation, now: number) {
@@ -85,7 +85,7 @@ export class Player {
     return {stretches: this.#stretches, isPaused: this.#isPaused, speed: this.#speed};
   }
 
-  /** Called after every change of what is shown and of how it is played; returns the unsubscriber. */
+  /** Calls the listener when the shown observation or the playback state changes. Returns a function that unsubscribes it. */
   subscribe(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

@@ -3,12 +3,12 @@ import {withShortSetups} from '../../cluster/setup/recorded-setups.ts';
 import {encodeObservation, isWorthRecording, type Observation, type Recorded} from './recording.ts';
 import {appendRecording, packLines, packLinesSoon, pruneRecordings} from './recording-files.ts';
 
-/** Lines wait this long before they are compressed and written. Milliseconds. */
+/** New lines of a recording wait this many milliseconds before they are compressed and written. */
 const writeMs = 60_000;
 /** After a change of the verdict, the recording is written this soon, because somebody may want a report at once. */
 const soonMs = 5000;
 
-/** `see` takes every assessment. `end` writes what is left. */
+/** Call `see` with every assessment. `end` writes the lines that are still waiting. */
 type Recorder = {see(assessed: Assessed): void; end(): void};
 
 /** Records snapshots in a folder, for `pgaf replay`. While the disk is full, the lines of that time are lost. */
@@ -29,7 +29,7 @@ export function openRecorder(folder: string, now: () => number, owner: number): 
     try {
       const packed = await packLinesSoon(batch);
       if (!waiting.delete(batch)) return;
-      // Old recordings go first, so that they make room on a full disk.
+      // Delete old recordings before writing, so that a full disk has room again.
       pruneRecordings(folder, now());
       appendRecording(folder, packed, now(), owner);
     } catch (error) {

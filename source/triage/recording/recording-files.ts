@@ -45,7 +45,7 @@ export function pruneRecordings(folder: string, now: number): void {
 /** Called for a recording file that is partly or completely unreadable. */
 export type DamageListener = (path: string, problem: Problem) => void;
 
-/** The lines of a file, or of all files in a folder, oldest first: several consoles may have written. Of a damaged file, the rest is read. */
+/** Reads the lines of a file, or of all files in a folder, oldest first. Several consoles may have written them. Damaged parts are skipped. */
 export function readRecording(place: string, damaged: DamageListener): Outcome<readonly string[]> {
   try {
     const paths = statSync(place).isDirectory() ? filesIn(place).map(({path}) => path) : [place];

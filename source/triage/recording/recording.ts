@@ -3,10 +3,10 @@ import {parseLsn} from '../../cluster/lsn.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {ClusterEvent, MonitorMessage, Snapshot} from '../../cluster/snapshot.ts';
 
-/** What the console saw at a moment of its machine's clock, and its verdict where that was recorded. */
+/** The snapshot that a console had at a time of its local clock. `level` is the level of the verdict, if that was recorded. */
 export type Observation = {at: number; snapshot: Snapshot; level?: Level | undefined};
 
-/** The newest recorded observation, and since when its level has been the same. Milliseconds. */
+/** The time and level of the newest recorded observation, and since when that level has lasted. Times are in milliseconds. */
 export type Recorded = {at: number; level: Level; since: number};
 
 /** The time between two recorded observations while nothing changes, and in the first minutes after a change. */
@@ -24,7 +24,10 @@ export function isWorthRecording(before: Recorded | undefined, {at, level}: {at:
 /** The number of past events in the first observation of a recording. */
 const mostEvents = 200;
 
-/** Encodes an observation as one line without secrets, and without events and messages that were recorded before. `level` saves a new assessment. */
+/**
+ * Encodes an observation as one line, without secrets and without events or messages that were already recorded. The line includes `level`, so that a
+ * reader need not assess the snapshot again.
+ */
 export function encodeObservation({at, snapshot}: Observation, before: Observation | undefined, level?: Level): string {
   const lastEvent = before?.snapshot.events.at(-1)?.id ?? -1;
   const lastMessage = before?.snapshot.monitorMessages.at(-1)?.at ?? Number.NEGATIVE_INFINITY;
@@ -54,7 +57,7 @@ export function timeOfLine(line: string): number | undefined {
   return time === undefined ? undefined : Number(time);
 }
 
-/** The level of a line, without reading the rest of it: a day has thousands. */
+/** Reads the verdict's level from a recorded line without parsing the whole line, because one day has thousands of lines. */
 export function levelOfLine(line: string): Level | undefined {
   const named = /^\{"format":1,"at":\d+,"level":"(\w+)"/.exec(line)?.[1];
   return levels.find(level => level === named);

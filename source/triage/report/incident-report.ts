@@ -20,7 +20,7 @@ export type ReportFacts = {
   assessment: Assessment;
   past: Past;
   witnesses: readonly Witness[];
-  /** A moment of the incident that is wanted, by the clock of the story; undefined: the newest one. */
+  /** A time that selects the incident to report, by the story's clock. Undefined selects the newest incident. */
   at?: number | undefined;
 };
 

@@ -4,10 +4,10 @@ import type {Story} from '../story/story.ts';
 import type {StoryLine} from '../story/story-line.ts';
 import type {WriteGap} from '../story/write-gaps.ts';
 
-/** What happened at one time. Times are milliseconds since 1970; `until` is null while it lasts. */
+/** A failover, outage, restore or fault. Times are milliseconds since 1970. `until` is null while the occurrence lasts. */
 export type Occurrence = {from: number; until: number | null; isPlanned: boolean} & (
   | {kind: 'failover'; failover: Failover}
-  /** Nobody could write, and the role of primary did not move. */
+  /** Nobody could write, but the primary stayed the same. */
   | {kind: 'gap'; gap: WriteGap}
   | {kind: 'restore'}
   /** Something failed, and nothing shows that writes stopped. */

@@ -1,4 +1,4 @@
-/** A text that Markdown shows as it is. */
+/** Escapes a text, so that Markdown shows it literally. */
 export function escapeMarkdown(text: string): string {
   return text.replaceAll(/[\\`*<>|[\]]/g, String.raw`\$&`);
 }

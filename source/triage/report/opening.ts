@@ -95,7 +95,7 @@ function recreation({sources}: Past, from: number, until: number): string | unde
 /** The most facts that a report lists as the cause. */
 const mostFacts = 3;
 
-/** The first signs of an incident, and what Docker reported of the failed node, which is often known only later. These are facts, and no diagnosis. */
+/** The first signs of an incident, and Docker's often later report on the failed node. The text states facts, and gives no diagnosis. */
 export function causeOf({first}: Incident, lines: readonly StoryLine[]): string {
   const node = first.kind === 'failover' ? first.failover.from : null;
   const reason = first.kind === 'failover' ? first.failover.reason : first.kind === 'gap' ? first.gap.why : null;

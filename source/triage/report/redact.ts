@@ -7,11 +7,11 @@ type Redacted = {
   files: readonly TextFile[];
   /** How often each rule has found a secret. Later calls of `clean` add to these counts. */
   counts: ReadonlyMap<string, number>;
-  /** Takes secrets out of another text: those that the rules find, and those of the files. */
+  /** Masks the secrets in another text: those that the rules find, and those that were found in the files. */
   clean(text: string): string;
 };
 
-/** A field of JSON with such a name is a secret, whatever is in it. */
+/** Matches the names of JSON fields whose value is always a secret. */
 const secretField =
   /(?:password|passwd|passphrase|secret|token|credentials?|cookie|authorization|(?:api|access|private|account)[-_]?key)s?$|^(?:auth|pass|pw|pwd)$/i;
 
@@ -34,7 +34,7 @@ export function redact(files: readonly TextFile[]): Redacted {
   };
   const byRules = (text: string) => maskAndReport(text, found);
   const withoutKnown = (text: string) => {
-    // The longest first: one secret may be a part of another.
+    // Mask the longest secret first, because one secret may be a part of another.
     known ??= [...secrets].sort((one, other) => other.length - one.length);
     return known.reduce((rest, secret) => {
       if (!rest.includes(secret)) return rest;

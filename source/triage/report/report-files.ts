@@ -7,11 +7,11 @@ import {triageDocument} from '../triage-document.ts';
 import {incidentReport, type ReportFacts, secretsWarning} from './incident-report.ts';
 import {redact, type TextFile} from './redact.ts';
 
-/** All that a report can have in it. */
+/** All data that a full report can contain. */
 type ReportSources = ReportFacts & {
-  /** This machine's clock at the reading. */
+  /** The local time at which the sources were read. */
   now: number;
-  /** `docker` prefix by host name. */
+  /** The command that runs Docker on each host, by host name. */
   docker: ReadonlyMap<string, readonly string[]>;
   /** The files that were read from the hosts. */
   files: HostFiles;
@@ -25,7 +25,7 @@ export function reportText(sources: ReportFacts, secrets: boolean): string {
   return secrets ? text : redact([]).clean(text);
 }
 
-/** A .tar.gz with every fact in one folder. */
+/** Builds a .tar.gz archive that has all files of the report in one folder. */
 export function reportArchive(folder: string, sources: ReportSources, secrets: boolean): Buffer {
   const {snapshot, assessment, now, docker, files: read, past, witnesses, recorded} = sources;
   const actions = possibleActions({snapshot, assessment, now, docker});

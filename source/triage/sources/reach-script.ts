@@ -1,4 +1,4 @@
-/** The first word of each line that the script prints: number of the target, exit status and message follow. */
+/** The first word of each line that the script prints. The number of the target, the exit status and the message follow it. */
 export const reachMark = 'pgaf_reach';
 
 /** Stands for the monitor's address, which a node has in its own configuration. */
@@ -43,7 +43,7 @@ for target in "$@"; do
 done
 wait`.trim();
 
-/** The lines of the script, by the numbers of the targets. */
+/** Parses the output of the connection tests into results, keyed by the number of the target. */
 export function parseReach(output: string): ReadonlyMap<number, {exitStatus: number; text: string}> {
   const lines = output.matchAll(/^pgaf_reach (\d+) (\d+) ?(.*)$/gm);
   return new Map(

@@ -12,7 +12,7 @@ import {settingsScript} from './settings-script.ts';
 
 type ReadFilesOptions = {
   snapshot: Snapshot;
-  /** `docker` prefix by host name. */
+  /** The command that runs Docker on each host, by host name. */
   docker: ReadonlyMap<string, readonly string[]>;
   host(name: string): HostConnection | undefined;
   /** The deadline for all commands. Output that has not arrived by then is listed as missing. */
@@ -40,7 +40,7 @@ const machineCommands: readonly (readonly string[])[] = [
   ['sh', '-c', 'dmesg -T | tail -n 100'],
 ];
 
-/** The files of all hosts that answer: machine, containers, Compose files, settings. Everything is read at once. */
+/** Reads the report's files from all hosts that answer, in parallel: the machine's health, the containers, the Compose files and the settings. */
 export async function readFiles({snapshot, docker, host, deadlineMs}: ReadFilesOptions): Promise<HostFiles> {
   const read = await Promise.all(
     snapshot.hosts.flatMap(each => {
@@ -122,7 +122,7 @@ function composeArgv({command, directory}: NonNullable<Container['compose']>): r
   return files.length > 0 ? ['cat', ...files] : ['sh', '-c', 'tail -n 2000 "$1"/*.y*ml', 'pgaf', directory];
 }
 
-/** What was read for the story, whole: the events of the monitor and of Docker, the audit log, and every log. */
+/** The complete sources of the story as files: the events of the monitor and of Docker, the audit log, and every log. */
 export function eventFiles({sources}: Past): readonly TextFile[] {
   const lines = (values: readonly unknown[]) => values.map(value => `${JSON.stringify(value)}\n`).join('');
   const plain = (text: string) => text;

@@ -7,7 +7,7 @@ import {dayTime} from '../time-text.ts';
 /** The entries that were read from a log, oldest first, and the problem that prevented reading the rest. */
 type ReadLog = {entries: readonly LogEntry[]; problem: Problem | undefined};
 
-/** Reads a log to its present end, or as far as it comes within the deadline. Of more than `most` entries the newest are kept. */
+/** Reads a log up to its current end, or until the deadline. Only the newest `most` entries are kept. */
 export function readLog(input: LogInput, deadlineMs: number, most: number): Promise<ReadLog> {
   const {promise, resolve} = Promise.withResolvers<ReadLog>();
   let entries: LogEntry[] = [];

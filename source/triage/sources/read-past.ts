@@ -21,10 +21,10 @@ export type Past = ReadSources & {
   storySince(moment: number): Story;
 };
 
-/** The audit log of this machine since a moment of its clock. */
+/** Reads the local audit log from a given time on. The time is by the local clock. */
 export type ReadAudit = (since: number) => Promise<Outcome<readonly AuditEntry[]>>;
 
-/** Lines that consoles on this machine have recorded since a moment of its clock. */
+/** Reads the lines that consoles on this machine have recorded from a given time on. The time is by the local clock. */
 export type ReadRecorded = (since: number, damaged?: DamageListener) => readonly string[];
 
 type PastOptions = Omit<ReadOptions, 'audit'> & {

@@ -11,7 +11,7 @@ import {monitorTarget, parseReach, reachScript} from './reach-script.ts';
 type ReadReachOptions = {
   snapshot: Snapshot;
   assessment: Assessment;
-  /** `docker` prefix by host name. */
+  /** The command that runs Docker on each host, by host name. */
   docker: ReadonlyMap<string, readonly string[]>;
   host(name: string): HostConnection | undefined;
   deadlineMs: number;
@@ -22,7 +22,7 @@ type ReadReachOptions = {
 /** A report or a health check that is younger than this many seconds proves the connection. */
 const lately = 10;
 
-/** What the monitor's reading proves: it logs in to every node for its health checks, and every node logs in to it to report. */
+/** The connections that the monitor's reading proves to work. The monitor logs in to each node for health checks, and each node logs in to report. */
 export function provenReach({
   snapshot,
   assessment,

@@ -20,7 +20,7 @@ export type ReadOptions = {
   snapshot: Snapshot;
   assessment: Assessment;
   host(name: string): HostConnection | undefined;
-  /** `docker` prefix by host name. */
+  /** The command that runs Docker on each host, by host name. */
   docker: ReadonlyMap<string, readonly string[]>;
   audit: readonly AuditEntry[];
   /** How many seconds of the past to read. */
@@ -211,7 +211,7 @@ function named(
   return name === undefined ? [] : [{name, event: {...event, at: clocks.ofHost(host.name, event.at)}}];
 }
 
-/** The last start and end of each container, also of a host that has gone away since. */
+/** The last start and exit of each container on a host, even if the host has become unreachable since. */
 function rememberedEvents(host: HostSnapshot, clocks: Clocks, assessment: Assessment): readonly NamedContainerEvent[] {
   const containers = latest(host.containers)?.value ?? [];
   return containers.flatMap(lastEventsOf).flatMap(event => named(event, host, clocks, namesOn(host, assessment)));

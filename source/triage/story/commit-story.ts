@@ -58,7 +58,7 @@ export function commitStory(observations: readonly Observation[]): readonly Stor
   return story.facts;
 }
 
-/** The lines of a story from which a reader learns that nobody could write, although the primary stayed the same. */
+/** The lines of a story that report that nobody could write, although the primary stayed the same. */
 export function waitLines(lines: readonly StoryLine[]): readonly StoryLine[] {
   return lines.filter(({source, text}) => source === 'pgaf' && (text === waiting || text.startsWith(waitedFor)));
 }

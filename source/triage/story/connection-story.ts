@@ -13,7 +13,7 @@ export class ConnectionStory {
     return this.#facts;
   }
 
-  /** Looks at the hosts. This happens many times a second, so the time is asked for only when there is something to tell. */
+  /** Checks the connections to the hosts. This runs many times a second, so it calls `now` only when there is a change to record. */
   see(now: () => number, hosts: readonly Pick<HostSnapshot, 'name' | 'link'>[]): void {
     for (const {name, link} of hosts) {
       if (link === undefined || (problemOf(link) !== undefined) === this.#lost.has(name)) continue;

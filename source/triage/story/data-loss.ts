@@ -2,7 +2,7 @@ import type {EndedOutage, Outage} from '../../cluster/analysis/history.ts';
 import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {ClusterEvent} from '../../cluster/snapshot.ts';
 
-/** Whether commits that were acknowledged to the application can be missing on the new primary, and why. null: not decided yet. */
+/** Whether acknowledged commits may be missing on the new primary, and why. `possible` is null while that is not decided yet. */
 export type DataLoss = {possible: boolean | null; because: string};
 
 /** Judges from the monitor's events whether commits may be lost. `before` and `during` refer to the outage. In doubt, a loss is possible. */
@@ -42,7 +42,7 @@ const stoppedStates: readonly ReplicationState[] = [
   'maintenance',
 ];
 
-/** The last event of each node before the outage; of a node that has none, its first one during it. */
+/** The last event of each node before the outage. For a node without such an event, its first event during the outage is used. */
 function lastStates(before: readonly ClusterEvent[], during: readonly ClusterEvent[]) {
   const states = new Map<string, ClusterEvent>();
   for (const event of during) if (!states.has(event.nodeName)) states.set(event.nodeName, event);

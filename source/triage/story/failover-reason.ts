@@ -4,7 +4,7 @@ import type {StoryLine, StorySource} from './story-line.ts';
 /** The summary of a change of the primary. `reason` is the story line that explains it, or null if no source does. */
 export type Failover = SummedUp & {reason: string | null};
 
-/** A log message from up to this long before writes ended can explain why they did. */
+/** A log message from up to this many milliseconds before writes ended can be the reason why they ended. */
 const beforeMs = 15_000;
 
 /** The sources in which to look for the reason, the one nearest to the cause first. The later ones only notice that a node is gone. */

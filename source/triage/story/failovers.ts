@@ -6,12 +6,12 @@ import {type DataLoss, dataLossOf} from './data-loss.ts';
 import type {StoryFact} from './story-line.ts';
 import type {WriteGap} from './write-gaps.ts';
 
-/** One time without a node that accepts writes, summed up. Times are milliseconds since 1970, lengths are seconds. */
+/** The summary of one period in which no node accepted writes. Times are milliseconds since 1970, and durations are seconds. */
 export type SummedUp = {
   group: number;
   cause: Outage['cause'];
   from: string;
-  /** The node that has accepted writes since; null: there is none yet. */
+  /** The node that accepts writes after the outage. null if no node does yet. */
   to: string | null;
   writesEndedAt: number;
   endedAt: number | null;
@@ -36,7 +36,7 @@ type Witnesses = {
   audit: readonly AuditEntry[];
 };
 
-/** Every switchover and failover that the monitor's events tell of, oldest first. */
+/** Every switchover and failover in the monitor's events, oldest first. */
 export function failoversOf(events: readonly ClusterEvent[], witnesses: Witnesses): readonly SummedUp[] {
   const groups = Map.groupBy(events, event => event.group);
   const found = [...groups].flatMap(([group, own]) => {
@@ -133,7 +133,7 @@ function ownFigure({cause, beganAt}: Outage, audit: readonly AuditEntry[]): numb
   return cause === 'failover' ? undefined : (run?.line.withoutWritesSeconds ?? undefined);
 }
 
-/** What the time without writes was spent on. The last part of an outage that lasts is not known yet. */
+/** Splits the time without writes into phases, such as election and promotion. An ongoing outage lacks its last phase. */
 function phasesOf({from, to, writesEndedAt, beganAt, endedAt}: AnyOutage, during: readonly ClusterEvent[]): Phase[] {
   const assigned = (states: readonly string[], isPart: (name: string) => boolean) =>
     during.find(({assignedState, nodeName}) => states.includes(assignedState) && isPart(nodeName))?.at;

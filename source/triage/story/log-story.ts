@@ -6,7 +6,7 @@ import type {StoryFact} from './story-line.ts';
 /** An entry of a log, and the node (or the monitor) whose log it is. */
 export type NamedEntry = {entry: LogEntry; name: string};
 
-/** How to retell a log message. `pattern` is anchored, as the rest may quote an application. `words` gets the node's name and the captures. */
+/** A rule that rewords a log message. `pattern` is anchored, as the rest may quote an application. `words` gets the node's name and captures. */
 type Meaning = {
   pattern: RegExp;
   words(name: string, found: readonly (string | undefined)[]): string;

@@ -2,7 +2,7 @@ import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {ClusterEvent} from '../../cluster/snapshot.ts';
 import type {StoryFact} from './story-line.ts';
 
-/** What the monitor's events tell, in sentences. Steps that mean nothing to a person are left out: a switchover alone has 25 events. */
+/** Turns the monitor's events into sentences. Steps that mean nothing to a reader are left out, because one switchover has 25 events. */
 export function monitorStory(events: readonly ClusterEvent[]): readonly StoryFact[] {
   const facts: StoryFact[] = [];
   const unreached = new Set<number>();

@@ -3,7 +3,7 @@ import {exactDuration} from '../../text/duration.ts';
 import {gapLength} from '../time-text.ts';
 import type {StoryFact} from './story-line.ts';
 
-/** What people did through pgaf, each at the moment when it began. */
+/** Turns the audit log into story lines about what operators did through pgaf. Each line has the time at which the action began. */
 export function operatorStory(entries: readonly AuditEntry[]): readonly StoryFact[] {
   return entries.flatMap(({line, ended}) => {
     const {user, sudoUser} = line.who;

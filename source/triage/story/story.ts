@@ -28,12 +28,12 @@ export type StorySources = {
 };
 
 export type Story = {
-  /** Oldest first. */
+  /** The lines of the story, oldest first. */
   lines: readonly StoryLine[];
   failovers: readonly Failover[];
 };
 
-/** One story of what the monitor, Docker, the logs and the operators know, in plain English. Nothing before `since` is told. */
+/** Merges the monitor's events, Docker's events, the logs and the operators' actions into one story. Everything before `since` is left out. */
 export function storyOf(sources: StorySources, since = Number.NEGATIVE_INFINITY): Story {
   const {events, logs = [], containers = [], audit = [], observations = [], facts: before = [], gaps = []} = sources;
   const logged = logStory(logs);

@@ -4,7 +4,7 @@ import {latest} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {Observation} from '../recording/recording.ts';
 
-/** A time in which a console did not see the application able to write. Milliseconds since 1970. */
+/** A period in which a console could not confirm that the application can write. Times are milliseconds since 1970. */
 export type WriteGap = {
   from: number;
   /** When writes worked again. null while the gap lasts. */
@@ -18,9 +18,9 @@ export type WriteGap = {
 
 /** If two observations are further apart than this, no console was open between them. */
 const unwatchedMs = 30_000;
-/** An open console may not yet have saved the observations of the last this many milliseconds. */
+/** An open console may take up to this many milliseconds to save an observation. */
 const unwrittenMs = 90_000;
-/** The primary is asked once a second, so on average it failed this long after its last answer. Milliseconds. */
+/** On average, a primary failed this many milliseconds after its last answer, because pgaf polls it once a second. */
 const afterAnswerMs = 500;
 /** The most gaps that are kept, because a console may be open for months. */
 const mostGaps = 500;
