@@ -14,18 +14,18 @@ const againMs = 5000;
 
 /** Calls an address once a minute while the watch works. Returns a function that stops it. */
 export function startHeartbeat(address: Address, {flaw, variables, log}: HeartbeatEnvironment): () => void {
-  let timer = setTimeout(() => void beat(), againMs);
-  let told: string | undefined;
+  let timer = setTimeout(() => void sendHeartbeat(), againMs);
+  let lastLogged: string | undefined;
   let isOver = false;
 
-  async function beat(): Promise<void> {
+  async function sendHeartbeat(): Promise<void> {
     const reason = flaw();
     const why =
       reason === undefined ? (await callHeartbeat(address, variables))?.why : `the heartbeat is left out: ${reason}`;
     if (isOver) return;
-    if (why !== told) log(why ?? 'the heartbeat works again');
-    told = why;
-    timer = setTimeout(() => void beat(), why === undefined ? everyMs : againMs);
+    if (why !== lastLogged) log(why ?? 'the heartbeat works again');
+    lastLogged = why;
+    timer = setTimeout(() => void sendHeartbeat(), why === undefined ? everyMs : againMs);
   }
 
   return () => {

@@ -29,7 +29,7 @@ const againMs = 60_000;
 /** An idle cluster is polled once in this many seconds, and assessed a second later. With a longer interval, its readings would count as old. */
 const roundSeconds = 3;
 /** A cluster counts as idle, and is polled less often, after it has been healthy without news for this many seconds. */
-const calmSeconds = 10;
+const idleAfterSeconds = 10;
 
 /** Watches one cluster with the watchers of the console. `see` gets nothing until every source has answered or failed once. */
 export function watchCluster(
@@ -42,12 +42,12 @@ export function watchCluster(
   let snapshotOf: (() => Snapshot) | undefined;
   let timer: NodeJS.Timeout | undefined;
   let isWell = true;
-  let calmFor = 0;
+  let quietSeconds = 0;
   /** The second in which the current polling round began. Undefined while the cluster is not idle. */
   let round: number | undefined;
   let closed = false;
 
-  const look = createThrottle(
+  const assessing = createThrottle(
     () => {
       const [snapshot, now] = [snapshotOf?.(), environment.now()];
       if (snapshot === undefined || closed) return;
@@ -63,7 +63,7 @@ export function watchCluster(
   );
 
   function wake(): void {
-    calmFor = 0;
+    quietSeconds = 0;
     round = undefined;
   }
 
@@ -87,25 +87,25 @@ export function watchCluster(
     snapshotOf = collector.snapshot;
     collector.subscribe(urgent => {
       if (!urgent) return;
-      if (round === undefined) look.request();
+      if (round === undefined) assessing.request();
       wake();
     });
-    look.request();
+    assessing.request();
   }
 
   void begin();
   return {
     tick(second, mayRest) {
-      calmFor = mayRest && snapshotOf !== undefined ? calmFor + 1 : 0;
+      quietSeconds = mayRest && snapshotOf !== undefined ? quietSeconds + 1 : 0;
       const phase = second % roundSeconds;
-      if (calmFor < calmSeconds) round = undefined;
+      if (quietSeconds < idleAfterSeconds) round = undefined;
       else if (phase === 0) round = second;
-      if (round === undefined || phase === roundSeconds - 1) look.request();
+      if (round === undefined || phase === roundSeconds - 1) assessing.request();
     },
     async close() {
       closed = true;
       clearTimeout(timer);
-      look.stop();
+      assessing.stop();
       await collector?.close();
     },
   };

@@ -33,13 +33,13 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   /** Resolves when the collector is closed, which ends all waits. */
   const over = Promise.withResolvers<void>();
   let snapshot = firstSnapshot(cluster, environment.readOnly);
-  let telling: NodeJS.Immediate | undefined;
+  let pendingNotification: NodeJS.Immediate | undefined;
   let urgency = false;
 
-  const tell = () => {
-    if (telling === undefined) return;
-    clearImmediate(telling);
-    telling = undefined;
+  const notify = () => {
+    if (pendingNotification === undefined) return;
+    clearImmediate(pendingNotification);
+    pendingNotification = undefined;
     const urgentNow = urgency;
     urgency = false;
     for (const listener of listeners) listener(urgentNow);
@@ -47,7 +47,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   const change = (more: Partial<Snapshot>, urgent = false) => {
     snapshot = {...snapshot, ...more};
     urgency ||= urgent;
-    telling ??= setImmediate(tell);
+    pendingNotification ??= setImmediate(notify);
   };
   const changeHost = (place: number, more: Partial<HostSnapshot>) => {
     const before = snapshot.hosts[place];
@@ -106,7 +106,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
           urgent,
         );
         // Notify the listeners of the monitor's news at once, without waiting for the other connections.
-        if (urgent) queueMicrotask(tell);
+        if (urgent) queueMicrotask(notify);
       },
     );
   if (monitorHost === undefined) {
@@ -144,12 +144,12 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   const nextReading = () => {
     const {promise, resolve} = Promise.withResolvers<void>();
     const before = snapshot.monitor;
-    const look = () => {
+    const onReading = () => {
       if (snapshot.monitor === before || current(snapshot.monitor) === undefined) return;
-      listeners.delete(look);
+      listeners.delete(onReading);
       resolve();
     };
-    listeners.add(look);
+    listeners.add(onReading);
     return promise;
   };
 
@@ -190,9 +190,9 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
         bad('configuration', `host ${name} is not in the configuration`),
     },
     setReadOnly: readOnly => change({cluster: {...snapshot.cluster, readOnly}}),
-    lock(operator, tell = () => undefined) {
+    lock(operator, onTaken = () => undefined) {
       if (options === undefined) return Promise.resolve({kind: 'unknown', release: () => undefined});
-      return keepLock(() => lockFormation(options, operator), nextReading, tell);
+      return keepLock(() => lockFormation(options, operator), nextReading, onTaken);
     },
     async close() {
       over.resolve();

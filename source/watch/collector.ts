@@ -45,7 +45,7 @@ export type Collector = {
    * Keeps other consoles from acting on this formation until the lock is released or this program ends. Those consoles see the operator's name.
    * `onTaken` is called if somebody else has taken the lock while the monitor was unreachable.
    */
-  lock(operator: string, tell?: (by: string) => void): Promise<KeptLock>;
+  lock(operator: string, onTaken?: (by: string) => void): Promise<KeptLock>;
   /** Only in a replayed recording: an overview of the whole recording. */
   timeline?(): Timeline;
   close(): Promise<void>;

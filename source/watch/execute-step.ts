@@ -41,15 +41,15 @@ export async function executeStep(
   if (host === undefined) return bad('configuration', `host ${step.host} is not in the configuration`);
   const argv = proof === undefined ? good([...step.argv]) : provenCommand(step.argv, proof);
   if (!argv.ok) return argv;
-  const tell = (line: string) => onLine((proof && proofRefusalIn(line, proof)) ?? line);
-  if (step.input !== undefined) return feedStep(host, argv.value, step.input, tell);
+  const emitLine = (line: string) => onLine((proof && proofRefusalIn(line, proof)) ?? line);
+  if (step.input !== undefined) return feedStep(host, argv.value, step.input, emitLine);
   for (let tried = 1; ; tried++) {
     let first = '';
     let collided = false;
     const ended = await streamStep(host, argv.value, line => {
       first ||= line;
       collided ||= isDeadlock(line);
-      tell(line);
+      emitLine(line);
     });
     // Retry only a single pg_autoctl or psql command. A script may have changed something before it failed.
     const isOneCommand = step.argv.includes('pg_autoctl') || step.argv.includes('psql');

@@ -16,18 +16,18 @@ export function followNames(
   places: readonly Place[],
   renamed: () => void,
 ): {see(containers: readonly Container[]): Promise<void>} {
-  let looking = false;
+  let isResolving = false;
   const runs = ({container}: Place, containers: readonly Container[]) =>
     containers.some(({name, state}) => name === container && state === 'running');
   return {
     async see(containers) {
       const gone = places.filter(place => place.pattern !== undefined && !runs(place, containers));
-      if (looking || gone.length === 0) return;
-      looking = true;
+      if (isResolving || gone.length === 0) return;
+      isResolving = true;
       const found = await Promise.all(
         gone.map(async place => ({place, name: await presentName(host, docker, place.pattern ?? place.container)})),
       );
-      looking = false;
+      isResolving = false;
       const changed = found.flatMap(({place, name}) =>
         name.ok && name.value !== place.container ? [{place, container: name.value}] : [],
       );

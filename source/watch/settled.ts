@@ -13,14 +13,14 @@ export function isSettled(snapshot: Snapshot): boolean {
   const hosts = snapshot.hosts.every(host => {
     if (host.link === undefined) return false;
     if (current(host.link) === undefined) return true;
-    const hasLooks =
+    const hasDiskAndSetup =
       (host.node === undefined || (host.nodeDisk !== undefined && host.nodeSetup !== undefined)) &&
       (host.monitor === undefined || (host.monitorDisk !== undefined && host.monitorSetup !== undefined));
     const hasRouting = containerOfRouter(host)?.state !== 'running' || host.routing !== undefined;
     return (
       host.containers !== undefined &&
       (host.node === undefined || host.postgres !== undefined) &&
-      hasLooks &&
+      hasDiskAndSetup &&
       hasRouting
     );
   });
@@ -51,14 +51,14 @@ export function until(
 ): Promise<void> {
   const {promise, resolve} = Promise.withResolvers<void>();
   void over.then(resolve);
-  const look = () => {
+  const check = () => {
     if (holds()) resolve();
   };
-  listeners.add(look);
+  listeners.add(check);
   const timer = setTimeout(resolve, deadlineMs);
-  look();
+  check();
   return promise.finally(() => {
     clearTimeout(timer);
-    listeners.delete(look);
+    listeners.delete(check);
   });
 }

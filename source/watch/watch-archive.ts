@@ -15,7 +15,7 @@ const soonMs = 60_000;
 export function watchArchive(
   hosts: readonly {configuration: Pick<HostConfiguration, 'name' | 'docker' | 'node'>; connection: HostConnection}[],
   now: () => number,
-  tell: (sample: Sample<ArchiveBackups> | undefined) => void,
+  listener: (sample: Sample<ArchiveBackups> | undefined) => void,
 ): {see(snapshot: Snapshot): void; close(): void} {
   const closing = new AbortController();
   let sample: Sample<ArchiveBackups> | undefined;
@@ -31,7 +31,7 @@ export function watchArchive(
         if (sample === undefined || !snapshot.hosts.some(({postgres}) => current(postgres)?.inRecovery === false))
           return;
         sample = undefined;
-        tell(sample);
+        listener(sample);
         return;
       }
       nextAt = Number.POSITIVE_INFINITY;
@@ -41,7 +41,7 @@ export function watchArchive(
         const hasFailedBefore = sample !== undefined && 'error' in sample;
         sample = read.ok ? {value: read.value, at, source} : failed(sample, read.problem, at, source);
         nextAt = at + (current(sample)?.newestAt === null || (!read.ok && !hasFailedBefore) ? soonMs : idleMs);
-        tell(sample);
+        listener(sample);
       });
     },
     close: () => closing.abort(),

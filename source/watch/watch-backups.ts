@@ -5,23 +5,23 @@ const everyMs = 60_000;
 /** Regularly reports the newest local backup, and at once when `isNeeded` resolves. Returns a function that stops it. */
 export function watchBackups<Backup>(
   newest: () => Promise<Backup | undefined>,
-  tell: (newest: Backup | undefined) => void,
+  listener: (newest: Backup | undefined) => void,
   isNeeded?: Promise<void>,
 ): () => void {
   let timer: NodeJS.Timeout;
   let isOver = false;
-  const look = async () => {
+  const poll = async () => {
     clearTimeout(timer);
     try {
       const found = await newest();
-      if (!isOver) tell(found);
+      if (!isOver) listener(found);
     } catch {
       // Report nothing after an error, because an unreadable folder does not prove that there is no backup.
     }
-    if (!isOver) timer = setTimeout(() => void look(), everyMs).unref();
+    if (!isOver) timer = setTimeout(() => void poll(), everyMs).unref();
   };
-  timer = setTimeout(() => void look(), firstMs).unref();
-  void isNeeded?.then(look);
+  timer = setTimeout(() => void poll(), firstMs).unref();
+  void isNeeded?.then(poll);
   return () => {
     isOver = true;
     clearTimeout(timer);

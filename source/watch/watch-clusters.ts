@@ -35,14 +35,14 @@ export type ClustersWatch = {
 };
 
 /** A listener for every assessment of one cluster, from the first one on. */
-export type AssessmentListener = (look: {snapshot: Snapshot; assessment: Assessment; now: number}) => void;
+export type AssessmentListener = (assessed: {snapshot: Snapshot; assessment: Assessment; now: number}) => void;
 
 /** The pause after pgaf has checked all hosts of one cluster, before it checks the next cluster. */
 const restMs = 10_000;
 /** How many clusters have their hosts resolved at once. Each host starts an `ssh -G`. */
 const resolvedAtOnce = 8;
 /** The pause before all hosts of the same cluster are checked again. Each check logs in to every host. */
-const peaceMs = 120_000;
+const recheckMs = 120_000;
 /** The pause after a check of a cluster that has a problem on its hosts. */
 const soonMs = 30_000;
 
@@ -59,9 +59,9 @@ export function watchClusters(
   // The checks of all hosts run in the background, so they never ask the user about a host key or for a one-time code.
   const {trustHostKey, keyboardInteractive} = askNobody;
   const askLittle = {...adapters.ask, trustHostKey, keyboardInteractive};
-  const sights = new Map<string, ClusterSample>();
-  const looks = new Map<string, ClusterPoll>();
-  const lookedAt = new Map<string, number>();
+  const samples = new Map<string, ClusterSample>();
+  const polls = new Map<string, ClusterPoll>();
+  const checkedAt = new Map<string, number>();
   const listeners = new Set<(name: string) => void>();
   const over = new AbortController();
   let timer: NodeJS.Timeout | undefined;
@@ -69,8 +69,8 @@ export function watchClusters(
 
   function note(name: string, sample: ClusterSample): void {
     if (over.signal.aborted) return;
-    const isNews = newsOf(sights.get(name)) !== newsOf(sample);
-    sights.set(name, sample);
+    const isNews = newsOf(samples.get(name)) !== newsOf(sample);
+    samples.set(name, sample);
     order = undefined;
     if (isNews) for (const listener of listeners) listener(name);
   }
@@ -78,27 +78,27 @@ export function watchClusters(
   function watch(cluster: OpenedCluster): void {
     const {name} = cluster.configuration;
     const hear = hearing(cluster.configuration);
-    const look = pollCluster(cluster, environment, ({snapshot, ...seen}) => {
-      if (looks.get(name) !== look || over.signal.aborted) return;
-      note(name, {...seen, hidden: sights.get(name)?.hidden});
+    const poll = pollCluster(cluster, environment, ({snapshot, ...seen}) => {
+      if (polls.get(name) !== poll || over.signal.aborted) return;
+      note(name, {...seen, hidden: samples.get(name)?.hidden});
       // While the monitor does not answer, the listener is not called until pgaf has read the hosts.
       if (seen.problem === undefined) hear?.({snapshot, assessment: seen.assessment, now: seen.at});
     });
-    looks.set(name, look);
+    polls.set(name, poll);
   }
 
   /** The cluster whose hosts were checked longest ago, if its next check is due. */
   function nextInTurn(): OpenedCluster | undefined {
-    const ageOf = ({configuration: {name}}: OpenedCluster) => environment.now() - (lookedAt.get(name) ?? 0);
+    const ageOf = ({configuration: {name}}: OpenedCluster) => environment.now() - (checkedAt.get(name) ?? 0);
     // Check a cluster sooner if its hosts had findings, because only another check can show that they are over.
-    const peaceOf = (name: string) => (sights.get(name)?.hidden?.findings.length === 0 ? peaceMs : soonMs);
-    const isSeen = (name: string) => looks.has(name) && sights.get(name)?.problem === undefined && sights.has(name);
+    const intervalOf = (name: string) => (samples.get(name)?.hidden?.findings.length === 0 ? recheckMs : soonMs);
+    const isSeen = (name: string) => polls.has(name) && samples.get(name)?.problem === undefined && samples.has(name);
     return configured
-      .filter(each => isSeen(each.configuration.name) && ageOf(each) >= peaceOf(each.configuration.name))
+      .filter(each => isSeen(each.configuration.name) && ageOf(each) >= intervalOf(each.configuration.name))
       .toSorted((one, other) => ageOf(other) - ageOf(one))[0];
   }
 
-  async function lookWhole(name: string, configuration: ClusterConfiguration): Promise<void> {
+  async function checkHosts(name: string, configuration: ClusterConfiguration): Promise<void> {
     const {snapshot, at} = await readClusterOnce(
       configuration,
       {...environment, ask: askLittle},
@@ -107,30 +107,30 @@ export function watchClusters(
     );
     const isShutOut = snapshot.hosts.some(isShut);
     // If a host refuses pgaf's login, stop checking its cluster until the user opens it. Repeated attempts might get this machine banned.
-    if (isShutOut) lookedAt.set(name, Number.POSITIVE_INFINITY);
-    const sample = sights.get(name);
+    if (isShutOut) checkedAt.set(name, Number.POSITIVE_INFINITY);
+    const sample = samples.get(name);
     if (sample !== undefined) note(name, {...sample, hidden: isShutOut ? undefined : hiddenFindings(snapshot, at)});
   }
 
   /** Checks all hosts of one cluster at a time, to find the problems that its monitor cannot see. */
-  async function lookInTurn(): Promise<void> {
+  async function checkInTurn(): Promise<void> {
     const next = nextInTurn();
     if (next !== undefined) {
       const {name} = next.configuration;
-      lookedAt.set(name, environment.now());
+      checkedAt.set(name, environment.now());
       const resolved = await next.withHosts('all');
-      if (resolved.ok) await lookWhole(name, resolved.value);
+      if (resolved.ok) await checkHosts(name, resolved.value);
     }
-    if (!over.signal.aborted) timer = setTimeout(() => void lookInTurn(), restMs);
+    if (!over.signal.aborted) timer = setTimeout(() => void checkInTurn(), restMs);
   }
 
   for (const cluster of configured) watch(cluster);
-  timer = setTimeout(() => void lookInTurn(), restMs);
+  timer = setTimeout(() => void checkInTurn(), restMs);
 
   return {
     clusters() {
       order ??= worstFirst(
-        configured.map(({configuration}) => ({configuration, sample: sights.get(configuration.name)})),
+        configured.map(({configuration}) => ({configuration, sample: samples.get(configuration.name)})),
         environment.now(),
         isProduction,
       );
@@ -141,29 +141,29 @@ export function watchClusters(
       return () => listeners.delete(listener);
     },
     leaveTo(name) {
-      const look = looks.get(name);
-      looks.delete(name);
-      void look?.close();
+      const poll = polls.get(name);
+      polls.delete(name);
+      void poll?.close();
     },
     tell: note,
     takeBack(name, snapshot) {
       const cluster = configured.find(({configuration}) => configuration.name === name);
-      if (cluster === undefined || looks.has(name) || over.signal.aborted) return;
+      if (cluster === undefined || polls.has(name) || over.signal.aborted) return;
       const at = environment.now();
       if (isSettled(snapshot)) {
-        lookedAt.set(name, at);
+        checkedAt.set(name, at);
         note(name, {assessment: assess(snapshot, at), at, hidden: hiddenFindings(snapshot, at)});
       }
       watch(cluster);
     },
     retryNow() {
-      for (const look of looks.values()) look.retryNow();
+      for (const poll of polls.values()) poll.retryNow();
     },
     async close() {
       over.abort();
       clearTimeout(timer);
       listeners.clear();
-      await Promise.all([...looks.values()].map(look => look.close()));
+      await Promise.all([...polls.values()].map(poll => poll.close()));
     },
   };
 }

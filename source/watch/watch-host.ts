@@ -128,7 +128,7 @@ export function watchHost(
       onIdentity(identity);
     };
     if (environment.once === true) {
-      const look = readNodeOnce(options, {
+      const nodeRead = readNodeOnce(options, {
         identity: onOwnIdentity,
         postgres: sample => change({postgres: sample}),
         seldom: sample => change({seldom: sample}),
@@ -136,7 +136,7 @@ export function watchHost(
         errors: sample => change({serverErrors: sample}),
         disk: sample => change({nodeDisk: sample}),
       });
-      watches.push({...look, refresh: () => undefined});
+      watches.push({...nodeRead, refresh: () => undefined});
       return watchMonitorContainer();
     }
     const errors = watchServerErrors(options, sample => change({serverErrors: sample}));

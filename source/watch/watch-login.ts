@@ -20,14 +20,14 @@ export function watchLogin(
     const {tryLogin} = await import('../postgres/clients/application-login.ts');
     return tryLogin(url, abort.signal);
   };
-  const look = async () => {
+  const poll = async () => {
     const began = now();
     const value = await attempt();
     if (abort.signal.aborted) return;
-    if (!once) timer = setTimeout(() => void look(), restMs(value));
+    if (!once) timer = setTimeout(() => void poll(), restMs(value));
     listener({value, at: now(), source: variable, tookMs: now() - began});
   };
-  void look();
+  void poll();
   return () => {
     abort.abort();
     clearTimeout(timer);

@@ -212,31 +212,34 @@ function standbyStreams(
   reading: MonitorReading | undefined,
   group: number | undefined,
 ): readonly Check[] {
-  const told = reading === undefined ? undefined : primaryOf(reading, group);
+  const registeredPrimary = reading === undefined ? undefined : primaryOf(reading, group);
   const primaries = situation.snapshot.hosts
     .map(host => current(host.postgres))
     .filter(postgres => postgres !== undefined && !postgres.inRecovery)
-    .filter(postgres => group === undefined || postgres?.systemIdentifier === told?.systemIdentifier);
+    .filter(postgres => group === undefined || postgres?.systemIdentifier === registeredPrimary?.systemIdentifier);
   const rows = primaries.flatMap(postgres => postgres?.replication ?? []).filter(row => row.state === 'streaming');
-  const streaming = primaries.length > 0 ? rows.length > 0 : told !== undefined && told.replicationState !== 'unknown';
+  const streaming =
+    primaries.length > 0
+      ? rows.length > 0
+      : registeredPrimary !== undefined && registeredPrimary.replicationState !== 'unknown';
   const sameMachine = reading?.nodes.find(
     node => placeOf(situation, node.name)?.host === monitorHost(situation) && monitorHost(situation) !== undefined,
   );
   const onlyThere = sameMachine !== undefined && rows.length > 0 && rows.every(row => row.nodeId === sameMachine.id);
   // pg_autoctl looks for a network partition only in the state `primary` (service_keeper.c).
-  const alone = told !== undefined && isAlone(told);
+  const alone = registeredPrimary !== undefined && isAlone(registeredPrimary);
   return [
     check(
       group === undefined ? 'streaming' : `streaming-${group}`,
       streaming || alone,
-      alone ? `${told.name} keeps running without the monitor` : 'a standby streams from the primary',
+      alone ? `${registeredPrimary.name} keeps running without the monitor` : 'a standby streams from the primary',
       alone
-        ? `it is ${told.reportedState}: it has no standby, and does not stop itself`
+        ? `it is ${registeredPrimary.reportedState}: it has no standby, and does not stop itself`
         : streaming
-          ? `${rows.map(row => row.applicationName).join(', ') || told?.replicationState}`
+          ? `${rows.map(row => row.applicationName).join(', ') || registeredPrimary?.replicationState}`
           : 'none does',
       {
-        fault: `no standby streams from ${told?.name ?? 'the primary'}: without the monitor it may stop PostgreSQL ${fencingWords(situation.snapshot)} (R19)`,
+        fault: `no standby streams from ${registeredPrimary?.name ?? 'the primary'}: without the monitor it may stop PostgreSQL ${fencingWords(situation.snapshot)} (R19)`,
         remedy: 'start a standby first',
       },
     ),

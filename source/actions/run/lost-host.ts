@@ -45,6 +45,6 @@ export function lostMessage({action, steps}: ActionRun, hosts: readonly string[]
   const names = fewNames(hosts.length > 0 || lost === undefined ? hosts : [lost.host]);
   const unknown =
     lost === undefined ? 'whether the change completes' : `whether the command on ${lost.host} took effect`;
-  const look = action.request.node ?? 'the nodes';
-  return `no answer from ${names} any more. Not known: ${unknown}. Look at ${look} in the table once ${names} is back, before you repeat this`;
+  const target = action.request.node ?? 'the nodes';
+  return `no answer from ${names} any more. Not known: ${unknown}. Look at ${target} in the table once ${names} is back, before you repeat this`;
 }

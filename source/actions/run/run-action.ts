@@ -128,10 +128,10 @@ export async function runAction(
   const lostHosts = watchHosts(before);
   const deadlock = watchDeadlock(before);
   const finished = Promise.withResolvers<Progress>();
-  const lookers = new Set<() => void>();
+  const waiters = new Set<() => void>();
   let stepsEndedAt: number | undefined;
   let doneAt: number | undefined;
-  const look = () => {
+  const evaluate = () => {
     // Another run may have begun since this one ended.
     if (run.phase === 'ended') return;
     const situation = adapters.situation();
@@ -148,7 +148,7 @@ export async function runAction(
       lacksWrites: situation.assessment.verdict.writable !== true,
       waitingFor: progress.state === 'pending' ? progress.waitingFor : undefined,
     });
-    for (const each of [...lookers]) each();
+    for (const each of [...waiters]) each();
     const settled =
       stepsEndedAt !== undefined &&
       (adapters.now() - stepsEndedAt >= settleMs || (progress.state !== 'done' && isRefused(run)));
@@ -178,7 +178,7 @@ export async function runAction(
       change({outcome: {kind: 'unknown', message: unknownMessage(why, progress)}});
     }
   };
-  const unsubscribe = adapters.subscribe(look);
+  const unsubscribe = adapters.subscribe(evaluate);
   signals.stop?.addEventListener('abort', () => change({stopping: true}), {once: true});
   signals.leave?.addEventListener(
     'abort',
@@ -192,9 +192,9 @@ export async function runAction(
     if (run.phase === 'ended') return;
     change({steps: run.steps.map((step, each) => (each === index ? {...step, ...more} : step))});
   };
-  void runSteps(() => run, update, adapters, lookers).then(() => {
+  void runSteps(() => run, update, adapters, waiters).then(() => {
     stepsEndedAt = adapters.now();
-    look();
+    evaluate();
   });
   const progress = await finished.promise;
   unsubscribe();
@@ -219,13 +219,13 @@ async function runSteps(
   current: () => ActionRun,
   update: (index: number, more: Partial<StepRun>) => void,
   adapters: ActionAdapters,
-  lookers: Set<() => void>,
+  waiters: Set<() => void>,
 ): Promise<void> {
   for (const [index, step] of current().plan.steps.entries()) {
     const {ready} = step;
-    if (ready !== undefined) await untilSettled((_before, now) => ready(now), adapters.situation(), adapters, lookers);
+    if (ready !== undefined) await untilSettled((_before, now) => ready(now), adapters.situation(), adapters, waiters);
     const hasChanged = current().steps.some(({state}) => state === 'succeeded');
-    if (hasChanged && !current().forced) await readSetupFor(step, adapters, lookers);
+    if (hasChanged && !current().forced) await readSetupFor(step, adapters, waiters);
     if (current().stopping || current().phase === 'ended') return;
     const before = adapters.situation();
     if (step.holds?.(before) === true) {
@@ -258,7 +258,7 @@ async function runSteps(
       if (!succeeded) return;
     }
     if (step.until === undefined) continue;
-    const progress = await untilSettled(step.until, before, adapters, lookers);
+    const progress = await untilSettled(step.until, before, adapters, waiters);
     update(index, {state: progress.state === 'done' ? 'succeeded' : 'failed'});
     if (progress.state !== 'done') {
       add(progressMessage(progress));
@@ -268,7 +268,7 @@ async function runSteps(
 }
 
 /** Reads the servers' files again, because earlier steps have restarted servers. If a late health check fails a check by then, waits for recovery. */
-async function readSetupFor({preflight}: Step, adapters: ActionAdapters, lookers: Set<() => void>): Promise<void> {
+async function readSetupFor({preflight}: Step, adapters: ActionAdapters, waiters: Set<() => void>): Promise<void> {
   if (preflight === undefined || adapters.readSetup === undefined) return;
   const passes = (situation: Situation) => forbidding(withoutSetup(preflight(situation)), false) === undefined;
   if (!restsOnSetup(preflight(adapters.situation())) || !passes(adapters.situation())) return;
@@ -277,7 +277,7 @@ async function readSetupFor({preflight}: Step, adapters: ActionAdapters, lookers
     passes(now) || now.now - before.now > recoveryMs
       ? {state: 'done', message: 'its checks decide'}
       : {state: 'pending', waitingFor: 'its checks to pass again'};
-  await untilSettled(again, adapters.situation(), adapters, lookers);
+  await untilSettled(again, adapters.situation(), adapters, waiters);
 }
 
 /** Waits until a step's condition is no longer pending. "Unchanged" counts only once the monitor was read again some seconds later. */
@@ -285,19 +285,19 @@ function untilSettled(
   until: NonNullable<Step['until']>,
   before: Situation,
   adapters: ActionAdapters,
-  lookers: Set<() => void>,
+  waiters: Set<() => void>,
 ): Promise<Progress> {
   const {promise, resolve} = Promise.withResolvers<Progress>();
   const since = adapters.situation().now;
-  const look = () => {
+  const evaluate = () => {
     const situation = adapters.situation();
     const progress = until(before, situation);
     if (progress.state === 'pending' || (progress.state === 'unchanged' && !isHeard(since, situation))) return;
-    lookers.delete(look);
+    waiters.delete(evaluate);
     resolve(progress);
   };
-  lookers.add(look);
-  look();
+  waiters.add(evaluate);
+  evaluate();
   return promise;
 }
 

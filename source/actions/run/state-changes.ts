@@ -32,7 +32,7 @@ export function writesAreBack(before: Situation, situation: Situation): boolean 
 }
 
 /** How far pgaf's own measurement of the time without writes can be off. It polls the nodes once a second, and they answer slowly during a change. */
-const lookingErrorMs = 3000;
+const pollingErrorMs = 3000;
 
 /**
  * Measures the time without writes: adds up each interval that ends in a snapshot where writes were not proven possible. If the monitor's events
@@ -49,7 +49,7 @@ export function measureWrites(before: Situation): (situation: Situation) => numb
     }
     last = clockOf(situation);
     const ofEvents = switchedMs(before, situation);
-    if (ofEvents > 0 && situation.assessment.verdict.writable === true && Math.abs(total - ofEvents) <= lookingErrorMs)
+    if (ofEvents > 0 && situation.assessment.verdict.writable === true && Math.abs(total - ofEvents) <= pollingErrorMs)
       return ofEvents / 1000;
     return lost ? total / 1000 : null;
   };

@@ -45,10 +45,10 @@ function refusedBy(situation: Situation, name: string): readonly string[] {
   const {server, refusal = []} = setups.get(name) ?? {};
   const whole = (file: string, line: number) => `line ${line} of ${file}`;
   const ofParameters = (server?.mistakes ?? []).map(({file, line, parameter, error}) => {
-    const said =
+    const message =
       parameter === undefined ? undefined : refusal.find(each => each.toLowerCase().includes(`"${parameter}"`));
     const why =
-      said?.replace(/ in file ".*" line \d+/, '') ?? (parameter === undefined ? error : `${parameter}: ${error}`);
+      message?.replace(/ in file ".*" line \d+/, '') ?? (parameter === undefined ? error : `${parameter}: ${error}`);
     return `${whole(file, line)}: ${why}`;
   });
   const ofAccess = (server?.access ?? [])

@@ -7,8 +7,8 @@ export function forApplication(verdict: Verdict, findings: readonly Finding[]): 
   const isExplained =
     verdict.writable !== true && !(finding?.stops === 'all' && ['unknown', 'down'].includes(verdict.level));
   if (finding === undefined || isExplained || findings.some(({code}) => code === 'R29')) return verdict;
-  const said = {...verdict, summary: finding.title, sinceSeconds: null};
+  const withFinding = {...verdict, summary: finding.title, sinceSeconds: null};
   return finding.stops === 'all'
-    ? {...said, level: 'down', writable: false, toleratesFailures: 0}
-    : {...said, level: 'degraded', writable: null};
+    ? {...withFinding, level: 'down', writable: false, toleratesFailures: 0}
+    : {...withFinding, level: 'degraded', writable: null};
 }

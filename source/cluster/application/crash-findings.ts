@@ -8,20 +8,20 @@ import {latest} from '../sample.ts';
 import {logged, quote, type Served} from './served.ts';
 
 /** How long the finding stays after a crash, because a server that has crashed often crashes again. */
-const toldSeconds = 600;
+const reportedForSeconds = 600;
 /** If a container's peak memory stayed below this fraction of its limit, the limit was raised after the kernel killed the process. */
 const nearLimit = 0.9;
 
 /** Reports a killed PostgreSQL process. PostgreSQL then ends every session and recovers within seconds, so the monitor notices nothing. */
 export function crashFindings(served: Served, now: number): readonly Found[] {
   const {node} = served;
-  const crashes = logged(served, 'crash', toldSeconds);
+  const crashes = logged(served, 'crash', reportedForSeconds);
   const [last] = crashes;
   const {containerMemory: own, memory} = latest(node.host?.nodeDisk)?.value ?? {};
   const killed = crashes.find(({text}) => /signal 9\b/.test(text));
   const ago = killed?.agoSeconds ?? (own?.killedAt === undefined ? undefined : (now - own.killedAt) / 1000);
   const evidence = last === undefined ? [] : [quote(served, last), 'PostgreSQL has ended every session and recovered'];
-  if (own !== undefined && own.killed > 0 && ago !== undefined && ago <= toldSeconds) {
+  if (own !== undefined && own.killed > 0 && ago !== undefined && ago <= reportedForSeconds) {
     const isReached = (own.peakBytes ?? own.limitBytes) >= own.limitBytes * nearLimit;
     return [
       {

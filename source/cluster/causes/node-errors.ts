@@ -6,7 +6,7 @@ import {readAge} from '../verdict/node-facts.ts';
 const currentForSeconds = 90;
 
 /** Errors that a server sent to its own clients, and that are not the server's fault. An error from another server never begins the line. */
-const toldToClients =
+const sentToClients =
   /^(?:no pg_hba\.conf entry|pg_hba\.conf rejects|password authentication failed|requested WAL segment)/;
 
 /** Errors from a log, oldest first. */
@@ -21,7 +21,7 @@ export function errorsOf(
   if (ofContainer.length > 0) return {source: `log of ${containerName}`, lines: ofContainer};
   const sample = host?.serverErrors;
   const age = sample === undefined ? 0 : Math.max(0, (evidence.now - sample.at) / 1000);
-  const lines = (current(sample) ?? []).filter(line => !toldToClients.test(line));
+  const lines = (current(sample) ?? []).filter(line => !sentToClients.test(line));
   if (sample === undefined || lines.length === 0 || age > currentForSeconds) return undefined;
   return {source: `${sample.source}${readAge(age)}`, lines};
 }

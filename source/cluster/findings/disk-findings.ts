@@ -86,13 +86,13 @@ function isFull({filesystem, age}: Disk): boolean {
   return filesystem.freeBytes < fullBytes || (secondsUntilFull(filesystem) ?? Number.POSITIVE_INFINITY) - age < 1;
 }
 
-function finding(host: HostSnapshot, disk: Disk, said: Pick<Found, 'severity' | 'remedy'>): Found {
+function finding(host: HostSnapshot, disk: Disk, judgement: Pick<Found, 'severity' | 'remedy'>): Found {
   const {filesystem, node, monitor, reading, source, age} = disk;
   const holders = [node?.name, monitor ? 'the monitor' : undefined].filter(each => each !== undefined).join(' and ');
   const {mount, totalBytes, usedBytes, freeBytes} = filesystem;
   return {
     code: 'R32',
-    severity: said.severity,
+    severity: judgement.severity,
     node: node?.name ?? null,
     title: `${filesystem.holds === 'WAL' ? 'the WAL disk' : 'the disk'} of ${holders} on ${host.name} is ${fullness(disk)}`,
     evidence: [
@@ -103,7 +103,7 @@ function finding(host: HostSnapshot, disk: Disk, said: Pick<Found, 'severity' | 
       ...((reading.logBytes ?? 0) > totalBytes / 100 ? [`PGDATA/log has ${size(reading.logBytes ?? 0)}`] : []),
       ...(reading.leftovers.length > 0 ? [`left over from pg_basebackup: backup/${reading.leftovers.join(', ')}`] : []),
     ],
-    remedy: said.remedy,
+    remedy: judgement.remedy,
   };
 }
 

@@ -10,7 +10,7 @@ import {readAge} from '../verdict/node-facts.ts';
 /** With less than this fraction of the memory free, the kernel will soon kill a process. */
 const littleMemory = 0.04;
 /** How long the finding stays after the kernel has killed a process. */
-const toldSeconds = 1800;
+const reportedForSeconds = 1800;
 /** A filesystem gets a finding when less than this fraction of its inodes is free. */
 const fewFiles = {warning: 0.05, critical: 0.01};
 /** A reading of memory and inodes that is older than this many seconds is ignored. */
@@ -39,7 +39,7 @@ function memoryFindings(
   const killedFor = killedAt === undefined ? undefined : (evidence.now - killedAt) / 1000;
   const isLow = availableBytes < totalBytes * littleMemory;
   // The machine's counter includes processes that were killed at a container's memory limit. Those have a finding of their own.
-  const isKilled = killedFor !== undefined && killedFor < toldSeconds && containerMemory?.killedAt !== killedAt;
+  const isKilled = killedFor !== undefined && killedFor < reportedForSeconds && containerMemory?.killedAt !== killedAt;
   if (!isLow && !isKilled) return [];
   return [
     {

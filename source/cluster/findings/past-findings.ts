@@ -105,7 +105,7 @@ function lastSeries(times: readonly number[]): readonly number[] {
 }
 
 /** The finding about a cut network stays for this many milliseconds after the network works again. */
-const toldMs = 600_000;
+const reportedForMs = 600_000;
 
 /** Reports a node that was unreachable and silent while its container kept running. The network was cut, or the container was paused. */
 function wasCutOff(node: GroupNode, events: readonly ClusterEvent[], time: number): readonly Found[] {
@@ -125,7 +125,7 @@ function wasCutOff(node: GroupNode, events: readonly ClusterEvent[], time: numbe
   const isGivenUp = events.some(
     ({at, description}) => at >= began.at && at <= ended.at && description.includes('became unhealthy'),
   );
-  if (isReported || !isGivenUp || time - ended.at > toldMs || !reports(node)) return [];
+  if (isReported || !isGivenUp || time - ended.at > reportedForMs || !reports(node)) return [];
   const seconds = (ended.at - began.at) / 1000;
   return [
     {

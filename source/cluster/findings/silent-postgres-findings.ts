@@ -17,7 +17,7 @@ export function silentPostgres(
   ofPrimary: GroupSituation | undefined,
 ): Found {
   const {problem} = node;
-  if (problem.kind === 'session-limit') return notLookedAt(node, problem);
+  if (problem.kind === 'session-limit') return sessionLimitFinding(node, problem);
   if (node.silent === 'postgres') return hangingFinding(evidence, host, node, ofPrimary);
   return {
     code: problem.kind === 'postgres-down' ? 'postgres-down' : 'psql-failed',
@@ -32,7 +32,7 @@ export function silentPostgres(
 }
 
 /** The finding for a host that has no SSH session left for psql. PostgreSQL itself may be healthy. */
-function notLookedAt(node: NodeEvidence, problem: Problem): Found {
+function sessionLimitFinding(node: NodeEvidence, problem: Problem): Found {
   const reports = node.rowCurrent && node.reportAge !== null && node.reportAge < 10;
   return {
     code: 'psql-failed',

@@ -22,9 +22,9 @@ export function withTrend(
     const same = old.find(each => each.mount === filesystem.mount && each.device === filesystem.device);
     const recent = (same?.trend ?? []).filter(({at}) => after.at - at <= windowMs && at < after.at);
     // Recycled WAL frees a little space now and then. More than 1 % of the disk means that somebody has freed space.
-    const made =
+    const wasFreed =
       filesystem.freeBytes - (recent.at(-1)?.freeBytes ?? filesystem.freeBytes) > filesystem.totalBytes / 100;
-    return {...filesystem, trend: [...(made ? [] : recent), {at: after.at, freeBytes: filesystem.freeBytes}]};
+    return {...filesystem, trend: [...(wasFreed ? [] : recent), {at: after.at, freeBytes: filesystem.freeBytes}]};
   });
   const {memory, containerMemory: own} = after.value;
   const last = latest(before)?.value;

@@ -26,7 +26,7 @@ export function withSlotTrends(
 
 function withTrend(slot: ReplicationSlot, before: ReplicationSlot | undefined, at: number): ReplicationSlot {
   if (slot.active || slot.retainedBytes === undefined) return slot;
-  const recent = (before?.trend ?? []).filter(look => at - look.at <= windowMs && look.at <= at);
+  const recent = (before?.trend ?? []).filter(point => at - point.at <= windowMs && point.at <= at);
   const last = recent.at(-1);
   if (last !== undefined && at - last.at < stepMs) return {...slot, trend: recent};
   // If the retained WAL has shrunk, a consumer has read from the slot, so the history starts again.

@@ -86,9 +86,9 @@ export function refusedReplication(
   primary: string,
   isAlone: boolean,
 ): readonly Flaw[] {
-  const said = standby.setup.replicationRefusal;
-  if (said === undefined) return [];
-  const known = reasonIn([said], false);
+  const message = standby.setup.replicationRefusal;
+  if (message === undefined) return [];
+  const known = reasonIn([message], false);
   const passwordFile = '/pgaf/pgpass';
   const ownPassword = standby.container?.mounts?.includes(passwordFile)
     ? advice`Give it the password of the cluster again, ${onHost(standby.host?.name, `${execCommand(standby)} sh -c 'install -m 600 ${passwordFile} ~/.pgpass'`)}`
@@ -98,7 +98,7 @@ export function refusedReplication(
       ? ownPassword
       : (known?.reason.remedy(standby, primary, known.found, evidence) ??
         otherRefusal(
-          said,
+          message,
           evidence.nodes.find(({name}) => name === primary),
         ));
   return [
@@ -106,7 +106,7 @@ export function refusedReplication(
       kind: 'login',
       code: known?.reason.code ?? 'would-not-start',
       name: standby.name,
-      cause: `${primary} refuses a new connection for replication: ${said}`,
+      cause: `${primary} refuses a new connection for replication: ${message}`,
       evidence: ['pgaf has tried the login of its WAL receiver'],
       remedy,
     },
@@ -114,8 +114,8 @@ export function refusedReplication(
 }
 
 /** The remedy for an unrecognized refusal of replication. Its ALTER ROLE commits locally, because no standby may be able to connect before. */
-function otherRefusal(said: string, primary: NodeEvidence | undefined): Remedy {
-  if (primary === undefined || !/not permitted to log in|replication role|WAL sender/.test(said))
+function otherRefusal(message: string, primary: NodeEvidence | undefined): Remedy {
+  if (primary === undefined || !/not permitted to log in|replication role|WAL sender/.test(message))
     return 'Correct what this message names, before the standby reconnects';
   const statements = ['set synchronous_commit = local', 'alter role pgautofailover_replicator login replication'];
   return advice`Give the role its rights again, ${onHost(primary.host?.name, psqlCommand(primary, statements))}`;

@@ -51,15 +51,15 @@ function correctLine(server: ServerWithSetup, place: FilePosition): Remedy {
 /** Finds the line for which `postgres` refuses its configuration. It names the line of a syntax error, but only the parameter of a bad value. */
 function refusedConfiguration(server: ServerWithSetup): readonly Flaw[] {
   const {refusal, server: running} = server.setup;
-  const [said, ...more] = refusal;
-  if (said === undefined) return [];
-  const [, file, line] = /in file "(.*)" line (\d+)/.exec(said) ?? [];
-  const name = /(?:parameter|option) "([\w.]+)"/.exec(said)?.[1]?.toLowerCase();
+  const [message, ...more] = refusal;
+  if (message === undefined) return [];
+  const [, file, line] = /in file "(.*)" line (\d+)/.exec(message) ?? [];
+  const name = /(?:parameter|option) "([\w.]+)"/.exec(message)?.[1]?.toLowerCase();
   const place =
     file === undefined
       ? running?.mistakes.find(({parameter}) => parameter === undefined || name === undefined || parameter === name)
       : {file, line: Number(line)};
-  const words = said.replace(/ in file ".*" line \d+/, '');
+  const words = message.replace(/ in file ".*" line \d+/, '');
   if (place !== undefined)
     return [startFlaw(server, `${linePlaceWords(place)}: ${words}`, correctLine(server, place), more)];
   const wrongFile = more.flatMap(each => /^configuration file "(.*)" contains errors/.exec(each)?.[1] ?? [])[0];

@@ -85,7 +85,7 @@ function othersWords(others: number): string {
 
 function groupVerdict(situation: GroupSituation, findings: readonly Finding[], blindSpots: BlindSpots): Verdict {
   const {group, change, countdown, noWritesSeconds, blocked, tolerates} = situation;
-  const said = judge(situation, findings, blindSpots);
+  const judgement = judge(situation, findings, blindSpots);
   const proof = provenNow(group.primary) ?? (group.nodes.some(node => provenNow(node) === null) ? null : false);
   // A node that was dropped by force keeps running and may accept writes, even if pgaf cannot see it.
   const elsewhere =
@@ -94,16 +94,16 @@ function groupVerdict(situation: GroupSituation, findings: readonly Finding[], b
     group.strangers.some(node => node.proof.writable === null);
   const proven = blocked === undefined && group.nodes.some(node => provenNow(node) === true);
   const isOut =
-    (said.level === 'changing' || said.level === 'down') &&
+    (judgement.level === 'changing' || judgement.level === 'down') &&
     group.nodes.every(node => provenNow(node) === false || cannotCommit(node, group));
   const writable = proven || (elsewhere ? null : blocked === undefined && !isOut ? proof : false);
-  const resumesInSeconds = writable === true || said.level === 'down' ? undefined : secondsUntilWrites(situation);
+  const resumesInSeconds = writable === true || judgement.level === 'down' ? undefined : secondsUntilWrites(situation);
   const verdict: Verdict = {
-    level: said.level,
+    level: judgement.level,
     writable,
-    summary: said.summary,
+    summary: judgement.summary,
     primary: group.primary?.name ?? null,
-    sinceSeconds: said.sinceSeconds,
+    sinceSeconds: judgement.sinceSeconds,
     toleratesFailures: tolerates,
     source: 'the monitor',
     ...(change === undefined ? {} : {change}),
@@ -119,9 +119,9 @@ function provenNow(node: GroupNode | undefined): boolean | null {
   return node === undefined || (node.pending && node.proof.writable === true) ? null : node.proof.writable;
 }
 
-type Said = {level: Level; summary: string; sinceSeconds: number | null};
+type Judgement = {level: Level; summary: string; sinceSeconds: number | null};
 
-function judge(situation: GroupSituation, findings: readonly Finding[], blindSpots: BlindSpots): Said {
+function judge(situation: GroupSituation, findings: readonly Finding[], blindSpots: BlindSpots): Judgement {
   const {group, change, election, silence, blocked} = situation;
   if (blocked !== undefined) return blockedWords(situation, blocked);
   const writes = group.nodes.some(node => node.proof.writable === true);
@@ -142,7 +142,7 @@ function judge(situation: GroupSituation, findings: readonly Finding[], blindSpo
   return withoutProof(situation, findings);
 }
 
-function blockedWords(situation: GroupSituation, blocked: Blocked): Said {
+function blockedWords(situation: GroupSituation, blocked: Blocked): Judgement {
   const {group, silence} = situation;
   const name = group.primary?.name ?? 'the primary';
   const [unless] = blocked.unless;
@@ -191,7 +191,7 @@ function isStuck({election, change}: GroupSituation): boolean {
   return election.stuck !== undefined && (change.sinceSeconds ?? patienceSeconds) >= patienceSeconds;
 }
 
-function downWords(situation: GroupSituation, findings: readonly Finding[]): Said {
+function downWords(situation: GroupSituation, findings: readonly Finding[]): Judgement {
   const {noWritesSeconds, election, change} = situation;
   const since = noWritesSeconds === undefined ? '' : `no writes for ${duration(noWritesSeconds)}: `;
   const missing = election?.missing.map(node => node.name).join(', ');
@@ -209,7 +209,7 @@ function downCause(findings: readonly Finding[]): Finding | undefined {
   return critical.find(finding => finding.code !== 'not-fenced') ?? critical[0];
 }
 
-function silenceVerdict(situation: GroupSituation): Said {
+function silenceVerdict(situation: GroupSituation): Judgement {
   const {silence, group, noWritesSeconds} = situation;
   const name = group.primary?.name ?? 'the primary';
   const seconds = silence?.seconds ?? 0;
@@ -247,7 +247,7 @@ function runningWords(
   situation: GroupSituation,
   findings: readonly Finding[],
   {unheard, unreadable, unreachable}: BlindSpots,
-): Said {
+): Judgement {
   const {group, tolerates} = situation;
   const name = group.primary?.name ?? 'the primary';
   const settledFor = Math.min(...group.nodes.map(node => node.stateAge ?? Number.POSITIVE_INFINITY));
@@ -275,7 +275,7 @@ function runningWords(
   return {level: 'degraded', summary: summary || `${name} accepts writes`, sinceSeconds};
 }
 
-function withoutProof(situation: GroupSituation, findings: readonly Finding[]): Said {
+function withoutProof(situation: GroupSituation, findings: readonly Finding[]): Judgement {
   const {group, noWritesSeconds} = situation;
   const {primary} = group;
   if (primary?.silent === 'postgres') {

@@ -16,7 +16,7 @@ export function returnWords({writable, level, resumesInSeconds: seconds}: Verdic
 /** The summary of a verdict as a line that can stand alone. It always states whether the application can write. */
 export function wholeSummary(verdict: Verdict): string {
   const {writable, summary, isCreated} = verdict;
-  const isSaid = isCreated === false || (writable === true && /^(?:\S+|.* groups) accepts? writes/.test(summary));
-  if (isSaid) return summary;
+  const isStated = isCreated === false || (writable === true && /^(?:\S+|.* groups) accepts? writes/.test(summary));
+  if (isStated) return summary;
   return `${[writesWords(verdict), returnWords(verdict) ?? []].flat().join(', ')}: ${summary}`;
 }

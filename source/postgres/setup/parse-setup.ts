@@ -7,37 +7,37 @@ import {parseServer} from './parse-server.ts';
 import {setupMark} from './setup-queries.ts';
 
 /** Returns the script's output lines about one subject, without the mark and the subject at their start. */
-type Said = (subject: string) => readonly string[];
+type LinesAbout = (subject: string) => readonly string[];
 
 /** Parses the output of the setup script. Returns undefined if the script did not run to its end. */
 export function parseSetup(lines: readonly string[]): SetupReading | undefined {
   if (!lines.includes(`${setupMark} end`)) return undefined;
-  const said: Said = subject => {
+  const linesAbout: LinesAbout = subject => {
     const start = `${setupMark} ${subject} `;
     return lines.filter(line => line.startsWith(start)).map(line => line.slice(start.length));
   };
-  const count = (subject: string) => Number(said(subject)[0] ?? 0);
-  const [block = 0, blocks = 0] = (said('shm')[0] ?? '').split(' ').map(Number);
-  const {certificate, badFiles: ofCertificate} = parseCertificate(said);
-  const badFiles = [...said('bad').flatMap(parseBadFile), ...ofCertificate];
-  const replicationRefusal = refusalOfPrimary(said('replication'));
+  const count = (subject: string) => Number(linesAbout(subject)[0] ?? 0);
+  const [block = 0, blocks = 0] = (linesAbout('shm')[0] ?? '').split(' ').map(Number);
+  const {certificate, badFiles: ofCertificate} = parseCertificate(linesAbout);
+  const badFiles = [...linesAbout('bad').flatMap(parseBadFile), ...ofCertificate];
+  const replicationRefusal = refusalOfPrimary(linesAbout('replication'));
   const server = parseServer(
-    Object.assign({}, ...said('server').map(parseJsonObject)),
+    Object.assign({}, ...linesAbout('server').map(parseJsonObject)),
     badFiles.map(({need}) => need),
   );
-  const [libraries] = said('libraries');
-  const [values, replayed] = [numbersIn(said('value')), numbersIn(said('replayed'))];
-  const sequences = parseSequences(said('sequence'));
+  const [libraries] = linesAbout('libraries');
+  const [values, replayed] = [numbersIn(linesAbout('value')), numbersIn(linesAbout('replayed'))];
+  const sequences = parseSequences(linesAbout('sequence'));
   const memory = {
     totalBytes: (count('MemTotal') + count('SwapTotal')) * 1024,
     hugeBytes: count('HugePages_Total') * count('Hugepagesize') * 1024,
   };
   return {
-    dataDirectory: said('data')[0] ?? '',
+    dataDirectory: linesAbout('data')[0] ?? '',
     userId: count('user'),
-    refusal: refusalOfFiles(said('refusal')),
+    refusal: refusalOfFiles(linesAbout('refusal')),
     badFiles,
-    tablespaces: said('tablespace'),
+    tablespaces: linesAbout('tablespace'),
     ...(libraries === undefined ? {} : {libraries: libraries.split(' ')}),
     ...(values.length === 0 ? {} : {stoppedValues: Object.fromEntries(values)}),
     ...(replayed.length === 0 ? {} : {replayedValues: Object.fromEntries(replayed)}),
@@ -79,16 +79,18 @@ function refusalOfPrimary(lines: readonly string[]): string | undefined {
   return line && maskLine(line.replace(/^.*? failed: (?:FATAL: +)?/, ''));
 }
 
-function parseCertificate(said: Said): Pick<SetupReading, 'certificate' | 'badFiles'> {
-  const [[path], [keyPath]] = [said('certificate-file'), said('key-file')];
+function parseCertificate(linesAbout: LinesAbout): Pick<SetupReading, 'certificate' | 'badFiles'> {
+  const [[path], [keyPath]] = [linesAbout('certificate-file'), linesAbout('key-file')];
   if (path === undefined) return {badFiles: []};
   try {
-    const {issuer, subject, subjectAltName, validTo, publicKey} = new X509Certificate(said('certificate').join('\n'));
+    const {issuer, subject, subjectAltName, validTo, publicKey} = new X509Certificate(
+      linesAbout('certificate').join('\n'),
+    );
     const names = [
       ...(subjectAltName ?? '').matchAll(/(?:DNS|IP Address):([^,]+)/g),
       ...subject.matchAll(/^CN=(.*)/gm),
     ];
-    const isOtherKey = keyPath !== undefined && !publicKey.equals(createPublicKey(said('key').join('\n')));
+    const isOtherKey = keyPath !== undefined && !publicKey.equals(createPublicKey(linesAbout('key').join('\n')));
     return {
       certificate: {
         issuer: issuer.replaceAll('\n', ', '),

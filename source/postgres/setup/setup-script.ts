@@ -36,7 +36,7 @@ elif ! { sed -n 8p postmaster.pid | grep -q ready && [ -d "/proc/$(sed -n 1p pos
 fi`;
 
 /** A shell function that checks the file $2, which the parameter $1 names. Of a private key, it prints only the public key. */
-const lookAtFile = `
+const checkFile = `
 look() {
   case $1 in
     *_libraries | function)
@@ -110,7 +110,7 @@ export const setupLines = `
 (
 cd "$data" && [ -e PG_VERSION ] || exit
 bad() { printf '%s\\n' "${setupMark} bad $*"; }
-${lookAtFile.trim()}
+${checkFile.trim()}
 ${ofFiles.trim()}
 ${ofServer.trim()}
 ) 2>/dev/null </dev/null

@@ -80,7 +80,7 @@ export function watchSetup(
     return outcome.ok ? outcome : read(setupInput);
   };
 
-  const look = async () => {
+  const poll = async () => {
     waiting = undefined;
     clearTimeout(timer);
     if (abort.signal.aborted) return;
@@ -105,7 +105,7 @@ export function watchSetup(
   };
 
   const readAgain = () => {
-    waiting ??= running.then(look);
+    waiting ??= running.then(poll);
     running = waiting;
     return running;
   };

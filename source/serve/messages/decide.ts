@@ -16,24 +16,24 @@ export type Decision = {memory: Memory; drafts: readonly Draft[]};
 const rules: readonly Rule[] = [primaryRule, incidentRule, plannedRule, warningRule, forgetShortGap];
 
 /** Decides which messages to send for an assessment. The function is pure. `at` is a time of a monotonic clock, in milliseconds. */
-export function decide(before: Memory, look: Assessed, at: number): Decision {
+export function decide(before: Memory, assessed: Assessed, at: number): Decision {
   // Hosts that wait for their bootstrap have no incident.
-  if (look.assessment.verdict.isCreated === false && before.primary === null) return {memory: before, drafts: []};
-  const stage = stageOf(look);
+  if (assessed.assessment.verdict.isCreated === false && before.primary === null) return {memory: before, drafts: []};
+  const stage = stageOf(assessed);
   const isStarting = stage !== 'well' && (Object.keys(before.since).length === 0 || 'starting' in before.since);
-  const conditions = [...conditionsOf(look, stage), ...(isStarting ? ['starting'] : [])];
+  const conditions = [...conditionsOf(assessed, stage), ...(isStarting ? ['starting'] : [])];
   const since = Object.fromEntries(conditions.map(each => [each, before.since[each] ?? at]));
   const moment: Moment = {
-    ...{look, at, stage},
+    ...{look: assessed, at, stage},
     lasted: (condition, seconds) => at - (since[condition] ?? Number.POSITIVE_INFINITY) >= seconds * 1000,
   };
   let memory: Memory = {
     ...before,
     since,
-    gap: followGap(before.gap, look, stage, at),
+    gap: followGap(before.gap, assessed, stage, at),
     // Keep the known findings while pgaf cannot see the cluster, because they may still be true.
-    troubles: stage === 'unseen' ? before.troubles : followTroubles(before.troubles, look.assessment, at),
-    planned: followPlanned(before, look, at),
+    troubles: stage === 'unseen' ? before.troubles : followTroubles(before.troubles, assessed.assessment, at),
+    planned: followPlanned(before, assessed, at),
   };
   const drafts: Draft[] = [];
   for (const rule of rules) {

@@ -17,7 +17,7 @@ const degradedSeconds = 5;
 /** After its start, pgaf may need this long to connect to many hosts. Until then it reports only an outage. */
 const startingSeconds = 45;
 /** An outage still counts as an outage for this many seconds after pgaf can no longer see the cluster. */
-const lostSightSeconds = 60;
+const unseenOutageSeconds = 60;
 /** How long writes have to work, and how long the cluster has to be well, before a message says so. */
 const steady = {writes: 10, well: 60};
 const unsteady = {writes: 120, well: 900};
@@ -40,7 +40,7 @@ export function incidentRule(memory: Memory, moment: Moment): RuleResult | undef
         : lasted('partly-unseen', seconds.partlyUnseen);
     const isDue =
       incident?.stage === 'outage'
-        ? lasted('unseen', lostSightSeconds)
+        ? lasted('unseen', unseenOutageSeconds)
         : isConfirmed || (incident?.stage !== 'unseen' && lasted('no-proof', seconds.unseen));
     return isDue ? worsened(memory, stage, moment) : undefined;
   }
@@ -82,7 +82,7 @@ function whileDown(memory: Memory, incident: Incident, moment: Moment): RuleResu
   const minutes = incident.stage === 'unseen' ? 60 : incident.reminders === 0 ? 5 : 15;
   if (moment.at - incident.toldAt < minutes * 60_000) return undefined;
   const draft = troubleDraft(memory, incident, 'reminder', moment, troublesIn(moment.look.assessment));
-  return told(memory, {...incident, reminders: incident.reminders + 1}, draft, moment);
+  return withReport(memory, {...incident, reminders: incident.reminders + 1}, draft, moment);
 }
 
 function worsened(
@@ -104,7 +104,7 @@ function worsened(
   const findings = [...new Set([...added, ...troublesIn(moment.look.assessment)])];
   const draft = troubleDraft(memory, incident, known === undefined ? 'begin' : 'worse', moment, findings);
   const planned = memory.planned && {...memory.planned, hasFailed: true};
-  return told({...memory, planned}, incident, draft, moment);
+  return withReport({...memory, planned}, incident, draft, moment);
 }
 
 function troubleDraft(
@@ -150,7 +150,7 @@ function better(memory: Memory, incident: Incident, moment: Moment): RuleResult 
     ],
     secondsWithoutWrites: gap.seconds,
   };
-  return told(memory, {...incident, stage: 'degraded', relievedAt: at}, draft, moment);
+  return withReport(memory, {...incident, stage: 'degraded', relievedAt: at}, draft, moment);
 }
 
 function ended(memory: Memory, incident: Incident, moment: Moment): RuleResult {
@@ -170,10 +170,10 @@ function ended(memory: Memory, incident: Incident, moment: Moment): RuleResult {
     secondsWithoutWrites: gap.seconds,
   };
   const after = {...memory, troubles: withoutGone(memory.troubles), gap: {...noGap, endedAt: gap.endedAt}};
-  return told(after, {...incident, stage: 'over', relievedAt: at}, draft, moment);
+  return withReport(after, {...incident, stage: 'over', relievedAt: at}, draft, moment);
 }
 
-function told(memory: Memory, incident: Incident, draft: Draft, {at}: Moment): RuleResult {
+function withReport(memory: Memory, incident: Incident, draft: Draft, {at}: Moment): RuleResult {
   return {
     memory: {...memory, incident: {...incident, toldAt: at}, troubles: asReported(memory.troubles, 'incident')},
     draft,

@@ -23,7 +23,7 @@ export type MessengerEnvironment = MessageClocks & {
 /** Decides on the messages about one cluster, and delivers them. */
 export type Messenger = {
   /** Takes every assessment, and sends what is due. */
-  see(look: Assessed): void;
+  see(assessed: Assessed): void;
   alarm(topic: string, problem: Problem | undefined): void;
   /** For how many seconds no receiver has accepted the message that waits for it. */
   undeliveredSeconds(): number;
@@ -98,9 +98,9 @@ export function openMessenger(
     });
   }
 
-  async function deliver(lane: Lane, letter: Letter, look: Assessed): Promise<void> {
+  async function deliver(lane: Lane, letter: Letter, assessed: Assessed): Promise<void> {
     const {receiver, key, failing} = lane;
-    const failure = await send(receiver, asOfNow(letter, look, steady()), variables);
+    const failure = await send(receiver, asOfNow(letter, assessed, steady()), variables);
     if (failure === undefined || failure.isFinal === true) {
       if (failure !== undefined) log(`${failure.why}; it does not get this message`);
       else if (failing !== undefined) log(`${receiverName(receiver)} works again`);
@@ -114,12 +114,12 @@ export function openMessenger(
   }
 
   return {
-    see(look) {
+    see(assessed) {
       const at = steady();
       const memory = at - seenAt > pauseMs ? afterPause(state.memory) : state.memory;
-      [present, seenAt] = [look, at];
-      hook?.(look);
-      apply(decide(memory, look, at));
+      [present, seenAt] = [assessed, at];
+      hook?.(assessed);
+      apply(decide(memory, assessed, at));
     },
     alarm: (topic, problem) => apply(decideAlarm(state.memory, topic, problem, steady())),
     undeliveredSeconds() {

@@ -20,10 +20,10 @@ const commandsAtOnce = 3;
  */
 export function changeHook(
   receiver: ChangeReceiver,
-  tell: (problem: Problem) => void,
+  onFailure: (problem: Problem) => void,
   variables: Variables = process.env,
   last?: LastChange,
-): (look: Assessed) => void {
+): (assessed: Assessed) => void {
   const isCommand = typeof receiver !== 'string' && !('environment' in receiver);
   const waiting: Assessed[] = [];
   let before = last?.verdict;
@@ -33,42 +33,43 @@ export function changeHook(
   let failures = 0;
   let failedAt: number | undefined;
   let running = 0;
-  let told: string | undefined;
+  let lastReported: string | undefined;
 
   const next = async () => {
     // An address gets one document at a time, so that the documents arrive in order.
     if (running >= (isCommand ? commandsAtOnce : 1)) return;
-    const look = waiting.shift();
-    if (look === undefined) return;
+    const assessed = waiting.shift();
+    if (assessed === undefined) return;
     running += 1;
-    const failure = await deliver(receiver, look, variables);
+    const failure = await deliver(receiver, assessed, variables);
     running -= 1;
-    if (failure !== undefined && failure.why !== told) tell(bad('command-failed', `onChange: ${failure.why}`).problem);
-    told = failure?.why;
-    if (look === newest && failure === undefined) last?.keep(verdictOf(look));
-    if (look === newest && failure !== undefined && failure.isFinal !== true) {
+    if (failure !== undefined && failure.why !== lastReported)
+      onFailure(bad('command-failed', `onChange: ${failure.why}`).problem);
+    lastReported = failure?.why;
+    if (assessed === newest && failure === undefined) last?.keep(verdictOf(assessed));
+    if (assessed === newest && failure !== undefined && failure.isFinal !== true) {
       failures += 1;
       failedAt = seenAt;
     }
     void next();
   };
-  const send = (look: Assessed) => {
+  const send = (assessed: Assessed) => {
     failedAt = undefined;
-    waiting.push(look);
+    waiting.push(assessed);
     if (waiting.length > mostWaiting) waiting.shift();
     void next();
   };
-  return look => {
-    seenAt = look.now;
-    const verdict = verdictOf(look);
+  return assessed => {
+    seenAt = assessed.now;
+    const verdict = verdictOf(assessed);
     if (before === undefined) {
       // The first known verdict does not count as a change.
-      if (look.assessment.verdict.level === 'unknown') return;
+      if (assessed.assessment.verdict.level === 'unknown') return;
       before = verdict;
       last?.keep(verdict);
     } else if (before !== verdict) {
-      [before, newest, failures] = [verdict, look, 0];
-      send(look);
+      [before, newest, failures] = [verdict, assessed, 0];
+      send(assessed);
     } else if (newest !== undefined && failedAt !== undefined) {
       // The clock may have been set back.
       if (Math.abs(seenAt - failedAt) >= retryMs(failures, isCommand)) send(newest);
@@ -82,10 +83,10 @@ function verdictOf({assessment: {verdict}}: Assessed): string {
 
 async function deliver(
   receiver: ChangeReceiver,
-  look: Assessed,
+  assessed: Assessed,
   variables: Variables,
 ): Promise<DeliveryFailure | undefined> {
-  const document = statusDocument(look.snapshot, look.assessment, look.now);
+  const document = statusDocument(assessed.snapshot, assessed.assessment, assessed.now);
   if (typeof receiver !== 'string' && !('environment' in receiver)) {
     const failure = await runWith(receiver, `${JSON.stringify(document)}\n`);
     return failure && {why: `${receiver[0]} ${failure.why}`};

@@ -16,9 +16,9 @@ const withoutMonitorMs = 60_000;
 const wellSeconds = 3;
 
 /** Records when a planned action begins and ends. The lock on the monitor names the operator, whichever machine runs the action. */
-export function followPlanned({planned, primary, gap}: Memory, look: Assessed, at: number): Planned | undefined {
-  const by = look.snapshot.lockedBy ?? null;
-  if (by === null && !isSteered(look.assessment.verdict))
+export function followPlanned({planned, primary, gap}: Memory, assessed: Assessed, at: number): Planned | undefined {
+  const by = assessed.snapshot.lockedBy ?? null;
+  if (by === null && !isSteered(assessed.assessment.verdict))
     return planned && {...planned, endedAt: planned.endedAt ?? at};
   if (planned !== undefined) return {...planned, by: by ?? planned.by, endedAt: undefined};
   return {by, beganAt: at, primary, secondsBefore: gap.seconds, hasFailed: false};

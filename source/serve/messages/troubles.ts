@@ -45,9 +45,9 @@ export function unreported(
 }
 
 /** Notes that a message has covered the present findings. */
-export function asReported(troubles: Troubles, told: NonNullable<Trouble['told']>): Troubles {
+export function asReported(troubles: Troubles, reportedAs: NonNullable<Trouble['told']>): Troubles {
   const marked = (trouble: Trouble) =>
-    trouble.goneAt === undefined ? {...trouble, told: trouble.told ?? told} : trouble;
+    trouble.goneAt === undefined ? {...trouble, told: trouble.told ?? reportedAs} : trouble;
   return Object.fromEntries(Object.entries(troubles).map(([key, trouble]) => [key, marked(trouble)]));
 }
 

@@ -29,8 +29,8 @@ export function gapWords({isMost}: Gap, seconds: number): string {
   return `${isMost ? 'at most' : 'about'} ${duration(Math.max(1, seconds))} without writes`;
 }
 
-export function primaryLines(before: string | null, look: Assessed): readonly string[] {
-  const now = primariesOf(look);
+export function primaryLines(before: string | null, assessed: Assessed): readonly string[] {
+  const now = primariesOf(assessed);
   return before === null || now === null || before === now ? [] : [`The primary has moved from ${before} to ${now}.`];
 }
 

@@ -5,9 +5,9 @@ import type {Stage} from './conditions.ts';
 import type {Gap} from './memory.ts';
 
 /** Counts the time without writes. The monitor's events supply the start or the end of an outage that pgaf did not see. */
-export function followGap(gap: Gap, look: Assessed, stage: Stage, at: number): Gap {
+export function followGap(gap: Gap, assessed: Assessed, stage: Stage, at: number): Gap {
   const {since} = gap;
-  const {level, writable, noWritesSeconds, sinceSeconds} = look.assessment.verdict;
+  const {level, writable, noWritesSeconds, sinceSeconds} = assessed.assessment.verdict;
   // With two primaries the verdict is `down`, but writes work.
   if (stage === 'outage' && (writable === false || level !== 'down')) {
     const seconds = noWritesSeconds ?? (level === 'changing' ? 0 : (sinceSeconds ?? 0));
@@ -16,7 +16,7 @@ export function followGap(gap: Gap, look: Assessed, stage: Stage, at: number): G
   }
   if (since === undefined) return gap;
   if (stage === 'unseen') return {...gap, isUnseen: true};
-  const last = lastOutageOf(look);
+  const last = lastOutageOf(assessed);
   const reported = last === undefined ? undefined : at - last.secondsAgo * 1000;
   const isReported = gap.isUnseen && reported !== undefined && reported > since;
   const endedAt = isReported ? Math.min(at, reported) : at;

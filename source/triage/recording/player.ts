@@ -78,7 +78,7 @@ export class Player {
 
   set speed(speed: number) {
     this.#speed = speed;
-    this.#tell();
+    this.#notify();
   }
 
   get timeline(): Timeline {
@@ -94,7 +94,7 @@ export class Player {
   /** Pauses the replay, or resumes it if it is paused. */
   pause(): void {
     this.#isPaused = !this.#isPaused;
-    this.#tell();
+    this.#notify();
   }
 
   get observation(): Observation {
@@ -158,10 +158,10 @@ export class Player {
       at: kept.at,
       snapshot: {...read.snapshot, events: kept.events, monitorMessages: kept.messages},
     };
-    this.#tell();
+    this.#notify();
   }
 
-  #tell(): void {
+  #notify(): void {
     for (const listener of this.#listeners) listener();
   }
 }

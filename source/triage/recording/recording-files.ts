@@ -86,7 +86,7 @@ function inOrder(lines: readonly string[]): readonly string[] {
 
 /** Reads the recorded lines of a file, which may be an archive of `pgaf report --full`. Lines that belong to no recording are skipped. */
 function linesOf(path: string, damaged: DamageListener): readonly string[] {
-  const tell = (message: string) => damaged(path, bad('configuration', message).problem);
+  const reportDamage = (message: string) => damaged(path, bad('configuration', message).problem);
   try {
     const bytes = readFileSync(path);
     const parts =
@@ -97,12 +97,12 @@ function linesOf(path: string, damaged: DamageListener): readonly string[] {
     const lines = texts
       .flatMap(text => text.replace(/^\ufeff/, '').split(/[\r\n]+/))
       .filter(line => line.includes('"format"'));
-    if (lines.length === 0) tell('it is damaged, or not a recording');
-    else if (parts.some(({isWhole}) => !isWhole)) tell('it is damaged: a part of it is missing');
+    if (lines.length === 0) reportDamage('it is damaged, or not a recording');
+    else if (parts.some(({isWhole}) => !isWhole)) reportDamage('it is damaged: a part of it is missing');
     return lines;
   } catch (error) {
     // A missing file is not damage, because another console may just have deleted it.
-    if (!isMissing(error)) tell(errorText(error));
+    if (!isMissing(error)) reportDamage(errorText(error));
     return [];
   }
 }

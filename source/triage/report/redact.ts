@@ -26,7 +26,7 @@ export function redact(files: readonly TextFile[]): Redacted {
   const count = (rule: string, times = 1) => void counts.set(rule, (counts.get(rule) ?? 0) + times);
   const found = (secret: string, rule: string) => {
     count(rule);
-    for (const each of formsOf(secret).filter(isTelling)) {
+    for (const each of formsOf(secret).filter(isDistinctive)) {
       if (secrets.has(each)) continue;
       secrets.add(each);
       known = undefined;
@@ -113,6 +113,6 @@ function isLikelySecret(word: string): boolean {
 }
 
 /** Whether a secret is distinctive enough to mask everywhere. A password that is an ordinary word, such as `postgres`, is not. */
-function isTelling(secret: string): boolean {
+function isDistinctive(secret: string): boolean {
   return !secret.includes(mask) && (secret.length >= 12 || (secret.length >= 5 && /[^a-z_]/.test(secret)));
 }

@@ -35,7 +35,7 @@ type PastOptions = Omit<ReadOptions, 'audit'> & {
 /** Reads what has happened to a cluster. What cannot be read is listed as missing. */
 export async function readPast(options: PastOptions): Promise<Past> {
   const begin = options.clock.now() - options.seconds * 1000;
-  const lookedAt = options.clock.now();
+  const readAt = options.clock.now();
   const reader = new ObservationReader();
   const damaged: Missing[] = [];
   const lines = options.recorded?.(begin, (path, problem) => damaged.push({what: `the recording ${path}`, problem}));
@@ -53,7 +53,7 @@ export async function readPast(options: PastOptions): Promise<Past> {
     ...read.missing,
     ...damaged,
   ];
-  const gaps = writeGapsOf([...recorded, {at: lookedAt, snapshot: options.snapshot}], ofThisMachine);
+  const gaps = writeGapsOf([...recorded, {at: readAt, snapshot: options.snapshot}], ofThisMachine);
   const storySince = (moment: number) => storyOf({...read.sources, observations, facts, gaps}, moment);
   return {...read, reach, missing, gaps, storySince, story: storySince(read.since)};
 }

@@ -98,11 +98,11 @@ export function correctedAudit(audit: readonly AuditEntry[], snapshot: Snapshot)
 
 /** Merges Docker's events with the last start and exit that `docker inspect` shows for each container, oldest first. */
 export function withRemembered(
-  told: readonly NamedContainerEvent[],
+  reported: readonly NamedContainerEvent[],
   remembered: readonly NamedContainerEvent[],
 ): readonly NamedContainerEvent[] {
-  const others = remembered.filter(each => !told.some(event => isSame(event, each)));
-  return [...told, ...others].sort((one, other) => one.event.at - other.event.at);
+  const others = remembered.filter(each => !reported.some(event => isSame(event, each)));
+  return [...reported, ...others].sort((one, other) => one.event.at - other.event.at);
 }
 
 /** A source that is being read. `what` names it, such as `the log of pg_node1 on vm1`. */

@@ -26,18 +26,18 @@ export class CommitStory {
     const at = now();
     if (this.#since === undefined) {
       this.#since = at;
-      this.#tell(at, waiting, 'bad');
+      this.#addLine(at, waiting, 'bad');
     } else if (level !== 'blocked' && at - this.#since < briefMs) {
       // Drop a brief wait. A standby only reconnected, or the verdict was a first guess about a primary that hangs.
       this.#facts = this.#facts.slice(0, -1);
       this.#since = undefined;
     } else if (level !== 'blocked' && canWrite()) {
-      this.#tell(at, `${waitedFor}${exactDuration((at - this.#since) / 1000)}`, 'good');
+      this.#addLine(at, `${waitedFor}${exactDuration((at - this.#since) / 1000)}`, 'good');
       this.#since = undefined;
     }
   }
 
-  #tell(at: number, text: string, tone: StoryFact['tone']): void {
+  #addLine(at: number, text: string, tone: StoryFact['tone']): void {
     this.#facts = [...this.#facts, {at, source: 'pgaf' as const, about: null, text, tone}].slice(-mostFacts);
   }
 }

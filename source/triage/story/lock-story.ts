@@ -34,7 +34,7 @@ export class LockStory {
     const about = node?.container ?? name;
     if (before !== undefined && (before.culprit.pid !== culprit?.pid || before.culprit.began !== culprit.began)) {
       const text = `nobody waits for session ${before.culprit.pid} on ${about} any more, after ${exactDuration(Math.round((now() - before.since) / 1000))}`;
-      this.#tell({at: now(), about, text, tone: 'good'});
+      this.#addLine({at: now(), about, text, tone: 'good'});
       this.#blocking.delete(name);
     }
     if (culprit === undefined || waits === undefined || waits.longestSeconds < briefSeconds || this.#blocking.has(name))
@@ -42,7 +42,7 @@ export class LockStory {
     // The session cannot have blocked anybody before its transaction began.
     const since = now() - Math.min(waits.longestSeconds, culprit.transactionSeconds + 5) * 1000;
     this.#blocking.set(name, {culprit, since});
-    this.#tell({
+    this.#addLine({
       at: since,
       about,
       text: `statements on ${about} wait for a lock of ${culpritName(culprit)}, which is ${culprit.state}`,
@@ -50,7 +50,7 @@ export class LockStory {
     });
   }
 
-  #tell(line: Omit<StoryFact, 'source'>): void {
+  #addLine(line: Omit<StoryFact, 'source'>): void {
     this.#facts = [...this.#facts, {...line, source: 'pgaf' as const}].slice(-mostFacts);
   }
 }
