@@ -5,7 +5,7 @@ import {segmentCount} from './wal-range.ts';
 
 /** Estimates the final size of a backup while the backup runs. */
 export type BackupTotal = {
-  /** Takes the standard error of `pg_basebackup --progress --verbose`. */
+  /** Receives a chunk of the standard error of `pg_basebackup --progress --verbose`. */
   hear(chunk: Buffer): void;
   bytes(): number;
   /** Resolves when the estimate has no query running, so that the connection is free for other queries. */
@@ -34,7 +34,7 @@ export function backupTotal({facts, ask}: HeldWal): BackupTotal {
     for (const line of all) {
       start ??= parseLsn(/write-ahead log start point: (\S+)/.exec(line)?.[1]);
       const [, done, total] = /^ *(\d+)\/(\d+) kB/.exec(line) ?? [];
-      // In the end pg_basebackup adds the WAL to both numbers.
+      // Ignore the last progress report, in which pg_basebackup adds the WAL to both the done bytes and the total.
       if (Number(done) < Number(total)) dataBytes = Number(total) * 1024;
     }
     if (start !== undefined) asking ??= countSegments(start);

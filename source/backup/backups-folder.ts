@@ -1,15 +1,15 @@
 import {homedir, hostname} from 'node:os';
 import {isAbsolute, join} from 'node:path';
 
-/** Where the backups of a cluster are by default: `$XDG_DATA_HOME/pgaf/backups/CLUSTER`, by default under ~/.local/share. */
+/** The default folder for a cluster's backups: `$XDG_DATA_HOME/pgaf/backups/CLUSTER`, usually under ~/.local/share. */
 export function backupsFolder(cluster: string, environment: Readonly<Record<string, string | undefined>>): string {
   const given = environment.XDG_DATA_HOME;
-  // The XDG specification: a relative path should be ignored.
+  // The XDG specification says to ignore a relative path.
   const data = given !== undefined && isAbsolute(given) ? given : join(homedir(), '.local', 'share');
   return join(data, 'pgaf', 'backups', cluster.replaceAll('/', '_'));
 }
 
-/** The folder of a backup is named after the moment at which it was begun: `2026-12-20T104120Z`. */
+/** The name of a backup's folder, which is the start time of the backup: `2026-12-20T104120Z`. */
 export function backupName(at: Date): string {
   return at.toISOString().replace(/\.\d+/, '').replaceAll(':', '');
 }

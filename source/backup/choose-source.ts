@@ -3,7 +3,7 @@ import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {current} from '../cluster/sample.ts';
 import type {PostgresReading, Snapshot} from '../cluster/snapshot.ts';
 
-/** A node whose PostgreSQL answers, and where it is. */
+/** A node whose PostgreSQL answers, with its host and container. */
 export type BackupNode = {
   node: string;
   host: string;
@@ -12,7 +12,7 @@ export type BackupNode = {
   role: 'standby' | 'primary';
 };
 
-/** `from`: the node that a backup is read from. `primary`: knows the position of the newest commit. `others`: the other healthy standbys. */
+/** A backup is read from the node `from`. `primary` knows the LSN of the newest commit. `others` are the other healthy standbys. */
 export type BackupSource = {from: BackupNode; primary: BackupNode | undefined; others: readonly BackupNode[]};
 
 /**

@@ -4,10 +4,10 @@ import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
 /** The version of the layout of a backup's folder. pgaf does not touch a backup with a version that it does not know. */
 export const backupFormat = 1;
 
-/** The file of a backup's folder that describes it. */
+/** The name of the file that describes a backup. It is in the backup's folder. */
 export const descriptionFile = 'backup.json';
 
-/** The files of a backup, in the order in which they are unpacked: PGDATA with its manifest, then what belongs into its pg_wal. */
+/** The files of a backup, in the order in which they are unpacked: PGDATA with its manifest, then the content of pg_wal. */
 export const dataFile = 'base.tar';
 export const walFile = 'pg_wal.tar';
 
@@ -23,17 +23,17 @@ const schema = z.object({
   takenFrom: z.object({node: z.string(), host: z.string(), role: z.enum(['standby', 'primary'])}),
   startedAt: z.iso.datetime(),
   endedAt: z.iso.datetime(),
-  /** Every commit that was acknowledged before this moment is in the backup; null: the primary could not be asked. */
+  /** The backup contains every commit that was acknowledged before this time. Null if the primary did not answer. */
   completeUntil: z.iso.datetime().nullable(),
   wal: z.object({timeline: z.number(), start: z.string(), end: z.string()}),
   files: z.array(storedFile).length(2),
   /** When pg_verifybackup confirmed the backup; null if it was not run. */
   verifiedAt: z.iso.datetime().nullable(),
-  /** The name of the folder in which the schedule stored it. pgaf deletes only a backup whose folder still has this name. */
+  /** The folder name under which the schedule stored the backup. pgaf deletes a backup only while its folder still has this name. */
   scheduledAs: z.string().optional(),
 });
 
-/** What `backup.json` says. Times are UTC. */
+/** The content of `backup.json`. Times are UTC. */
 export type BackupDescription = z.infer<typeof schema>;
 export type StoredFile = z.infer<typeof storedFile>;
 

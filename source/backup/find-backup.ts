@@ -3,10 +3,13 @@ import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {listBackups, newestBackup} from './list-backups.ts';
 import {readBackup, type StoredBackup} from './stored-backup.ts';
 
-/** Finds the backup that the user has named: by its folder, by its name in the default folder, or as `latest`, which skips those that have failed their trial. */
+/**
+ * Finds the backup that the user has named by its folder, by its name in the default folder, or as `latest`. `latest` skips backups that have failed
+ * their trial.
+ */
 export async function findBackup(word: string, defaultFolder: string, cluster: string): Promise<Outcome<StoredBackup>> {
   const backups = word === 'latest' ? (await listBackups(defaultFolder)).backups : [];
-  // The backups of another cluster count if there is no own one: somebody has copied them here to restore them.
+  // If this cluster has no backup, the backups of other clusters count, because somebody has copied them here to restore them.
   const hasOwn = backups.some(({description}) => description.cluster === cluster);
   const latest = hasOwn ? newestBackup(backups, cluster) : backups.find(({trial}) => trial?.result !== 'failed');
   if (latest !== undefined) return good(latest);

@@ -7,9 +7,9 @@ import {lastWords, type NodePlace, openConnected} from './node-session.ts';
 /** The timeout of a query. Adding up the sizes of very many databases takes a while, and so does waiting for a lagging standby. */
 const answerMinutes = 5;
 
-/** A connection to a server that keeps its WAL for as long as it is open. */
+/** A connection to a server. The server keeps its WAL while the connection is open. */
 export type HeldWal = {
-  /** What the server said when the connection was opened. */
+  /** The facts that the server reported when the connection was opened. */
   facts: ServerFacts;
   /** Runs a statement, and resolves with the one line that it prints. */
   ask(statement: string): Promise<Outcome<string>>;

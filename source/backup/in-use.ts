@@ -8,7 +8,7 @@ import {writerIn} from './partial-backup.ts';
 /** The name of a file that keeps a backup from being deleted while a process tries or restores it. */
 export const inUsePattern = /^in-use-[0-9a-f]+\.json$/;
 
-/** An older mark was left behind: by another machine, or by a process whose number has been reused. */
+/** An older in-use mark counts as abandoned. It comes from another machine, or from a process whose pid has been reused. */
 const longestUseMs = 7 * 86_400_000;
 
 /** Marks a backup as in use, and returns the function that removes the mark. A folder that cannot be written only causes a warning, because a restore from a read-only copy has to work. */
@@ -23,11 +23,11 @@ export async function markInUse(
       `warning: the backup cannot be marked as in use: ${errorText(error)}. If a schedule stores its backups there, stop \`pgaf serve\` until this has ended, or it may delete the backup`,
     ),
   );
-  // A mark that cannot be removed stops counting when this process ends.
+  // If the in-use mark cannot be removed, it still expires when this process ends.
   return () => rm(file, {force: true}).catch(() => undefined);
 }
 
-/** Whether the process of a mark may still use the backup. A mark that cannot be read counts. */
+/** Whether the process that wrote an in-use mark may still be using the backup. True if the mark cannot be read. */
 export async function isStillUsed(
   file: string,
   {machine}: Writer,

@@ -18,7 +18,7 @@ export async function listBackups(
   const unread: string[] = [];
   for (const name of names.filter(each => !each.endsWith(partialSuffix))) {
     const folder = join(parent, name);
-    // Imported only when there is a backup: loading its schema holds up a console for 50 ms.
+    // Import this module only if a backup exists, because loading its schema blocks the console for 50 ms.
     const {readBackup} = await import('./stored-backup.ts');
     const found = await readBackup(folder);
     if (found?.ok === true) backups.push(found.value);
@@ -31,7 +31,7 @@ function newestFirst(backups: readonly StoredBackup[]): readonly StoredBackup[] 
   return backups.toSorted((one, other) => other.description.startedAt.localeCompare(one.description.startedAt));
 }
 
-/** The newest backup of a cluster that has not failed its trial; undefined: there is none. */
+/** The newest backup of a cluster that has not failed its trial; undefined if there is none. */
 export function newestBackup(backups: readonly StoredBackup[], cluster: string): StoredBackup | undefined {
   return newestFirst(backups).find(
     ({description, trial}) => description.cluster === cluster && trial?.result !== 'failed',

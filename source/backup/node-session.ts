@@ -11,7 +11,7 @@ import type {BackupNode} from './choose-source.ts';
 export type NodePlace = {
   node: BackupNode;
   host: HostConnection;
-  /** The argv that stands for `docker` there. */
+  /** The docker command of the node's host. */
   docker: readonly string[];
   owner: ContainerOwner;
 };
@@ -53,7 +53,7 @@ export function connectedArgv({node, docker, owner}: NodePlace, argv: readonly s
   });
 }
 
-/** Starts a PostgreSQL client in a node's container. No process stays behind there if the connection is lost or pgaf ends. */
+/** Starts a PostgreSQL client in a node's container. No process remains in the container if the connection is lost or pgaf ends. */
 export function openConnected(
   place: NodePlace,
   argv: readonly string[],

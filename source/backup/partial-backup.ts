@@ -80,7 +80,7 @@ export async function removeLeftovers(
   return lines;
 }
 
-/** The process that a file names; undefined if the file cannot be read or understood. */
+/** Reads which process writes or uses a backup from a file. Returns undefined if the file cannot be read or parsed. */
 export async function writerIn(file: string): Promise<Writer | undefined> {
   try {
     return writerSchema.parse(JSON.parse(await readFile(file, 'utf8')));
@@ -99,7 +99,7 @@ export function processRuns(id: number): boolean {
   }
 }
 
-/** Whether a folder has room for a backup. The size of the databases is known; WAL comes on top. */
+/** Checks that a folder has room for a backup. Only the size of the databases is known; the WAL needs additional space. */
 export async function roomFor(folder: string, databaseBytes: number): Promise<Outcome<void>> {
   const {bavail, bsize} = await statfs(folder);
   const free = bavail * bsize;

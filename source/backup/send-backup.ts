@@ -32,7 +32,7 @@ export const unpackFunction =
   'unpack() { mkdir -p "$1" && chmod 700 "$1" && head -c "$2" | { tar -xf - -C "$1" && cat >/dev/null; } && ' +
   'tar -xf - -C "$1/pg_wal"; }';
 
-/** Sends a backup to a command. `isDamaged`: a file cannot be read, or is not as it was when the backup was taken. */
+/** Streams a backup into a command. `isDamaged` means that a file cannot be read, or has changed since the backup was taken. */
 export async function sendBackup(
   folder: string,
   description: BackupDescription,
@@ -44,7 +44,7 @@ export async function sendBackup(
   const session = opened.value;
   session.stdout.resume();
   const words = lastWords(session.stderr);
-  // The input of the process accepts bytes even after the process has ended.
+  // Track the end of the process, because its standard input accepts bytes even after the process has ended.
   let end: ProcessEnd | undefined;
   void session.ended.then(each => {
     end = each;

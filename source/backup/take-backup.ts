@@ -13,7 +13,6 @@ import {type WrittenFile, writeStream} from './write-stream.ts';
 type BackupAdapters = {
   host(name: string): HostConnection | undefined;
   docker(host: string): readonly string[];
-  /** This machine's clock. */
   now(): Date;
   /** A unique id of this backup, of letters and digits. */
   mark: string;
@@ -24,9 +23,9 @@ export type BackupOrder = {
   cluster: string;
   formation: string;
   source: BackupSource;
-  /** An empty folder. */
+  /** The empty folder into which the backup is written. */
   folder: string;
-  /** As `pg_basebackup --max-rate` takes it. */
+  /** The rate limit, in the notation of `pg_basebackup --max-rate`. */
   rate: string | undefined;
   /** Checks the facts about the server before anything is copied. A problem aborts the backup. */
   check(facts: ServerFacts): Promise<Outcome<void>>;
@@ -38,8 +37,8 @@ const shortDeadlineMs = 10_000;
 const receiveSeconds = 30;
 
 /**
- * Copies PGDATA with its WAL into a folder of this machine: a base backup by pg_basebackup, then the WAL that was written until its end, so that every
- * commit that was acknowledged until then is in it. Nothing is written on the host, and nothing stays there.
+ * Copies PGDATA with its WAL into a folder of this machine: first a base backup by pg_basebackup, then the WAL that was written until its end. So the
+ * backup has every commit that was acknowledged until then. Nothing is written or left on the host.
  */
 export async function takeBackup(order: BackupOrder, adapters: BackupAdapters): Promise<Outcome<BackupDescription>> {
   const startedAt = adapters.now();

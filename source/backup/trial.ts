@@ -2,7 +2,7 @@ import {readFile} from 'node:fs/promises';
 import {join} from 'node:path';
 import {z} from 'zod';
 
-/** The file in a backup's folder with the result of its last trial. `backup.json` never changes. */
+/** The file in a backup's folder with the result of its last trial. It is a separate file, because `backup.json` never changes. */
 export const trialFile = 'trial.json';
 
 const schema = z.discriminatedUnion('result', [
@@ -10,7 +10,7 @@ const schema = z.discriminatedUnion('result', [
     result: z.literal('passed'),
     triedAt: z.iso.datetime(),
     host: z.string(),
-    /** The time from the first byte that was sent to the last answer of PostgreSQL. */
+    /** The duration of the trial, from the first byte that was sent to the last answer of PostgreSQL. */
     seconds: z.number(),
     databases: z.number(),
     tables: z.number(),

@@ -1,7 +1,7 @@
 import type {Lsn} from '../cluster/lsn.ts';
 import {parseLsn} from '../cluster/lsn.ts';
 
-/** What has to be replayed for a base backup to be consistent, as its manifest says. */
+/** The WAL that has to be replayed to make a base backup consistent, according to the backup's manifest. */
 export type WalRange = {timeline: number; start: Lsn; end: Lsn};
 
 /** Finds the WAL range in the last bytes of a base backup. Undefined if there is none, or if a change of the primary has produced several. */

@@ -1,22 +1,22 @@
 import {stringify} from 'yaml';
 import {type BootstrapSettings, type Certificates, defaultBootstrap} from './configuration.ts';
 
-/** A cluster as `config init` has discovered it. It holds what goes into the file, and nothing that ssh_config already says. */
+/** A cluster that `config init` has discovered. It holds the values for the configuration file, without those that ssh_config already has. */
 type ClusterDraft = {
   name: string;
   environment: string;
-  /** Undefined if no container revealed the image. */
+  /** The cluster's image; undefined if no container revealed it. */
   image: string | undefined;
   formation?: string | undefined;
   hosts: readonly HostDraft[];
   bootstrap?: BootstrapDraft | undefined;
 };
 
-/** The settings of a cluster that should be created, or those that were read back from one. */
+/** The bootstrap settings for a new cluster, or the settings that were read back from an existing cluster. */
 export type BootstrapDraft = Pick<BootstrapSettings, 'authentication' | 'ssl' | 'numberSyncStandbys'> &
   Partial<Omit<BootstrapSettings, 'certificates' | 'database'>> & {
     certificates?: Certificates | undefined;
-    /** `from`: addresses as pg_hba.conf has them; undefined: the network of the VMs. */
+    /** The application's database. `from` has client addresses in pg_hba.conf notation; undefined means the network of the VMs. */
     database?: {name: string; user: string; from?: readonly string[] | undefined} | undefined;
   };
 
@@ -127,7 +127,7 @@ function flow(value: unknown): string {
   return `{${entries.map(([key, each]) => `${scalar(key)}: ${flow(each)}`).join(', ')}}`;
 }
 
-/** One value on one line, quoted where YAML needs it (inside of [] and {} as well). */
+/** Formats a scalar on one line, with quotes if YAML needs them, also inside [] and {}. */
 function scalar(value: unknown): string {
   const plain = stringify(value ?? null, {lineWidth: 0, blockQuote: false}).trim();
   return typeof value === 'string' && /[,[\]{}]/.test(value) && plain === value ? JSON.stringify(value) : plain;

@@ -4,15 +4,15 @@ import type {Address, Receiver} from './receivers.ts';
 import type {RouterPorts, RouterSettings} from './router-settings.ts';
 import type {FailoverChoice} from './schema/failover-schema.ts';
 
-/** What the configuration file says, with the SSH settings of every host resolved through ssh_config. */
+/** The content of the configuration file, with the SSH settings of every host resolved through ssh_config. */
 export type Configuration = {
-  /** The file it was read from, absolute. */
+  /** The absolute path of the configuration file. */
   file: string;
   clusters: readonly ClusterConfiguration[];
   console: ConsoleSettings;
-  /** `pgaf serve` calls this address while its watch works. */
+  /** `pgaf serve` calls this address regularly while it watches the clusters successfully. */
   heartbeat?: Address;
-  /** Where `pgaf serve` answers HTTP, as it is written. */
+  /** The address at which `pgaf serve` answers HTTP, as written in the configuration file. */
   listen?: string;
 };
 
@@ -29,7 +29,7 @@ export type ConsoleSettings = {
 /** The console's settings when there is no configuration file. */
 export const defaultConsole: ConsoleSettings = {theme: 'auto', mouse: true, keys: {}};
 
-/** One cluster and one of its formations. A console shows one of these. */
+/** One cluster with one of its formations. A console shows exactly one such pair. */
 export type ClusterConfiguration = {
   name: string;
   /** `production` puts PROD into the header and asks for typed confirmations. */
@@ -37,9 +37,9 @@ export type ClusterConfiguration = {
   formation: string;
   /** The image that pg_auto_failover's containers run. */
   image: string;
-  /** Actions that change something are refused. */
+  /** If true, pgaf refuses all actions that change something. */
   readOnly: boolean;
-  /** The receivers of the messages of `pgaf serve`: those of the cluster, else those at the top of the file. */
+  /** The receivers of the messages of `pgaf serve`: the cluster's own receivers, or else those at the top of the file. */
   notify?: readonly Receiver[];
   onChange?: ChangeReceiver;
   /** pgaf also logs in with the connection string in this environment variable. */
@@ -50,7 +50,7 @@ export type ClusterConfiguration = {
   windowTitle?: boolean;
   backup?: BackupSettings;
   hosts: readonly HostConfiguration[];
-  /** The team's own actions. */
+  /** The custom actions that the configuration defines for this cluster. */
   actions: readonly CustomAction[];
   /** How `pgaf bootstrap` creates the cluster. */
   bootstrap: BootstrapSettings;
@@ -63,22 +63,22 @@ type BackupSettings = {keep?: number | undefined} & {
   [Key in 'schedule' | 'try' | 'timeZone' | 'folder' | 'rate']?: string | undefined;
 };
 
-/** The image that is assumed where the file names none. */
+/** The image that pgaf assumes if the configuration names none. */
 export const defaultImage = 'citusdata/pg_auto_failover:15';
 
-/** Where every change of the verdict is reported: a command of this machine, an address, or the variable that holds the address. */
+/** The receiver of every change of the verdict: a local command, an address, or an environment variable that holds the address. */
 export type ChangeReceiver = readonly string[] | string | {environment: string};
 
 /** The settings with which a bootstrap creates a cluster, apart from the placement of its containers. */
 export type BootstrapSettings = {
-  /** The folder on each host that holds the Compose file and what belongs to it; absolute. Absent: each host has its default. */
+  /** The absolute path of the folder with the Compose file and its related files on each host. If absent, each host uses its default. */
   folder?: string;
   numberSyncStandbys: number;
   authentication: 'trust' | 'md5' | 'scram-sha-256';
-  /** verify-ca and verify-full ask for certificates. */
+  /** The TLS setting of the cluster. verify-ca and verify-full require `certificates`. */
   ssl: 'self-signed' | 'none' | 'verify-ca' | 'verify-full';
   certificates?: Certificates;
-  /** bridge: ports are published, and pg_hba.conf gets what that needs. */
+  /** The Docker network mode. With `bridge`, the ports are published, and pg_hba.conf gets the lines that this requires. */
   network: 'host' | 'bridge';
   /** PostgreSQL parameters for the data nodes, in addition to those that pg_auto_failover sets. */
   parameters: Readonly<Record<string, string>>;
@@ -90,7 +90,7 @@ export type BootstrapSettings = {
   router?: RouterSettings | undefined;
   /** How new databases sort and compare text: `de_DE.UTF-8`. */
   locale?: string;
-  /** Folders of the hosts that the data nodes see at the same path; absolute. */
+  /** Absolute paths of host folders that are mounted into the data nodes at the same path. */
   mounts?: readonly string[];
   /** The memory limit of each container, in Docker's notation: `2g`. */
   memory?: string;
@@ -98,11 +98,11 @@ export type BootstrapSettings = {
   shmSize?: string;
   /** How long a container waits for the monitor, and for the primary, before it starts anyway. */
   patienceSeconds: number;
-  /** The timeouts of a failover. Absent: the cluster keeps those that it has. */
+  /** The failover timeouts. If absent, the cluster keeps its present timeouts. */
   failover?: FailoverChoice;
 };
 
-/** Where certificates are on a host; absolute. */
+/** The absolute paths of the certificates on a host. */
 export type Certificates = {
   /** The certificate of the authority that signed all other certificates. */
   authority: string;
@@ -110,7 +110,7 @@ export type Certificates = {
   key: string;
 };
 
-/** What an application gets: a database that it owns, and a user with a password. */
+/** An application's database, and the user with a password that owns it. */
 export type ApplicationDatabase = {
   name: string;
   user: string;
@@ -132,10 +132,10 @@ export const defaultBootstrap: BootstrapSettings = {
   patienceSeconds: 60,
 };
 
-/** A command that a team runs often: shown, guarded and recorded like the actions of pgaf itself. */
+/** A custom command from the configuration. pgaf shows, checks and records it like its own actions. */
 export type CustomAction = {
   name: string;
-  /** A capital letter. */
+  /** The key that starts the action: a capital letter. */
   key?: string;
   help: string;
   tier: 'read' | 'reversible' | 'service' | 'destructive';
@@ -143,17 +143,17 @@ export type CustomAction = {
   argv: readonly string[];
 };
 
-/** One VM: how it is reached, how Docker is called there, and which containers of the cluster it has. */
+/** One VM: its SSH settings, its docker command, and the cluster's containers on it. */
 export type HostConfiguration = {
   name: string;
   ssh: HostSettings;
-  /** The argv that stands for `docker`: `['docker']`, `['sudo', '-n', 'docker']`, `['podman']`. */
+  /** The host's docker command: `['docker']`, `['sudo', '-n', 'docker']` or `['podman']`. */
   docker: string[];
   /** The address at which the other VMs reach this host, if it differs from the SSH address. */
   clusterAddress?: string;
   node?: NodeConfiguration;
   monitor?: MonitorConfiguration;
-  /** Present where `bootstrap.router` puts a router on this host. */
+  /** The router on this host. Set only if `bootstrap.router` puts one here. */
   router?: RouterPorts & {container: string};
   /** The paths of the certificates on this host, if they differ from `bootstrap.certificates`. */
   certificates?: Partial<Certificates>;
@@ -170,13 +170,13 @@ export type NodeConfiguration = {
   port: number;
   /** PGDATA inside the container, for cases in which pgaf cannot find it. */
   pgdata?: string;
-  /** For the bootstrap; 50 and true when not given. */
+  /** The candidate priority and replication quorum that a bootstrap gives the node. The defaults are 50 and true. */
   candidatePriority?: number;
   replicationQuorum?: boolean;
   storage?: Storage;
 };
 
-/** The monitor: its container, the port of its database, and what its container cannot tell (`pg_autoctl show uri` says the rest). */
+/** The monitor's container and port, and the settings that `pg_autoctl show uri` in the container does not reveal. */
 export type MonitorConfiguration = {
   /** The present name of the container. */
   container: string;
@@ -195,10 +195,10 @@ export type MonitorConfiguration = {
 /** libpq's sslmode. */
 type SslMode = 'disable' | 'allow' | 'prefer' | 'require' | 'verify-ca' | 'verify-full';
 
-/** Where a password comes from; never the file itself. `command` is run on this machine, its first line of output is the password. */
+/** The source of a password, which is never in the configuration file. `command` runs locally, and its first output line is the password. */
 type PasswordSource = {environment: string} | {command: string[]};
 
-/** The argv that stands for `docker` on each host, such as `['sudo', '-n', 'docker']`. */
+/** The docker command of each host, such as `['sudo', '-n', 'docker']`. */
 export function dockerByHost({hosts}: Pick<ClusterConfiguration, 'hosts'>): ReadonlyMap<string, readonly string[]> {
   return new Map(hosts.map(host => [host.name, host.docker]));
 }

@@ -3,7 +3,7 @@ import {parseConfiguration} from './parsing/parse-configuration.ts';
 import {readTextFile} from './read-text-file.ts';
 import type {ConfigurationFile} from './schema/configuration-schema.ts';
 
-/** The names that a configuration file has in it, without resolving anything: for completion, which must be quick and may not fail. */
+/** The names in a configuration file, for shell completion. Nothing is resolved, because completion must be quick and must not fail. */
 export async function configuredNames(
   places: ConfigurationPlaces,
   cluster: string | undefined,
@@ -11,7 +11,7 @@ export async function configuredNames(
   const found = await findConfiguration(places);
   const read = found.ok ? await readTextFile(found.value, found.value) : found;
   const parsed = read.ok ? parseConfiguration(read.value, '') : read;
-  // What is wrong with the file is said when the command runs.
+  // Ignore mistakes in the configuration file. They are reported when the command runs.
   const clusters = parsed.ok ? parsed.value.content.clusters : [];
   const meant = cluster === undefined ? clusters : clusters.filter(({name}) => name === cluster);
   const hosts = meant.flatMap(each => each.hosts);
@@ -26,10 +26,10 @@ export async function configuredNames(
 
 type ConfiguredNames = {
   clusters: readonly string[];
-  /** Containers of nodes and their hosts. */
+  /** The names of the nodes' containers and of their hosts. */
   nodes: readonly string[];
   monitors: readonly string[];
   hosts: readonly string[];
-  /** Actions of the team's own. */
+  /** The custom actions of the configuration. */
   actions: ConfigurationFile['clusters'][number]['actions'];
 };

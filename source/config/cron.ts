@@ -2,17 +2,17 @@ import {Cron} from 'croner';
 import {errorText} from '../cluster/problem.ts';
 
 /**
- * Returns the function that gives the first time of a line of cron after a moment. Both are milliseconds since 1970. Without `timeZone` the line is
- * in the time of this machine.
+ * Returns a function that gives the next time of a cron expression after a given time. Both times are milliseconds since 1970. Without `timeZone`, the
+ * expression is in this machine's time zone.
  */
 export function cronTimes(line: string, timeZone: string | undefined): (after: number) => number {
   const cron = new Cron(line, {mode: '5-part', ...(timeZone === undefined ? {} : {timezone: timeZone})});
   return after => cron.nextRun(new Date(after))?.getTime() ?? Number.POSITIVE_INFINITY;
 }
 
-/** What is wrong with a line of cron; undefined if nothing is. */
+/** Describes the mistake in a cron expression; undefined if the expression is valid. */
 export function cronMistake(line: string): string | undefined {
-  // The library would take a text with a colon for a single date.
+  // Refuse a colon, because the cron library would read such a text as a single date.
   if (line.includes(':') || !/^(@[a-z]+|\S+( +\S+){4})$/.test(line)) return 'it needs five fields';
   try {
     return Number.isFinite(cronTimes(line, 'UTC')(0)) ? undefined : 'this day never comes';

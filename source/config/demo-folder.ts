@@ -12,7 +12,7 @@ import {hostname, tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {errorText} from '../cluster/problem.ts';
 
-/** The files by which ssh reaches an embedded cluster, in a folder that only this user may look into. */
+/** The SSH key files for a simulated cluster, in a folder that only this user may read. */
 export type KeyFolder = {
   path: string;
   /** The private key of the user. */
@@ -111,7 +111,7 @@ function namesIn(folder: string): readonly string[] {
   try {
     return readdirSync(folder);
   } catch {
-    // An unreadable folder cannot be written either. `writeKeys` reports that.
+    // Ignore an unreadable folder. It cannot be written either, and `writeKeys` reports that.
     return [];
   }
 }

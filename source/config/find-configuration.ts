@@ -2,7 +2,7 @@ import {access} from 'node:fs/promises';
 import path from 'node:path';
 import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
 
-/** Where the configuration is looked for: `file` is --config. */
+/** The places in which pgaf searches for the configuration. `file` is the value of --config. */
 export type ConfigurationPlaces = {
   file?: string | undefined;
   workingDirectory: string;
@@ -10,7 +10,7 @@ export type ConfigurationPlaces = {
   environment: Readonly<Record<string, string | undefined>>;
 };
 
-/** The configuration file that applies, absolute: --config, `./pgaf.yaml`, `$XDG_CONFIG_HOME/pgaf/config.yaml`. */
+/** Finds the absolute path of the configuration file. The order is --config, `./pgaf.yaml`, `$XDG_CONFIG_HOME/pgaf/config.yaml`. */
 export async function findConfiguration(places: ConfigurationPlaces): Promise<Outcome<string>> {
   const candidates = candidatesOf(places);
   const found = await firstPresent(candidates);
@@ -48,10 +48,10 @@ async function firstPresent(candidates: readonly string[]): Promise<Outcome<stri
   return good(undefined);
 }
 
-/** `$XDG_CONFIG_HOME/pgaf/config.yaml`, by default under ~/.config. */
+/** The path of the user's own configuration: `$XDG_CONFIG_HOME/pgaf/config.yaml`, by default under ~/.config. */
 export function personalConfiguration(places: Pick<ConfigurationPlaces, 'homeDirectory' | 'environment'>): string {
   const configured = places.environment.XDG_CONFIG_HOME;
-  // The XDG specification: a relative path should be ignored.
+  // The XDG specification says to ignore a relative path.
   const base =
     configured !== undefined && path.isAbsolute(configured) ? configured : path.join(places.homeDirectory, '.config');
   return path.join(base, 'pgaf', 'config.yaml');

@@ -7,7 +7,7 @@ export const defaultListen = '127.0.0.1:9532';
 
 export const listenForms = 'off, a port, or an IP address with a port, such as 10.0.0.5:9532 or [::]:9532';
 
-/** Parses `9532`, `10.0.0.5:9532`, `[::]:9532` or `off`. A port alone is on loopback. */
+/** Parses `9532`, `10.0.0.5:9532`, `[::]:9532` or `off`. A port without an address means loopback. */
 export function parseListen(text: string): ListenAddress | undefined {
   if (text === 'off') return text;
   const [, inBrackets, plain, port] = /^(?:\[(.+)\]:|([^:]+):)?(\d{1,5})$/.exec(text) ?? [];

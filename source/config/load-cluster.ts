@@ -3,7 +3,7 @@ import type {ClusterConfiguration} from './configuration.ts';
 import {loadConfiguration, ownPlaces} from './load-configuration.ts';
 import {type Selection, selectCluster} from './select-cluster.ts';
 
-/** The cluster that this process's command line means: finds and reads the configuration (`config` is --config), resolves its hosts, selects. */
+/** Finds and reads the configuration, and returns the cluster that the command line selects, with its hosts resolved. `config` is --config. */
 export async function loadConfiguredCluster(
   flags: Selection & {config?: string | undefined},
 ): Promise<Outcome<ClusterConfiguration>> {

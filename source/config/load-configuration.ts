@@ -26,19 +26,19 @@ import {sshConfigFileReader} from './ssh-config/ssh-config-file.ts';
 import type {SshOptionsReader} from './ssh-config/ssh-options.ts';
 
 /**
- * `homeDirectory` is what HOME says; `accountHome` the home of the account, which is what ssh goes by. `sshConfigFile` stands for ssh's -F,
- * `sshCommand` for the client that is asked (undefined: `ssh`).
+ * `homeDirectory` is the value of HOME. `accountHome` is the account's home directory, which ssh uses. `sshConfigFile` acts like `ssh -F`. `sshCommand`
+ * is the ssh client to run (default: `ssh`).
  */
 export type LoadOptions = ConfigurationPlaces & {
   localUser: string;
   accountHome: string;
   sshConfigFile?: string | undefined;
   sshCommand?: string | undefined;
-  /** Only the hosts of this cluster are resolved: each takes a process. Default: those of all clusters. */
+  /** Resolves only the hosts of the selected cluster, because each host needs an ssh process. By default, all clusters are resolved. */
   selection?: Selection;
 };
 
-/** What `loadConfiguration` needs of this process. */
+/** The options for `loadConfiguration` that come from this process and its environment. */
 export function ownPlaces(file: string | undefined): LoadOptions {
   return {
     file,
@@ -74,9 +74,9 @@ function selected(
   return chosen.ok ? good(clusters.filter(({configuration}) => configuration.name === chosen.value.name)) : chosen;
 }
 
-/** Finds, reads and validates the configuration. No host is resolved yet, which takes a process each. Never throws. */
+/** Finds, reads and validates the configuration. Does not resolve the hosts, because each needs an ssh process. Never throws. */
 export async function openConfiguration(options: LoadOptions): Promise<Outcome<OpenedConfiguration>> {
-  // Takes a few milliseconds of another process: begun first, needed last.
+  // Start the ssh_config reader first, although it is needed last, because it waits a few milliseconds for an ssh process.
   const reader = optionsReader(options);
   const found = await findConfiguration(options);
   if (!found.ok) return found;
@@ -122,20 +122,20 @@ export async function openConfiguration(options: LoadOptions): Promise<Outcome<O
   });
 }
 
-/** What the configuration file says, as far as no ssh_config is needed for it. */
+/** The content of the configuration file, before its hosts are resolved through ssh_config. */
 export type OpenedConfiguration = Omit<Configuration, 'clusters'> & {clusters: readonly OpenedCluster[]};
 
-/** The hosts that are resolved: that of the monitor is enough for a first reading. */
+/** Selects the hosts to resolve. The monitor's host is enough for a first reading of the cluster. */
 type WantedHosts = 'all' | 'monitor';
 
 export type OpenedCluster = {
-  /** Without its hosts. */
+  /** The cluster's configuration without its hosts. */
   configuration: ClusterConfiguration;
-  /** Asks ssh_config, once. */
+  /** Returns the cluster's configuration with its hosts resolved. ssh_config is read only once. */
   withHosts(wanted: WantedHosts): Promise<Outcome<ClusterConfiguration>>;
 };
 
-/** Asks `ssh -G` where OpenSSH's client is there, else reads ssh_config itself. */
+/** Returns a reader of ssh_config. It uses `ssh -G` if OpenSSH's client is installed, and otherwise parses the files itself. */
 export async function optionsReader(options: Omit<LoadOptions, keyof ConfigurationPlaces>): Promise<SshOptionsReader> {
   const {accountHome: homeDirectory, localUser, sshConfigFile, sshCommand} = options;
   const config = {homeDirectory, localUser, ...(sshConfigFile === undefined ? {} : {configFiles: [sshConfigFile]})};
@@ -211,7 +211,7 @@ async function resolveEntry(entry: HostEntry, context: ResolutionContext): Promi
   });
 }
 
-/** Everything else knows one data node a host: each further one stands for a host of its own, reached in the same way. */
+/** The rest of pgaf expects one data node per host. So each further node gets a host entry of its own, with the same SSH settings. */
 function withItsNodes(host: HostConfiguration, [first, ...others]: readonly NodeConfiguration[]): HostConfiguration[] {
   const {name, ssh, docker} = host;
   if (first === undefined) return [host];
@@ -290,7 +290,7 @@ function list(value: string | string[] | undefined): string[] | undefined {
   return typeof value === 'string' ? [value] : value;
 }
 
-/** Relative to where the person stands, when that is shorter. */
+/** The path of a file for messages. It is relative to the working directory if that is shorter. */
 function displayPath(file: string, options: LoadOptions): string {
   const relative = path.relative(options.workingDirectory, file);
   return relative.startsWith('..') ? file : relative;

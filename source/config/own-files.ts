@@ -23,7 +23,7 @@ export function replaceFile(file: string, text: string, mode = 0o600): string | 
   const partial = `${file}.${process.pid}.partial`;
   try {
     mkdirSync(dirname(file), {recursive: true, mode: 0o700});
-    // `wx` follows no link that somebody has put there.
+    // The flag `wx` does not follow a symbolic link that somebody has put at the temporary path.
     writeFileSync(partial, text, {mode, flag: 'wx'});
     renameSync(partial, file);
     return undefined;

@@ -1,11 +1,11 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 
-/** A rate as `pg_basebackup --max-rate` takes it, and in bytes. */
+/** A transfer rate, in the notation of `pg_basebackup --max-rate` and in bytes per second. */
 export type Rate = {text: string; bytesPerSecond: number};
 
 const kilobyte = 1024;
 
-/** `50M` or `800k`: bytes a second, between 32 kB and 1 GB, which are the limits of PostgreSQL. */
+/** Parses a rate such as `50M` or `800k`. PostgreSQL allows between 32 kB and 1 GB per second. */
 export function parseRate(text: string): Outcome<Rate> {
   const [, digits, unit] = /^(\d{1,7})([kM])$/.exec(text) ?? [];
   const bytesPerSecond = Number(digits) * (unit === 'M' ? kilobyte ** 2 : kilobyte);

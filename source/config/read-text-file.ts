@@ -3,7 +3,7 @@ import {stat} from 'node:fs/promises';
 import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
 import {decodeText} from '../text/decode-text.ts';
 
-/** A configuration of 300 hosts has 60 kB. */
+/** The size limit for a text file. A configuration with 300 hosts has only 60 kB. */
 const mostBytes = 1024 * 1024;
 
 /** Reads a text file that a person has written. `shown` is its name in messages. */

@@ -3,10 +3,10 @@ import {resolve} from 'node:path';
 import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
 import type {ReceiverEntry} from './schema/notify-schema.ts';
 
-/** Where a secret is. A file has an absolute path. */
+/** The place of a secret: an environment variable, or a file with an absolute path. */
 export type Secret = {environment: string} | {file: string};
 
-/** An address that is no secret, or the place of one that is. */
+/** An address in plain text, or the place from which a secret address is read. */
 export type Address = string | Secret;
 
 /** Where `pgaf serve` sends its messages. */
@@ -56,7 +56,7 @@ export function secretsOf(receiver: Receiver): readonly Secret[] {
   return all.filter(each => typeof each === 'object');
 }
 
-/** Names an address without its secret. Of an address in the file it shows only the origin, because a path is often a key. */
+/** Names an address without revealing a secret. For a plain address it shows only the origin, because the path is often a key. */
 export function placeName(address: Address): string {
   if (typeof address === 'string') return new URL(address).origin;
   return 'file' in address ? `the file ${address.file}` : `the variable ${address.environment}`;
@@ -67,7 +67,7 @@ export async function readSecret(secret: Secret, variables: Variables): Promise<
   try {
     const value = ('file' in secret ? await readFile(secret.file, 'utf8') : variables[secret.environment])?.trim();
     if (!value) return bad('configuration', `${placeName(secret)} is ${'file' in secret ? 'empty' : 'not set'}`);
-    // Such a value would break the header of a request.
+    // A secret with spaces, control characters or non-ASCII characters would break the header of an HTTP request.
     if (/[^\x21-\x7e]/.test(value))
       return bad('configuration', `${placeName(secret)} has more than one word of ASCII in it`);
     return good(value);

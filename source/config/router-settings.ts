@@ -14,7 +14,7 @@ export function routerContainer({name}: {name: string}): string {
   return `${name}_router`;
 }
 
-/** `bootstrap.router` as a person writes it. */
+/** The schema of `bootstrap.router`. */
 export function routerSchema() {
   const port = () => z.int().min(1024).max(65_535);
   return z.strictObject({
@@ -35,7 +35,7 @@ export function routerSchema() {
   });
 }
 
-/** Whether HAProxy can test a client against this address of pg_hba.conf. It cannot look up the name of a client. */
+/** Whether HAProxy can match clients against this pg_hba.conf address. HAProxy cannot look up the host name of a client. */
 export function isRoutable(from: string): boolean {
   const [, address = '', bits = '0'] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(from) ?? [];
   const kind = isIP(address);

@@ -2,7 +2,7 @@ import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {ClusterConfiguration} from './configuration.ts';
 import {closestWord} from './parsing/closest-word.ts';
 
-/** What the command line says: --cluster, --formation, --read-only. */
+/** The command-line options --cluster, --formation and --read-only. */
 export type Selection = {cluster?: string | undefined; formation?: string | undefined; readOnly?: boolean | undefined};
 
 /** A cluster of the file, whether its hosts are resolved or not. */

@@ -3,10 +3,10 @@ import type {HostConnection} from '../ssh/host-connection.ts';
 import {dockerProblem} from './docker-problem.ts';
 
 const deadlineMs = 8000;
-/** The labels that tell the containers of one cluster from those of others. */
+/** The labels that distinguish the containers of different clusters. */
 const owningLabels = ['com.docker.swarm.service.name', 'com.docker.compose.project'];
 
-/** Whether the configuration does not name a container, but says how to find it: `orders_pg1.*` by its name, `NAME=VALUE` by its label. */
+/** Whether a configured container is a name pattern (`orders_pg1.*`) or a label (`NAME=VALUE`) instead of a fixed name. */
 export function isChanging(container: string): boolean {
   return /[*=]/.test(container);
 }

@@ -52,7 +52,7 @@ function parseMemory(total = '', available = '', killed = '0'): MachineMemory | 
   };
 }
 
-/** Without a limit, cgroup 2 says `max`, and cgroup 1 the largest number that it has. */
+/** Parses a container's memory limit. Without a limit, cgroup 2 reports `max`, and cgroup 1 reports its largest number. */
 function parseLimit(line = ''): ContainerMemory | undefined {
   const [limitBytes, peakBytes = Number.NaN, killed = 0] = line.split(' ').map(Number);
   if (limitBytes === undefined || !Number.isSafeInteger(limitBytes) || limitBytes <= 0) return undefined;
@@ -67,7 +67,7 @@ function parseCertificate(output: string): ContainerChecks['certificate'] {
     const expiresAt = Date.parse(validTo);
     return Number.isFinite(expiresAt) ? {expiresAt, isSelfSigned: issuer === subject} : undefined;
   } catch {
-    // The text is no certificate, or it is cut off.
+    // The text is not a certificate, or it is truncated.
     return undefined;
   }
 }

@@ -39,7 +39,7 @@ const deadlineMs = 8000;
 export type DiskWatch = {
   close(): void;
   refresh(): void;
-  /** Takes the free space that the psql session has reported, and reads the disk at once if that has changed much. */
+  /** Receives the free space that the psql session has reported. A large change triggers a disk reading at once. */
   see(space: Space): void;
 };
 
@@ -104,7 +104,7 @@ export function watchDisk(
   };
 }
 
-/** One reading of the disk below a container's PGDATA. */
+/** Reads the usage of the disk that holds a container's PGDATA, once. */
 export async function readDisk(
   host: HostConnection,
   docker: readonly string[],
@@ -132,7 +132,7 @@ export function diskProblem(end: Parameters<typeof dockerProblem>[0], printed: r
   }).problem;
 }
 
-/** Parses the output of `diskScript`; undefined if df said nothing of PGDATA. */
+/** Parses the output of `diskScript`; undefined if df printed no line for PGDATA. */
 export function parseDisk(output: string): DiskReading | undefined {
   const lines = output.split('\n');
   const inodes = lines.flatMap(line => inodesOf(line) ?? []);
@@ -151,7 +151,7 @@ export function parseDisk(output: string): DiskReading | undefined {
   };
 }
 
-/** A line of `df -Pk`: device, kilobytes in all, used and free, percent, mount point. */
+/** Parses a line of `df -Pk`: device, total, used and free kilobytes, percent, mount point. */
 function filesystemOf(line: string): Omit<Filesystem, 'holds'> | undefined {
   if (/^(?:inodes|state|pidfile) /.test(line)) return undefined;
   const match = /^(\S.*?)\s+(\d+)\s+(\d+)\s+(\d+)\s+\d+%\s+(\/.*)$/.exec(line);
@@ -161,7 +161,7 @@ function filesystemOf(line: string): Omit<Filesystem, 'holds'> | undefined {
   return {device, mount, totalBytes: bytes(total), usedBytes: bytes(used), freeBytes: bytes(free)};
 }
 
-/** A line of `df -Pi`: as above, with files instead of kilobytes. Some filesystems have no such limit, and print 0 or `-`. */
+/** Parses a line of `df -Pi`, which counts inodes. Some filesystems have no inode limit, and print 0 or `-`. */
 function inodesOf(line: string): Filesystem['inodes'] {
   const [, total, free] = /^inodes \S.*?\s+(\d+)\s+\d+\s+(\d+)\s+\S+\s+\/.*$/.exec(line) ?? [];
   return total === undefined || total === '0' ? undefined : {total: Number(total), free: Number(free)};

@@ -4,18 +4,18 @@ import type {HostConnection} from '../ssh/host-connection.ts';
 import {parseJson} from '../text/json.ts';
 import {dockerProblem} from './docker-problem.ts';
 
-/** Something that happened to a container. `at` is milliseconds since 1970 by that host's clock. */
+/** A Docker event of a container. `at` is in milliseconds since 1970, by the clock of the container's host. */
 export type ContainerEvent = {
   at: number;
   container: string;
-  /** Docker's word for it: `start`, `die`, `oom`, `pause`, ... */
+  /** Docker's name for the event: `start`, `die`, `oom`, `pause`, ... */
   action: string;
   exitCode?: number;
   /** The number of the signal, for a `kill` event. */
   signal?: string;
 };
 
-/** One line of `docker events --format '{{json .}}'`; undefined: it is no event of a container. Podman has other names for the fields. */
+/** Parses a line of `docker events --format '{{json .}}'`; undefined if it is not a container event. Podman has other names for the fields. */
 export function parseContainerEvent(line: string): ContainerEvent | undefined {
   const event = fieldsOf(parseJson(line));
   const attributes = fieldsOf(fieldsOf(event.Actor).Attributes ?? event.Attributes);
@@ -56,10 +56,10 @@ export function lastEventsOf(container: Container): readonly ContainerEvent[] {
   return [...ended, ...start].sort((one, other) => one.at - other.at);
 }
 
-/** Docker remembers only its last 256 events, and each `docker exec` is three of them. */
+/** The events to read. Docker keeps only its last 256 events, and each `docker exec` causes three. */
 const wanted = ['start', 'die', 'died', 'oom', 'pause', 'unpause', 'destroy', 'remove'];
 
-/** What Docker remembers of the containers of a host, oldest first. */
+/** Reads the container events that Docker on a host still has, oldest first. */
 export async function readContainerEvents(
   host: HostConnection,
   docker: readonly string[],

@@ -29,7 +29,7 @@ export function parseInspection(output: string): Container[] {
   return containers.sort(byName);
 }
 
-/** Created when it is needed: the first object of Intl takes 15 ms. */
+/** The collator is created on first use, because creating the first Intl object takes 15 ms. */
 let names: Intl.Collator | undefined;
 
 export function byName(left: Container, right: Container): number {
@@ -66,7 +66,7 @@ function parseMounts({Mounts: mounts}: Record<string, unknown>): Pick<Container,
   return Array.isArray(mounts) ? {mounts: mounts.flatMap(mount => text(record(mount).Destination) ?? [])} : {};
 }
 
-/** A host port that Docker has chosen itself is known only while the container runs. */
+/** Parses a container's published ports. A host port that Docker has chosen itself is known only while the container runs. */
 function parsePorts({NetworkSettings: network, HostConfig: host}: Record<string, unknown>): Pick<Container, 'ports'> {
   const wanted = Object.entries(record(record(host).PortBindings));
   const present = Object.entries(record(record(network).Ports));
@@ -108,14 +108,14 @@ function parseMaking(value: Record<string, unknown>): Pick<Container, 'restartPo
   };
 }
 
-/** Programs that start another one as another user. */
+/** Programs that run another program as a different user. */
 const userChangers = ['su', 'runuser', 'sudo', 'gosu', 'su-exec', 'setpriv', 'chpst'];
 
 function nameOf(program: string | undefined): string {
   return program?.split('/').at(-1) ?? '';
 }
 
-/** PGDATA as pg_autoctl got it, also within a command for `sh -c` or `su -c`. */
+/** Finds the PGDATA that a command passes to pg_autoctl, also inside a command for `sh -c` or `su -c`. */
 function dataDirectoryIn(words: readonly string[]): string | undefined {
   const line = words.join(' ');
   const [, options = ''] = /\bpg_autoctl\b(.*)$/s.exec(line) ?? [];
@@ -164,7 +164,7 @@ function isAutoctl(word: string): boolean {
 
 const states = ['created', 'running', 'paused', 'restarting', 'removing', 'exited', 'dead'] as const;
 
-/** podman has a few more words for the same seven states. */
+/** Maps podman's additional state names to Docker's seven container states. */
 const podmanStates: Record<string, Container['state']> = {
   configured: 'created',
   initialized: 'created',
@@ -181,7 +181,7 @@ function parseHealth(status: string | undefined): Container['health'] {
   return (['starting', 'healthy', 'unhealthy'] as const).find(known => known === status);
 }
 
-/** Milliseconds since 1970; the zero time of Go (year 1) means "never". */
+/** Parses a time of Docker into milliseconds since 1970. Go's zero time (year 1) means "never". */
 function time(value: unknown): number | undefined {
   const parsed = Date.parse(text(value) ?? '');
   return Number.isFinite(parsed) && parsed > 0 ? parsed : undefined;

@@ -33,7 +33,7 @@ export function asOwner(
   };
 }
 
-/** Asks the container itself whom PGDATA belongs to. `pgdata`: what the configuration says. */
+/** Runs a script in a container to find the owner of PGDATA. `pgdata` is the configured path, if any. */
 export async function containerOwner(
   host: HostConnection,
   docker: readonly string[],

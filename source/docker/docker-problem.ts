@@ -73,7 +73,7 @@ export function dockerProblem(failure: DockerFailure): Problem {
       how === 'paused' ? `${name} unpause ${container}` : `check its log, then: ${name} start ${container}`,
     );
   }
-  // The remote shell names what it did not find: sudo, or docker itself.
+  // The remote shell's error names the missing command, which is either sudo or docker.
   const missing = /(?:^|[\s:])(\S+): (?:command )?not found/m.exec(stderr)?.[1] ?? program;
   const isMissing = exitCode === 127 || (exitCode === 1 && /^sudo: .*command not found/m.test(stderr));
   if (isMissing && !/oci runtime/i.test(stderr)) {
@@ -94,7 +94,7 @@ export function dockerProblem(failure: DockerFailure): Problem {
   );
 }
 
-/** The docker daemon took the command and did not answer before the deadline. */
+/** The problem for a Docker daemon that accepted a command and did not answer before the deadline. */
 export function dockerSilent(host: string, docker: readonly string[]): Problem {
   return {
     kind: 'docker-down',

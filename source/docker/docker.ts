@@ -36,7 +36,7 @@ export function dockerExec(
 /** A detach sequence that nobody types. Docker holds back its first key, and the default (ctrl-p, ctrl-q) has keys that shells need. */
 const detachKeys = 'ctrl-@,ctrl-^,ctrl-@,ctrl-^,ctrl-@,ctrl-^,ctrl-@';
 
-/** A command line has room for 128 kB, and an id takes 65 bytes. */
+/** The most containers in one `docker inspect`. A command line has room for 128 kB, and an id takes 65 bytes. */
 const inspectedAtOnce = 500;
 
 /** Every container of a host, stopped ones too, sorted by name. */
@@ -66,7 +66,7 @@ async function inspectContainers(
 ): Promise<Outcome<Container[]>> {
   const inspect = (format: readonly string[]) => runDocker(host, docker, ['inspect', ...format, ...ids], options);
   let inspection = await inspect(['--format', inspectionFormat]);
-  // An old podman has another name for one field of the format. The output without a format has everything.
+  // An old podman rejects one field name of the format. Retry without a format, which prints all fields.
   if (inspection.ok && /can't evaluate field|template/i.test(inspection.value.stderr)) inspection = await inspect([]);
   if (!inspection.ok) return inspection;
   const {exitCode, stderr, stdout} = inspection.value;
@@ -91,7 +91,7 @@ export async function containerRuns(
   return good(stdout.trim() === 'true');
 }
 
-/** The events after which the list of containers is read again; `died` and `remove` are podman's words. */
+/** The events after which the list of containers is read again. `died` and `remove` are podman's names. */
 const eventNames = [
   'create',
   'start',

@@ -1,16 +1,16 @@
 import {freePart} from '../cluster/readings/disk-trend.ts';
 import type {DiskReading, Filesystem} from '../cluster/snapshot.ts';
 
-/** The first word of the lines that say how much room there is. */
+/** The first word of each output line that reports free disk space. */
 const spaceMark = 'pgaf_space';
 
 /**
- * Prints the room below PGDATA (`data`) and below its WAL. It asks the filesystems themselves, reads no file and starts one small program, so that
- * it can be run every few seconds.
+ * Prints the free space of the filesystems with PGDATA (`data`) and its WAL. The command reads no file and starts only `stat`, so that it can run every
+ * few seconds.
  */
 export const spaceLine = `stat -f -c '${spaceMark} %S %b %f %a %n' "$data" "$data/pg_wal/" 2>/dev/null; :`;
 
-/** How much room a filesystem of PostgreSQL has at this moment. */
+/** The present size and free space of a filesystem that PostgreSQL uses. */
 export type Space = Pick<Filesystem, 'holds' | 'totalBytes' | 'usedBytes' | 'freeBytes'>;
 
 /** Parses a line about free space; undefined for any other line. */

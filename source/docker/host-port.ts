@@ -44,7 +44,7 @@ function portsOf(bindings: unknown): readonly number[] {
   return bindings.map((each: unknown) => Number(parsedRecord(each)?.HostPort)).filter(port => port > 0);
 }
 
-/** Go prints null for a map that has nothing in it. */
+/** Parses a JSON object from `docker inspect`. Go prints null for an empty map. */
 function parseObject(text: string): Record<string, unknown> | undefined {
   try {
     return text === 'null' ? {} : parsedRecord(JSON.parse(text));

@@ -23,7 +23,7 @@ export function identityOutside(docker: readonly string[], container: string, da
   return ['sh', '-c', outsideIdentityScript, 'pgaf', container, dataDirectory, ...docker];
 }
 
-/** Where the published image has PGDATA. */
+/** The path of PGDATA in the published pg_auto_failover image. */
 const usualDataDirectory = '/var/lib/postgres/pgaf';
 const deadlineMs = 8000;
 /** The delays between retries. A node that has just registered writes its new id within a moment. */

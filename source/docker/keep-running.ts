@@ -3,43 +3,42 @@ import {current} from '../cluster/sample.ts';
 import {type AdapterClock, backOffMs} from '../scheduling/back-off.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
 
-/** Why a long-lived process is gone: it ended, or could not be started (`problem`). */
+/** The last exit of a long-lived process. `problem` is set if the process could not be started. */
 export type LastExit = {
   exitCode: number | null;
   problem: Problem | undefined;
-  /** The last few kilobytes of its standard error, when it was not read by `stderr`. */
+  /** The last few kilobytes of the process's standard error, unless the `stderr` option has read it. */
   stderr: string;
-  /** This machine's milliseconds between start and end; 0 when it never started. */
+  /** How long the process ran, in milliseconds by this machine's clock; 0 if it never started. */
   livedMs: number;
 };
 
 type KeepRunningOptions = {
   host: HostConnection;
   clock: AdapterClock;
-  /** The command line of the next start; may look things up first. */
+  /** Returns the command line for the next start. It may run lookups first. */
   argv: () => Promise<Outcome<readonly string[]>>;
-  /** How long a start may take. */
+  /** The deadline for starting the process. */
   deadlineMs: number;
   stdin?: boolean;
-  /** The process writes its output in large pieces. */
+  /** Whether the process writes its output in large chunks. */
   inBulk?: boolean;
   maxBackOffMs?: number;
-  /** A process that lived shorter than this counts as one more failure in a row. */
+  /** A process that exits sooner than this counts as another consecutive failure. */
   settledAfterMs: number;
   /** Called at every start. The callback must read the standard output. No output arrives after `ended`. */
   started: (process: RemoteProcess) => void;
   ended: (end: LastExit) => void;
-  /** Reads the standard error instead of keeping its tail. */
+  /** Receives the process's standard error. Without this callback, only the end of that output is kept. */
   stderr?: (chunk: Buffer) => void;
 };
 
 export type KeptProcess = {
   close(): void;
-  /** Start at once when it is waiting for its next attempt. */
+  /** Starts the process at once if it is waiting for its next attempt. */
   retryNow(): void;
   /** Ends the present process; the next one starts after the back-off. */
   restart(): void;
-  /** Whether a process runs at this moment. */
   running(): boolean;
 };
 
@@ -129,5 +128,5 @@ function neverStarted(problem: Problem | undefined): LastExit {
   return {exitCode: null, problem, stderr: '', livedMs: 0};
 }
 
-/** An error of one of the two pipes always comes with the end of the process, which is where it is reported. */
+/** Errors of stdout and stderr are ignored. Each comes with the end of the process, which is reported. */
 function ignoreStreamError() {}

@@ -8,7 +8,7 @@ import {dockerExec} from './docker.ts';
 /** The states in the state file of a node's pg_autoctl. They are the node's own view, and can be read without the monitor. */
 export type KeeperState = {currentRole: ReplicationState; assignedRole: ReplicationState};
 
-/** `show state --local` would delete a file that pg_autoctl needs; this only reads. */
+/** This command only reads the state file. `show state --local` would delete a file that pg_autoctl needs. */
 const command = ['pg_autoctl', 'show', 'file', '--state', '--contents', '--json'];
 
 /** Reads the state file in a running container. */

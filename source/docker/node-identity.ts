@@ -1,10 +1,10 @@
 import type {NodeIdentity} from '../cluster/snapshot.ts';
 import {dataScript} from './data-directory.ts';
 
-/** The first word of the line that says which node a container is; nothing else that a shell prints begins like that. */
+/** The first word of the output line that identifies a container's node. No other output of a shell begins with this word. */
 export const identityMark = 'pgaf_identity';
 
-/** Sets `state` to the file in which pg_autoctl keeps its state, where PGDATA is `data`. */
+/** Sets the shell variable `state` to the path of pg_autoctl's state file. The variable `data` must hold PGDATA. */
 export const stateLines = `
 home=$(getent passwd "$(stat -c %u "$data" 2>/dev/null)" 2>/dev/null | cut -d: -f6)
 for base in "\${XDG_DATA_HOME:-}" "\${HOME:-}/.local/share" "$home/.local/share"; do

@@ -10,7 +10,7 @@ export type OwnDocker = {
   save(image: string, signal: AbortSignal): ImageOutput;
 };
 
-/** A process that writes an image to its standard output, wherever it runs. */
+/** A local or remote process that writes an image to its standard output. */
 export type ImageOutput = Pick<Session, 'stdout' | 'stderr' | 'ended' | 'close'>;
 
 const answerMs = 5000;

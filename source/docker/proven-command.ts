@@ -3,14 +3,14 @@ import type {NodeIdentity} from '../cluster/snapshot.ts';
 import {quoteArgv} from '../ssh/quote.ts';
 import {identityMark, parseIdentity} from './node-identity.ts';
 
-/** What has to hold on a host at the moment at which a command changes something there. */
+/** A condition on a container's identity. The host checks it right before it runs a command that changes something. */
 export type Proof = {
-  /** Commands that print which node it is, as `identityScript` does; the next one is tried where one fails. */
+  /** Commands that print which node the container is, as `identityScript` does. If one fails, the next is tried. */
   identify: readonly (readonly string[])[];
   /** The words that the printed identity line must contain, and the words that it must not contain. */
   required: readonly string[];
   forbidden: readonly string[];
-  /** Why the command was not run. */
+  /** Returns the reason why the command was not run. */
   refusal(found: NodeIdentity | undefined): string;
 };
 

@@ -3,12 +3,12 @@ import type {Container} from '../cluster/snapshot.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {isInLoop} from './restart-loop.ts';
 
-/** Reading a log is work for the host, so the log of one container is read again only after this time. */
+/** The minimum time between two reads of the same container's log, because reading a log loads the host. */
 const restMs = 30_000;
 /** The pause between two reads of a log that has not named a reason yet. pg_autoctl tries for some seconds before it gives up. */
 const soonMs = 5000;
 const deadlineMs = 3000;
-/** pg_autoctl tries five times before it ends, and names the reason each time. */
+/** The number of log lines to read. pg_autoctl tries five times before it exits, and logs the reason each time. */
 const lines = '100';
 
 /** Adds the reason from the log to each container whose pg_autoctl has failed or keeps failing. Caches what it has read. */
@@ -16,15 +16,15 @@ type ReasonSearch = (containers: readonly Container[], signal: AbortSignal) => P
 
 type Reason = {
   at: number;
-  /** When the container exited. Its log need not be read again while this time stays the same. */
+  /** The time at which the container exited. Its log need not be read again while this time stays the same. */
   finishedAt: number | undefined;
   stalePidfile: string | undefined;
   lastWords: readonly string[];
 };
 
 /**
- * Finds out from its log why a container ends. pgaf does that for containers that keep restarting or have exited with an error, and only where
- * pg_autoctl may run.
+ * Reads from a container's log why the container exits. This applies to containers that keep restarting or have exited with an error, and only to those
+ * that may run pg_autoctl.
  */
 export function searchReasons(
   host: Pick<HostConnection, 'run'>,

@@ -26,7 +26,7 @@ export function parseRouterStatus(line: string): Outcome<RouterReading> | undefi
   });
 }
 
-/** Asks a running router once a second where it sends. */
+/** Asks a running router once a second to which nodes it sends its clients. */
 export function watchRouter(
   {host, docker, container}: {host: HostConnection; docker: readonly string[]; container: string},
   clock: AdapterClock,

@@ -2,7 +2,7 @@ import type {Container} from '../cluster/snapshot.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {type ContainerOwner, containerOwner} from './container-owner.ts';
 
-/** A container of the configuration, and its PGDATA where the configuration has it. */
+/** A configured container, and its PGDATA if that is configured too. */
 type OwnContainer = {container: string; pgdata?: string};
 
 /** Adds PGDATA to each configured container, and the user that should run psql and pg_autoctl in it. Caches what it has found. */
@@ -11,8 +11,8 @@ type OwnerSearch = (containers: readonly Container[]) => Promise<readonly Contai
 const deadlineMs = 3000;
 
 /**
- * `docker inspect` usually gives the user and PGDATA. A container is asked once itself in three cases: it starts as root, which PostgreSQL never runs
- * as; a script starts pg_autoctl, perhaps as another user; or neither its environment nor its command has PGDATA.
+ * `docker inspect` usually gives the user and PGDATA. In three cases pgaf asks inside the container, once: the container starts as root, which
+ * PostgreSQL never runs as; a script starts pg_autoctl, perhaps as another user; or neither the environment nor the command has PGDATA.
  */
 export function searchOwners(
   host: HostConnection,
@@ -24,7 +24,7 @@ export function searchOwners(
     const isClear = !startsAsRoot(making?.user) && making?.dataDirectory !== undefined && making.command !== 'other';
     if (state !== 'running' || isClear || known.has(id)) return;
     const found = await containerOwner(host, docker, name, {deadlineMs, pgdata});
-    // While a node is created, PGDATA belongs to nobody yet.
+    // While a node is being created, the owner of PGDATA is not known yet, so that answer is not cached.
     if (found.ok && (found.value.user !== undefined || !startsAsRoot(making?.user))) known.set(id, found.value);
   };
   return containers =>

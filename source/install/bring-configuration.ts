@@ -56,7 +56,7 @@ const bringScript = [
   'mv "$file.new" "$file"; echo "written $file"',
 ].join('\n');
 
-/** Writes the configuration on a host, unless somebody has written or changed one there. */
+/** Writes the configuration on a host, unless the host has a configuration that somebody has written or edited. */
 export async function bringConfiguration(
   host: HostConnection,
   text: string,

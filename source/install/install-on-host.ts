@@ -6,14 +6,14 @@ import type {HostConnection} from '../ssh/host-connection.ts';
 
 /** Facts about a host that are read before anything is copied. */
 export type InstallTarget = {
-  /** As `uname -s` and `uname -m` print them: Linux, x86_64. */
+  /** The host's system and processor, as `uname -s` and `uname -m` print them: Linux, x86_64. */
   system: string;
   machine: string;
   /** The installation prefix: /usr/local for root, otherwise ~/.local. */
   prefix: string;
   /** The free space under `prefix`, in kibibytes. */
   freeKilobytes: number;
-  /** The name and the version of what `install-on` has installed there before. */
+  /** The name and version of an earlier installation by `install-on` on this host. */
   installed: {name: string; version: string} | undefined;
   /** The path of an existing `bin/pgaf` that `install-on` did not create. */
   foreignCommand: string | undefined;
@@ -25,10 +25,10 @@ type Installed = {version: string; command: string; inPath: boolean; otherInPath
 const deadlineMs = 60_000;
 /** The deadline for unpacking the archive. Its 130 MB take a while on a slow disk. */
 const unpackDeadlineMs = 5 * 60_000;
-/** An archive has 50 MB: a copy that takes longer has stopped. */
+/** The deadline for copying the archive. It has 50 MB, so a copy that takes longer is stuck. */
 const copyDeadlineMs = 30 * 60_000;
 
-/** Reads what an installation has to know about a host. Changes nothing. */
+/** Reads the facts about a host that an installation needs. Changes nothing. */
 export async function surveyForInstallation(
   host: HostConnection,
   signal: AbortSignal,

@@ -39,7 +39,7 @@ export async function programArchive({packageFolder, node, name}: ProgramParts):
   return promisify(gzip)(tar(inFolder));
 }
 
-/** The same files as in the npm package. They are sorted, so that the same program gives the same archive. */
+/** Lists the files that the npm package has. They are sorted, so that the same program gives the same archive. */
 async function packageFiles(folder: string): Promise<readonly string[]> {
   const found = ['package.json', 'README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'SECURITY.md', 'LICENSE'];
   for (const part of ['config', 'dist', 'docs']) {

@@ -8,7 +8,7 @@ export type TarFile = {
 
 const blockBytes = 512;
 
-/** A tar archive (ustar) of the files. The same files give the same bytes: nothing in it says when or by whom it was made. */
+/** Builds a tar archive (ustar). The same files give the same bytes, because the archive does not record when or by whom it was built. */
 export function tar(files: readonly TarFile[]): Buffer {
   const blocks = files.flatMap(({path, isProgram, content}) => [
     header(path, isProgram, content.length),
@@ -37,7 +37,7 @@ function header(path: string, isProgram: boolean, size: number): Buffer {
   return block;
 }
 
-/** A long path is written in two parts, cut at a slash. */
+/** Splits a long path at a slash, into the two parts that a tar header has room for. */
 function partsOf(path: string): readonly [folders: string, name: string] {
   if (Buffer.byteLength(path) <= 100) return ['', path];
   for (let at = path.indexOf('/'); at >= 0; at = path.indexOf('/', at + 1)) {

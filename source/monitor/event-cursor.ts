@@ -8,7 +8,7 @@ const settleMs = 1000;
 
 /** The read position in the monitor's event table. It tells which events are new, and from which id the next read continues. */
 export class EventCursor {
-  /** Everything up to here has been read; -1: nothing yet. */
+  /** All events up to this id have been read; -1 before the first read. */
   #settled = -1;
   /** The ids after `#settled` that were already delivered, each with the time of delivery. Ascending, except for late commits. */
   readonly #delivered = new Map<number, number>();

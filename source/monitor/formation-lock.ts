@@ -5,13 +5,13 @@ import {connectMonitor} from './connection/connect.ts';
 import type {MonitorOptions} from './connection/own-host.ts';
 import {monitorStatements} from './statements.ts';
 
-/** The lock of a formation: ours until `release` or until its connection is lost, somebody else's, or the monitor could not be asked. */
+/** The result of locking a formation: pgaf holds the lock until `release` or a lost connection, somebody else holds it, or the monitor did not answer. */
 export type FormationLock =
   | {kind: 'held'; lost: Promise<unknown>; release(): void}
   | {kind: 'taken'; by: string}
   | {kind: 'unknown'};
 
-/** The first key of pgaf's advisory locks; the second is the formation's. Any number that no other program uses. */
+/** The first key of pgaf's advisory locks: an arbitrary number that no other program uses. The second key stands for the formation. */
 const lockClass = 7_061_996;
 const statementTimeoutMs = 2000;
 const namePrefix = 'pgaf ';
@@ -47,7 +47,7 @@ async function tryLock({client}: MonitorConnection, formation: string): Promise<
 
 type Holder = {application_name: string | null; client_address: string | null; seconds: number | null};
 
-/** Who holds the lock of a formation: the name of the operator, and the same with the address and the time. Undefined if the lock is free. */
+/** The holder of a formation's lock: the operator's name, alone and with the address and the time. Undefined if the lock is free. */
 export async function holderOf(
   {client}: MonitorConnection,
   formation: string,

@@ -1,11 +1,11 @@
 import type {FormationLock} from './formation-lock.ts';
 
-/** A lock that is kept until `release`; or somebody else's. `unknown`: the monitor cannot be asked yet, as when an action has to start it. */
+/** A lock that pgaf keeps until `release`, or that somebody else holds. `unknown`: the monitor does not answer yet, as when an action starts it. */
 export type KeptLock = {kind: 'held' | 'unknown'; release(): void} | {kind: 'taken'; by: string};
 
 /**
- * Takes a lock and keeps it until it is released. While the monitor does not answer, or after a lost connection, it takes the lock as soon as the
- * monitor answers again. If somebody else has it by then, it reports that once and keeps trying.
+ * Takes a lock and keeps it until it is released. If the monitor does not answer, or the connection is lost, the lock is taken as soon as the monitor
+ * answers again. If somebody else holds the lock by then, the function reports that once and keeps trying.
  */
 export async function keepLock(
   take: () => Promise<FormationLock>,

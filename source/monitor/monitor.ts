@@ -17,7 +17,7 @@ import {type ParsedReading, parseReading} from './reading.ts';
 import {eventPage} from './reading-query.ts';
 import {monitorStatements} from './statements.ts';
 
-/** What one reading of the monitor brought: the state, and what happened since the last reading. */
+/** The result of one read of the monitor: the cluster's state, and the events since the last read. */
 export type MonitorUpdate = {
   reading: Sample<MonitorReading>;
   /** The events since the last reading, oldest first, without duplicates. */
@@ -31,13 +31,13 @@ export type MonitorUpdate = {
 
 type WatchOptions = MonitorOptions & {
   schedule?: PollSchedule;
-  /** With this option, the holder of the lock is read too: after new events, while there is one, and while the function returns true. */
+  /** With this option, the lock's holder is read too: after new events, while somebody holds the lock, and while the function returns true. */
   wantsHolder?: (() => boolean) | undefined;
 };
 
 export type MonitorWatch = {
   close(): Promise<void>;
-  /** Reads at once; when there is no connection, tries at once. */
+  /** Reads the monitor at once. Without a connection, tries to connect at once. */
   refresh(): void;
 };
 
@@ -63,7 +63,7 @@ export function watchMonitor(
   let sample: Sample<MonitorReading> | undefined;
   let where = `${host.name}:${options.port}`;
   let connection: MonitorConnection | undefined;
-  /** The connection leads to the monitor of this cluster, as far as anybody can tell. */
+  /** Whether the connection is known to lead to this cluster's monitor, as far as that can be checked. */
   let isOurs = false;
   let closed = false;
 
@@ -137,8 +137,8 @@ export function watchMonitor(
           const {reading, events, full} = outcome.value;
           const at = clock.now();
           const {wantsHolder} = options;
-          // A failure here must not lose the events. If the connection is lost, the next read says so.
-          // An unknown holder counts as none, so it cannot hide an incident as a planned action.
+          // A failure to read the lock's holder must not lose the events. If the connection is lost, the next read reports it. An unknown holder counts
+          // as no holder, so that an incident is never mistaken for a planned action.
           if (wantsHolder !== undefined && (events.length > 0 || lockedBy !== undefined || wantsHolder()))
             lockedBy = (await holderOf(session, options.formation).catch(() => undefined))?.name;
           deliver({value: reading, at, source: `monitor ${where}`, tookMs: at - startedAt}, events, lockedBy);
@@ -178,7 +178,7 @@ export function watchMonitor(
     if (!isOurs) return undefined;
     if (!parsed.ok) return parsed;
     const {reading, events, lastEventId} = parsed.value;
-    // Without any event, but with nodes, it is the same monitor: somebody has deleted its old events.
+    // A monitor that has nodes but no events was not replaced: somebody has deleted its old events.
     const isEmptied = lastEventId === 0 && reading.nodes.length > 0;
     if (!isEmptied && cursor.isBehind(lastEventId)) {
       cursor.reset();
@@ -220,7 +220,7 @@ export function watchMonitor(
       closed = true;
       unsubscribe();
       wake.ring();
-      // An attempt to connect is not waited for: it ends with its deadline, or with the host's connection.
+      // Do not wait for a pending connection attempt. It ends at its deadline, or when the host's connection closes.
       if (connection === undefined) return;
       await connection.close();
       await finished;

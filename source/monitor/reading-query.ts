@@ -1,8 +1,8 @@
 /**
- * One reading of the monitor in one statement, so one snapshot and one round trip: $1 formation, $2 the event id to continue from (below 0:
- * the last 200 events). One column `reading`, JSON. Rows are turned into JSON whole, so that columns are found by name and a newer
- * extension's additions do no harm; ages are computed here, by the monitor's clock. It reads tables only: functions of the extension take
- * locks, and one of them can crash the monitor.
+ * Reads the monitor in one statement, which means one snapshot and one round trip. $1 is the formation, and $2 the event id to continue from (below 0:
+ * the last 200 events). The result is one JSON column, `reading`. Whole rows become JSON, so that columns are found by name and new columns of a newer
+ * extension do no harm. Ages are computed by the monitor's clock. The query reads only tables, because the extension's functions take locks, and one of
+ * them can crash the monitor.
  */
 export const readingQuery = `
 select json_build_object(

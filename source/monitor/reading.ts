@@ -12,7 +12,7 @@ import {
 import {type JsonObject, number, record} from '../text/json.ts';
 import {eventDescription} from './event-description.ts';
 
-/** What the reading query returned: the state, and the next events, oldest first. */
+/** The parsed result of `readingQuery`: the cluster's state, and the next events, oldest first. */
 export type ParsedReading = {
   reading: MonitorReading;
   events: readonly ClusterEvent[];
@@ -20,7 +20,7 @@ export type ParsedReading = {
   lastEventId: number;
 };
 
-/** Parses the JSON of `readingQuery`. A formation that does not exist is a problem that names those that do. */
+/** Parses the JSON of `readingQuery`. If the formation does not exist, returns a problem that lists the existing formations. */
 export function parseReading(json: unknown, formation: string): Outcome<ParsedReading> {
   const row = record(json);
   const version = text(row.version);
@@ -157,7 +157,7 @@ const units: Record<string, number> = {
   GB: 1024 ** 3,
 };
 
-/** A setting as SHOW prints it, in milliseconds or bytes: `20s`, `1min`, `16MB`, `5000`. */
+/** Parses a setting as SHOW prints it (`20s`, `1min`, `16MB`, `5000`) into milliseconds or bytes. */
 export function parseSetting(value: string | undefined): number | undefined {
   const match = /^(-?\d+(?:\.\d+)?)\s*([a-zA-Z]*)$/.exec(value ?? '');
   const unit = units[match?.[2] ?? '?'];

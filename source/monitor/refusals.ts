@@ -9,7 +9,7 @@ import {monitorStatements} from './statements.ts';
 
 const restMs = 60_000;
 const deadlineMs = 8000;
-/** The most nodes that pgaf examines. If the monitor cannot connect to more, they have a common cause. */
+/** The most nodes that pgaf examines. If the monitor cannot connect to more nodes than this, the failures have a common cause. */
 const mostNodes = 3;
 
 /**

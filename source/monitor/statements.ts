@@ -1,6 +1,9 @@
 import {readingQuery} from './reading-query.ts';
 
-/** Who holds a lock of two keys (pg_locks: objsubid 2; the second key is unsigned there). Another role's address and times are not shown. */
+/**
+ * Finds the holder of an advisory lock with two keys (objsubid 2 in pg_locks, where the second key is unsigned). PostgreSQL hides the address and times
+ * of another role's session.
+ */
 export const lockHolderQuery = `
   select a.application_name, host(a.client_addr) as client_address,
          extract(epoch from clock_timestamp() - a.backend_start)::float8 as seconds
@@ -10,20 +13,20 @@ export const lockHolderQuery = `
      and l.classid = $1::int::oid and l.objid = (hashtext($2)::int8 & 4294967295)::oid`;
 
 /**
- * Every statement that pgaf sends to the monitor's database, or from its container, on its own. They read tables and views, and call functions of PostgreSQL only:
- * those of the extension pgautofailover take locks of the formation, and one of them can crash the server.
+ * All statements that pgaf sends on its own to the monitor's database, or from the monitor's container. They read tables and views, and call only
+ * PostgreSQL's own functions. The functions of the extension pgautofailover lock the formation, and one of them can crash the server.
  */
 export const monitorStatements = {
   /** Subscribes to the monitor's notifications of state changes and log messages. */
   listen: 'listen state; listen log',
-  /** One reading; $1 formation, $2 event id. */
+  /** Reads the state of the formation $1, and its events after the id $2. */
   reading: readingQuery,
-  /** The system identifier of the node with the number $1. */
+  /** Reads the system identifier of the node with the id $1. */
   nodeIdentity: 'select sysidentifier::text as system from pgautofailover.node where nodeid = $1::bigint',
-  /** The lock that keeps other pgafs from acting on a formation; it belongs to the session. $1 and $2 are its keys. */
+  /** Takes the session lock that keeps other pgaf processes from acting on a formation. $1 and $2 are the lock's keys. */
   lock: 'select pg_try_advisory_lock($1::int, hashtext($2)) as locked',
   /** Finds the session that holds the lock of a formation. */
   lockHolder: lockHolderQuery,
-  /** What the monitor's health check asks a node; sent to PostgreSQL of that node. */
+  /** The statement that pgaf sends to a node's PostgreSQL to imitate the monitor's health check. */
   healthCheck: 'select 1',
 } as const;

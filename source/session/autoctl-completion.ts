@@ -1,4 +1,4 @@
-/** What can follow the words of a pg_autoctl command line: subcommands, then options that were not given yet, then values that are known. */
+/** The words that can follow in a pg_autoctl command line: subcommands, then options that were not given yet, then known values. */
 export function autoctlCandidates(before: readonly string[], nodes: readonly string[]): readonly string[] {
   const previous = before.at(-1) ?? '';
   if (previous === '--name') return nodes;
@@ -110,7 +110,7 @@ const settings = [
   'timeout.postgresql_restart_failure_max_retries',
 ];
 
-/** Values that a command takes and that are known. */
+/** The known argument values of pg_autoctl commands, for completion. */
 const values: Readonly<Record<string, readonly string[]>> = {
   'set node replication-quorum': ['true', 'false'],
   'config get': settings,

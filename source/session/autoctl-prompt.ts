@@ -8,11 +8,10 @@ import {EscapeRecogniser} from './escape.ts';
 import type {HandedOver} from './hand-over.ts';
 
 type AutoctlPrompt = {
-  /** Shown before each line. */
   prompt: string;
-  /** Completes --name. */
+  /** The node names that complete the option --name. */
   nodes: readonly string[];
-  /** Earlier lines, newest last; what is typed is added. */
+  /** The earlier command lines, newest last. Each typed line is appended. */
   history: string[];
   /** Runs pg_autoctl with these words on the terminal. */
   run(words: readonly string[]): Promise<Outcome<HandedOver>>;
@@ -54,7 +53,7 @@ function told(message: string, remedy: string | undefined): string {
   return `${[message, ...(remedy === undefined ? [] : [`  ${remedy}`])].join('\r\n')}\r\n`;
 }
 
-/** The lines that a person types, edited by node:readline: history, completion and keys are those of every Node prompt. */
+/** Reads the lines that the user types with node:readline, which provides the history, the completion and the editing keys. */
 class Lines {
   readonly #lent: LentTerminal;
   readonly #keys = new PassThrough();
@@ -111,7 +110,7 @@ class Lines {
     this.#reader.on('SIGTSTP', () => undefined);
   }
 
-  /** The next line; undefined when there is none any more. */
+  /** Resolves with the next line, or with undefined at the end of the input. */
   async next(): Promise<string | undefined> {
     for (;;) {
       const line = this.#typed.shift();

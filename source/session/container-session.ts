@@ -3,16 +3,16 @@ import {dockerExec} from '../docker/docker.ts';
 import {findServingServer} from '../postgres/serving-server.ts';
 import {endRemains, markVariable} from './end-remains.ts';
 
-/** A container of the cluster that a session goes into. */
+/** A container of the cluster in which a session runs. */
 export type SessionContainer = {
   container: string;
   host: string;
-  /** The argv that stands for `docker` on that host. */
+  /** The docker command of the container's host. */
   docker: readonly string[];
   role: 'node' | 'monitor';
   /** The port of the container's PostgreSQL. */
   port: number;
-  /** PGDATA, where the configuration has it. */
+  /** The container's PGDATA, if it is configured. */
   pgdata?: string | undefined;
   /** The monitor's database. Not set for a node, whose own configuration names the database of its formation. */
   database?: string;
@@ -28,13 +28,13 @@ export type SessionProgram =
 type SessionSurroundings = {
   /** The value of TERM for the session; undefined without a terminal. */
   terminal: string | undefined;
-  /** PGDATA's owner, for those programs that have to run as it. */
+  /** The owner of PGDATA, for programs that have to run as that user. */
   owner: ContainerOwner | undefined;
   /** A unique id of this session. */
   mark: string;
 };
 
-/** The argv of a session on the container's host, and the argv that ends what is left in the container when the session is lost. */
+/** The argv that starts a session on the container's host, and the argv that ends the session's remaining processes after a lost connection. */
 export function sessionArgv(
   place: SessionContainer,
   program: SessionProgram,
@@ -55,7 +55,7 @@ export function sessionArgv(
   return {argv, afterLoss: dockerExec(place.docker, place.container, endRemains(mark), user)};
 }
 
-/** psql and pg_autoctl work only as the owner of PGDATA; a shell and anything else run as they would by hand. */
+/** Whether a program runs as the owner of PGDATA. psql and pg_autoctl must. Other programs run as they would with a plain `docker exec`. */
 export function runsAsOwner(program: SessionProgram): boolean {
   return program.kind === 'psql' || program.kind === 'autoctl';
 }

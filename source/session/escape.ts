@@ -1,4 +1,4 @@
-/** Typed at the beginning of a line, as in ssh, these two keys leave a session whose other side does not answer any more. */
+/** The keys that leave a session that no longer answers. As in ssh, they are typed at the beginning of a line. */
 export const escapeKeys = 'enter ~ .';
 
 /** The result of scanning input: the bytes to send to the session, and whether the user has typed the escape. */
@@ -52,7 +52,7 @@ export class EscapeRecogniser {
   }
 }
 
-/** More bytes than this at once are a paste. Typed keys come one by one, or a few together over a slow line. */
+/** More bytes than this in one chunk count as pasted. Typed keys arrive one by one, or a few together over a slow connection. */
 const mostTyped = 8;
 const tilde = 0x7e;
 const dot = 0x2e;

@@ -5,7 +5,7 @@ import type {HostConfiguration} from '../config/configuration.ts';
 import {closestWord} from '../config/parsing/closest-word.ts';
 import type {SessionContainer} from './container-session.ts';
 
-/** A node as the monitor calls it, and the configured container that it is. */
+/** A node's name and host on the monitor, and the configured container that runs the node. */
 type KnownNode = {name: string; host: string | null; container: string | null};
 
 /**
@@ -49,7 +49,7 @@ export function findContainer(
   });
 }
 
-/** The hosts whose router a word names: `router`, the name of its container, or one of these with `@HOST`. */
+/** The hosts whose router a word selects. The word is `router` or the name of the router's container, optionally with `@HOST`. */
 export function routersNamed(word: string, hosts: readonly HostConfiguration[]): readonly HostConfiguration[] {
   return hosts.filter(
     ({name, router}) =>
@@ -64,7 +64,7 @@ function describe({container, host, role}: SessionContainer, nodes: readonly Kno
   return what === undefined ? `${container} on ${host}` : `${container} on ${host} (${what})`;
 }
 
-/** The names by which a container can be chosen, those of the nodes first. */
+/** The names by which the user can select a container. The names of the nodes come first. */
 export function containerNames(
   hosts: readonly HostConfiguration[],
   nodes: readonly KnownNode[] = [],
@@ -91,7 +91,7 @@ export function containerNames(
   ];
 }
 
-/** The nodes come before the monitor, so that a host with both means its node. */
+/** Lists the nodes before the monitor, so that the name of a host with both selects its node. */
 function containersOf(hosts: readonly HostConfiguration[]): readonly SessionContainer[] {
   return [
     ...hosts.flatMap(({name: host, docker, node}) =>

@@ -5,7 +5,7 @@ import {EscapeRecogniser} from './escape.ts';
 import type {OpenedSession} from './open-session.ts';
 import {type SessionEnd, sessionEnd} from './session-end.ts';
 
-/** How a session ended. `firstWords`: its first output, where docker says why nothing ran. `inLine`: the output did not end with a newline. */
+/** How a session ended. `firstWords` is its first output, which has Docker's error if nothing ran. `inLine`: the output lacks a final newline. */
 export type HandedOver = SessionEnd & {firstWords: string; inLine: boolean};
 
 /**
@@ -111,7 +111,7 @@ class HeldInput {
 const mostHeld = 1024 * 1024;
 const mostFirstWords = 1024;
 
-/** The result, or undefined when the signal comes first. */
+/** Resolves with the promise's result, or with undefined if the signal aborts first. */
 function untilLeft<T>(result: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
   return new Promise((resolve, reject) => {
     const leave = () => resolve(undefined);

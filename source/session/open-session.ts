@@ -10,7 +10,7 @@ type SessionRequest = {
   connection: HostConnection;
   place: SessionContainer;
   program: SessionProgram;
-  /** Undefined for a session without a terminal, whose standard output and standard error stay separate. */
+  /** The terminal's type and size. Undefined for a session without a terminal, whose standard output and standard error stay separate. */
   terminal: {type: string; size: WindowSize} | undefined;
   /** A unique id of this session, of letters and digits. */
   mark: string;

@@ -78,7 +78,7 @@ const deletion: Harm = {
   instead: 'show file --state --contents --json',
 };
 
-/** The harm of a command that seems to be read-only. */
+/** The harm that a seemingly read-only pg_autoctl command can do; undefined for a harmless command. */
 function harmOf(words: readonly string[]): Harm | undefined {
   if (crashing.some(known => startsWith(words, known))) return crash;
   // pg_autoctl accepts any unambiguous prefix of an option, such as `--l` for `--local`.

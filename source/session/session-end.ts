@@ -2,7 +2,7 @@ import {constants} from 'node:os';
 import type {Problem} from '../cluster/problem.ts';
 import type {ProcessEnd} from '../ssh/host-connection.ts';
 
-/** How a session was left: its program ended, the person left it, or it was lost or never began. */
+/** How a session ended: its program exited, the user left it, or it was lost or never began. */
 export type SessionEnd = {kind: 'exited'; status: number} | {kind: 'left'} | {kind: 'lost'; problem: Problem};
 
 /** Converts the end of a remote process into the end of a session. As in a shell, a signal gives the status 128 plus its number. */

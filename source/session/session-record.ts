@@ -3,7 +3,7 @@ import type {SessionContainer, SessionProgram} from './container-session.ts';
 import {onlyShows} from './reads-only.ts';
 import type {SessionEnd} from './session-end.ts';
 
-/** A session as the audit log records it: when it begins, and with the same id when it ends. */
+/** The audit record of a session. It is written when the session begins, and again with the same id when the session ends. */
 export type SessionRecord = {
   id: string;
   program: SessionProgram;
@@ -13,10 +13,10 @@ export type SessionRecord = {
   ended?: {at: number; end: SessionEnd};
 };
 
-/** Records a session. The session does not depend on it: an operator who needs a shell in an incident gets one. */
+/** Records a session in the audit log. The session starts even if this fails, because an operator needs a shell during an incident. */
 export type RecordSession = (record: SessionRecord) => Outcome<void>;
 
-/** Records that a session has begun; the result records its end. Commands of pg_autoctl that only show something are not recorded. */
+/** Records the start of a session, and returns a function that records its end. Read-only pg_autoctl commands are not recorded. */
 export function sessionBegins(
   begun: Omit<SessionRecord, 'ended'>,
   record: RecordSession,

@@ -13,19 +13,19 @@ import {allowedReadOnly} from './reads-only.ts';
 import type {SessionEnd} from './session-end.ts';
 import {type RecordSession, sessionBegins} from './session-record.ts';
 
-/** A session as a person asks for it. pg_autoctl without words is a prompt for its commands. */
+/** A session that the user has requested. pg_autoctl without arguments opens a prompt for pg_autoctl commands. */
 type TerminalSession = {
   connection: HostConnection;
   place: SessionContainer;
   program: SessionProgram;
   cluster: {name: string; environment?: string | undefined; readOnly: boolean};
-  /** TERM in the container. */
+  /** The value of TERM in the container. */
   type: string;
   /** Returns a new, unique session id. */
   newMark(): string;
   /** The node's present state, if it is known. */
   state: string | undefined;
-  /** Names for the completion. */
+  /** The node names that the pg_autoctl prompt completes. */
   nodes: readonly string[];
   /** The history of the pg_autoctl prompt. New lines are appended to this array. */
   history: string[];
@@ -56,7 +56,7 @@ export async function sessionOnTerminal(lent: LentTerminal, session: TerminalSes
   return {kind: 'exited', status, firstWords: '', inLine: true};
 }
 
-/** `pg_node1 on vm1, PROD orders, primary, psql, read-only; enter ~ . leaves` */
+/** The line that is printed before a session: `pg_node1 on vm1, PROD orders, primary, psql, read-only; enter ~ . leaves`. */
 function whereLine({place, program, cluster, state}: TerminalSession): string {
   const word = environmentWord(cluster.environment);
   const parts = [
@@ -86,7 +86,7 @@ function may(program: SessionProgram, readOnly: boolean): string {
   return readOnly ? 'read-only' : 'read-write';
 }
 
-/** What an earlier session in the same container has found out. */
+/** The owner of PGDATA, cached from an earlier session in the same container. */
 type Known = {owner: ContainerOwner | undefined};
 
 async function run(

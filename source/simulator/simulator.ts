@@ -1,4 +1,4 @@
-// The entry of the simulator. The rest of pgaf imports no other file of this folder.
+// The entry point of the simulator. The rest of pgaf imports no other file of this folder.
 import {Worker} from 'node:worker_threads';
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
 import {bad, errorText, type Outcome} from '../cluster/problem.ts';

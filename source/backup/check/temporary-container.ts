@@ -18,18 +18,18 @@ export type CheckAdapters = {
 
 /** A script that examines the unpacked backup in `copyFolder`. It exits with `faultStatus` if the backup is damaged. */
 type Check = {
-  /** A part of the container's name. */
+  /** The name of the check. It becomes a part of the temporary container's name. */
   name: string;
   script: string;
   /** Turns the output of the script into the problem of a damaged backup. */
   fault(stderr: string): Problem;
-  /** Returns the options of `docker run` and the arguments of the script for a host, or why the host cannot run the check. */
+  /** Returns the options of `docker run` and the script's arguments for a host, or the reason why the host cannot run the check. */
   prepare?(node: BackupNode, host: HostConnection): Promise<Outcome<Preparation>>;
 };
 
 export type Preparation = {options: readonly string[]; argv: readonly string[]};
 
-/** `not run` says nothing about the backup: no host has room for it, none can be asked, or the check was interrupted. */
+/** The result of a check. `not run` does not mean damage: no host had room, no host answered, or the check was interrupted. */
 export type CheckEnd =
   | {kind: 'sound'; host: string; stderr: string}
   | {kind: 'damaged'; problem: Problem}
@@ -39,7 +39,7 @@ export const copyFolder = '/tmp/backup';
 export const faultStatus = 10;
 
 const shortDeadlineMs = 30_000;
-/** This part of a disk stays free, for the WAL of the databases on it. */
+/** The fraction of a host's disk that must stay free, for the WAL of the databases on that disk. */
 const freePart = 0.1;
 
 /**
@@ -94,7 +94,7 @@ export async function checkInContainer(
     const remove = [...docker, 'rm', '--force', '--volumes', name];
     const received = await sendBackup(folder, description, {host, argv, afterLoss: remove}, adapters);
     if (!received.ok) {
-      // The container outlives its `docker run`. If this does not reach the host, `afterLoss` does the same.
+      // Remove the container, because it outlives its `docker run`. If the host is unreachable now, `afterLoss` removes the container.
       await host.run(remove, {deadlineMs: removeDeadlineMs});
       return {kind: received.isDamaged ? 'damaged' : 'not run', problem: received.problem};
     }
@@ -108,7 +108,7 @@ export async function checkInContainer(
 
 const removeDeadlineMs = 5000;
 
-/** The image of a node's container, when its host has room to unpack a backup. */
+/** Returns the image of a node's container, if the node's host has room to unpack a backup. */
 async function imageWithRoom(
   host: HostConnection,
   docker: readonly string[],

@@ -19,8 +19,8 @@ const megabyte = 1024 ** 2;
 const [leastMemory, mostMemory] = [256 * megabyte, 1024 * megabyte];
 
 /**
- * These replace all settings of the backup. So the copy archives nothing, follows no primary, and starts no job or subscription. Without fsync it
- * does not slow down the commits of the node on the same disk. The sizes of the WAL allow the largest WAL files.
+ * These settings replace all settings of the backup, so that the copy archives nothing, follows no primary, and starts no job or subscription. Without
+ * fsync, the copy does not slow down the commits of the node on the same disk. The WAL limits fit the largest WAL segment size.
  */
 const settings = [
   "listen_addresses = ''",
@@ -40,8 +40,8 @@ const settings = [
 ];
 
 /**
- * Checks the unpacked backup, replays its WAL, and asks every database. Arguments: the major version of PostgreSQL, the system identifier, and the
- * role. Only a fault of the backup gives `faultStatus`: a lack of memory or disk space does not.
+ * Checks the unpacked backup, replays its WAL, and queries every database. Arguments: the major version of PostgreSQL, the system identifier, and the
+ * role. The script exits with `faultStatus` only if the backup is damaged, not if memory or disk space runs out.
  */
 export const trialScript = `
 export LC_ALL=C PGHOST=/tmp PGPORT=5432 PGUSER=$3 PGDATABASE=postgres PGDATA=${copyFolder}
@@ -87,8 +87,8 @@ psql -XAt0 -c 'select datname from pg_database where datallowconn and not datist
 awk '{ tables += $1 } END { print "answered", NR, tables }' /tmp/tables >&2`.trim();
 
 /**
- * Starts PostgreSQL on a copy of a backup in a temporary container without a network, and asks it. A problem means that the trial could not be
- * completed, which says nothing about the backup.
+ * Starts PostgreSQL on a copy of a backup in a temporary container without a network, and queries it. A problem means that the trial could not be
+ * completed, not that the backup is damaged.
  */
 export async function tryBackup(
   {folder, description}: StoredBackup,
@@ -109,7 +109,7 @@ export async function tryBackup(
     beganAt = adapters.now();
     return good({
       options: [
-        // When the host lacks memory or processor time, the node comes first.
+        // If the host runs short of memory or CPU time, the real node has priority over the trial.
         ...['--memory', String(memory.value), '--oom-score-adj', '1000', '--cpu-shares', '64'],
         ...['--no-healthcheck', '--cap-drop', 'ALL', ...(user === undefined ? [] : ['--user', user])],
       ],

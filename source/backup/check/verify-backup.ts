@@ -3,7 +3,7 @@ import type {BackupNode} from '../choose-source.ts';
 import type {BackupDescription} from '../description.ts';
 import {type CheckAdapters, checkInContainer, copyFolder, faultStatus} from './temporary-container.ts';
 
-/** `sound`: pg_verifybackup found no fault. `not run`: no host has room for the unpacked files, or none can be asked. */
+/** `sound` means that pg_verifybackup found no fault. `not run` means that no host has room for the unpacked files, or no host answers. */
 export type Verification = {kind: 'sound'; host: string} | {kind: 'damaged' | 'not run'; problem: Problem};
 
 /** pg_verifybackup exits with 1 for a damaged backup. Any other failure means that the program is missing or was killed. */

@@ -11,9 +11,9 @@ import {trialFile} from '../trial.ts';
 type Machine = {writer: Writer; runs(process: number): boolean; now(): number};
 
 /**
- * The backups that are no longer needed now that `taken` is stored. `backups` has the newest first. Only backups that the schedule took of the same
- * cluster count, and only while their folders have their first names. A backup is outdated when `keep` newer ones are checked. The newest one that
- * has passed a trial always stays.
+ * The backups that are no longer needed now that `taken` is stored. `backups` has the newest first. Only scheduled backups of the same cluster count,
+ * and only if their folders were not renamed. A backup is outdated when `keep` newer ones are checked. The newest backup that has passed a trial always
+ * stays.
  */
 export function outdatedBackups(
   backups: readonly StoredBackup[],
@@ -28,7 +28,7 @@ export function outdatedBackups(
       description.cluster === cluster &&
       description.formation === formation &&
       description.systemIdentifier === systemIdentifier &&
-      // A backup from the future was taken while a clock was wrong. It must not push out the one that was just taken.
+      // A backup with a future date was taken while a clock was wrong. It must not cause the deletion of the backup that was just taken.
       description.startedAt <= startedAt,
   );
   const oldestKept = own.filter(isChecked)[Math.max(1, keep) - 1];
@@ -50,7 +50,7 @@ export async function deleteOld(parent: string, taken: string, keep: number, mac
   return lines;
 }
 
-/** Whether the folder and its files are no links, and the files have their sizes. Any other backup is neither counted nor deleted. */
+/** Whether a backup's folder and files are not symbolic links, and the files have their recorded sizes. Other backups are never counted or deleted. */
 async function isWhole({folder, description}: StoredBackup): Promise<boolean> {
   // A file that cannot be examined counts as missing.
   const look = (path: string) => lstat(path).catch(() => undefined);
@@ -62,8 +62,8 @@ async function isWhole({folder, description}: StoredBackup): Promise<boolean> {
 }
 
 /**
- * Returns the reason if the backup has to stay. The folder is first renamed like an unfinished backup. So nobody can begin to use it, and the next
- * backup removes the rest after an interruption.
+ * Deletes a backup, or returns the reason why it has to stay. The folder is first renamed like an unfinished backup. So nobody can begin to use it, and
+ * the next backup removes the rest after an interruption.
  */
 async function deleteBackup(folder: string, machine: Machine): Promise<string | undefined> {
   const reason = await reasonToStay(folder, machine);
@@ -76,7 +76,7 @@ async function deleteBackup(folder: string, machine: Machine): Promise<string | 
     return lateReason;
   }
   await writeFile(join(renamed, writerFile), `${JSON.stringify(machine.writer)}\n`, {mode: 0o600});
-  // The large files go first, while the folder still names its writer.
+  // Delete the large files first, while the folder still has the file that names the deleting process.
   for (const name of [dataFile, walFile]) await rm(join(renamed, name));
   await rm(renamed, {recursive: true});
   return undefined;

@@ -5,10 +5,10 @@ import type {StoredBackup} from '../stored-backup.ts';
 
 type Topic = 'backup' | 'trial';
 
-/** The first time of a schedule after a moment. Both are milliseconds since 1970. */
+/** Returns the next scheduled time after a given time. Both are milliseconds since 1970. */
 type NextTime = (after: number) => number;
 
-/** `isChanging`: a switchover or failover has interrupted the work, or keeps it from starting. */
+/** The result of a backup or a trial. `isChanging` means that a switchover or failover has interrupted it, or keeps it from starting. */
 export type Attempt<T> = {ok: true; value: T} | {ok: false; problem: Problem; isChanging?: boolean};
 
 export type ScheduleWork = {
@@ -20,7 +20,7 @@ export type ScheduleWork = {
   /** Tries a backup, and records the result beside it, whether it has passed or failed. */
   tryOut(backup: StoredBackup): Promise<Attempt<unknown>>;
   deleteOld(taken: StoredBackup): Promise<void>;
-  /** Gets what is wrong with a topic, or undefined if nothing is. It gets the same again and again. */
+  /** Receives the present problem of a topic, or undefined if there is none. It is called repeatedly with the same value. */
   alarm(topic: Topic, problem: Problem | undefined): void;
   log(line: string): void;
   now(): number;
@@ -31,16 +31,16 @@ export type ScheduleWork = {
 
 const minute = 60_000;
 const never = Number.POSITIVE_INFINITY;
-/** The pauses after failures in a row. They grow, because an attempt may copy the whole database before it fails. */
+/** The pauses after consecutive failures. They grow, because an attempt may copy the whole database before it fails. */
 const pausesMs = [minute / 2, 5 * minute, 30 * minute, 120 * minute, 360 * minute];
 /** A backup that starts later than this counts as missed. */
 const lateMs = 15 * minute;
-/** Work that runs for longer than this, and past the time of the next backup, is reported. */
+/** A backup or trial is reported if it runs for longer than this and past the time of the next backup. */
 const longMs = 60 * minute;
 
 /**
- * Takes and tries backups until the signal is aborted. What is due follows from the stored backups alone. So a time that passed while pgaf did not
- * run is caught up once, a cluster without a backup gets one at once, and the commands of a person count too.
+ * Takes and tries backups until the signal is aborted. Only the stored backups determine what is due. So a time that passed while pgaf did not run is
+ * caught up once, a cluster without a backup gets one at once, and manual backups and trials count too.
  */
 export async function runSchedule(work: ScheduleWork): Promise<void> {
   const {signal, nextBackup = () => never} = work;
@@ -52,7 +52,7 @@ export async function runSchedule(work: ScheduleWork): Promise<void> {
   const attempt = async <T>(topic: Topic, run: () => Promise<Attempt<T>>): Promise<Attempt<T>> => {
     const ended = await reportingDelay(topic, run, work);
     const now = work.now();
-    // The pause after a success ends when the folder shows that success. A folder that cannot be read must not cause one backup after another.
+    // Pause after a success until the backup folder shows it. Otherwise an unreadable folder would cause one backup after another.
     if (ended.ok) pauses[topic] = {failures: 0, until: nextBackup(now)};
     if (ended.ok || signal.aborted) return ended;
     const failures = pauses[topic].failures + 1;
@@ -63,7 +63,7 @@ export async function runSchedule(work: ScheduleWork): Promise<void> {
     const what = topic === 'backup' ? 'the backup failed' : 'the newest backup could not be tried';
     const message = `${what} on ${minuteOf(now).slice(0, 10)}: ${reason}`;
     work.log(`${message}; the next attempt is in ${duration((until - now) / 1000)}`);
-    // A switchover that costs one attempt is no reason to wake somebody.
+    // Raise no alarm if a switchover has made only one attempt fail.
     if (failures > 1 || ended.isChanging !== true)
       work.alarm(topic, {kind, message, remedy: [remedy ?? [], 'pgaf tries again'].flat().join('; ')});
     return ended;
@@ -77,7 +77,7 @@ export async function runSchedule(work: ScheduleWork): Promise<void> {
   while (!signal.aborted) {
     const stored = await work.list();
     const now = work.now();
-    // A backup from the future was taken while a clock was wrong. It must not put off the next one.
+    // A backup with a future date was taken while a clock was wrong. It must not delay the next backup.
     const backups = stored.filter(({description}) => Date.parse(description.startedAt) <= now);
     const [newest] = backups;
     const backupDue = backupDueAt(newest, work.nextBackup);
@@ -100,21 +100,21 @@ export async function runSchedule(work: ScheduleWork): Promise<void> {
       if (newest?.name === fresh) await work.deleteOld(newest);
       fresh = undefined;
     } else {
-      // The folder and the clock can change, and a timer stands still while the machine sleeps.
+      // Sleep for a minute at most: the backup folder and the clock can change, and timers stop while the machine is suspended.
       await work.sleep(Math.min(backupAt, trialAt, now + minute) - now, signal);
     }
   }
 }
 
-/** A time of the schedule that passes during a backup is left out. */
+/** The time at which the next backup is due. A scheduled time that passes during a backup is skipped. */
 function backupDueAt(newest: StoredBackup | undefined, nextBackup: NextTime | undefined): number {
   if (nextBackup === undefined) return never;
   return newest === undefined ? 0 : nextBackup(Date.parse(newest.description.verifiedAt ?? newest.description.endedAt));
 }
 
 /**
- * When the newest backup should be tried. That is at once if it could not be checked, if the last trial has failed, or if the schedule has never
- * tried one. A backup that has failed is not tried again.
+ * The time at which the newest backup should be tried. A trial is due at once if the backup could not be checked, if the last trial has failed, or if
+ * the schedule has never tried a backup. A backup that has failed is not tried again.
  */
 function trialDueAt(backups: readonly StoredBackup[], nextTrial: NextTime | undefined): number {
   const [newest] = backups;
@@ -131,7 +131,7 @@ function failedTrial([newest]: readonly StoredBackup[]): Problem | undefined {
   return {kind: 'command-failed', message, remedy: 'take another one, and try it: `pgaf backup`, `pgaf backup try`'};
 }
 
-/** Runs the work, and reports it if it hangs. It is not ended, because a large backup can rightly take that long. */
+/** Runs a backup or a trial, and reports it if it seems to hang. It is not aborted, because a large backup can really take that long. */
 async function reportingDelay<T>(topic: Topic, run: () => Promise<T>, work: ScheduleWork): Promise<T> {
   const began = work.now();
   const over = new AbortController();

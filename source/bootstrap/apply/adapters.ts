@@ -7,9 +7,9 @@ import type {TransferProgress} from './base-backups.ts';
 /** The outside dependencies for applying a bootstrap plan. */
 export type ApplyAdapters = {
   host(name: string): HostConnection | undefined;
-  /** The argv that stands for docker on a host. */
+  /** The docker command of a host, such as `['sudo', '-n', 'docker']`. */
   docker(host: string): readonly string[];
-  /** What the monitor says now; undefined while it does not answer. */
+  /** The latest reading of the monitor; undefined while the monitor does not answer. */
   monitor(): MonitorReading | undefined;
   /** Calls the listener whenever the monitor's reading may have changed. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void;
@@ -19,7 +19,6 @@ export type ApplyAdapters = {
   note(step: BootstrapStep, state: 'running' | 'succeeded' | 'failed'): void;
   /** A monotonic clock, in milliseconds. */
   now(): number;
-  /** Returns this number of random bytes. */
   random(bytes: number): Buffer;
   /** The Docker of the machine that pgaf runs on. */
   ownDocker: Pick<OwnDocker, 'save'>;

@@ -34,7 +34,7 @@ const nodeDeadlineMs = 3_600_000;
 /** The deadline for the nodes to settle. It counts from the last progress, because a base backup can take any time. */
 const settleDeadlineMs = 300_000;
 
-/** Carries out a plan, one step after the other; stops at the first that fails. A new plan then resumes there. */
+/** Runs the steps of a plan in order, and stops at the first failure. A new plan then resumes at the failed step. */
 export async function applyPlan(
   cluster: DesiredCluster,
   plan: BootstrapPlan,

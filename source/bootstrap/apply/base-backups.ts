@@ -46,7 +46,7 @@ export function parseBaseBackups(
   });
 }
 
-/** The node that others are copied from now; undefined when nobody is being copied. */
+/** The node from which standbys are taking a base backup now; undefined if no base backup runs. */
 export function copiedFrom(reading: MonitorReading | undefined): string | undefined {
   const copying = reading?.nodes.some(
     ({reportedState, assignedState}) =>
@@ -58,7 +58,7 @@ export function copiedFrom(reading: MonitorReading | undefined): string | undefi
   )?.name;
 }
 
-/** `pg_node2 is copied: 120 MB of 340 MB, 24 MB/s`. */
+/** Formats the progress of a transfer, such as `pg_node2 is copied: 120 MB of 340 MB, 24 MB/s`. */
 export function progressWords({what, bytes, totalBytes, bytesPerSecond, waitsForCheckpoint}: TransferProgress): string {
   if (waitsForCheckpoint === true)
     return `the copy of ${what} starts after a checkpoint, which takes at most checkpoint_timeout`;

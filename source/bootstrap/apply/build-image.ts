@@ -6,7 +6,7 @@ import type {BootstrapStep} from '../plan/step.ts';
 import {type ApplyAdapters, resumes} from './adapters.ts';
 
 const startDeadlineMs = 30_000;
-/** apt prints a line for each package: after ten minutes without one, the build is stuck. */
+/** A build that prints nothing for ten minutes is stuck, because apt prints a line for each package. */
 const silenceDeadlineMs = 600_000;
 const sayEveryMs = 3000;
 
@@ -30,7 +30,7 @@ export async function buildImage(
   for (const output of [stdout, stderr])
     createInterface({input: output}).on('line', line => {
       timer.refresh();
-      // Without colors, and without BuildKit's numbers of the step and its seconds.
+      // Remove the colors, and the step number and the seconds that BuildKit puts before each line.
       const plain = stripVTControlCharacters(line)
         .replace(/^#\d+ ([\d.]+ )?/, '')
         .trim();

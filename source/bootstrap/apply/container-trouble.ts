@@ -2,13 +2,13 @@ import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {DesiredContainer} from '../files/desired-cluster.ts';
 import type {ApplyAdapters} from './adapters.ts';
 
-/** Why a container that is waited for may not come up. `isFinal`: waiting does not help. */
+/** A reason why a container may fail to come up. `isFinal` means that further waiting does not help. */
 export type Trouble = {container: string; host: string; words: string; isFinal: boolean};
 
 const deadlineMs = 10_000;
 /** This many restarts are a restart loop. One or two are normal: pg_autoctl exits when a new monitor restarts. */
 const restartsOfLoop = 3;
-/** What pg_autoctl logs after any of its processes has failed. */
+/** Matches the lines that pg_autoctl's supervisor logs after any of its processes has failed. */
 const ofSupervisor =
   /^(pg_autoctl service |Something went wrong in sub-process|Unknown subprocess|Failed to start pg_autoctl)/;
 
@@ -32,7 +32,7 @@ export function containerTroubles(
     );
     const [count, status, startedAt] = facts?.trim().split(' ') ?? [];
     if (startedAt === undefined) return undefined;
-    // Read the log from the first start that was seen. Right after a restart, only the earlier runs say why they ended.
+    // Read the log since the first start that pgaf saw. Right after a restart, only the lines of earlier runs show why the container exited.
     const {restarts, since} = first.get(container) ?? {restarts: Number(count), since: startedAt};
     first.set(container, {restarts, since});
     const log = (await docker('logs', '--tail', '300', '--since', since)) ?? '';

@@ -17,7 +17,7 @@ const startDeadlineMs = 30_000;
 const wholeDeadlineMs = 30 * 60_000;
 const sayEveryBytes = 64 * 1024 * 1024;
 
-/** A host as the source of an image. */
+/** Returns an image source that runs `docker save` on a host. */
 export function imageOn(host: HostConnection, docker: readonly string[]): ImageWay['from'] {
   return {
     name: host.name,
@@ -35,7 +35,7 @@ export async function handImageOn(
   say: (bytes: number) => void,
   signal: AbortSignal,
 ): Promise<Outcome<void>> {
-  // Both processes end when their pipe does, so nothing else has to stop them.
+  // `docker save` and `docker load` both exit when their pipe closes, so nothing else has to stop them.
   const ending = AbortSignal.any([signal, AbortSignal.timeout(wholeDeadlineMs)]);
   const options = {deadlineMs: startDeadlineMs, signal: ending, afterLoss: ['true']};
   const source = await from.save(image, ending);

@@ -24,7 +24,7 @@ export async function readRestoredFrom(
   if (first === undefined || connection === undefined) return undefined;
   const {storage} = first;
   const prefix = docker.get(first.host) ?? ['docker'];
-  // Docker would create a volume that is not there.
+  // Check first that the volume exists, because `docker run` would create a missing one.
   const exists = 'volume' in storage ? [...prefix, 'volume', 'inspect', storage.volume] : ['true'];
   const there = await connection.run(exists, {deadlineMs});
   if (!there.ok || there.value.exitCode !== 0) return undefined;

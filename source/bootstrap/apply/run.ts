@@ -18,7 +18,7 @@ import {type ApplyAdapters, resumes} from './adapters.ts';
 import {applyPlan} from './apply.ts';
 import {type BootstrapRecord, recordSteps} from './bootstrap-record.ts';
 
-/** What a bootstrap works with, whether a command or the console started it. */
+/** The inputs and dependencies of a bootstrap. They are the same whether a command or the console started it. */
 export type BootstrapWork = {
   cluster: DesiredCluster;
   configuration: ClusterConfiguration;
@@ -34,7 +34,7 @@ export type WorkAdapters = Pick<ApplyAdapters, 'host' | 'subscribe' | 'random'> 
   ownDocker: OwnDocker;
   /** The newest backup of the cluster on this machine. */
   lastBackup?(): Promise<{at: number; place: string} | undefined>;
-  /** Milliseconds since 1970. */
+  /** The current time, in milliseconds since 1970. */
   now(): number;
   /** A monotonic clock, in milliseconds. */
   elapsed(): number;
@@ -44,9 +44,9 @@ export type WorkAdapters = Pick<ApplyAdapters, 'host' | 'subscribe' | 'random'> 
 
 export type Inspection = CheckedPlan & {surveys: readonly HostSurvey[]};
 
-/** How a bootstrap is followed and stopped. */
+/** The callbacks that report the progress of a bootstrap, and the signal that stops it. */
 export type Following = Pick<ApplyAdapters, 'say' | 'signal'> & {
-  /** A step has begun, or ended. */
+  /** Called when a step begins or ends. */
   note?: ApplyAdapters['note'];
   /** Asks the user to confirm further changes that could only be planned once the nodes were running. */
   agrees(rest: BootstrapPlan): Promise<boolean>;
@@ -54,10 +54,10 @@ export type Following = Pick<ApplyAdapters, 'say' | 'signal'> & {
   warn(text: string): void;
 };
 
-/** `refused`: nothing was changed. `left`: what is not in effect yet. */
+/** The result of a bootstrap. `refused` means that nothing was changed. `left` is the part of the plan that is not in effect yet. */
 type End = {kind: 'done'; left: BootstrapPlan} | {kind: 'failed' | 'refused'; problem: Problem};
 
-/** Surveys the hosts, and makes the plan that follows from what they have. */
+/** Surveys the hosts, and plans the bootstrap from the results. */
 export async function inspectHosts(
   {cluster: configured, configuration, fresh, choices: lasting, adapters}: BootstrapWork,
   options: BootstrapChoices = noChoices,
@@ -74,7 +74,7 @@ export async function inspectHosts(
     : {...found, checks: [backupCheck(cluster, backup, adapters.now()), ...found.checks]};
 }
 
-/** Runs `make` while other consoles are kept from acting on the formation. If another one is acting, `refuse` is called instead. */
+/** Runs `make` while holding the formation's lock. If another console holds the lock, calls `refuse` instead. */
 export async function whileLocked<T>(
   lock: KeptLock | undefined,
   forced: boolean,
@@ -138,7 +138,7 @@ export async function carryOut(
   return isFit ? carryOut(withOwn, again, what, following) : failure;
 }
 
-/** Two passes: the settings of a node can be read only after it exists. Gives the plan that is left after them. */
+/** Applies a plan in two passes, because the settings of a node can be read only after the node exists. Returns the remaining plan. */
 async function applyInTwo(
   work: BootstrapWork,
   {cluster, plan}: Inspection,

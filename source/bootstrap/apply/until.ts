@@ -8,12 +8,12 @@ import {type ApplyAdapters, resumes} from './adapters.ts';
 import {containerTroubles, type Trouble} from './container-trouble.ts';
 import type {Copies} from './follow-copies.ts';
 
-/** A host that has been gone for this long will not come back soon. */
+/** A wait fails when a host has been unreachable for this long, because the host is unlikely to come back soon. */
 const unreachableDeadlineMs = 60_000;
 /** The pause between two reads of a container's log. A starting server logs harmless errors for some seconds. */
 const askEveryMs = 15_000;
 
-/** Something that a bootstrap waits for. */
+/** A condition that a bootstrap waits for, such as a node that has to come up. */
 type Wait = {
   what: string;
   deadlineMs: number;
@@ -97,7 +97,7 @@ export function interrupted(): Outcome<never> {
   return bad('cancelled', 'it was interrupted', {remedy: resumes});
 }
 
-/** What is wrong with the connection to a host, and that the same command resumes once it is repaired. */
+/** The problem of a host's lost connection. Its remedy adds that the same command resumes the bootstrap. */
 export function lostHost(name: string, adapters: ApplyAdapters): readonly Problem[] {
   const problem = problemOf(adapters.host(name)?.link());
   if (problem === undefined) return [];

@@ -13,7 +13,7 @@ import {asEncryptedNow, encryptingLess, encryptionNow, serverHas, sslOf} from '.
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {allReported, keeperChange} from './every-keeper.ts';
 
-/** The containers that encrypt less than the configuration says, or accept connections without encryption. */
+/** The containers whose TLS setting is weaker than the configured one, or that accept connections without encryption. */
 export function leftToEncrypt(cluster: DesiredCluster, surveys: readonly HostSurvey[]): readonly DesiredContainer[] {
   if (cluster.settings.ssl === 'none') return [];
   const less = encryptingLess(cluster, surveys);
@@ -142,7 +142,7 @@ function serves(now: Situation, {container}: DesiredNode): Progress {
     : {state: 'pending', waitingFor: `${container} to stream`};
 }
 
-/** How a standby reaches another node; the password is found in ~/.pgpass. */
+/** The connection string with which a standby reaches another node. The password comes from ~/.pgpass. */
 function replicationTo({settings}: DesiredCluster, {address, port}: DesiredContainer): string {
   const ssl = sslParameters(settings).replaceAll('&', ' ');
   return `host=${address} port=${port} user=pgautofailover_replicator replication=true ${ssl}`;

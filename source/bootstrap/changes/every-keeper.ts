@@ -25,7 +25,7 @@ import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {bootstrapAction} from './bootstrap-action.ts';
 
-/** Builds an action that changes pg_autoctl on every node without downtime. `done` gives the last message. `resumes`: it was interrupted. */
+/** Builds an action that changes pg_autoctl on every node without downtime. `done` gives the final message. `resumes` is set after an interruption. */
 export function keeperChange(
   what: Omit<ActionKind, 'of'>,
   cluster: DesiredCluster,
@@ -85,7 +85,7 @@ function allRun(places: readonly Place[]): Check {
   );
 }
 
-/** A keeper that misses this change can no longer log in to the monitor. */
+/** Checks that the change reaches every keeper. A keeper that misses the change can no longer log in to the monitor. */
 function everyKeeper(situation: Situation, cluster: DesiredCluster, reading: MonitorReading): Check {
   const isConfigured = (node: MonitorNode) => cluster.nodes.some(each => each.container === node.name);
   const strange = reading.nodes.filter(node => !reportsNow(situation, node) || !isConfigured(node));
@@ -107,7 +107,7 @@ function everyKeeper(situation: Situation, cluster: DesiredCluster, reading: Mon
   );
 }
 
-/** Done when every keeper has reported to the monitor since `before`, by the monitor's own clock. */
+/** The step is done when every keeper has reported to the monitor since `before`, by the monitor's own clock. */
 export function allReported(before: Situation, now: Situation): Progress {
   const start = monitorOf(before)?.serverTime;
   const reading = monitorOf(now);
@@ -118,7 +118,7 @@ export function allReported(before: Situation, now: Situation): Progress {
     : {state: 'pending', waitingFor: `pg_autoctl of ${silent.name} to report`};
 }
 
-/** Done when no node changes its state and every standby streams. */
+/** The step is done when no node is changing its state and every standby streams. */
 export function atRest(now: Situation, message: (primary: string) => string): Progress {
   const reading = monitorOf(now);
   if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};

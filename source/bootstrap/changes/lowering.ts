@@ -81,7 +81,7 @@ function stepsOf(situation: Situation, cluster: DesiredCluster, surveys: readonl
   ];
 }
 
-/** Done when the keeper has reported that PostgreSQL is back. Its earlier report would make the monitor promote another node. */
+/** The step is done when the keeper reports that PostgreSQL runs again. With the keeper's earlier report, the monitor would promote another node. */
 function runs(now: Situation, {container}: DesiredNode): Progress {
   const node = nodeNamed(now, container);
   return node?.postgresRunning === true && node.health === 'good'
@@ -89,7 +89,7 @@ function runs(now: Situation, {container}: DesiredNode): Progress {
     : {state: 'pending', waitingFor: `pg_autoctl in ${container} to report that PostgreSQL runs`};
 }
 
-/** A standby starts with lower values only after it has replayed them from the WAL. This waits for that. Arguments: port, number of standbys. */
+/** Waits until the standbys have replayed the lower values, because only then can they start with them. Arguments: port, number of standbys. */
 const replayedScript = [
   'set -e; ask() { psql -XAtq -p "$port" -d postgres -c "$1"; }; port=$1;',
   'lsn=$(ask "select pg_current_wal_lsn()"); left=60;',

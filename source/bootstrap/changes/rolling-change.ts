@@ -55,7 +55,7 @@ function partsOf(
 ): Parts {
   const restartOf = ({host, container, id, reason}: Renewal): readonly Restart[] => {
     const place = placeOf(situation, container);
-    // The node of that name may be in another container, and this one may belong to another cluster.
+    // The node with this name may run in another container, and this container may belong to another cluster.
     if (place === undefined || place.host.name !== host || place.container !== container) return [];
     const compose = surveys.find(survey => survey.host === host)?.compose ?? ['docker', 'compose'];
     const argv = [...composeCommand(cluster, host, compose), 'up', '-d', '--no-deps', '--force-recreate', container];

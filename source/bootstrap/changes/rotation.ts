@@ -20,7 +20,7 @@ import {applicationFiles, keptPassword} from '../plan/application-steps.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {allReported, keeperChange} from './every-keeper.ts';
 
-/** Whether all that is left of a rotation is that some hosts still keep the old passwords beside the new ones. */
+/** Whether a password rotation is complete, except that some hosts still store the old passwords beside the new ones. */
 export function isFinishing(surveys: readonly HostSurvey[]): boolean {
   return !rotationIsUnderWay(surveys) && surveys.some(survey => survey.secrets?.next !== undefined);
 }
@@ -153,7 +153,7 @@ function keptDatabases(cluster: DesiredCluster, surveys: readonly HostSurvey[]):
   return databasesOf(cluster.settings).filter(database => keptPassword(cluster, database, surveys) !== undefined);
 }
 
-/** How a standby reaches the primary; the password is found in ~/.pgpass. */
+/** The connection string with which a standby reaches the primary. The password comes from ~/.pgpass. */
 function replicatorAt({address, port}: DesiredContainer): string {
   return `host=${address} port=${port} user=pgautofailover_replicator dbname=postgres sslmode=prefer`;
 }

@@ -10,8 +10,8 @@ import type {Remains} from '../survey/host/remains.ts';
 import {bootstrapAction} from './bootstrap-action.ts';
 
 /**
- * Deletes a cluster with its data, passwords and files, host by host, the monitor's last. Hosts that cannot be reached keep theirs until the same
- * command is run again.
+ * Deletes a cluster with its data, passwords and files, host by host. The monitor's host is last. An unreachable host keeps its part of the cluster
+ * until the same command is run again.
  */
 export function teardown(cluster: DesiredCluster, remains: readonly Remains[]): Action {
   return bootstrapAction(
@@ -38,7 +38,7 @@ export function teardown(cluster: DesiredCluster, remains: readonly Remains[]): 
   );
 }
 
-/** What stays on which host, and how to delete it: a line each. */
+/** Lists what a teardown leaves on each host, one line per item. The line of an unreachable host says how to finish the teardown. */
 export function leftLines({name}: DesiredCluster, remains: readonly Remains[]): readonly string[] {
   return remains.flatMap(({host, unreachable, strange}) =>
     unreachable === undefined

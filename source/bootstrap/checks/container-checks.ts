@@ -6,7 +6,7 @@ import type {ContainerSurvey, HostSurvey, VolumeSurvey} from '../survey/host/fac
 import {isMember} from '../survey/membership.ts';
 import {failedCheck, type HostCheck, passed} from './host-check.ts';
 
-/** Whether a host is ready for one container: nobody else has its name, its port or its data. */
+/** Checks that a host is ready for a container: nobody else uses the container's name, port or data. */
 export function containerChecks(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
@@ -189,7 +189,7 @@ function dataCheck(
   );
 }
 
-/** The id of the check by which a bootstrap without the backup is refused after a restore was interrupted. */
+/** The id of the check that fails when a restore was interrupted and the bootstrap is run again without the backup. */
 export function interruptedRestoreId(container: string): string {
   return `restore-${container}`;
 }

@@ -4,7 +4,7 @@ import type {HostSurvey} from '../survey/host/facts.ts';
 import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
 
 const gibibyte = 1024 ** 3;
-/** A fresh PGDATA with its WAL, and as much again for a later re-clone. */
+/** The minimum free space: room for a fresh PGDATA with its WAL, and as much again for a later re-clone. */
 const leastFreeBytes = 2 * gibibyte;
 /** pg_autoctl sets wal_keep_size to 8 GB, and PostgreSQL needs max_wal_size on top. */
 const keptWalBytes = 9 * gibibyte;
@@ -31,7 +31,7 @@ export function diskCheck(
   const tooLittle = `only ${size(freeBytes)} of disk space is free${takes}`;
   const remedy = 'delete files or add a disk: copying the data again needs as much free space as the data takes';
   if (freeBytes < Math.max(leastFreeBytes, copies * data)) return [failedCheck(host, 'disk', title, tooLittle, remedy)];
-  // The WAL grows slowly, so such a disk is full only after weeks.
+  // Warn if the disk is too small for the WAL that pg_autoctl keeps. The WAL grows slowly, so the disk fills only after weeks.
   if (copies > 0 && !('wal_keep_size' in settings.parameters) && freeBytes < copies * data + keptWalBytes) {
     const advice =
       'add a disk, or write a smaller size in the configuration: `bootstrap.parameters: {wal_keep_size: 1GB}`';

@@ -5,7 +5,7 @@ import {encryptingLess, encryptionNow, sslOf, strengthOf} from '../survey/encryp
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
 
-/** Whether the containers of a host encrypt as the configuration says, and what would change that. */
+/** Checks that the containers of a host use TLS as configured, and names the remedy if they do not. */
 export function encryptionChecks(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
@@ -54,7 +54,7 @@ export function encryptionChecks(
     : no(has, '`pgaf bootstrap --ssl` changes the cluster without downtime');
 }
 
-/** Warns of pg_hba.conf that accepts connections without encryption. */
+/** Warns if a pg_hba.conf accepts connections without encryption. */
 function openLines(surveys: readonly HostSurvey[], there: readonly DesiredContainer[], passes: HostCheck): HostCheck {
   const open = there.filter(each => encryptionNow(surveys, each)?.letsPlainIn === true).map(each => each.container);
   if (open.length === 0) return passes;

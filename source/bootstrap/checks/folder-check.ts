@@ -5,7 +5,7 @@ import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
 /** File systems that may be missing, or unreadable for root, when Docker starts the containers after a reboot. */
 const comesLate = /^(nfs|cifs|smb|ecryptfs|tmpfs|fuse$)/;
 
-/** Whether the files of the cluster can be written on a host, and are there after a reboot. `writes`: the plan writes one. */
+/** Checks that the cluster's files can be written on a host, and survive a reboot. `writes` is true if the plan writes a file. */
 export function folderCheck({host, folder}: HostSurvey, writes: boolean): HostCheck {
   const [id, title] = ['folder', 'the folder for the files of the cluster can be written'];
   if (folder === undefined)

@@ -7,7 +7,7 @@ export function passed(host: string, id: string, title: string, evidence: string
   return {host, id, result: 'pass', title, evidence};
 }
 
-/** `fault`: a sentence that says what is wrong. */
+/** Builds a failed check. `fault` is a sentence that says what is wrong. */
 export function failedCheck(host: string, id: string, title: string, fault: string, remedy: string): HostCheck {
   return {host, id, result: 'fail', title, evidence: fault, fault, remedy};
 }

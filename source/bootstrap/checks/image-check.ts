@@ -6,7 +6,7 @@ import {registryRefusalOf} from '../survey/image/registry-answer.ts';
 import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
 import {imageSource} from './image-source.ts';
 
-/** Whether a host has the image or can get it, and whether that runs there. */
+/** Checks that a host has the image or can get it, and that the image fits the host's architecture. */
 export function imageCheck(cluster: DesiredCluster, survey: HostSurvey, all: readonly HostSurvey[]): HostCheck {
   const {image, inPlaceOf} = cluster;
   const {host, architecture, registry} = survey;
@@ -81,7 +81,7 @@ function architecturesOf({image, registry}: HostSurvey): readonly string[] {
   return registry?.kind === 'has-it' ? registry.architectures : [];
 }
 
-/** What Docker calls an architecture, and what the kernel calls it; one that is not listed may have other names. */
+/** The kernel's names for each of Docker's architectures. An architecture that is not listed is accepted on every host. */
 const kernelNames: Readonly<Record<string, readonly string[]>> = {
   amd64: ['x86_64', 'amd64'],
   arm64: ['aarch64', 'arm64'],

@@ -4,9 +4,9 @@ import type {HostSurvey} from '../survey/host/facts.ts';
 /** Where a host gets the image from. */
 type ImageSource =
   | {kind: 'there'}
-  /** The host pulls the image. `unclear` says why that may fail. */
+  /** The host pulls the image. `unclear` is a reason why the pull may fail. */
   | {kind: 'registry'; unclear: string | undefined}
-  /** Another host has the image, or will have pulled or built it by then. */
+  /** Another host has the image, or pulls or builds it in an earlier step. */
   | {kind: 'host'; from: HostSurvey}
   /** The machine that pgaf runs on has the image. */
   | {kind: 'here'; architecture: string}
@@ -14,7 +14,7 @@ type ImageSource =
   | {kind: 'build'; own: OwnImage}
   | {kind: 'nowhere'};
 
-/** An image that one host has, can pull or has built, can be handed on to the others. */
+/** Chooses where a host gets the image from. An image that one host has, pulls or builds can be copied to the other hosts. */
 export function imageSource(image: string, survey: HostSurvey, all: readonly HostSurvey[]): ImageSource {
   if (survey.image !== undefined) return {kind: 'there'};
   const owner = all.find(each => each.image !== undefined);

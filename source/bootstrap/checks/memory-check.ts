@@ -6,7 +6,7 @@ import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
 
 const mebibyte = 1024 ** 2;
 const gibibyte = 1024 ** 3;
-/** Processes, connections and work_mem beside shared_buffers, for a server that has little to do. */
+/** The memory that a nearly idle server needs in addition to shared_buffers: for processes, connections and work_mem. */
 const leastBeside = 256 * mebibyte;
 
 /**

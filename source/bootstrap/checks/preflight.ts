@@ -21,7 +21,7 @@ import {softwareChecks} from './software-check.ts';
 
 const mostSkewSeconds = 2;
 
-/** What the hosts need before anything is created. The monitor's reading is there when it already runs. */
+/** Checks the hosts before anything is created. The monitor's reading is given only if the monitor already runs. */
 export function hostChecks(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
@@ -57,12 +57,12 @@ export function hostChecks(
   return [...nameCheck(cluster, surveys), ...ofHosts];
 }
 
-/** The containers that can be checked: none where Docker did not say what there is. */
+/** The containers of a host that can be checked. Empty if Docker on that host did not answer. */
 function checkable({host, docker}: HostSurvey, cluster: DesiredCluster): readonly DesiredContainer[] {
   return docker !== undefined && 'version' in docker ? containersOf(cluster, host) : [];
 }
 
-/** Everything of a cluster that belongs on a host. */
+/** The containers of a cluster that should run on a host. */
 function containersOf({monitor, nodes}: DesiredCluster, host: string): readonly DesiredContainer[] {
   return [monitor, ...nodes].filter(each => each.host === host);
 }
@@ -109,7 +109,7 @@ function dockerChecks(
   ];
 }
 
-/** How to install Compose on a host. In Docker's own repositories the package is always called docker-compose-plugin. */
+/** The advice for installing Compose on a host. In Docker's own repositories the package is always called docker-compose-plugin. */
 function composeAdvice({folder}: HostSurvey): string {
   const own = {ubuntu: 'docker-compose-v2', debian: 'docker-compose'}[folder?.distribution ?? ''];
   return own === undefined
@@ -180,7 +180,7 @@ function connectivity({host, cutOff}: HostSurvey): HostCheck {
       );
 }
 
-/** The cluster was created with passwords, and no host has them any more. New ones would lock its nodes out. */
+/** Whether the cluster was created with passwords that no host stores any more. New passwords would lock the nodes out. */
 function passwordsAreLost(cluster: DesiredCluster, surveys: readonly HostSurvey[]): boolean {
   const exists = surveys.some(
     ({containers, volumes}) =>
@@ -202,7 +202,7 @@ function lostPasswords(cluster: DesiredCluster, {host}: HostSurvey): HostCheck {
   );
 }
 
-/** pg_autoctl reads these options only when it creates a node. Changing them later in the Compose file would have no effect. */
+/** Checks that the authentication is unchanged. pg_autoctl reads it only when it creates a node, so a later change would have no effect. */
 function chosenOnce(cluster: DesiredCluster, {host, containers, files}: HostSurvey): readonly HostCheck[] {
   const before = files.get('docker-compose.yml');
   if (before === undefined || containers.size === 0) return [];
@@ -225,7 +225,7 @@ function chosenOnce(cluster: DesiredCluster, {host, containers, files}: HostSurv
       ];
 }
 
-/** A file that somebody else wrote is never overwritten. */
+/** Checks that pgaf wrote the files in the cluster's folder. It never overwrites a file that somebody else wrote. */
 function ownFiles(cluster: DesiredCluster, {host, files}: HostSurvey): HostCheck {
   const folder = folderOn(cluster, host);
   const title = `${folder} has no files of others`;

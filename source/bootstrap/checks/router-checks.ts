@@ -6,7 +6,7 @@ import {failedCheck, type HostCheck, passed} from './host-check.ts';
 
 type Mistake = readonly [evidence: string, remedy: string];
 
-/** Whether a host can run the configured router, and whether that router would let nobody in who is locked out now. */
+/** Checks that a host can run the configured router, and that the router would not admit clients that are locked out now. */
 export function routerChecks(cluster: DesiredCluster, survey: HostSurvey): readonly HostCheck[] {
   const {router} = cluster.settings;
   if (router === undefined) return [];

@@ -6,10 +6,10 @@ import type {HostSurvey} from '../survey/host/facts.ts';
 import type {Software} from '../survey/image/software.ts';
 import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
 
-/** What has to be the same in every container of a cluster, as far as it is known. */
+/** The software versions that must be equal in all containers of a cluster. Unknown versions are absent. */
 type Versions = Partial<Pick<Software, 'postgres' | 'extension' | 'libc' | 'userId' | 'user'>>;
 
-/** What an image has to fit: the configured locale, and the containers, data and images that the cluster has. */
+/** The requirements for an image: it must fit the configured locale, and the cluster's existing containers, data and images. */
 export type ImageNeeds = {image: string; locale: string | undefined; others: readonly (Versions & {name: string})[]};
 
 type Mistake = Required<Pick<Problem, 'message' | 'remedy'>>;
@@ -86,7 +86,7 @@ export function softwareChecks(
   ];
 }
 
-/** The first thing that keeps the cluster from running on an image. */
+/** The first reason why the cluster cannot run on an image. */
 export function imageMistake(software: Software, needs: ImageNeeds): Mistake | undefined {
   const {image, locale} = needs;
   const faults = faultsOf(software);

@@ -69,7 +69,7 @@ export function applicationValue(text: string, name: 'PGUSER' | 'PGDATABASE'): s
   return new RegExp(`^${name}=(.+)$`, 'm').exec(text)?.[1];
 }
 
-/** Where a database is, and who connects to it. */
+/** The address of a database, and the user that connects to it. */
 export type DatabaseAddress = {
   nodes: readonly {address: string; port: number}[];
   database: string;

@@ -11,7 +11,7 @@ export function certificateMounts(certificates: Certificates | undefined): reado
   return [`${authority}:${inside.authority}:ro`, `${certificate}:${inside.certificate}:ro`, `${key}:${inside.key}:ro`];
 }
 
-/** The certificates among the mounts of a container; undefined: it has none. */
+/** Finds the certificates among the mounts of a container; undefined if none are mounted. */
 export function certificatesIn(mounts: readonly string[]): Certificates | undefined {
   const source = (target: string) => mounts.find(each => each.endsWith(`:${target}:ro`))?.split(':')[0];
   const [authority, certificate, key] = [inside.authority, inside.certificate, inside.key].map(source);
@@ -73,7 +73,7 @@ export const certificateFactsScript = [
   'echo seen',
 ].join('\n');
 
-/** What is wrong with the certificates of a host; `missing`: they could not be mounted at all. */
+/** The mistakes in the certificates of a host. The mistake `missing` means that the files could not be mounted at all. */
 export type CertificateSurvey = {mistakes: readonly CertificateMistake[]; ends: string | undefined};
 
 type CertificateMistake =

@@ -1,8 +1,8 @@
-/** What a bootstrap does only with an option, because it deletes something or changes running containers. */
+/** The changes that a bootstrap makes only with a command-line option, because they delete something or affect running containers. */
 export type BootstrapChoices = {
-  /** Recreate running containers where that is needed. */
+  /** Allows the bootstrap to recreate running containers if needed. */
   rolling: boolean;
-  /** A node that has lost its data. The monitor forgets it, and it joins again. */
+  /** The name of a node that has lost its data. The node is removed from the monitor, and joins again. */
   replace: string | undefined;
   /** Create a new monitor, and register the running nodes with it. */
   rebuildMonitor: boolean;
@@ -12,9 +12,9 @@ export type BootstrapChoices = {
   ssl: boolean;
   /** Registered containers get the addresses in the configuration. */
   changeAddresses: boolean;
-  /** A new cluster gets the data of this backup. */
+  /** The backup that is restored into a new cluster. */
   restore?: string | undefined;
-  /** The users of applications keep the passwords that they have in that backup. */
+  /** The users of the applications keep the passwords that they have in the restored backup. */
   keepPassword?: boolean;
   /** Applications that the configuration does not describe any more lose their lines in pg_hba.conf. */
   removeAccess?: boolean;
@@ -29,7 +29,7 @@ export const noChoices: BootstrapChoices = {
   changeAddresses: false,
 };
 
-/** The options that were given, as they are typed. */
+/** The chosen options, with their command-line names. */
 export function givenOptions({
   replace,
   rolling,

@@ -21,7 +21,7 @@ export const inPlaceOfKey = 'x-pgaf-image-in-place-of';
 /** Without a locale, initdb chooses SQL_ASCII. This one sorts by code point, and every image has it. */
 export const usualLocale = 'C.UTF-8';
 
-/** The home of the user that runs pg_autoctl in the image: PGDATA, its configuration and its state are below it. */
+/** The home folder of the image's user, who runs pg_autoctl. It contains PGDATA, and pg_autoctl's configuration and state. */
 export const home = '/var/lib/postgres';
 
 /**
@@ -104,13 +104,13 @@ export function clusterOfFile(text: string): string | undefined {
   return new RegExp(`^# .* of the cluster (.*): ${signature} `, 'm').exec(text)?.[1];
 }
 
-/** The labels of a container that is made from the present file. */
+/** The labels of a container that is created from the present Compose file. */
 export function labelsOf(cluster: DesiredCluster, container: string): Labels {
   const node = cluster.nodes.find(each => each.container === container);
   return (node === undefined ? monitorService(cluster) : nodeService(cluster, node)).labels;
 }
 
-/** The label of a router that is made from the present files. */
+/** The label of a router that is created from the present router files. */
 export function routerLabel(cluster: DesiredCluster, router: RouterSettings, host: string): string {
   const files = routerFiles(routerOn(cluster, router, host));
   return hashOf(JSON.stringify([clusterRouterService(cluster, router, host), [...files]]));
@@ -131,17 +131,17 @@ export function composeCommand(cluster: DesiredCluster, host: string, compose: r
 }
 
 /**
- * TCP timeouts for connections to the monitor. Without them a keeper waits for hours for a monitor whose machine lost power, and reports nothing
+ * TCP timeouts for connections to the monitor. Without them, a keeper waits for hours after the monitor's machine has lost power. It reports nothing
  * during that time, even when the monitor is back.
  */
 const untilTheMonitorIsDead = 'keepalives_idle=5&keepalives_interval=5&keepalives_count=2&tcp_user_timeout=15000';
 
-/** Where data nodes find the monitor: the part of its connection string after the user. */
+/** The monitor's address for the data nodes: the part of its connection string after the user. */
 export function monitorAddress({monitor, settings}: DesiredCluster): string {
   return `${uriHost(monitor.address)}:${monitor.port}/pg_auto_failover?${sslParameters(settings)}&${untilTheMonitorIsDead}`;
 }
 
-/** Variables that are read only when a node is created. After that they are settings on the monitor, in the node's own configuration or in its data. */
+/** The variables that are read only when a node is created. Later, their values are stored on the monitor, in the node's configuration or in its data. */
 export const registrationOnly: readonly string[] = [
   'PGAF_PRIORITY',
   'PGAF_QUORUM',
@@ -164,7 +164,7 @@ function hashOf(text: string): string {
 
 function monitorService(cluster: DesiredCluster): Service {
   const {network, authentication} = cluster.settings;
-  // pg_autoctl opens pg_hba.conf for the network of its own address. Behind a bridge it finds no such network, and would give up.
+  // pg_autoctl opens pg_hba.conf for the network of its own address. With bridge networking it finds no such network, and would fail.
   const hba = network === 'host' ? `--auth ${authentication}` : '--skip-pg-hba';
   return service(cluster, cluster.monitor, {PGAF_ROLE: 'monitor', PGAF_HBA: hba});
 }
@@ -198,8 +198,8 @@ function service(
 }
 
 /**
- * A container gets its passwords by a mounted file. Older ones have them in their environment, where `docker inspect` shows them, and are not recreated
- * only for that.
+ * A container reads its passwords from a mounted file. Older containers have them in their environment, where `docker inspect` shows them. pgaf does not
+ * recreate a container only for this reason.
  */
 type PasswordsBy = 'file' | 'environment';
 

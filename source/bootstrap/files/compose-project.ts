@@ -3,10 +3,10 @@ import type {DesiredCluster} from './desired-cluster.ts';
 /** The text that marks a file as written by pgaf. A later bootstrap overwrites only files that contain it. */
 export const signature = 'written by `pgaf bootstrap`';
 
-/** The label with a hash of the service that a container was made from. */
+/** The label with a hash of the Compose service from which a container was created. */
 export const configurationLabel = 'pgaf.made-of';
 
-/** What Compose accepts as the name of a project, in words. */
+/** The rule for the name of a Compose project, as messages state it. */
 export const projectNameRule = 'lower-case letters, digits, `-` and `_`, and a letter or digit at the beginning';
 
 /**
@@ -24,8 +24,8 @@ export function projectNames({name}: Pick<DesiredCluster, 'name'>): readonly str
 }
 
 /**
- * Whether `pgaf bootstrap` created a container for this cluster: it carries a label of pgaf, and the cluster's Compose project. The project alone
- * does not prove it: somebody else may have given theirs the same name.
+ * Whether `pgaf bootstrap` created a container for this cluster: the container has a label of pgaf, and is in the cluster's Compose project. The project
+ * alone is no proof, because somebody else's project may have the same name.
  */
 export function isOwn(
   cluster: Pick<DesiredCluster, 'name'>,

@@ -19,31 +19,31 @@ export type DesiredCluster = {
   nodes: readonly DesiredNode[];
   /** The certificates of each host. Empty unless `ssl` is verify-ca or verify-full. */
   certificates: ReadonlyMap<string, Certificates>;
-  /** Why pgaf would not create a cluster with this layout. Somebody else may have created one anyway. */
+  /** The reason why pgaf would not create a cluster with this layout. Somebody else may have created such a cluster anyway. */
   misfit?: Problem;
-  /** The image of the configuration, where no host could get it and pgaf's own is used in its place. */
+  /** The configured image. Set only if no host could get that image, so that pgaf's own image is used instead. */
   inPlaceOf?: string;
-  /** The folder and the memory of each host, on which its files depend. Absent until the hosts were surveyed. */
+  /** The folder and the memory size of each host. The generated files depend on them. Absent until the hosts were surveyed. */
   places?: ReadonlyMap<string, {folder: string; memoryBytes: number | undefined}>;
-  /** Absent until the servers were asked. */
+  /** The additions to pg_hba.conf that follow from the running cluster. Absent until the servers were surveyed. */
   access?: FoundAccess;
 };
 
-/** What pg_hba.conf needs beside the lines of the configuration. */
+/** The entries that pg_hba.conf needs in addition to the configured lines. */
 export type FoundAccess = {
-  /** The networks of the VMs, where they are not all in one. */
+  /** The networks of the VMs. Empty if all VMs are in one network. */
   networks: readonly string[];
   /** The addresses of registered nodes that the configuration does not name. */
   strangers: readonly string[];
-  /** Access of applications that a bootstrap gave, and that the configuration does not describe any more. */
+  /** The applications that an earlier bootstrap admitted, and that are no longer in the configuration. */
   kept: readonly ApplicationDatabase[];
-  /** The lines of initdb that trust every account of a VM stay: something there may depend on them. */
+  /** Keeps initdb's lines that trust every account on a VM, because a program on the VM may depend on them. */
   keepsLoopback: boolean;
   /** The addresses and networks that the routers admit. */
   routed?: readonly string[];
-  /** An option allows the bootstrap to recreate running routers. */
+  /** Whether a command-line option allows the bootstrap to recreate running routers. */
   mayStopRouters?: boolean;
-  /** The lines of routers that stay, although the configuration has none. */
+  /** The pg_hba.conf lines of routers that still exist, although the configuration has no router any more. */
   routerLines?: readonly string[];
 };
 
@@ -71,7 +71,7 @@ export type DesiredContainer = {
 
 export type DesiredNode = DesiredContainer & {candidatePriority: number; replicationQuorum: boolean};
 
-/** The cluster that a configuration describes, or the problem that keeps it from working. */
+/** The cluster that a configuration describes, or the reason why such a cluster cannot work. */
 export function desiredCluster(cluster: ClusterConfiguration): Outcome<DesiredCluster> {
   const [unclear] = cluster.hosts.flatMap(({node}) => node?.unclear ?? []);
   if (unclear !== undefined) return {ok: false, problem: unclear};
@@ -168,7 +168,7 @@ function sameMachine({hosts}: ClusterConfiguration): string | undefined {
   return second === undefined ? undefined : `${first?.container} and ${second.container}`;
 }
 
-/** The hosts that have something to run, in the order of the configuration. */
+/** The hosts that run a container of the cluster, in the order of the configuration. */
 export function hostsOf({monitor, nodes}: DesiredCluster): readonly string[] {
   return [...new Set([monitor.host, ...nodes.map(node => node.host)])];
 }

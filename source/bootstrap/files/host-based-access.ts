@@ -6,12 +6,12 @@ import {receiveFunction} from './write-file.ts';
 
 const begin = '# begin: written by pgaf bootstrap';
 const end = '# end: written by pgaf bootstrap';
-/** Matches a mark of pgaf, even if a person or an editor has changed it. */
+/** Matches a begin or end marker of pgaf in pg_hba.conf, even if a person or an editor has changed the marker. */
 const isMark = /^\s*#+\s*(begin|end)\b.*written by pgaf bootstrap/i;
 
 /**
- * What a bootstrap puts at the head of pg_hba.conf of a container; empty: nothing. What pg_auto_failover itself needs comes first, because
- * the first line that matches counts, and a line such as `host all all 10.0.0.0/8 scram-sha-256` would lock the monitor's health checks out.
+ * The lines that a bootstrap puts at the top of a container's pg_hba.conf; may be empty. The lines for pg_auto_failover come first, because the first
+ * match counts. A line such as `host all all 10.0.0.0/8 scram-sha-256` would otherwise lock out the monitor's health checks.
  */
 export function hbaLines(cluster: DesiredCluster, {container}: DesiredContainer): readonly string[] {
   const {network, hba, authentication, ssl} = cluster.settings;
@@ -26,7 +26,7 @@ export function hbaLines(cluster: DesiredCluster, {container}: DesiredContainer)
     ...databases.flatMap(({name, user, from}) => from.map(each => `${type} "${name}" "${user}" ${each} scram-sha-256`)),
     ...routerLines(cluster, databases, type),
   ];
-  // On one machine the health checks come by loopback, which needs a password.
+  // If the monitor and the node share a machine, the health checks arrive over loopback, where a password is required.
   const isLocal = /^(localhost$|127\.|::1$)/.test(cluster.monitor.address);
   if (network === 'host' && hba.length === 0 && application.length === 0 && !isLocal) return [];
   return [
@@ -46,7 +46,7 @@ export function isRouterLine(line: string): boolean {
   return line.endsWith(routerMark);
 }
 
-/** The lines for the routers' checks, and for their clients, who have the address of a router. */
+/** The pg_hba.conf lines for the routers' checks, and for the routers' clients, which arrive with the address of a router. */
 function routerLines(
   cluster: DesiredCluster,
   databases: readonly ApplicationDatabase[],
@@ -56,7 +56,7 @@ function routerLines(
   if (settings.router === undefined) return access?.routerLines ?? [];
   const routers = sources(cluster, [...nodes.filter(({host}) => host !== monitor.host), {address: localSource}]);
   const lines = [
-    // A VM that once had the monitor still has pg_autoctl's line, which trusts the health check from there.
+    // A VM that once ran the monitor still has pg_autoctl's line that trusts health checks from its address. Reject that login.
     ...routers.map(from => `host all pgautofailover_monitor ${from} reject`),
     ...sources(cluster, [monitor, ...nodes]).map(from => `${type} postgres ${routerRole} ${from} scram-sha-256`),
     ...databases.flatMap(({name, user}) => routers.map(from => `${type} "${name}" "${user}" ${from} scram-sha-256`)),
@@ -88,12 +88,12 @@ export function trustedLoopbackIn(hba: string): readonly string[] {
   return hba.split('\n').flatMap(line => (pattern.test(line) ? [line.replaceAll(/ +/g, ' ')] : []));
 }
 
-/** The changes for sed that make the loopback lines of pg_hba.conf ask for a password. */
+/** The sed commands that make the loopback lines of pg_hba.conf require a password. */
 export function loopbackChange({settings}: DesiredCluster): string {
   return `s,${trustedLoopback.replaceAll(/[()|+]/g, '\\$&')},\\1${settings.authentication},`;
 }
 
-/** The lines between the marks of pgaf in a pg_hba.conf; none where the marks are damaged, see `markMistake`. */
+/** The lines between pgaf's markers in a pg_hba.conf. Empty if the markers are damaged (see `markMistake`). */
 export function linesIn(hba: string): readonly string[] {
   if (markMistake(hba) !== undefined) return [];
   const lines = hba.split('\n');
@@ -134,7 +134,7 @@ export function markMistake(hba: string): {evidence: string; remedy: string} | u
       };
 }
 
-/** pgaf's lines of pg_hba.conf with their marks, as they stand in the file. */
+/** The block that pgaf writes into pg_hba.conf: the lines between a begin marker and an end marker. */
 export function hbaBlock(lines: readonly string[]): string {
   return lines.length === 0 ? '' : `${[begin, ...lines, end].join('\n')}\n`;
 }
@@ -169,7 +169,10 @@ export function writeHba(
   return {argv: ['sh', '-c', writeHbaScript, 'hba', ...words], input};
 }
 
-/** A script that writes pg_hba.conf. Arguments: the port, a database, what has to succeed there first, the size of the input, and the changes for sed. */
+/**
+ * A script that writes pg_hba.conf. Arguments: the port, a database, a statement that must first succeed in that database, the size of the input, and
+ * the sed commands.
+ */
 export const writeHbaScript = [
   receiveFunction,
   'set -e',
@@ -196,13 +199,13 @@ export const writeHbaScript = [
   "psql 'select pg_reload_conf()' >/dev/null",
 ].join('\n');
 
-/** Where these containers' connections come from. Behind a bridge, those of the same VM come from the bridge itself. */
+/** The source addresses of these containers' connections. With bridge networking, connections from the same VM come from the bridge. */
 function sources({settings}: DesiredCluster, containers: readonly {address: string}[]): readonly string[] {
   const addresses = [...new Set(containers.map(({address}) => withMask(address)))];
   return settings.network === 'host' ? addresses : [...addresses, 'samenet'];
 }
 
-/** An address as pg_hba.conf takes it: a host name has no mask. */
+/** Formats an address for pg_hba.conf. An IP address gets a mask, and a host name does not. */
 export function withMask(address: string): string {
   if (/^[\d.]+$/.test(address)) return `${address}/32`;
   return address.includes(':') ? `${address}/128` : address;

@@ -1,4 +1,4 @@
-/** The versions of PostgreSQL that pgaf's own image can have: the release of Debian that brings each, and its pg_auto_failover. */
+/** The PostgreSQL versions of pgaf's own image, each with the Debian release that ships it and its pg_auto_failover version. */
 export const ownImages: readonly OwnImage[] = [
   {name: 'pgaf-postgres:15', postgres: 15, debian: 12, extension: '2.0'},
   {name: 'pgaf-postgres:17', postgres: 17, debian: 13, extension: '2.2'},
@@ -18,7 +18,7 @@ export function ownImageFor(image: string): OwnImage | undefined {
   return version === undefined ? ownImages[0] : ownImages.find(({postgres}) => postgres === Number(version));
 }
 
-/** What to write in the configuration for an image that works. */
+/** The advice to configure one of pgaf's own images when the configured image does not work. */
 export const ownImageAdvice = `write ${ownImages.map(({name}) => `\`image: ${name}\``).join(' or ')} in the configuration, which pgaf builds itself`;
 
 /** The docker arguments that build the image from a Dockerfile on standard input. The build uses the host's network, for its DNS and proxy. */
@@ -28,7 +28,7 @@ export function buildWords({name, postgres, debian}: OwnImage, locale?: string):
   return ['build', '--network', 'host', '--tag', name, ...values.flatMap(value => ['--build-arg', value]), '-'];
 }
 
-/** config/Dockerfile is a copy of this. */
+/** The Dockerfile of pgaf's own image. The file config/Dockerfile is a copy of this text. */
 export const dockerfile = String.raw`# The image of pgaf: Debian with its own packages, in the layout of the image that pg_auto_failover has published.
 # "pgaf bootstrap" builds it. By hand, on amd64 or arm64:
 #   docker build --tag pgaf-postgres:15 - <Dockerfile

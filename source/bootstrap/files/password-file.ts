@@ -2,28 +2,28 @@ import {type DesiredCluster, folderOn} from './desired-cluster.ts';
 import type {Passwords} from './secrets.ts';
 import {receiveFunction} from './write-file.ts';
 
-/** The file of a host that its containers read their passwords from; nobody but the user of the image may read it. */
+/** The file on a host from which the containers read their passwords. Only the image's user may read it. */
 export const passwordFileName = 'pgpass';
 
 /** The path of the password file inside a container. */
 export const mountedPasswordFile = '/pgaf/pgpass';
 
-/** The mount of the password file, as Compose writes it. */
+/** The mount of the password file, in Compose's notation. */
 export const passwordMount = `./${passwordFileName}:${mountedPasswordFile}:ro`;
 
 /**
- * The ~/.pgpass of a container (PostgreSQL documentation, 34.16): keeper, walreceiver, pg_basebackup and pg_rewind read it at every
- * connection, so that a password can be changed while they run. Without it the password would stand in the monitor's URI, which pg_autoctl
- * logs whenever the monitor does not answer.
+ * The text of a container's ~/.pgpass (PostgreSQL documentation, 34.16). The keeper, walreceiver, pg_basebackup and pg_rewind read the file at every
+ * connection, so a password can change while they run. Without the file, the password would be in the monitor's URI, which pg_autoctl logs whenever the
+ * monitor does not answer.
  */
 export function passwordFile({monitorPassword, replicationPassword}: Passwords): string {
   return `*:*:*:autoctl_node:${monitorPassword}\n*:*:*:pgautofailover_replicator:${replicationPassword}\n`;
 }
 
-// libpq ignores the file where others may read it.
+// libpq ignores a password file that other users may read.
 const script = `${receiveFunction}; receive "$HOME/.pgpass" "$1" 077 && chmod 600 "$HOME/.pgpass"`;
 
-/** The command, run in the container, that writes the file of these passwords from its standard input. */
+/** The command that writes ~/.pgpass inside a container. It reads the file with these passwords from standard input. */
 export function passwordFileCommand(passwords: Passwords): readonly string[] {
   return ['sh', '-c', script, 'pgpass', String(Buffer.byteLength(passwordFile(passwords)))];
 }

@@ -1,6 +1,6 @@
 import {createHash, createHmac, pbkdf2Sync} from 'node:crypto';
 
-/** The passwords of a cluster that asks for them: of autoctl_node on the monitor, and of the nodes' replication role. */
+/** The passwords of a cluster with password authentication: for autoctl_node on the monitor, and for the replication role on the nodes. */
 export type Passwords = {monitorPassword: string; replicationPassword: string};
 
 /** `next`: the new passwords during a rotation. They are stored before their first use, so that an interrupted rotation can resume. */
@@ -77,8 +77,8 @@ function samePasswords(one: Passwords, other: Passwords): boolean {
 const iterations = 4096;
 
 /**
- * What PostgreSQL stores instead of a password (RFC 5803; scram-common.c): given this, it never sees the password itself, nor do its
- * logs. Plain ASCII passwords only, which need no SASLprep.
+ * The SCRAM verifier that PostgreSQL stores instead of a password (RFC 5803; scram-common.c). Sending the verifier keeps the password away from the
+ * server and its logs. Only for plain ASCII passwords, which need no SASLprep.
  */
 export function scramVerifier(password: string, salt: Buffer): string {
   const salted = pbkdf2Sync(password, salt, iterations, 32, 'sha256');

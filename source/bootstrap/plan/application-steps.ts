@@ -14,7 +14,7 @@ import type {BootstrapStep} from './step.ts';
 
 type ApplicationFileStep = BootstrapStep & {kind: 'application'};
 
-/** The databases and users of the applications on the primary, and on every host the files by which they connect. */
+/** The steps that create the applications' databases and users on the primary, and write their connection files on every host. */
 export function databaseSteps(
   cluster: DesiredCluster,
   primary: DesiredNode,
@@ -51,7 +51,7 @@ export function databaseSteps(
   return {exists, steps};
 }
 
-/** The steps that bring the applications' connection files up to date, where a bootstrap has written them. */
+/** The steps that update the applications' connection files. Only databases whose password a bootstrap has stored are included. */
 export function applicationFileSteps(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
@@ -62,7 +62,7 @@ export function applicationFileSteps(
   });
 }
 
-/** The file of a database on every host, with this password. */
+/** The steps that write a database's connection file with this password on every host. */
 export function applicationFiles(
   cluster: DesiredCluster,
   database: ApplicationDatabase,

@@ -55,14 +55,14 @@ export function moveNodeSteps(
       ],
       ...(isPrimary ? {serves: node.container} : {}),
     },
-    // A standby hangs in connections that it opened from the old address. The primary is not restarted, because that could start an election.
+    // Restart a standby, because it hangs in connections from its old address. Restarting the primary could start an election.
     ...(isPrimary ? [] : restartSteps(docker(node.host), node, row, primary, 'so that it reconnects')),
   ];
 }
 
 /**
- * A standby whose primary has moved keeps connecting to the old address: pg_autoctl stores the new one only when it starts. Commits wait until
- * the first standby has the new one.
+ * The steps for standbys whose primary has a new address. A standby keeps connecting to the old address, because pg_autoctl stores the new one only when
+ * it starts. Commits wait until the first standby has the new address.
  */
 export function followPrimarySteps(
   {cluster, surveys, monitor, docker}: InPlace,
@@ -141,12 +141,12 @@ const reachMonitorScript = [
   'pg_autoctl reload',
 ].join('\n');
 
-/** Host and port of a place such as `10.0.0.13:6000/pg_auto_failover?sslmode=require`. */
+/** The host and port of an address such as `10.0.0.13:6000/pg_auto_failover?sslmode=require`. */
 export function addressPart(place: string): string {
   return place.split('/')[0] ?? place;
 }
 
-/** Where a node finds its monitor. Only for containers that pgaf created: others may use addresses that this machine does not know. */
+/** The monitor address that a node uses. Only for containers that pgaf created, because others may use addresses that this machine does not know. */
 function registrationOf(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],

@@ -19,28 +19,28 @@ import {nodesWithoutMonitor} from './monitor-rebuild.ts';
 import {type BootstrapPlan, planBootstrap} from './plan.ts';
 import {downNodeChecks, rebuildChecks} from './rebuild-checks.ts';
 
-/** What was found of a cluster. */
+/** The facts about an existing cluster from which a bootstrap is checked and planned. */
 type Facts = {
   surveys: readonly HostSurvey[];
   monitor: MonitorReading | undefined;
-  /** What PostgreSQL itself says on each host. */
+  /** The snapshot of each host, with the state that its PostgreSQL reports. */
   hosts: readonly HostSnapshot[];
 };
 
 export type CheckedPlan = {
   /** The desired cluster, with the addresses that it is registered with. */
   cluster: DesiredCluster;
-  /** Containers that the configuration has at another address. */
+  /** The containers whose configured address differs from their registered address. */
   others: readonly OtherAddress[];
   checks: readonly HostCheck[];
   plan: BootstrapPlan;
-  /** Why pgaf would not create this cluster. Also absent if the cluster already runs and somebody else has created it. */
+  /** The reason why pgaf would not create this cluster. Absent if somebody else has created the cluster and it already runs. */
   misfit?: Problem | undefined;
 };
 
 const writesFile: readonly string[] = ['file', 'secrets', 'pgpass', 'application'];
 
-/** Every check, and the plan that follows when they hold. */
+/** Runs all checks, and builds the plan that applies if they pass. */
 export function checksAndPlan(
   configured: DesiredCluster,
   {surveys, monitor, hosts}: Facts,

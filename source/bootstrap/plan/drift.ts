@@ -9,7 +9,7 @@ import {neverStarted} from '../survey/never-started.ts';
 import {abandonedParameters} from './server-parameters.ts';
 import type {BootstrapStep} from './step.ts';
 
-/** Differences between the configuration and what exists that a bootstrap leaves alone: a line each, with its fix. */
+/** Lists the differences from the configuration that a bootstrap does not change. Each line names a difference and its fix. */
 export function driftOf(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
@@ -30,7 +30,7 @@ export function driftOf(
   ];
 }
 
-/** Lines of pg_hba.conf that only an option removes, because somebody may still connect by them. */
+/** Lists the pg_hba.conf lines that only a command-line option removes, because clients may still depend on them. */
 function keptAccess({access, settings}: DesiredCluster, surveys: readonly HostSurvey[]): readonly string[] {
   const isOpen = surveys.some(({servers}) => [...servers.values()].some(({hba}) => trustedLoopbackIn(hba).length > 0));
   return [
@@ -58,7 +58,7 @@ function otherLocales({settings, nodes}: DesiredCluster, surveys: readonly HostS
   });
 }
 
-/** Containers that somebody else created: pgaf replaces none of them. */
+/** Lists the containers that somebody else created. pgaf never replaces such a container. */
 function foreignContainers(cluster: DesiredCluster, surveys: readonly HostSurvey[]): readonly string[] {
   return surveys.flatMap(({host, containers}) =>
     [...containers]
@@ -88,12 +88,12 @@ function movedNodes(
   return cluster.nodes.flatMap(({host, container, address, port}) => {
     const found = nodeOf(monitor, container);
     const made = surveys.find(survey => survey.host === host)?.containers.get(container);
-    // Another address alone is changed in place, where a bootstrap created the container.
+    // If only the address differs and a bootstrap created the container, the plan changes the address in place.
     const isMended = isOwn(cluster, made) && made?.registration !== undefined;
     if (neverStarted(cluster, surveys, monitor).includes(container)) return [];
     if (found === undefined || (found.port === port && (found.host === address || isMended))) return [];
     const was = `${found.host}:${found.port}`;
-    // The node itself registers its address, and the others follow.
+    // The node registers its own new address, and the other nodes then follow automatically.
     const moved = `, or register the new address: \`pgaf autoctl ${container} -- set node metadata --hostname ${address}\``;
     return [
       `${container} is registered at ${was}, the configuration says ${address}:${port}: correct the configuration${found.host === address ? '' : moved}`,
@@ -101,7 +101,7 @@ function movedNodes(
   });
 }
 
-/** The parameters that cannot be reset while a standby follows. */
+/** Lists the parameters that cannot be reset while a standby follows the primary. */
 function keptParameters(
   {nodes, settings}: DesiredCluster,
   surveys: readonly HostSurvey[],
@@ -119,7 +119,7 @@ function keptParameters(
   });
 }
 
-/** Containers of nodes that were dropped and are down: their volumes stay. */
+/** The steps that remove the stopped containers of dropped nodes. The volumes are kept. */
 export function strayRemovals(
   surveys: readonly HostSurvey[],
   monitor: MonitorReading | undefined,
@@ -149,7 +149,7 @@ function hasDataOf({systemIdentifier}: Stray, monitor: MonitorReading | undefine
   );
 }
 
-/** Containers that an earlier bootstrap created and the configuration does not name, and data of removed nodes. */
+/** Lists the containers from an earlier bootstrap that are no longer in the configuration, and the data of removed nodes. */
 function strayContainers(surveys: readonly HostSurvey[], monitor: MonitorReading | undefined): readonly string[] {
   return surveys.flatMap(({host, strays, strayVolumes}) => [
     ...strays

@@ -14,8 +14,8 @@ import {dockerOn, type Part, type SurveyedServers} from './server-steps.ts';
 import type {BootstrapStep} from './step.ts';
 
 /**
- * Sets the timeouts of a failover on the nodes and on the monitor. All of them take effect with a reload. Without `failover` in the configuration,
- * only a new node or a rebuilt monitor changes: it gets the timeouts of the others.
+ * Sets the failover timeouts on the nodes and on the monitor. All timeouts take effect with a reload. Without `failover` in the configuration, only a
+ * new node or a rebuilt monitor changes: it gets the timeouts of the other containers.
  */
 export function failoverSteps(cluster: DesiredCluster, found: SurveyedServers): Part {
   const {failover} = cluster.settings;
@@ -43,7 +43,7 @@ export function failoverSteps(cluster: DesiredCluster, found: SurveyedServers): 
       : [];
   });
   const monitor = step(cluster.monitor, monitorHas, ofMonitor, monitorCommand(cluster.monitor.port, ofMonitor));
-  // An interrupted change must leave timeouts that fit each other. So the nodes go first, unless their new values need those of the monitor.
+  // An interrupted change must leave timeouts that fit each other. So the nodes change first, unless their new values need the monitor's new values.
   const nodesFirst =
     timeoutsFlaw({...(monitorHas ?? monitorTimeouts(defaultMonitorSettings)), ...ofNode}) === undefined;
   const all: readonly (BootstrapStep & {kind: 'setting'})[] = nodesFirst ? [...nodes, monitor] : [monitor, ...nodes];
@@ -54,7 +54,7 @@ export function failoverSteps(cluster: DesiredCluster, found: SurveyedServers): 
 
 type Timeouts = NodeTimeouts | MonitorTimeouts;
 
-/** `quick`, or `quick with primary_demote_timeout 12`. */
+/** Describes failover timeouts by their preset, such as `quick` or `quick with primary_demote_timeout 12`. */
 function timeoutsText(timeouts: Timeouts): string {
   const choice = choiceOf(timeouts);
   if (typeof choice === 'string') return choice;
@@ -72,7 +72,7 @@ function milliseconds(seconds: number): string {
   return String(Math.round(seconds * 1000));
 }
 
-/** Arguments: the port, network_partition_timeout in seconds, and wal_sender_timeout in milliseconds. */
+/** A script that sets a node's timeouts. Arguments: the port, network_partition_timeout in seconds, and wal_sender_timeout in milliseconds. */
 const nodeScript = [
   'set -e',
   'pg_autoctl config set timeout.network_partition_timeout "$2"',

@@ -10,8 +10,8 @@ import type {BootstrapPlan} from './plan.ts';
 type ForeignContainer = {wanted: DesiredContainer; found: ContainerSurvey};
 
 /**
- * The containers of a cluster that runs and that pgaf did not create: none has a label of pgaf. Empty for every other cluster, also for one in
- * which only some containers are somebody else's.
+ * The containers of a running cluster that pgaf did not create, which means that no container has a label of pgaf. Empty for every other cluster, even
+ * if some of its containers are somebody else's.
  */
 export function foreignContainers(
   {monitor: wantedMonitor, nodes}: DesiredCluster,

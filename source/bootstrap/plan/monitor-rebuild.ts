@@ -15,11 +15,11 @@ export type CreatedNode = {
   node: DesiredNode;
   registration: Registration;
   postgres: PostgresReading | undefined;
-  /** The node has to be registered with the monitor. */
+  /** Whether the node still has to be registered with the monitor. */
   isOrphan: boolean;
 };
 
-/** The nodes of a cluster whose monitor is lost or moves, or whose rebuild was interrupted; otherwise none. */
+/** The existing nodes of a cluster whose monitor is lost or moves, or whose monitor rebuild was interrupted. Empty for any other cluster. */
 export function nodesWithoutMonitor(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
@@ -81,7 +81,10 @@ export function leaveMonitorSteps(
   ];
 }
 
-/** The nodes register with the new monitor: the primary first, so that it stays the primary, then the others, each when the one before is up. */
+/**
+ * The steps that register the nodes with the new monitor. The primary goes first, so that it stays the primary. Each further node waits until the
+ * previous one is up.
+ */
 export function registeringSteps(
   cluster: DesiredCluster,
   monitor: MonitorReading | undefined,
@@ -98,7 +101,7 @@ export function registeringSteps(
     if (!isOrphan) return [];
     const row = nodeOf(monitor, node.container);
     return [
-      // An interrupted run has registered the node on the monitor, but the node has not stored that.
+      // After an interrupted run, the monitor may have a row for the node although the node has not stored its registration.
       ...(row === undefined
         ? []
         : [
@@ -119,9 +122,7 @@ export function registeringSteps(
   });
 }
 
-/**
- * Run in the container of a node: $1 is the place of the monitor, $2 its address with a mask; ~/.pgpass has the password.
- */
+/** Registers a node from its container. $1 is the monitor's URI after the user, $2 its address with a mask. ~/.pgpass has the password. */
 const registeringScript = ['set -e', letMonitorIn, 'pg_autoctl enable monitor "postgresql://autoctl_node@$1"'].join(
   '\n',
 );

@@ -3,7 +3,7 @@ import {fewNames} from '../../text/words.ts';
 import type {BootstrapPlan} from './plan.ts';
 import type {BootstrapStep} from './step.ts';
 
-/** The steps of a plan in about ten sentences, for somebody who has to decide. Files and commands are in `planLines`. */
+/** Summarizes a plan in about ten sentences, for the user who has to confirm it. `bootstrapPlanLines` lists the files and commands. */
 export function planSentences(
   {steps}: Pick<BootstrapPlan, 'steps'>,
   allHosts: readonly string[] = [],
@@ -46,7 +46,7 @@ export function inOrder(names: readonly string[]): readonly string[] {
   return names.toSorted((one, other) => one.localeCompare(other, 'en', {numeric: true}));
 }
 
-/** Steps of one group share a sentence. */
+/** The key by which steps are grouped. All steps of a group share one sentence in the summary. */
 function groupOf(step: BootstrapStep): string {
   switch (step.kind) {
     case 'file':
@@ -135,7 +135,7 @@ function sentenceOf(first: BootstrapStep, steps: readonly BootstrapStep[], allHo
   }
 }
 
-/** Containers with the same change are named together. */
+/** The sentence for the steps that set timeouts. Containers with the same change are named together. */
 function timeoutsSentence(steps: readonly BootstrapStep[]): string {
   const settings = steps.filter(step => step.kind === 'setting');
   const changes = Map.groupBy(settings, ({from, to}) => (from === 'not known yet' ? to : `${to} (was ${from})`));

@@ -9,10 +9,10 @@ import {type BootstrapStep, titleOf} from './step.ts';
 
 const marks = {pass: '✔', warn: '!', fail: '✖'} as const;
 
-/** A check, of a host or of an action. */
+/** A check to print. It belongs to a host, or to an action if `host` is absent. */
 type ShownCheck = Check & {host?: string};
 
-/** A row for each check, a column for each host, and below them what is wrong and how to fix it. */
+/** Formats the checks as a table with a row for each check and a column for each host. The problems and their remedies follow below. */
 export function checkLines(checks: readonly HostCheck[], hosts: readonly string[]): readonly string[] {
   return [...checkMatrix(checks, hosts), ...wrongLines(checks)];
 }
@@ -51,7 +51,7 @@ function titlesOf(checks: readonly HostCheck[]): readonly string[] {
   return [...new Set(checks.map(({title}) => title))];
 }
 
-/** What is wrong, each followed by what to do. What several hosts have in common is said once. */
+/** Lists the problems that the checks found, each with its remedy. A problem that several hosts share is listed once. */
 export function wrongLines(checks: readonly ShownCheck[]): readonly string[] {
   return sameFaults(checks).flatMap(({hosts, check}) => [
     `${marks[check.result]} ${hosts.length === 0 ? '' : `${fewNames(inOrder(hosts))}: `}${checkSentence(check)}`,
@@ -84,13 +84,13 @@ function sameFaults(checks: readonly ShownCheck[]): readonly {hosts: readonly st
   );
 }
 
-/** How many different things are wrong, and that nothing has happened. */
+/** The summary of a refused bootstrap. It counts the distinct problems, and says that nothing was changed. */
 export function refusedLine(checks: readonly ShownCheck[]): string {
   const count = sameFaults(checks.filter(({result}) => result === 'fail')).length;
   return `Refused: ${count === 1 ? 'one check' : `${count} checks`} failed. Nothing was changed.`;
 }
 
-/** The plan in numbered sentences, and what it leaves to other commands. */
+/** Formats a plan as numbered sentences, followed by the changes that need another command. */
 export function shortPlanLines(plan: BootstrapPlan, hosts?: readonly string[]): readonly string[] {
   return [
     ...planSentences(plan, hosts).map((sentence, index) => `${String(index + 1).padStart(3)}. ${sentence}`),
@@ -106,7 +106,7 @@ export function nothingToDo({renewals, drift}: BootstrapPlan): string {
     : 'Nothing to create. Differences from the configuration are listed with their fixes.';
 }
 
-/** What exists, what would be created or changed and how, which containers have to be replaced, and other differences. */
+/** Formats a plan in full: what exists, each step with its details, the containers that have to be replaced, and other differences. */
 export function bootstrapPlanLines({exists, steps, renewals, drift, notes = []}: BootstrapPlan): readonly string[] {
   return [
     ...exists.map(what => `  = ${what}`),
@@ -119,7 +119,7 @@ export function bootstrapPlanLines({exists, steps, renewals, drift, notes = []}:
   ];
 }
 
-/** A file that was shown for another host is not shown again. */
+/** The details of a step. A file that was already shown for another host is not repeated. */
 function detailLines(step: BootstrapStep, before: readonly BootstrapStep[]): readonly string[] {
   if (step.kind === 'file') {
     const same = before.find(

@@ -29,7 +29,7 @@ import {routerSteps} from './router-steps.ts';
 import {folderSteps, formationSteps, hbaSteps, type Part, parameterSteps} from './server-steps.ts';
 import type {BootstrapStep, WaitsFor} from './step.ts';
 
-/** What exists already, and the steps in their order. Without steps, the cluster matches the configuration. */
+/** A bootstrap plan lists what already exists, and the steps in order. Without steps, the cluster matches the configuration. */
 export type BootstrapPlan = {
   exists: readonly string[];
   steps: readonly BootstrapStep[];
@@ -37,7 +37,7 @@ export type BootstrapPlan = {
   renewals: readonly Renewal[];
   /** Differences from the configuration that the bootstrap leaves alone, each with its fix. */
   drift: readonly string[];
-  /** What a person has to know before the steps begin, and after them. */
+  /** Notes for the user. They are shown before the first step and after the last. */
   notes?: readonly string[];
 };
 
@@ -188,7 +188,7 @@ export function planBootstrap(
   };
 }
 
-/** The node that accepts writes, or should be the first to. */
+/** The node that accepts writes, or else the node that should become the first primary. */
 function primaryAmong(
   cluster: DesiredCluster,
   monitor: MonitorReading | undefined,
@@ -204,7 +204,7 @@ function takesWrites({postgres}: CreatedNode): boolean {
   return postgres?.inRecovery === false;
 }
 
-/** The files of a host by name. */
+/** The files that a bootstrap writes on a host, by file name. */
 function filesOf(cluster: DesiredCluster, host: string): ReadonlyMap<string, string> {
   const {router} = cluster.settings;
   return new Map([
@@ -248,7 +248,7 @@ function nodeSettings(
   formation: string,
   set: (what: string, from: string, to: string, call: string) => Setting,
 ): readonly Setting[] {
-  // A node that is not there yet registers with what the Compose file says.
+  // A node that does not exist yet needs no step, because it registers with the settings from the Compose file.
   if (found === undefined) return [];
   const name = literal(node.container);
   const priority = String(node.candidatePriority);

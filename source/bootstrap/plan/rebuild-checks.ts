@@ -38,7 +38,7 @@ function patienceWords({settings}: DesiredCluster): string {
   return `PostgreSQL runs there after ${settings.patienceSeconds} s, even without a monitor; then \`pgaf bootstrap --rebuild-monitor\``;
 }
 
-/** What has to hold before nodes are registered with another monitor. PostgreSQL itself says which node accepts writes. */
+/** The checks before nodes are registered with another monitor. pgaf asks each PostgreSQL directly whether it accepts writes. */
 export function rebuildChecks(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
@@ -106,7 +106,7 @@ function onePrimary(found: readonly CreatedNode[], host: string): HostCheck {
       );
 }
 
-/** Each standby must have the history of this primary, or it could not follow it. */
+/** Checks that each standby shares the primary's history. Otherwise the standby could not follow the primary. */
 function followers(found: readonly CreatedNode[]): readonly HostCheck[] {
   const primary = primariesAmong(found)[0]?.postgres;
   if (primary === undefined) return [];

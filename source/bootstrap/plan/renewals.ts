@@ -8,10 +8,10 @@ import {passwordMount} from '../files/password-file.ts';
 import type {ContainerSurvey, HostSurvey} from '../survey/host/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 
-/** A container that has to be recreated to match the configuration, and why; `id` is that of the present one. */
+/** A container that has to be recreated to match the configuration, with the reason. `id` is the id of the present container. */
 export type Renewal = {host: string; container: string; id: string; reason: string};
 
-/** The containers that have to be recreated, in the order in which that is safe: the monitor, the standbys, the primary. */
+/** The containers that have to be recreated, in a safe order: the monitor, the standbys, the primary. */
 export function renewalsOf(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
@@ -19,7 +19,7 @@ export function renewalsOf(
 ): readonly Renewal[] {
   const primary = monitor === undefined ? undefined : primaryOf(monitor)?.name;
   const nodes = cluster.nodes.toSorted((a, b) => Number(a.container === primary) - Number(b.container === primary));
-  // Lowered parameters are left out: the primary has to get them first, and the plan is made again after that.
+  // Lowered parameters are left out. The primary has to get them first, and the bootstrap plans again after that.
   const lowered = loweredParameters(cluster, surveys, monitor).map(({name}) => name);
   return [cluster.monitor, ...nodes].flatMap(wanted => {
     const survey = surveys.find(each => each.host === wanted.host);
@@ -59,7 +59,7 @@ function reasonOf(
     if (changed.length > 0) return `its ${changed.map(was).join(', ')} changed`;
   }
   if (found.isCurrent === false) return 'it was created from an older file';
-  // A node that is alone is restarted by the plan itself.
+  // The only node of a cluster needs no new container for a pending restart, because the plan itself restarts its PostgreSQL.
   if ((monitor?.nodes.length ?? 0) < 2) return undefined;
   const server = survey.servers.get(container);
   const waiting = (server?.waiting ?? []).filter(
@@ -68,7 +68,7 @@ function reasonOf(
   return waiting.length === 0 ? undefined : `PostgreSQL has to be restarted for ${waiting.join(', ')}`;
 }
 
-/** The service without the way in which it gets its passwords: no container is recreated only for that. */
+/** Removes the password settings from a Compose service before a comparison. No container is recreated only because of them. */
 function withoutPasswords({env_file: _, volumes, ...service}: ComposeService): ComposeService {
   return {...service, volumes: Array.isArray(volumes) ? volumes.filter(each => each !== passwordMount) : volumes};
 }

@@ -4,8 +4,8 @@ import {unpackFunction} from '../../backup/send-backup.ts';
 export const restoredFromFile = 'restored-from';
 
 /**
- * Settings of the old cluster that a restore removes. With them, the new cluster would wait for the old standbys, follow the old primary, or write
- * into the old archive. The bootstrap sets those again that the configuration has.
+ * The settings of the old cluster that a restore removes. With them, the new cluster would wait for the old standbys, follow the old primary, or write
+ * into the old archive. The bootstrap later sets the configured ones again.
  */
 const foreignSettings =
   'synchronous_standby_names|default_transaction_read_only|primary_conninfo|primary_slot_name|restore_command|recovery_[a-z_]+|' +

@@ -199,13 +199,13 @@ function restoreArgv(
   ];
 }
 
-/** Sets the password of the application's user, where the backup has that user. */
+/** The statement that sets the password of an application's user, if the backup has that user. */
 export function applicationPasswordStatement(user: string, verifier: string): string {
   const change = literal(`alter role "${user}" password ${literal(verifier)}`);
   return `select ${change} from pg_roles where rolname = ${literal(user)} \\gexec\n`;
 }
 
-/** The number of bytes of the first file, which the script has to know. */
+/** The size in bytes of a backup's first file. The restore script needs it to separate the files in its input. */
 export function firstFileBytes({description}: StoredBackup): number {
   return description.files.find(({name}) => name === dataFile)?.bytes ?? 0;
 }

@@ -14,7 +14,7 @@ import type {HostSurvey} from '../survey/host/facts.ts';
 import {dockerOn, type Part, type SurveyedServers, serverSurveyOf} from './server-steps.ts';
 import type {BootstrapStep} from './step.ts';
 
-/** `first`: the steps that come before the Compose file. Compose refuses every command while a file that it names is missing. */
+/** The router part of a plan. The steps in `first` precede the Compose file, because Compose fails while a file that it names is missing. */
 type RouterPart = Part & {first?: readonly BootstrapStep[]; drift: readonly string[]};
 type RouterStep = BootstrapStep & {kind: 'router'};
 
@@ -40,7 +40,7 @@ export function routerSteps(
   const mayStop = cluster.access?.mayStopRouters === true;
   const due = surveys.filter(survey => !runs(survey) || (!isCurrent(survey) && mayStop));
   const old = surveys.filter(survey => !due.includes(survey) && !isCurrent(survey)).map(({host}) => host);
-  // A router that keeps running has the password that its file had.
+  // A router that keeps running still uses its old password, so its login file is written only if the file is missing.
   const needsLogin = (survey: HostSurvey) =>
     due.includes(survey) ? survey.router?.login !== login : survey.router?.login === undefined && kept !== undefined;
   const hasRole = serverSurveyOf(found, primary)?.roles.includes(routerRole) === true;
@@ -64,7 +64,7 @@ export function routerSteps(
   };
 }
 
-/** Gets the router's image where it is not that of the cluster. */
+/** The steps that get the router's image, if it differs from the cluster's image. */
 function imageSteps(
   cluster: DesiredCluster,
   {image = cluster.image}: RouterSettings,
@@ -88,7 +88,7 @@ function loginStep(cluster: DesiredCluster, host: string, login: string): Router
   };
 }
 
-/** The role's own settings keep its statements out of the log, whatever the server logs. */
+/** The step that creates the routers' role. The role's settings keep its statements out of the log, whatever the server's log settings are. */
 function roleStep({host, container, port}: DesiredNode, verifier: string, {docker}: SurveyedServers): RouterStep {
   const psql = ['psql', '-X', '-q', '-v', 'ON_ERROR_STOP=1', '-p', String(port), '-d', 'postgres'];
   const quiet = ["log_statement = 'none'", 'log_duration = off', 'log_min_duration_statement = -1'];
@@ -127,7 +127,7 @@ function startSteps(
   ];
 }
 
-/** An application may still use a router that is not in the configuration any more. So only an option removes it. */
+/** Plans the removal of routers that are no longer configured. That needs a command-line option, because an application may still use them. */
 function removal(cluster: DesiredCluster, surveys: readonly HostSurvey[], {docker}: SurveyedServers): RouterPart {
   const left = surveys.filter(({router}) => router !== undefined);
   if (cluster.access?.routerLines !== undefined) {

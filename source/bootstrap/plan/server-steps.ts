@@ -13,14 +13,14 @@ import type {BootstrapStep} from './step.ts';
 /** A part of a plan: what exists already, and the steps for the rest. */
 export type Part = {exists: readonly string[]; steps: readonly BootstrapStep[]};
 
-/** What was found, and how docker is called on each host. */
+/** The surveys of the hosts, the monitor's reading, and the docker command of each host. */
 export type SurveyedServers = {
   surveys: readonly HostSurvey[];
   monitor: MonitorReading | undefined;
   docker: ReadonlyMap<string, readonly string[]>;
 };
 
-/** Folders for data that are missing, or are empty and belong to another user: they are given to the user of the image. */
+/** The steps that give a data folder to the image's user, if the folder is missing, or is empty and belongs to another user. */
 export function folderSteps(cluster: DesiredCluster, {surveys, docker}: SurveyedServers): readonly BootstrapStep[] {
   return [cluster.monitor, ...cluster.nodes].flatMap(({host, container, storage}): readonly BootstrapStep[] => {
     const found = surveys.find(survey => survey.host === host)?.volumes.get(container);
@@ -151,7 +151,7 @@ export function serverSurveyOf(
   return surveys.find(survey => survey.host === host)?.servers.get(container);
 }
 
-/** Whether the plan creates this server before its steps run. Other silent servers wait for the next plan; new standbys copy the primary's. */
+/** Whether the plan creates this server first. Other servers that do not answer wait for the next plan. New standbys copy the primary's settings. */
 export function isToCome(
   cluster: DesiredCluster,
   {host, container}: DesiredContainer,
@@ -162,7 +162,7 @@ export function isToCome(
   return container === cluster.nodes[0]?.container && (monitor?.nodes.length ?? (isMade ? 1 : 0)) === 0;
 }
 
-/** Whether no other node is there that could be promoted by a restart of this one. */
+/** Whether a node is the only one, so that restarting it cannot promote another node. */
 function isAlone({nodes}: DesiredCluster, node: DesiredNode, found: SurveyedServers): boolean {
   const {monitor} = found;
   if (nodes[0]?.container !== node.container) return false;

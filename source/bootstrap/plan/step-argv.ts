@@ -2,7 +2,7 @@ import {secretsFile} from '../files/secrets.ts';
 import {writeCommand} from '../files/write-file.ts';
 import type {BootstrapStep} from './step.ts';
 
-/** What a step runs on its host; what is secret is on its standard input. */
+/** The command that a step runs on its host. Secrets are passed on standard input, and are not part of the command. */
 export function argvOf(step: BootstrapStep, docker: (host: string) => readonly string[]): readonly string[] {
   switch (step.kind) {
     case 'file':

@@ -2,7 +2,7 @@ import type {MonitorNode} from '../../cluster/snapshot.ts';
 import {identityInside, identityOutside} from '../../docker/identify.ts';
 import type {Proof} from '../../docker/proven-command.ts';
 
-/** A proof, right before a restart, that a container is still the node of this row and not the primary. */
+/** The check, right before a restart, that a container still runs the node of this monitor row and is not the primary. */
 export function standbyProof(docker: readonly string[], container: string, row: MonitorNode): Proof {
   const system = row.systemIdentifier;
   return {
@@ -16,7 +16,7 @@ export function standbyProof(docker: readonly string[], container: string, row: 
   };
 }
 
-/** A proof, right before the monitor is stopped, that its container is no data node. */
+/** The check, right before the monitor is stopped, that its container does not run a data node. */
 export function monitorProof(docker: readonly string[], container: string): Proof {
   return {
     identify: identifying(docker, container),

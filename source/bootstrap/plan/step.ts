@@ -4,23 +4,23 @@ import type {Proof} from '../../docker/proven-command.ts';
 import type {ImageNeeds} from '../checks/software-check.ts';
 import type {Passwords, Secrets} from '../files/secrets.ts';
 
-/** One thing that a bootstrap makes or changes. */
+/** One step of a bootstrap plan. */
 export type BootstrapStep =
   | {kind: 'file'; host: string; path: string; content: string; before: string | undefined}
   | {kind: 'pull'; host: string; image: string; argv: readonly string[]}
-  /** pgaf's own image; the Dockerfile is the input of the command. */
+  /** Builds pgaf's own image. The command reads the Dockerfile from standard input. */
   | {kind: 'build'; host: string; image: string; argv: readonly string[]; input: string}
   /** Checks a newly arrived image before anything uses it. */
   | {kind: 'check-image'; host: string; needs: ImageNeeds; argv: readonly string[]}
-  /** An image that another host has. */
+  /** Copies an image from another host. */
   | {kind: 'image'; host: string; from: string; image: string}
-  /** An image that the machine pgaf runs on has. */
+  /** Copies an image from the machine that pgaf runs on. */
   | {kind: 'own-image'; host: string; image: string}
-  /** The passwords: their content is never shown. */
+  /** Writes the file with the cluster's passwords. Its content is never shown. */
   | {kind: 'secrets'; host: string; path: string; secrets: Secrets}
-  /** A role's password; only its verifier leaves this machine. */
+  /** Sets a role's password. Only the SCRAM verifier leaves this machine. */
   | {kind: 'password'; host: string; role: string; argv: readonly string[]; password: string}
-  /** Writes a password file from standard input: that of `container`, or else the one that all containers of the host mount. */
+  /** Writes a password file from standard input: the file inside `container`, or else the file that all containers of the host mount. */
   | {kind: 'pgpass'; host: string; container?: string; argv: readonly string[]; passwords: Passwords}
   | {kind: 'container'; host: string; container: string; argv: readonly string[]; waitsFor: WaitsFor}
   /** Gives a data folder to the image's user. */
@@ -37,7 +37,7 @@ export type BootstrapStep =
     }
   /** Changes the PostgreSQL of a container. `input` is shown to the user. `losses`: what the step removes or replaces, with the old value. */
   | {kind: 'server'; host: string; what: string; argv: readonly string[]; input: string; losses?: readonly string[]}
-  /** The application's database and user; `later`: in a cluster that runs already. */
+  /** Creates an application's database and user. `later` is true if the cluster already runs. */
   | {
       kind: 'database';
       host: string;
@@ -53,7 +53,10 @@ export type BootstrapStep =
    * command.
    */
   | {kind: 'command'; host: string; title: string; argv: readonly string[]; serves?: string; proof?: Proof}
-  /** A command for a router, which waits for the nodes unless `isEarly`. Steps of one `summary` share that sentence, with their hosts for HOSTS. `secret`: its input. */
+  /**
+   * A command for a router. It runs after the nodes are up, unless `isEarly` is set. Steps with the same `summary` share that sentence, in which their
+   * hosts replace HOSTS. `secret` is the command's input.
+   */
   | {
       kind: 'router';
       host: string;
@@ -63,7 +66,10 @@ export type BootstrapStep =
       secret?: string;
       isEarly?: true;
     }
-  /** Runs when every node has joined. `timeouts`: it sets those of a failover in one container; `effect` says what all such steps do together. */
+  /**
+   * Changes a setting after all nodes have joined. `timeouts` marks a step that sets the failover timeouts of one container. Its `effect` describes all
+   * such steps together.
+   */
   | {
       kind: 'setting';
       host: string;
@@ -121,7 +127,7 @@ export function titleOf(step: BootstrapStep): string {
   }
 }
 
-/** A step as it is printed: without any password, and without what only its host checks. */
+/** A step as it is printed: without any password, and without the `proof`, which only the host needs. */
 export function withoutSecrets(step: BootstrapStep): object {
   if (step.kind === 'secrets') return {kind: step.kind, host: step.host, path: step.path};
   if (step.kind === 'application') return {kind: step.kind, host: step.host, path: step.path};

@@ -14,7 +14,7 @@ import {hasNoContainers, withKeptImage, withOwnImage} from './image/chosen-image
 import {readBack} from './read-back.ts';
 import {asRegistered} from './registered-addresses.ts';
 
-/** What a survey needs of the program around it. */
+/** The outside dependencies for surveying the hosts. */
 type SurveyAdapters = {
   host(name: string): HostConnection | undefined;
   ownDocker: Pick<OwnDocker, 'architectureOf'>;
@@ -27,8 +27,9 @@ const deadlineMs = 15_000;
 type Surveyed = {configuration: ClusterConfiguration; cluster: DesiredCluster; surveys: readonly HostSurvey[]};
 
 /**
- * Surveys every host of a cluster. What the file leaves out is taken from the cluster that exists. Where no host has the image, each is asked
- * whether it can pull it, and then the machine that pgaf runs on. A new cluster gets pgaf's own image if nobody has it, or if `isPullRefused`.
+ * Surveys every host of a cluster. Settings that the configuration omits are taken from the existing cluster. If no host has the image, pgaf checks
+ * whether the hosts can pull it, and then whether this machine has it. A new cluster gets pgaf's own image if the configured image is available nowhere,
+ * or if `isPullRefused` is set.
  */
 export async function surveyAll(
   configured: DesiredCluster,
@@ -75,7 +76,7 @@ async function surveyHosts(
       return connection === undefined ? notConnected(host.name) : surveyHost(cluster, host, connection, adapters.now);
     }),
   );
-  // Only now it is known by which addresses the hosts have to reach each other.
+  // The addresses at which the hosts must reach each other are known only after the first survey.
   const registered = asRegistered(cluster, {surveys: found, monitor}, choices).cluster;
   const surveys = await Promise.all(
     found.map(async survey => {

@@ -36,7 +36,7 @@ export async function containerOf(
     return /no such container/i.test(stderr)
       ? good(undefined)
       : bad('command-failed', `Docker could not inspect ${name}: ${stderr.trim()}`);
-  // Some versions print a label that is not there as `<no value>`.
+  // Some versions of Docker print `<no value>` for a missing label.
   const [id = '', state = '', image = '', imageId = '', project = '', storage = '', ...labels] = answer.value.stdout
     .trim()
     .split('|')

@@ -43,7 +43,7 @@ export function serverHas({isOn, certificate}: Encryption, ssl: Ssl): boolean {
   return ssl === 'none' || (isOn && (certificateInside(ssl) ?? certificate) === certificate);
 }
 
-/** How a container encrypts now; undefined: it is not known. */
+/** The present TLS state of a container; undefined if it is unknown. */
 export function encryptionNow(
   surveys: readonly HostSurvey[],
   {host, container}: DesiredContainer,
@@ -51,7 +51,7 @@ export function encryptionNow(
   return surveys.find(survey => survey.host === host)?.containers.get(container)?.encryption;
 }
 
-/** The containers that encrypt less than the configuration says. */
+/** The containers whose TLS setting is weaker than the configured one. */
 export function encryptingLess(cluster: DesiredCluster, surveys: readonly HostSurvey[]): readonly DesiredContainer[] {
   const {ssl} = cluster.settings;
   return [cluster.monitor, ...cluster.nodes].filter(each => {

@@ -7,7 +7,7 @@ import type {HostSurvey} from './host/facts.ts';
 import {numbersOf} from './registered-addresses.ts';
 import {routerAccess} from './router-access.ts';
 
-/** The cluster with what its pg_hba.conf needs beside the configuration, so that a bootstrap locks nobody out by surprise. */
+/** Adds the entries that pg_hba.conf needs beyond the configuration, so that a bootstrap does not lock out existing clients. */
 export function withFoundAccess(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
@@ -50,7 +50,7 @@ export function withFoundAccess(
   return withRouters({...access, kept});
 }
 
-/** The networks of the VMs with these addresses, sorted; none where they are all in one. */
+/** The sorted networks of the VMs with these addresses. Empty if all VMs are in one network. */
 export function otherNetworks(addresses: readonly string[], surveys: readonly HostSurvey[]): readonly string[] {
   const numbers = addresses.flatMap(address => numbersOf(surveys, address));
   const own = surveys.flatMap(({networks = []}) => networks).filter(each => numbers.includes(each.split('/')[0] ?? ''));
@@ -58,7 +58,7 @@ export function otherNetworks(addresses: readonly string[], surveys: readonly Ho
   return networks.length > 1 ? networks : [];
 }
 
-/** `10.0.1.0/24` for `10.0.1.13/24`; nothing for IPv6, where VMs seldom share a network with their applications. */
+/** The network of an address: `10.0.1.0/24` for `10.0.1.13/24`. Empty for IPv6, where VMs seldom share a network with their applications. */
 function networkOf(text: string): readonly string[] {
   const [address = '', length] = text.split('/');
   if (!isIPv4(address)) return [];

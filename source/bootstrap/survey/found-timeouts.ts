@@ -10,7 +10,7 @@ import {choiceOf} from '../../config/schema/failover-schema.ts';
 import type {DesiredNode} from '../files/desired-cluster.ts';
 import type {HostSurvey} from './host/facts.ts';
 
-/** The timeouts of a node; undefined while it does not answer. */
+/** The failover timeouts of a node; undefined while the node does not answer. */
 export function nodeTimeoutsOf(
   surveys: readonly HostSurvey[],
   {host, container}: DesiredNode,
@@ -41,7 +41,7 @@ export function foundTimeouts(
   return choiceOf(timeouts) === 'standard' || timeoutsFlaw(timeouts) !== undefined ? undefined : timeouts;
 }
 
-/** A node that joins copies wal_sender_timeout with the data, but not the configuration of pg_autoctl. */
+/** Whether a node has the default partition timeout. A joining node copies wal_sender_timeout with the data, but not pg_autoctl's settings. */
 export function hasDefaultOfNewNode({network_partition_timeout: seconds}: NodeTimeouts): boolean {
   return seconds === failoverPresets.standard.network_partition_timeout;
 }

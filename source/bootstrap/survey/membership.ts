@@ -2,7 +2,7 @@ import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import type {HostSurvey} from './host/facts.ts';
 
-/** The row of a node, by its name. */
+/** Finds a node in the monitor's reading by its name. */
 export function nodeOf(monitor: MonitorReading | undefined, container: string): MonitorNode | undefined {
   return monitor?.nodes.find(node => node.name === container);
 }
@@ -29,7 +29,7 @@ export function notServing({nodes}: DesiredCluster, monitor: MonitorReading | un
   });
 }
 
-/** Nodes that the monitor knows, and of which their hosts have nothing: a disk was wiped, or another machine took the place of one. */
+/** The registered nodes whose host has neither their container nor their data, as after a disk was wiped or a machine was replaced. */
 export function lostNodes(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],

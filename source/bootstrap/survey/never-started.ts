@@ -5,8 +5,8 @@ import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts
 import type {HostSurvey} from './host/facts.ts';
 
 /**
- * The container at which a first bootstrap got stuck: the monitor before any node exists, or the first node before it has completed its
- * creation. No client has used it, so it may be recreated with a corrected configuration.
+ * The container at which a first bootstrap got stuck: the monitor before any node exists, or the first node before its creation is complete. No client
+ * has used that container, so it may be recreated with a corrected configuration.
  */
 export function neverStarted(
   cluster: DesiredCluster,

@@ -6,7 +6,7 @@ import {tryParameters, withoutLibraries} from './try-parameters.ts';
  */
 export const notedFile = 'parameters-by-pgaf-bootstrap';
 
-/** Null: the parameter was reset, and may still wait for a restart. */
+/** The parameters that a bootstrap has set, by name. Null means that the parameter was reset, and may still wait for a restart. */
 type Noted = ReadonlyMap<string, string | null>;
 
 /** The text of the notes file, one line per parameter: `work_mem = 64MB`, or only `work_mem` after a reset. */
@@ -22,7 +22,7 @@ export function parseNoted(text: string): Noted {
   return new Map(lines);
 }
 
-/** The notes before parameters are set and reset, and after that. A parameter that is neither described nor reset belongs to somebody else. */
+/** The content of the notes file before and after parameters are changed. A parameter that is neither configured nor reset is somebody else's. */
 export function notesFor(
   noted: Noted,
   set: readonly {name: string; to: string}[],
@@ -38,9 +38,9 @@ export function notesFor(
 }
 
 /**
- * Tries the new parameters, then runs the SQL on its standard input. Its arguments are the port, the notes before and after that, the new lines of
- * the configuration, and the names that are reset. The first notes are written before anything is set, so that an interruption leaves nothing that
- * was set without a note.
+ * Tests the new parameters, then runs the SQL on standard input. Arguments: the port, the notes before and after the change, the new configuration
+ * lines, and the names of the reset parameters. The first notes are written before anything is set, so that an interruption leaves no parameter without
+ * a note.
  */
 export const setParametersScript = [
   'set -e',

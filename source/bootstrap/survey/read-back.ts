@@ -22,8 +22,8 @@ import {nodeOf} from './membership.ts';
 import type {ServerSurvey} from './server.ts';
 
 /**
- * The configuration with the settings that a bootstrap has given the cluster: from its Compose files, its servers and its monitor. What the
- * configuration says of a single node stays. undefined: no host has a Compose file of this cluster.
+ * Adds the settings of an existing cluster to the configuration. They are read from the Compose files, the servers and the monitor. The configured
+ * settings of single nodes stay. Returns undefined if no host has a Compose file of this cluster.
  */
 export function readBack(
   configuration: ClusterConfiguration,
@@ -123,7 +123,7 @@ function notedParameters({noted, parameters}: ServerSurvey): readonly (readonly 
   });
 }
 
-/** The lines that pg_auto_failover needs, which a bootstrap works out again each time. */
+/** Matches the pg_hba.conf lines that pg_auto_failover needs. Every bootstrap generates them again. */
 const isForCluster = /^host(ssl)? (all pgautofailover_monitor|all,replication pgautofailover_replicator) /;
 
 /** The databases and the other lines of pg_hba.conf. A line counts as a database's only if its user owns that database. */

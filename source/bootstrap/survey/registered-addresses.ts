@@ -8,10 +8,10 @@ import type {HostSurvey} from './host/facts.ts';
 import {lostNodes, nodeOf} from './membership.ts';
 import {neverStarted} from './never-started.ts';
 
-/** A container whose address in the configuration leads elsewhere than the one that the cluster knows. */
+/** A container whose configured address does not lead to the same place as its registered address. */
 export type OtherAddress = {host: string; container: string; registered: string; configured: string};
 
-/** What was found on the hosts, and what the monitor says. */
+/** The surveys of the hosts, and the monitor's reading. */
 type Found = {surveys: readonly HostSurvey[]; monitor: MonitorReading | undefined};
 
 /**
@@ -54,7 +54,7 @@ export function asRegistered(
   return {cluster: {...cluster, nodes, monitor: {...cluster.monitor, address}}, others};
 }
 
-/** What a plan says of an address that it leaves as it is. */
+/** The line in a plan for a container that keeps its registered address, although another one is configured. */
 export function otherAddressLine({host, container, registered, configured}: OtherAddress): string {
   return `${container} is registered at ${registered}, which is no address of ${host} now; the configuration says ${configured}: \`pgaf bootstrap --change-addresses\` registers it there`;
 }
@@ -69,7 +69,7 @@ function monitorAddress({monitor, nodes}: DesiredCluster, surveys: readonly Host
   return places.toSorted((a, b) => count(b) - count(a))[0] ?? createdWith(surveys, monitor);
 }
 
-/** The host in a place such as `10.0.0.13:6000/pg_auto_failover?sslmode=require`. */
+/** The host in an address such as `10.0.0.13:6000/pg_auto_failover?sslmode=require`. */
 function hostIn(place: string): string {
   return /^\[?(.*?)\]?:\d+(\/|$)/.exec(place)?.[1] ?? place;
 }
@@ -94,7 +94,7 @@ function isAt(surveys: readonly HostSurvey[], survey: HostSurvey | undefined, ad
   return numbersOf(surveys, address).some(each => survey?.addresses.includes(each));
 }
 
-/** The IP addresses that a name stands for on the VMs. Debian gives a machine's own name a loopback address, which says nothing to others. */
+/** The IP addresses to which the VMs resolve a name. Debian resolves a machine's own name to loopback, which is useless to other hosts. */
 export function numbersOf(surveys: readonly HostSurvey[], address: string): readonly string[] {
   const resolved = surveys
     .flatMap(({peers}) => peers.filter(each => each.address === address))

@@ -6,7 +6,7 @@ import {isRouterLine, linesIn} from '../files/host-based-access.ts';
 import type {HostSurvey} from './host/facts.ts';
 import {numbersOf} from './registered-addresses.ts';
 
-/** Whom the routers admit, and what stays of a router that is not in the configuration any more. */
+/** The addresses that the routers admit. If no router is configured any more, returns the pg_hba.conf lines that the existing routers keep. */
 export function routerAccess(
   cluster: DesiredCluster,
   {kept}: FoundAccess,
@@ -29,7 +29,7 @@ export function routerAccess(
   const from = router.from ?? [...databasesOf(cluster.settings), ...kept].flatMap(database => database.from);
   const networks = from.filter(isRoutable).flatMap(each => words[each] ?? [each]);
   const local = machines.every(address => contains(networks, address)) ? ['127.0.0.1', '::1'] : [];
-  // The router on the monitor's VM is a client of the others.
+  // The router on the monitor's VM connects to the other routers, so they must admit its address.
   const routed = [...networks, ...local, ...numbers(cluster.monitor)];
   return {
     routed: [...new Set(routed)].sort((a, b) => a.localeCompare(b, 'en')),

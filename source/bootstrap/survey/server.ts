@@ -10,7 +10,7 @@ import {withoutLibraries} from './try-parameters.ts';
 export type ServerSurvey = {
   /** The whole pg_hba.conf of the server. */
   hba: string;
-  /** What ALTER SYSTEM has set, as it is written. */
+  /** The parameters that ALTER SYSTEM has set, with their values exactly as written. */
   parameters: ReadonlyMap<string, string>;
   /** The parameters that a bootstrap has set, with their values. Null if a bootstrap has reset the parameter. */
   noted: ReadonlyMap<string, string | null>;
@@ -23,13 +23,13 @@ export type ServerSurvey = {
   roles: readonly string[];
   /** The size of all databases on disk. */
   bytes: number;
-  /** wal_sender_timeout as it is in effect. */
+  /** The value of wal_sender_timeout that is in effect. */
   walSenderSeconds?: number | undefined;
   /** The host in a standby's primary_conninfo. */
   follows?: string | undefined;
 };
 
-/** Asks the PostgreSQL of a container that runs; undefined: it does not answer. */
+/** Surveys PostgreSQL in a running container. Returns undefined if PostgreSQL does not answer. */
 export async function surveyServer(
   {container, port}: DesiredContainer,
   docker: readonly string[],
@@ -40,7 +40,7 @@ export async function surveyServer(
   return answer.ok && answer.value.exitCode === 0 ? parseServerSurvey(answer.value.stdout) : undefined;
 }
 
-/** One row, one column: a JSON object. */
+/** The query for the survey of a server. It returns one JSON object. */
 export const serverSurveyQuery = `select json_build_object(
   'hba', pg_read_file(current_setting('hba_file')),
   'parameters', (select coalesce(json_object_agg(name, setting), '{}') from pg_file_settings where sourcefile like '%/postgresql.auto.conf'),

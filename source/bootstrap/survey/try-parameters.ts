@@ -1,16 +1,16 @@
 import {parameterWords} from '../../config/schema/server-parameters.ts';
 
-/** Lets a superuser connect where a library that every session loads is missing, so that this can be corrected. */
+/** Lets a superuser connect even if a library in session_preload_libraries is missing, so that the setting can be corrected. */
 export const withoutLibraries = 'PGOPTIONS=-c session_preload_libraries= -c local_preload_libraries=';
 
-/** Parameters as postgresql.conf has them, a line each. */
+/** Formats parameters as lines of postgresql.conf. */
 export function parameterLines(parameters: readonly {name: string; to: string}[]): string {
   return parameters
     .map(({name, to}) => `${name} = '${listed(name, to).replaceAll('\\', '\\\\').replaceAll("'", "''")}'\n`)
     .join('');
 }
 
-/** A list as ALTER SYSTEM writes it. */
+/** Formats a list value as ALTER SYSTEM writes it. */
 function listed(name: string, value: string): string {
   const words = parameterWords(name, value) ?? [value];
   const isOne = words.length === 1 && words[0] === value;
@@ -35,7 +35,7 @@ export const tryParameters = [
   // Override what would affect the real server: its sockets, archives and files, and the standbys that commits wait for.
   `  own="-c listen_addresses= -c unix_socket_directories=$try -c hba_file=$try/data/pg_hba.conf -c ident_file=$try/data/pg_ident.conf"`,
   '  own="$own -c external_pid_file= -c logging_collector=off -c log_destination=stderr -c archive_mode=off -c synchronous_standby_names="',
-  // Use little memory unless those parameters are tested, because the real server already holds its own.
+  // Use little memory unless memory parameters are being tested, because the real server has already allocated its memory.
   '  case $lines in *huge_pages*) ;; *) own="$own -c huge_pages=off" ;; esac',
   '  case $lines in *shared_buffers*) ;; *) own="$own -c shared_buffers=16MB" ;; esac',
   '  pg_ctl -D "$try/data" -w -t 120 -l "$try/log" -o "$own" start >/dev/null 2>&1 || return 1',

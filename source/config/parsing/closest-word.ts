@@ -10,7 +10,7 @@ export function closestWord(word: string, candidates: readonly string[]): string
   return best !== undefined && best.distance <= tolerated ? best.candidate : undefined;
 }
 
-/** Insertions, deletions, replacements and swaps of neighbours that turn one word into the other (optimal string alignment). */
+/** The number of insertions, deletions, replacements and adjacent swaps that turn one word into another (optimal string alignment). */
 function editDistance(from: string, to: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({length: to.length + 1}, (_, column) => column);

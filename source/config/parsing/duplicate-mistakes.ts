@@ -3,7 +3,7 @@ import type {ConfigurationFile} from '../schema/configuration-schema.ts';
 /** A duplicate in the file: the path of the second occurrence, and a function for its message, which names the line of the first. */
 type DuplicateMistake = {path: PropertyKey[]; sentence(lineOf: (path: PropertyKey[]) => number): string};
 
-/** What a schema cannot see: names used twice, a second monitor. */
+/** Finds the mistakes that the schema cannot detect: duplicate names, and a second monitor. */
 export function duplicateMistakes(content: ConfigurationFile): DuplicateMistake[] {
   const mistakes = repeated(
     content.clusters.map(({name}, index) => ({text: name, path: ['clusters', index, 'name']})),

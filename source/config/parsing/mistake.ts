@@ -1,10 +1,10 @@
-/** One thing that is wrong in a configuration file: where, and a sentence saying what was found and what was expected. */
+/** A mistake in a configuration file: its position, and a sentence that says what was found and what was expected. */
 export type Mistake = {line: number; column: number; sentence: string};
 
 /** The most mistakes that are listed. A file that is no configuration at all can have thousands. */
 export const mostMistakes = 200;
 
-/** `pgaf.yaml:7:9: unknown key …`, the form that editors and terminals make clickable. */
+/** Formats a mistake as `pgaf.yaml:7:9: unknown key …`, which editors and terminals make clickable. */
 export function mistakeLine(file: string, mistake: Mistake): string {
   return `${file}:${mistake.line}:${mistake.column}: ${mistake.sentence}`;
 }
@@ -13,12 +13,12 @@ export function byPosition(a: Mistake, b: Mistake): number {
   return a.line - b.line || a.column - b.column;
 }
 
-/** Whether a key of this name would hold a secret, which must not stand in the file and is never repeated in an error. */
+/** Whether a key with this name would hold a secret. A secret must not be in the configuration file, and no error repeats it. */
 export function namesSecret(key: string): boolean {
   return /pass(word|phrase|wd)?$|^pg_?pass|secret|token|private_?key/i.test(key);
 }
 
-/** A value of the file as an error shows it: short, in quotes when text, without control characters, on one line. */
+/** Formats a configuration value for an error: shortened, on one line, without control characters, and quoted if it is text. */
 export function shownValue(value: unknown): string {
   if (value === null || value === undefined) return 'nothing';
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';

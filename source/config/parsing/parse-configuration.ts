@@ -7,7 +7,7 @@ import {withoutNeedlessQuotes} from './needless-quotes.ts';
 import {invalid, parseYaml} from './parse-yaml.ts';
 import {schemaMistakes} from './schema-mistakes.ts';
 
-/** A valid configuration file, and where each of its values stands (for errors that are found later). */
+/** A valid configuration file, and the position of each value, for errors that are found later. */
 export type ParsedConfiguration = {
   content: ConfigurationFile;
   position(path: readonly PropertyKey[]): {line: number; column: number};

@@ -55,7 +55,7 @@ export function parseYaml(text: string, file: string, {mistake: remedy, empty}: 
   }
 }
 
-/** The first mistake is the problem's message, all of them are its detail, in the order of the file. */
+/** Builds the problem for an invalid file. Its message is the first mistake, and its detail lists all mistakes in file order. */
 export function invalid(file: string, found: readonly Mistake[], remedy: string): Outcome<never> {
   const mistakes = [...new Set(found.toSorted(byPosition).map(mistake => mistakeLine(file, mistake)))];
   const [first = `${file} is not valid`, ...others] = mistakes;

@@ -31,7 +31,7 @@ const inValue: readonly Kind[] = [
   invisible,
 ];
 
-/** The line that begins or ends a code block. */
+/** Finds a Markdown code fence that was pasted into the file. */
 export function codeFence(text: string): PastedCharacter | undefined {
   const match = /^[ \t]*(?:```|~~~)/m.exec(text);
   if (match === null) return undefined;
@@ -59,7 +59,7 @@ export function pastedNear(text: string, offset: number): PastedCharacter | unde
   return undefined;
 }
 
-/** Strange characters in keys and values without quotes, which are valid YAML and mean something else than they look like. */
+/** Finds pasted characters in unquoted keys and values. They are valid YAML, but do not mean what they seem to mean. */
 export function pastedInValues(document: Document, text: string): PastedCharacter[] {
   const found: PastedCharacter[] = [];
   visit(document, {

@@ -11,7 +11,7 @@ type Issue = z.core.$ZodIssue;
 const secretSentence =
   'secrets do not belong in this file: write `password: {environment: VARIABLE}` or `password: {command: [pass, show, name]}` under `monitor`';
 
-/** What zod found wrong with `value`, in sentences that say what was found and what was expected. */
+/** Turns zod's issues for `value` into sentences that say what was found and what was expected. */
 export function schemaMistakes(issues: readonly Issue[], value: unknown): SchemaMistake[] {
   const mistyped = new Set<string>();
   const mistakes: SchemaMistake[] = issues
@@ -26,7 +26,7 @@ export function schemaMistakes(issues: readonly Issue[], value: unknown): Schema
   for (const issue of issues) {
     if (issue.code === 'unrecognized_keys') continue;
     const found = valueAt(value, issue.path);
-    // A mistyped key already says why the right one is missing.
+    // Do not report a missing key if a mistyped form of that key is already reported.
     if (found === undefined && mistyped.has(pathText(issue.path))) continue;
     mistakes.push({path: issue.path, ...sentenceFor(issue, found)});
   }
@@ -51,7 +51,7 @@ function sentenceFor(issue: Issue, found: unknown): {key?: string; sentence: str
   }
   // A custom issue on a mapping concerns its keys, so do not say "is a mapping".
   if (issue.code === 'custom' && typeof found === 'object') return {sentence: `${name}: ${issue.message}`};
-  // The value may be a secret address or key, and this sentence may end in a log.
+  // Do not quote the value: it may be a secret address or key, and the message may be written to a log.
   if (issue.path.some(part => part === 'notify' || part === 'heartbeat'))
     return {sentence: `${name}: ${remark(issue, undefined)}`};
   return {sentence: `${name} is ${shownValue(found)}; ${remark(issue, found)}`};
@@ -108,7 +108,7 @@ const kinds: Record<string, string> = {
   object: 'a mapping (lines of `key: value`)',
 };
 
-/** `hosts[2].node` as a person counts: "the node of the 3rd host". Keys are quoted, list entries named by what they are. */
+/** Names a place in the file for a message. A key is quoted, and a list entry is counted from 1, as in `host 3`. */
 function placeName(path: readonly PropertyKey[]): string {
   if (path.length === 0) return 'the file';
   const last = path.at(-1);
@@ -125,7 +125,7 @@ function placeName(path: readonly PropertyKey[]): string {
     .join('.')}\``;
 }
 
-/** The keys that may stand at a place of the file. */
+/** The keys that the schema allows at a path in the file. */
 function keysAt(path: readonly PropertyKey[]): string[] {
   let schema: unknown = configurationJsonSchema();
   for (const part of path) {

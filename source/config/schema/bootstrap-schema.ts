@@ -5,7 +5,7 @@ import {failoverSchema} from './failover-schema.ts';
 import {isHbaLine} from './hba-line.ts';
 import {parameterMistake, parameterText} from './server-parameters.ts';
 
-/** The `bootstrap` section of a cluster as a person writes it. */
+/** The schema of the `bootstrap` section of a cluster. */
 export function bootstrapSchema() {
   return z
     .strictObject({
@@ -119,14 +119,14 @@ function dockerSize() {
 /** The `bootstrap` section after validation. */
 export type BootstrapEntry = z.output<ReturnType<typeof bootstrapSchema>>;
 
-/** An absolute path on a host, of characters that mean nothing to a shell or to Compose. */
+/** The schema of an absolute path on a host. It allows no characters that are special to a shell or to Compose. */
 export function hostPath(example: string) {
   return z.string().regex(/^\/[A-Za-z0-9_./-]+$/, {
     error: `expected an absolute path of plain characters, such as ${example}`,
   });
 }
 
-/** Where certificates are on a host. */
+/** The schema of the certificate paths on a host. */
 export function certificatesSchema() {
   return z.strictObject({
     authority: hostPath('/etc/pgaf/ca.crt').describe('Certificate of the authority that signed the others.'),

@@ -7,7 +7,7 @@ import {listenSchema} from './listen-schema.ts';
 import {messagesSchema, notifySchema} from './notify-schema.ts';
 import {variableName} from './variable-name.ts';
 
-/** What ssh takes as a destination; never an option, never something a shell could read. */
+/** Matches a destination for ssh. A match can never be read as an option, and has no characters that are special to a shell. */
 export const hostNamePattern = /^[A-Za-z0-9_:][A-Za-z0-9_.:%-]*$/;
 
 /** Docker's own rule for the names of containers. */
@@ -32,17 +32,17 @@ export const configurationSchema = z
     description: 'How pgaf reaches a PostgreSQL cluster run by pg_auto_failover in Docker on a few VMs.',
   });
 
-/** The file's content once it is known to be valid, defaults filled in. */
+/** The content of a valid configuration file, with the defaults filled in. */
 export type ConfigurationFile = z.output<typeof configurationSchema>;
 export type ClusterEntry = ConfigurationFile['clusters'][number];
 export type HostEntry = ClusterEntry['hosts'][number];
 
-/** The JSON Schema (draft 7, what editors' YAML servers read) of the file. */
+/** The JSON Schema of the configuration file. It uses draft 7, which the YAML language servers of editors read. */
 export function configurationJsonSchema(): Record<string, unknown> {
   return {...z.toJSONSchema(configurationSchema, {target: 'draft-7', io: 'input'})};
 }
 
-/** The JSON Schema as text: what config/cluster.schema.json holds and `pgaf config schema` prints. */
+/** The JSON Schema as text. config/cluster.schema.json holds this text, and `pgaf config schema` prints it. */
 export function configurationSchemaText(): string {
   return `${JSON.stringify(configurationJsonSchema(), null, 2)}\n`;
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-/** `j`, `G`, `space`, `f5`, `ctrl-o`, `alt-left`. */
+/** Matches the name of a key, such as `j`, `G`, `space`, `f5`, `ctrl-o` or `alt-left`. */
 const keyPattern =
   /^(?:ctrl-)?(?:alt-)?(?:shift-)?(?:\S|enter|escape|esc|tab|space|backspace|up|down|left|right|home|end|pageup|pagedown|insert|delete|f[1-9]|f1[0-2])$/u;
 

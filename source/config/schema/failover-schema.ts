@@ -7,7 +7,7 @@ import {
   timeoutsRepair,
 } from '../../cluster/analysis/failover-timeouts.ts';
 
-/** `bootstrap.failover` as a person writes it: a preset, or single values on top of one. */
+/** The value of `bootstrap.failover`: a preset, or single timeouts that override a preset. */
 export type FailoverChoice = FailoverPreset | ({preset?: FailoverPreset} & Partial<FailoverTimeouts>);
 
 export function timeoutsOf(choice: FailoverChoice): FailoverTimeouts {
@@ -16,7 +16,7 @@ export function timeoutsOf(choice: FailoverChoice): FailoverTimeouts {
   return {...failoverPresets[preset], ...values};
 }
 
-/** The shortest way to write these timeouts. Those that are left out count as the preset's. */
+/** The shortest `bootstrap.failover` value for these timeouts. A missing timeout counts as equal to the preset's. */
 export function choiceOf(timeouts: Partial<FailoverTimeouts>): FailoverChoice {
   const beyond = (preset: FailoverPreset) => {
     const usual = new Map(Object.entries(failoverPresets[preset]));

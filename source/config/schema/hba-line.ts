@@ -21,7 +21,7 @@ export function isHbaLine(text: string): boolean {
   if (/[^\t\x20-\x7e]/.test(text) || text.includes('#')) return false;
   const [type = '', database, user, address, ...rest] = text.trim().split(/[ \t]+/);
   if (!types.includes(type) || database === undefined || user === undefined || address === undefined) return false;
-  // An address may be followed by its mask, in a word of its own.
+  // In pg_hba.conf, the mask may follow the address as a separate word.
   const [method = ''] = /^[0-9.:a-fA-F]+$/.test(rest[0] ?? '') ? rest.slice(1) : rest;
   return methods.includes(method);
 }

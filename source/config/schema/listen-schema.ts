@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import {defaultListen, listenForms, parseListen} from '../listen-address.ts';
 
-/** The key `listen` at the top of the file. */
+/** The schema of the top-level key `listen`. */
 export function listenSchema() {
   return z
     .union([z.string(), z.int()], {error: `expected ${listenForms}`})

@@ -21,7 +21,7 @@ function address() {
   return z.union([z.url({protocol: /^https?$/, error}), ...secretForms()], {error});
 }
 
-/** The receivers of the messages of `pgaf serve`. */
+/** The schema of the receivers to which `pgaf serve` sends its messages. */
 export function notifySchema() {
   const receiver = z
     .strictObject({
@@ -54,7 +54,7 @@ export function notifySchema() {
 
 export type ReceiverEntry = NonNullable<z.output<ReturnType<typeof notifySchema>>>[number];
 
-/** The keys at the top of the file that concern messages. */
+/** The schema of the top-level keys that configure the messages of `pgaf serve`. */
 export function messagesSchema() {
   return {
     notify: notifySchema().describe('Where `pgaf serve` sends its messages about all clusters.'),

@@ -11,8 +11,8 @@ const itsOwn = [
 ];
 
 /**
- * Parameters whose value is a list that ALTER SYSTEM quotes name by name (GUC_LIST_QUOTE of guc_tables.c): each name has to be a literal of its
- * own. The value of every other parameter is one literal, also that of other lists, such as log_destination.
+ * The list parameters in which ALTER SYSTEM quotes each name (GUC_LIST_QUOTE in guc_tables.c), so that each name must be a separate literal. Every other
+ * parameter takes one literal, even other lists such as log_destination.
  */
 const libraryLists = [
   ...['shared_preload_libraries', 'session_preload_libraries', 'local_preload_libraries'],
@@ -20,7 +20,7 @@ const libraryLists = [
 ];
 const identifierLists = ['search_path', 'temp_tablespaces'];
 
-/** What is wrong with a parameter; undefined: nothing that is known without asking PostgreSQL. */
+/** Describes the mistake in a parameter; undefined if none can be found without asking PostgreSQL. */
 export function parameterMistake(name: string, value: string): string | undefined {
   if (!/^[a-z_][a-z0-9_]*(\.[a-z_][a-z0-9_]*)?$/.test(name))
     return 'expected the name of a parameter of PostgreSQL, such as shared_buffers';
@@ -39,15 +39,14 @@ function exampleOf(name: string): string {
   return libraryLists.includes(name) ? 'pg_stat_statements, auto_explain' : '"$user", public';
 }
 
-/** A value as PostgreSQL writes it. */
+/** Formats a parameter's value in PostgreSQL's notation. */
 export function parameterText(value: string | number | boolean): string {
   return typeof value === 'boolean' ? (value ? 'on' : 'off') : String(value);
 }
 
 /**
- * The value as PostgreSQL reads it from its configuration file: one word, or the names of a list without their quotes; undefined: it is not a list.
- * Identifiers without quotes are in lower case and have no blanks, libraries are left as they are (SplitIdentifierString and SplitDirectoriesString
- * of varlena.c).
+ * Splits a value as PostgreSQL does: into one word, or into the unquoted names of a list. Returns undefined for an invalid list. Unquoted identifiers
+ * become lower case and may have no blanks; library names stay as they are (SplitIdentifierString and SplitDirectoriesString in varlena.c).
  */
 export function parameterWords(name: string, value: string): readonly string[] | undefined {
   const isIdentifiers = identifierLists.includes(name);

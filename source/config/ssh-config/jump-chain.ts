@@ -1,7 +1,7 @@
-/** One hop as ProxyJump and `jump:` write it. */
+/** One jump host from ProxyJump, or from `jump:` in pgaf's configuration. */
 type JumpHop = {destination: string; user?: string; port?: number};
 
-/** `[user@]host[:port]`, `[user@][v6]:port` or `ssh://…`; undefined when it is none of them. */
+/** Parses `[user@]host[:port]`, `[user@][v6]:port` or `ssh://…`. Returns undefined for any other text. */
 export function parseHop(text: string): JumpHop | undefined {
   const match =
     /^(?:ssh:\/\/)?(?:(\S+)@)?(?:\[([0-9A-Fa-f:.%A-Za-z]+)\]|([A-Za-z0-9_][A-Za-z0-9_.-]*))(?::(\d{1,5}))?\/?$/.exec(
@@ -15,7 +15,7 @@ export function parseHop(text: string): JumpHop | undefined {
   return {destination, ...(user === undefined ? {} : {user}), ...(port === undefined ? {} : {port: Number(port)})};
 }
 
-/** The hops of a ProxyJump value, nearest first; `none` is no hop. */
+/** Splits a ProxyJump value into its jump hosts, nearest first. `none` gives an empty list. */
 export function splitChain(value: string): string[] {
   return value.trim().toLowerCase() === 'none' ? [] : value.split(',').map(hop => hop.trim());
 }

@@ -7,21 +7,21 @@ import {parseHop, splitChain} from './jump-chain.ts';
 import {type GivenOptions, type SshOptions, type SshOptionsReader, supportedHostKeyAlgorithms} from './ssh-options.ts';
 import {expandPath, type TokenValues} from './ssh-tokens.ts';
 
-/** What pgaf's own configuration says of a host; all of it wins over ssh_config. Paths may be relative to `directory` or begin with `~`. */
+/** A host's settings from pgaf's configuration. They override ssh_config. Paths may be relative to `directory` or begin with `~`. */
 export type GivenHost = GivenOptions & {
   identityFiles?: readonly string[] | undefined;
   identitiesOnly?: boolean | undefined;
   knownHostsFiles?: readonly string[] | undefined;
-  /** Hops, nearest first, each `[user@]host[:port]`; `['none']` for none. */
+  /** The jump hosts, nearest first, each as `[user@]host[:port]`. `['none']` means a direct connection. */
   jump?: readonly string[] | undefined;
 };
 
 /** The facts about this machine that are needed to resolve a host. */
 export type ResolutionContext = {
   readOptions: SshOptionsReader;
-  /** The hosts of the same cluster: a jump host of that name is reached as the configuration says. */
+  /** Looks up a host of the same cluster. A jump host with such a name is reached with its settings from pgaf's configuration. */
   givenOf?: ((name: string) => GivenHost | undefined) | undefined;
-  /** Relative paths of pgaf's configuration start here. */
+  /** The folder against which relative paths in pgaf's configuration are resolved. */
   directory: string;
   /** The value of HOME, which replaces `~` in pgaf's configuration. */
   homeDirectory: string;
@@ -33,7 +33,7 @@ export type ResolutionContext = {
 
 const longestChain = 8;
 
-/** The settings by which a host is reached: ssh_config's, with what the configuration gives in their place. Jump hosts are resolved as well. */
+/** Resolves the SSH settings of a host and of its jump hosts. pgaf's configuration overrides ssh_config. */
 export async function resolveHost(
   name: string,
   given: GivenHost,
@@ -83,8 +83,8 @@ async function resolve(
 }
 
 /**
- * As `ssh -J a,b` does it: b is reached through a whatever ssh_config says of b, and only a's own ProxyJump is followed. The chain comes out
- * flat, nearest first.
+ * Resolves jump hosts as `ssh -J a,b` does: b is reached through a, whatever ssh_config says about b, and only the ProxyJump of a is followed. Returns a
+ * flat list, nearest first.
  */
 async function resolveChain(
   name: string,
@@ -196,7 +196,7 @@ function agentSocketOf(
 /** The configured host key algorithms that pgaf can verify. Certificates and security keys are dropped silently, unless nothing else remains. */
 function hostKeyAlgorithmsOf({hostKeyAlgorithms}: SshOptions): string[] | undefined {
   const supported = hostKeyAlgorithms?.filter(algorithm => supportedHostKeyAlgorithms.includes(algorithm));
-  // Where none remains, the ssh program is left to verify the host.
+  // If pgaf supports none of the algorithms, keep the list, so that the ssh program verifies the host instead.
   return supported?.length === 0 ? hostKeyAlgorithms : supported;
 }
 

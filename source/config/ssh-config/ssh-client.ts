@@ -6,12 +6,12 @@ import {transportOptions} from '../../ssh/transport/transport-options.ts';
 import {exactDuration} from '../../text/duration.ts';
 import type {GivenOptions, SshOptions, SshOptionsReader} from './ssh-options.ts';
 
-/** `configFile` stands for ssh's -F: that file alone instead of the user's and the system's. */
+/** The ssh client to run. `configFile` acts like `ssh -F`: it replaces the user's and the system's ssh_config. */
 type SshClient = {command?: string; configFile?: string | undefined; deadlineMs?: number};
 
 /**
- * Asks OpenSSH's own client (`ssh -G`), which knows Include, Match and tokens exactly. As with ssh itself, a `Match exec` of the user's
- * configuration is run. Gives undefined where there is no such client.
+ * Returns a reader that runs `ssh -G`, which handles Include, Match and tokens exactly. As with ssh itself, a `Match exec` in the user's configuration
+ * is run. Returns undefined if OpenSSH's client is not installed.
  */
 export async function sshClientReader(client: SshClient): Promise<SshOptionsReader | undefined> {
   const defaults = await ask({...client, configFile: 'none'}, 'localhost', {});
@@ -83,7 +83,7 @@ function refused(destination: string, words: string): Outcome<string> {
 
 type Lines = ReadonlyMap<string, readonly string[]>;
 
-/** `keyword value` lines; a keyword may come several times. */
+/** Parses the `keyword value` lines of `ssh -G`. A keyword may occur several times. */
 function readLines(text: string): Lines {
   const lines = new Map<string, string[]>();
   for (const line of text.split('\n')) {

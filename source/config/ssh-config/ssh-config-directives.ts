@@ -6,7 +6,7 @@ import {decodeLeniently} from '../../text/decode-text.ts';
 /** A line of ssh_config. */
 type Directive = {keyword: string; words: string[]};
 
-/** The lines of a file, in order. A file that is not there has none; one that cannot be read throws. */
+/** Reads the directives of an ssh_config file, in order. A missing file has none. Throws if the file cannot be read. */
 export function directives(file: string): Directive[] {
   let text: string;
   try {
@@ -32,7 +32,7 @@ export function includedFiles(patterns: readonly string[], baseDirectory: string
   });
 }
 
-/** Wildcards in any part of a path, sorted as glob(3) sorts. */
+/** Expands wildcards in any part of a path. The results are sorted as by glob(3). */
 function glob(pattern: string): string[] {
   const {root} = path.parse(pattern);
   let found = [root];
@@ -56,12 +56,12 @@ function entries(directory: string): string[] {
   try {
     return readdirSync(directory);
   } catch {
-    // As for glob(3): a directory that cannot be listed matches nothing.
+    // As in glob(3), a directory that cannot be listed matches nothing.
     return [];
   }
 }
 
-/** A pattern of ssh_config or of a file name, with `*` and `?`. */
+/** Converts a pattern with `*` and `?`, from ssh_config or for a file name, into a regular expression. */
 export function patternExpression(pattern: string, flags = 'su'): RegExp {
   const source = pattern.replaceAll(/[^A-Za-z0-9]/g, character =>
     character === '*' ? '.*' : character === '?' ? '.' : `\\u{${(character.codePointAt(0) ?? 0).toString(16)}}`,

@@ -5,12 +5,12 @@ import {transportOptions} from '../../ssh/transport/transport-options.ts';
 import {directives, includedFiles, patternExpression} from './ssh-config-directives.ts';
 import {defaultHostKeyAlgorithms, type GivenOptions, type SshOptions, type SshOptionsReader} from './ssh-options.ts';
 
-/** Where ssh_config is, for a machine without OpenSSH's client. `configFiles` are read in turn; missing ones are skipped. */
+/** The ssh_config files on a machine without OpenSSH's client. `configFiles` are read in order, and missing files are skipped. */
 export type SshConfigFiles = {homeDirectory: string; localUser: string; configFiles?: readonly string[]};
 
 /**
- * Reads ssh_config without ssh: Host and Match (host, originalhost, user, localuser, all), Include, first value wins. Runs nothing:
- * `Match exec` never matches, names are not canonicalised. Used where `ssh -G` is not there.
+ * Reads ssh_config when `ssh -G` is not available. Supports Host, Include and Match (host, originalhost, user, localuser, all). The first value wins. No
+ * command is run: `Match exec` never matches, and names are not canonicalized.
  */
 export function sshConfigFileReader(files: SshConfigFiles): SshOptionsReader {
   const sources = files.configFiles ?? [path.join(files.homeDirectory, '.ssh/config'), '/etc/ssh/ssh_config'];
@@ -30,7 +30,7 @@ export function sshConfigFileReader(files: SshConfigFiles): SshOptionsReader {
   };
 }
 
-/** Every concrete name that `Host` lines of ssh_config offer (no patterns), in the order of the file: what a person may mean by a host. */
+/** The host names in the `Host` lines of ssh_config, without patterns, in file order. They are suggested to the user as hosts. */
 export function sshAliases(files: SshConfigFiles): string[] {
   const source = files.configFiles?.[0] ?? path.join(files.homeDirectory, '.ssh/config');
   const aliases: string[] = [];
@@ -49,7 +49,7 @@ export function sshAliases(files: SshConfigFiles): string[] {
   try {
     collect(source, 0);
   } catch {
-    // Nothing to offer: the names are only suggestions, and whoever resolves one gets the reason.
+    // Ignore the error, because the names are only suggestions. The error is reported when a host is resolved.
     return [...new Set(aliases)];
   }
   return [...new Set(aliases)];
@@ -62,7 +62,7 @@ class Found {
   readonly #destination: string;
   readonly #given: GivenOptions;
   readonly #files: SshConfigFiles;
-  /** `Match final` applies in a second pass, which is made where there is one. */
+  /** ssh reads ssh_config a second time if it contains `Match final`. */
   #final: 'unused' | 'wanted' | 'now' = 'unused';
 
   constructor(destination: string, given: GivenOptions, files: SshConfigFiles) {
@@ -71,7 +71,7 @@ class Found {
     this.#files = files;
   }
 
-  /** `active`: whether the block that includes this file matches. */
+  /** Reads one ssh_config file. `active` says whether the block that includes this file matches. */
   read(file: string, baseDirectory: string, active: boolean, depth: number): void {
     let matches = active;
     for (const {keyword, words} of directives(file)) {
@@ -86,7 +86,7 @@ class Found {
     }
   }
 
-  /** Whether everything has to be read once more. */
+  /** Starts the second pass over ssh_config if a `Match final` needs one. Returns whether the files have to be read again. */
   beginFinalPass(): boolean {
     if (this.#final === 'unused') return false;
     this.#final = 'now';
@@ -120,7 +120,7 @@ class Found {
       if (file !== undefined && !this.#identityFiles.includes(file)) this.#identityFiles.push(file);
       return;
     }
-    // The address is settled before the second pass.
+    // The second pass over ssh_config cannot change HostName any more.
     if (keyword === 'hostname' && this.#final === 'now') return;
     // ProxyJump and ProxyCommand exclude each other: whichever comes first decides.
     if (keyword === 'proxycommand' && this.#values.has('proxyjump')) return;
@@ -162,7 +162,7 @@ class Found {
     return true;
   }
 
-  /** undefined: a criterion that is not evaluated here (exec), which therefore never matches. */
+  /** The value that a `Match` criterion tests. Undefined for an unsupported criterion such as exec, which then never matches. */
   #subject(criterion: string): string | undefined {
     switch (criterion) {
       case 'host':
@@ -179,7 +179,7 @@ class Found {
   }
 }
 
-/** `Match host` takes capital letters for small ones; `Host` does not, nor do names of users. */
+/** Matches a list of ssh_config patterns. `Match host` ignores case, but `Host` and user names are case-sensitive. */
 function patternListMatches(
   patterns: readonly string[],
   text: string,
@@ -190,7 +190,7 @@ function patternListMatches(
   return matching.length > 0 && !matching.some(pattern => pattern.startsWith('!'));
 }
 
-/** `+` appends to the default, `-` takes away from it, `^` puts first. */
+/** Parses an algorithm list of ssh_config. A leading `+` appends to the default list, `-` removes from it, and `^` prepends to it. */
 function algorithms(value: string | undefined): string[] | undefined {
   if (value === undefined) return undefined;
   const names = value.replace(/^[+^-]/, '').split(',');

@@ -1,22 +1,22 @@
 import type {Outcome} from '../../cluster/problem.ts';
 import type {WayOptions} from '../../ssh/transport/transport-options.ts';
 
-/** What ssh_config says about one destination, as far as pgaf uses it. Paths may still hold `~`, `%` tokens and `${VARIABLES}`. */
+/** The ssh_config settings of one destination that pgaf uses. Paths may still hold `~`, `%` tokens and `${VARIABLES}`. */
 export type SshOptions = {
   hostName: string;
   port: number;
   user: string;
-  /** Empty: none was configured, ssh's defaults apply. */
+  /** The configured key files. If the list is empty, ssh's default files apply. */
   identityFiles: string[];
   identitiesOnly: boolean;
-  /** A socket, `none`, `SSH_AUTH_SOCK` or `$VARIABLE`; undefined: not configured. */
+  /** The value of IdentityAgent: a socket, `none`, `SSH_AUTH_SOCK` or `$VARIABLE`. Undefined if it is not configured. */
   identityAgent: string | undefined;
   userKnownHostsFiles: string[];
   globalKnownHostsFiles: string[];
-  /** undefined: ssh's default order. */
+  /** The configured host key algorithms. If undefined, ssh's default order applies. */
   hostKeyAlgorithms: string[] | undefined;
   hostKeyAlias: string | undefined;
-  /** `none` and undefined: no jump host. */
+  /** The value of ProxyJump. Both `none` and undefined mean that there is no jump host. */
   proxyJump: string | undefined;
   way: WayOptions;
 };
@@ -24,7 +24,7 @@ export type SshOptions = {
 /** Values that are fixed before ssh_config is read. Like options on ssh's command line, they override ssh_config and take part in `Match`. */
 export type GivenOptions = {address?: string | undefined; port?: number | undefined; user?: string | undefined};
 
-/** Asks ssh_config about an alias, a DNS name or an address. */
+/** Looks up the ssh_config settings for an alias, a DNS name or an address. */
 export type SshOptionsReader = (destination: string, given: GivenOptions) => Promise<Outcome<SshOptions>>;
 
 /** The host key algorithms that OpenSSH offers by default and the SSH library of pgaf can verify, in OpenSSH's order. */

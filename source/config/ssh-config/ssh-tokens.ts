@@ -1,27 +1,27 @@
 import os from 'node:os';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 
-/** What the tokens of ssh_config (TOKENS in its manual page) and `~` stand for, for one destination. */
+/** The values that replace `~` and the tokens of ssh_config (TOKENS in its manual page) for one destination. */
 export type TokenValues = {
-  /** %h */
+  /** Replaces the token `%h`. */
   hostName: string;
-  /** %n */
+  /** Replaces the token `%n`. */
   destination: string;
-  /** %p */
+  /** Replaces the token `%p`. */
   port: number;
-  /** %r */
+  /** Replaces the token `%r`. */
   user: string;
-  /** %u */
+  /** Replaces the token `%u`. */
   localUser: string;
-  /** %d and ~ */
+  /** Replaces the token `%d`, and `~`. */
   homeDirectory: string;
-  /** %k */
+  /** Replaces the token `%k`. */
   hostKeyAlias: string;
-  /** ${NAME} */
+  /** The environment variables that replace `${NAME}`. */
   environment: Readonly<Record<string, string | undefined>>;
 };
 
-/** A path of ssh_config with `~`, `%` tokens and `${VARIABLE}` replaced. A token or variable that is not known is a problem, as for ssh. */
+/** Expands `~`, `%` tokens and `${VARIABLE}` in a path from ssh_config. As in ssh, an unknown token or variable is an error. */
 export function expandPath(text: string, values: TokenValues): Outcome<string> {
   const unknown: string[] = [];
   const expanded = text

@@ -8,12 +8,12 @@ import {demandsVerification, UnverifiedMonitor, verifyingTls} from './certificat
 import type {SslMode} from './connection-string.ts';
 import {TunnelSocket} from './tunnel-socket.ts';
 
-/** What a connection is for: how long a statement may take, whether it may change anything, and what others see in pg_stat_activity. */
+/** The settings of a connection: whether it is read-only, its statement timeout, and its name in pg_stat_activity. */
 export type Purpose = {readOnly: boolean; statementTimeoutMs: number; applicationName?: string};
 
 export type MonitorConnection = {
   client: Client;
-  /** The monitor's place for messages: `vm3:6000`, plus the route if that is not the port on the monitor's own host. */
+  /** The monitor's address as messages show it: `vm3:6000`, plus the route unless that is the port on the monitor's own host. */
   where: string;
   user: string;
   database: string;
@@ -27,14 +27,14 @@ export type MonitorConnection = {
   close(): Promise<void>;
 };
 
-/** How bytes get to the monitor's server. */
+/** The transport through which pgaf reaches the monitor's PostgreSQL. */
 export type Route = {
-  /** A port of the monitor's host, `docker exec` there, or a port through another host. */
+  /** The route is a port on the monitor's host, `docker exec` on that host, or a tunnel through another host. */
   kind: 'port' | 'container' | 'other-host';
   /** The host that the connection goes through. */
   through: HostConnection;
   open(address: string, port: number): Promise<Outcome<Duplex>>;
-  /** What a person reads for an address and port. */
+  /** Formats an address and a port for messages. */
   shown(address: string, port: number): string;
 };
 
@@ -75,7 +75,7 @@ export async function tryWay(
 
 type TlsSettings = Exclude<ClientConfig['ssl'], boolean | undefined>;
 
-/** `require` encrypts and verifies nothing, as libpq does; the verifying modes need the CA's file, which is read in the container. */
+/** The TLS options for a connection. As in libpq, `require` encrypts but does not verify. The verifying modes read the CA file in the container. */
 async function tlsOptions(monitor: MonitorContainer, {tls, address}: Way): Promise<Outcome<TlsSettings>> {
   if (tls.mode !== 'verify-ca' && tls.mode !== 'verify-full') return good({rejectUnauthorized: false});
   return verifyingTls(monitor, tls, address);

@@ -25,7 +25,7 @@ export async function verifyingTls(
   return good({
     ca: authority.value,
     rejectUnauthorized: true,
-    // Node would look for `localhost` in the certificate of an IP address.
+    // Check the name explicitly, because for an IP address Node.js would expect `localhost` in the certificate.
     checkServerIdentity: (_host, certificate) =>
       mode === 'verify-full' ? checkServerIdentity(name, certificate) : undefined,
   });
@@ -45,7 +45,7 @@ export async function demandsVerification(
   return own.ok && own.value.sslMode?.startsWith('verify') === true;
 }
 
-/** The monitor's password is not sent before its certificate is verified. */
+/** Aborts a connection, so that the monitor's password is not sent before the monitor's certificate is verified. */
 export class UnverifiedMonitor extends Error {
   readonly problem: Problem = bad(
     'monitor-tls',
@@ -53,7 +53,7 @@ export class UnverifiedMonitor extends Error {
   ).problem;
 }
 
-/** Reads the CA certificate that a connection string names (sslrootcert), where that string was written: in the monitor's container. */
+/** Reads the CA certificate that a connection string names (sslrootcert). The path refers to the monitor's container. */
 export async function certificateAuthority(
   host: Pick<HostConnection, 'name' | 'run'>,
   docker: readonly string[],

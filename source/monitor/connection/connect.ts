@@ -9,7 +9,7 @@ import {connectAsBefore, connectThroughOwnHost, type MonitorOptions, plainWay, t
 /** How long pgaf tries only the monitor's own host, before it also tries the other hosts. */
 const aloneMs = 1000;
 
-/** Connects to the monitor's database. Docker has confirmed that it is not the monitor of another cluster. */
+/** Connects to the monitor's database. If Docker shows that the connection leads to another cluster's monitor, it connects again. */
 export async function connectMonitor(
   options: MonitorOptions,
   purpose: Purpose,
@@ -21,8 +21,8 @@ export async function connectMonitor(
 }
 
 /**
- * Connects without waiting for Docker to confirm the monitor's identity. Three ways are tried in this order: the monitor's port through its
- * own host, `docker exec` in its container, and its port through another host. If none works, the problem is that of its own host.
+ * Connects without waiting for Docker to confirm the monitor's identity. Three routes are tried in this order: the monitor's port through its own host,
+ * `docker exec` in its container, and its port through another host. If none works, returns the problem from the monitor's own host.
  */
 export async function connectUnproven(
   options: MonitorOptions,
@@ -78,7 +78,7 @@ async function quicker(
   return {ok: false, problem: other?.answers === undefined ? problem : {...problem, answers: other.answers}};
 }
 
-/** Whether the monitor may be healthy despite the problem, because only the way through its host fails. */
+/** Whether the monitor may be healthy despite the problem, because only pgaf's route through the monitor's host has failed. */
 function isOnlyOurs(problem: Problem, host: HostConnection): boolean {
   return current(host.link()) === undefined || problem.kind === 'unreachable';
 }

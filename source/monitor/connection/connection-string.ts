@@ -3,7 +3,7 @@ import {bad, good, type Outcome} from '../../cluster/problem.ts';
 const sslModes = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
 export type SslMode = (typeof sslModes)[number];
 
-/** Where a PostgreSQL server is and how to enter it. Holds a password: stays in memory, never in a log or a message. */
+/** The address of a PostgreSQL server and the login for it. It holds a password, so it must never appear in a log or a message. */
 export type ConnectionTarget = {
   host: string | undefined;
   port: number | undefined;
@@ -11,16 +11,16 @@ export type ConnectionTarget = {
   password: string | undefined;
   database: string | undefined;
   sslMode: SslMode | undefined;
-  /** A path on the machine where the string was written, which is not this one. */
+  /** The path of the CA certificate on the machine that the connection string comes from, not on this machine. */
   sslRootCert: string | undefined;
 };
 
-/** An address as a URI has it: IPv6 in brackets. */
+/** Formats an address for a URI, which puts an IPv6 address in brackets. */
 export function uriHost(address: string): string {
   return address.includes(':') ? `[${address.replaceAll('%', '%25')}]` : address;
 }
 
-/** The text with brackets around the IPv6 addresses of its URIs: the monitor leaves them out, and libpq refuses that. */
+/** Adds brackets around the IPv6 addresses in a text's URIs. The monitor omits them, and libpq refuses such a URI. */
 export function withBrackets(text: string): string {
   const authority = /(:\/\/(?:[^@/\s]*@)?)([^/?\s]+)/g;
   const bracketed = (host: string) => host.replace(/^([^[\]]*:[^[\]]*):(\d+)$/, '[$1]:$2');
@@ -34,13 +34,13 @@ export function parseConnectionString(text: string): Outcome<ConnectionTarget> {
   return good(targetOf(parsed));
 }
 
-/** Every value of a connection string, by libpq's key word. Several hosts, and their ports, are separated by commas. */
+/** The values of a connection string, by libpq's keyword. Several hosts or ports are separated by commas. */
 export function connectionValues(text: string): ReadonlyMap<string, string> | undefined {
   const source = text.trim();
   return /^postgres(ql)?:\/\//.test(source) ? parseUri(source) : parseKeywords(source);
 }
 
-/** Every server that the values name, in their order. A single port is for all hosts. */
+/** The servers in the values of a connection string, in order. A single port applies to all hosts. */
 export function hostsAndPorts(values: ReadonlyMap<string, string>): readonly {host: string; port: number}[] {
   const hosts = (values.get('hostaddr') ?? values.get('host') ?? '').split(',');
   const ports = (values.get('port') ?? '').split(',');
@@ -71,7 +71,7 @@ function parseUri(source: string): Map<string, string> | undefined {
   return values;
 }
 
-/** pg_autoctl writes an IPv6 address without brackets, and always with a port. */
+/** Splits `host:port`. pg_autoctl writes an IPv6 address without brackets, and always with a port. */
 function splitHost(host: string): [string, string] {
   const match = /^(\[[^\]]*\]|[^:]*)(?::(\d*))?$/.exec(host) ?? /^([^[\]]*:[^[\]]*):(\d+)$/.exec(host);
   return [(match?.[1] ?? host).replace(/^\[|\]$/g, ''), match?.[2] ?? ''];

@@ -8,8 +8,8 @@ import {withBrackets} from './connection-string.ts';
 const deadlineMs = 8000;
 
 /**
- * What `pg_autoctl show uri` prints in the monitor's container: the connection string of the formation, which never holds a password, and that
- * of the monitor, where it is masked.
+ * Runs `pg_autoctl show uri` in the monitor's container. Returns the formation's connection string, which never holds a password, and the monitor's
+ * connection string with its password masked.
  */
 export async function connectionStrings(
   host: HostConnection,

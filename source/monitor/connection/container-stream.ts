@@ -16,7 +16,7 @@ export type ServerContainer = {
   pgdata?: string | undefined;
 };
 
-/** The line that comes before the server's first byte. */
+/** The line that `containerStreamScript` prints before the first byte from the server. */
 export const streamMark = 'pgaf_open';
 
 /**

@@ -16,7 +16,7 @@ export async function credentialsOfContainer(
 ): Promise<Outcome<ConnectionTarget>> {
   const owner = await containerOwner(host, docker, container, {pgdata});
   if (!owner.ok) return owner;
-  // With `--formation monitor`, pg_autoctl only reads its configuration file. Without it, it calls a function of the monitor's extension.
+  // With `--formation monitor`, pg_autoctl only reads its configuration file. Otherwise it calls a function of the monitor's extension.
   const words = ['pg_autoctl', 'show', 'uri', '--formation', 'monitor', '--json'];
   const argv = dockerExec(docker, container, words, asOwner(owner.value));
   const outcome = await host.run(argv, {deadlineMs});
@@ -51,7 +51,7 @@ export async function credentialsOfKeeper(
   return outcome.ok ? parseConnectionString(outcome.value.stdout) : outcome;
 }
 
-/** The password of autoctl_node that a container has in a ~/.pgpass, as after `pgaf bootstrap`. */
+/** Reads the password of autoctl_node from a ~/.pgpass in a container. `pgaf bootstrap` writes such a file. */
 export async function passwordInContainer(
   host: HostConnection,
   docker: readonly string[],

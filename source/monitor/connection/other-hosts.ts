@@ -15,7 +15,7 @@ export type OtherHost = {
   pgdata?: string | undefined;
 };
 
-/** `answers`: a host from which the monitor answered, but did not let pgaf in. */
+/** The result of connecting through the other hosts. `answers` names a host through which the monitor answered, but refused the login. */
 export type ThroughOthers =
   | {ok: true; value: {connection: MonitorConnection; way: Way}}
   | {ok: false; answers: string | undefined};
@@ -85,7 +85,7 @@ async function connectThrough(
   return bad('monitor-unknown', `${second.value.where} is the monitor of another cluster`);
 }
 
-/** Whether a monitor is that of this data node. The port of the configuration may lead to another one; the keeper's own address does not. */
+/** Whether a monitor knows this data node. The configured port may lead to another cluster's monitor, unlike the address that the keeper uses. */
 async function knowsNode({client}: MonitorConnection, {host, docker, container}: OtherHost): Promise<boolean> {
   const identity = await askIdentity(host, container, identityInside(docker, container));
   if (!identity.ok || identity.value.nodeId === undefined) return true;

@@ -11,20 +11,20 @@ import type {KeeperAnswers, OtherHost} from './other-hosts.ts';
 import type {NodeAddress} from './own-reports.ts';
 import {portRoute, routeIntoContainer} from './routes.ts';
 
-/** Remembers the way that worked, so that a reconnection takes it at once, and the port that Docker has named last. */
+/** Remembers the connection settings that worked last, so that a reconnection tries them first, and the port that Docker reported last. */
 export type WayMemory = {way?: Way; answered?: KeeperAnswers; hostPort?: HostPort};
 
 export type MonitorOptions = {
   host: HostConnection;
-  /** The docker command of that host. */
+  /** The docker command of the monitor's host. */
   docker: readonly string[];
-  /** The host's own address. */
+  /** The address of the monitor's host. */
   address: string;
   container: string;
   port: number;
-  /** PGDATA, where the configuration has it. */
+  /** The monitor's PGDATA, if it is configured. */
   pgdata?: string | undefined;
-  /** `bootstrap.folder`, where the configuration has it. */
+  /** The value of `bootstrap.folder`, if it is configured. */
   folder?: string | undefined;
   formation: string;
   /** Configured values that override those in the container's own connection string. */
@@ -34,14 +34,14 @@ export type MonitorOptions = {
   password?: () => Promise<Outcome<string | undefined>>;
   /** The hosts of the data nodes. They can reach the monitor, so pgaf may connect through them. */
   others?: readonly OtherHost[];
-  /** Where the data nodes are, as the configuration has it. */
+  /** The configured addresses of the data nodes. */
   nodes?: readonly NodeAddress[];
   clock: AdapterClock;
 };
 
 /** How long a new connection waits for Docker to confirm that it leads to the monitor. */
 const proofMs = 3000;
-/** pg_autoctl's own names (defaults.h). */
+/** pg_autoctl's default names for the monitor's user and database (defaults.h). */
 const defaultUser = 'autoctl_node';
 const defaultDatabase = 'pg_auto_failover';
 

@@ -5,8 +5,8 @@ import {decodeText} from '../../text/decode-text.ts';
 const deadlineMs = 30_000;
 
 /**
- * Gets a password from an environment variable, or from the first line that a command on this machine prints, when it is asked for.
- * A command that failed, or a variable that is not set, is a problem; the password itself is in no message.
+ * Gets a password on demand: from an environment variable, or from the first output line of a local command. A failed command or an unset variable is a
+ * problem. No message contains the password.
  */
 export function monitorPassword(
   source: {environment: string} | {command: readonly string[]},
@@ -14,7 +14,7 @@ export function monitorPassword(
   if ('environment' in source) {
     const {environment} = source;
     return async () => {
-      // A password that was read from a file of Windows ends with a carriage return.
+      // A password that was read from a Windows text file ends with a carriage return.
       const value = process.env[environment]?.replace(/[\r\n]+$/, '');
       if (value !== undefined && value !== '') return good(value);
       return bad('configuration', `the environment variable ${environment} is not set`, {

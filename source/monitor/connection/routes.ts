@@ -16,7 +16,7 @@ export function portRoute(host: HostConnection, ownAddress: string): Route {
   };
 }
 
-/** `docker exec` in the monitor's container, on any port there. Reads the container's name for each connection, because the name may change. */
+/** The route through `docker exec` to any port in the monitor's container. Each connection reads the container's name, because it may change. */
 export function routeIntoContainer(server: ServerContainer): Route {
   const {host} = server;
   return {
@@ -27,7 +27,7 @@ export function routeIntoContainer(server: ServerContainer): Route {
   };
 }
 
-/** The monitor's port, through another host. */
+/** The route to the monitor's port through another host. */
 export function otherRoute(host: HostConnection, deadlineMs: number): Route {
   return {
     kind: 'other-host',

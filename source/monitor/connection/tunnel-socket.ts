@@ -43,7 +43,7 @@ export class TunnelSocket extends Duplex {
   }
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: (error?: Error | null) => void): void {
-    // A closed channel never calls back.
+    // Fail at once if the SSH channel is closed, because a write to a closed channel never calls back.
     if (this.#channel?.writable !== true) done(new Error('the SSH channel is closed'));
     else this.#channel.write(chunk, done);
   }
@@ -85,7 +85,7 @@ export class TunnelSocket extends Duplex {
   }
 }
 
-/** The stream could not be opened; `outcome.problem` says why in the ssh adapter's own words. */
+/** The SSH stream could not be opened. `outcome.problem` is the problem that the ssh adapter reported. */
 export class TunnelError extends Error {
   readonly outcome: Extract<Outcome<Duplex>, {ok: false}>;
 

@@ -66,7 +66,7 @@ export const softwareFacts = [
 
 const hbaFile = `${dataDirectory}/pg_hba.conf`;
 
-/** A standby got its pg_hba.conf with the base backup. */
+/** The pg_hba.conf that a standby has copied from its primary with the base backup. */
 function copiedHba(world: World, isStandby: boolean): string {
   if (!isStandby) return '';
   const files = world

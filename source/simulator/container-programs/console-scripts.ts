@@ -28,7 +28,7 @@ import {waitFor} from '../shell/wait.ts';
 import {containerPrompt, roleWord} from './prompts.ts';
 import {tryToReach} from './reach.ts';
 
-/** Runs the scripts that the console sends into containers. The simulated shell understands simple commands only. */
+/** Simulates the scripts that the console runs in containers. The simulated shell cannot run them, because it understands only simple commands. */
 export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
   const run: ScriptRunner = async (process, place, script, parameters) => {
     const {out} = outputOf(process);

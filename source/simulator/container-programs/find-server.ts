@@ -9,7 +9,7 @@ import type {PsqlOptions} from './psql-options.ts';
 import {answerOnSessions} from './session-statements.ts';
 import {noAnswer, type SqlServer} from './sql-server.ts';
 
-/** The operating system's user in the containers of the simulated image; its role is the clusters' superuser. */
+/** The operating system user in the simulated containers. The PostgreSQL role with the same name is the superuser. */
 const containerUser = 'postgres';
 
 /**

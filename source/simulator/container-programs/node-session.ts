@@ -198,7 +198,7 @@ export function oneValue(...values: readonly string[]): StatementResult {
   };
 }
 
-/** What psql prints when its server has gone. */
+/** The error that psql prints when the server has shut down. */
 export const serverGone = `FATAL:  terminating connection due to administrator command
 server closed the connection unexpectedly
 \tThis probably means the server terminated abnormally

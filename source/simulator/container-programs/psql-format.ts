@@ -1,10 +1,10 @@
 import type {DatabaseError, ServerNotice} from '../monitor-functions/answer.ts';
 import {printed, type SqlTable, type SqlType} from '../sql/table.ts';
 
-/** How psql prints rows. */
+/** The options with which psql formats rows. */
 export type RowFormat = {tuplesOnly: boolean; unaligned: boolean; expanded: boolean; separator: string};
 
-/** Rows as psql prints them, with the line feed that ends them. */
+/** Formats rows as psql does, including the final line feed. */
 export function formatTable(table: SqlTable, format: RowFormat): string {
   const rows = table.rows.map(row => table.columns.map(({type}, index) => printed(row[index] ?? null, type) ?? ''));
   if (format.expanded) return expanded(table, rows, format);

@@ -8,7 +8,7 @@ export type PsqlSession = {
   output: Output;
   format: RowFormat;
   quiet: boolean;
-  /** Waits until the server answers; false when psql was ended before. */
+  /** Waits until the server answers. Resolves with false if psql is ended first. */
   answers(): Promise<boolean>;
 };
 

@@ -1,4 +1,4 @@
-/** What psql was asked for on its command line. */
+/** The parsed command line of psql. */
 export type PsqlOptions = {
   commands: readonly string[];
   database: string | undefined;
@@ -11,7 +11,7 @@ export type PsqlOptions = {
   separator: string;
   quiet: boolean;
   stopOnError: boolean;
-  /** PROMPT1, when it was set. */
+  /** The value of psql's variable PROMPT1, if it was set. */
   prompt: string | undefined;
   information: 'version' | 'help' | 'list' | undefined;
 };

@@ -16,7 +16,7 @@ import {noAnswer, type SqlServer} from './sql-server.ts';
 
 /** How long TCP keeps trying to connect to a host that does not answer. */
 const tcpTriesMs = 130_000;
-/** How often psql looks whether its server answers again. */
+/** How often psql checks whether a hanging server answers again. */
 const lookMs = 200;
 
 /** Simulates psql with -c, piped statements, or an interactive prompt. Exit status: 1 failed -c, 2 connection error, 3 script error. */

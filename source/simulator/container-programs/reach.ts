@@ -5,7 +5,7 @@ import {waitFor} from '../shell/wait.ts';
 import {openServer} from './find-server.ts';
 import {noAnswer} from './sql-server.ts';
 
-/** How long the real script waits for an address that does not answer. */
+/** How long the real reachability script waits for an address that does not answer. */
 const triesMs = 3000;
 
 /** Simulates the script that tests whether other servers are reachable. Its arguments are the mode, the role and the targets. */

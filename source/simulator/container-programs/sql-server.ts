@@ -9,7 +9,7 @@ export type SqlServer = {
   database: string;
   superuser: boolean;
   port: number;
-  /** What `\l` and `\dt` show. */
+  /** The names that psql lists for `\l` and `\dt`. */
   databases: readonly string[];
   relations: readonly {schema: string; name: string}[];
   run(statement: string): StatementResult;

@@ -3,7 +3,7 @@ import {playScenario} from '../scenarios/play-scenario.ts';
 import type {Scenario} from '../scenarios/scenario.ts';
 import type {DrillMove} from './score.ts';
 
-/** How long after a move its consequences are compared. A failover takes less. Simulated milliseconds. */
+/** The simulated milliseconds after a move at which its consequences are compared. A failover takes less time than this. */
 const horizonMs = 150_000;
 /** A move counts as harmful if it costs this many seconds more than doing nothing. The margin allows for a switchover. */
 const toleratedSeconds = 15;

@@ -9,7 +9,7 @@ import {type DrillMove, type DrillRecord, namesCause, type TruthSample} from './
 /** Receives a change that the user made: its description, why it was refused, and a function that repeats it in another world. */
 export type Moved = (words: string, refused: string | undefined, again: (world: World) => void) => void;
 
-/** A drill that runs in a world. */
+/** A drill that is in progress in a simulated cluster. */
 export type RunningDrill = {
   diagnose(code: string): void;
   moved: Moved;
@@ -18,11 +18,11 @@ export type RunningDrill = {
   end(): void;
 };
 
-/** The cluster has to be well for this long, and no container may start in that time, before the drill is over. Simulated milliseconds. */
+/** A drill is over when the cluster has been healthy, and no container has started, for this many simulated milliseconds. */
 const calmMs = 10_000;
 const sampleMs = 1000;
 
-/** Plays a scenario and records what happens. `healthy` is called once, when the cluster has been well again for a while. */
+/** Plays a scenario and records what happens. `healthy` is called once, when the cluster has been healthy again for a while. */
 export function recordDrill(world: World, scenario: Scenario, healthy: () => void): RunningDrill {
   const begin = world.now();
   const since = () => world.now() - begin;
@@ -74,7 +74,7 @@ export function recordDrill(world: World, scenario: Scenario, healthy: () => voi
     },
     moved(words, refused, again) {
       moves.push({at: since(), words, ...(refused === undefined ? {again} : {refused})});
-      // `docker start pg_node2` is the repair `start pg_node2`.
+      // A move matches a repair of the scenario without the word `docker`: `docker start pg_node2` matches `start pg_node2`.
       const isRepair = refused === undefined && repairs.some(line => words.endsWith(line));
       if (isRepair && isRepeating) stopScenario();
     },

@@ -2,7 +2,7 @@ import type {World} from '../model/world.ts';
 
 /** The recording of a drill. Times are simulated milliseconds since the scenario began. */
 export type DrillRecord = {
-  /** Codes of findings that name the cause, the most telling one first. */
+  /** The codes of the findings that name the cause of the fault, with the most specific one first. */
   causes: readonly string[];
   /** The times at which the scenario injected a fault. */
   faults: readonly number[];
@@ -10,9 +10,9 @@ export type DrillRecord = {
   moves: readonly DrillMove[];
   /** One sample for each simulated second since the scenario began, oldest first. */
   samples: readonly TruthSample[];
-  /** Why steps of the scenario could not be done. */
+  /** The reasons why steps of the scenario failed. */
   refusedSteps: readonly string[];
-  /** When the cluster became healthy and stayed so; undefined if it never did. */
+  /** The time from which the cluster stayed healthy; undefined if it never recovered. */
   healthyAt: number | undefined;
   /** The reasons why the cluster is not healthy yet. */
   stillWrong: readonly string[];
@@ -30,9 +30,9 @@ export type TruthSample = {
   secondsWithoutWrites: number;
 };
 
-/** How a drill went. Times are simulated seconds since the first fault. */
+/** The score of a drill. Times are simulated seconds since the first fault. */
 export type Score = {
-  /** Undefined: the cause was never named. */
+  /** Undefined if the user never named the cause. */
   secondsToDiagnosis: number | undefined;
   wrongDiagnoses: readonly string[];
   /** Undefined when the cluster was not healthy at the end. */
@@ -40,15 +40,15 @@ export type Score = {
   writesLost: number;
   secondsWithoutWrites: number;
   wrongMoves: readonly {move: DrillMove; reason: string}[];
-  /** Why some steps of the scenario failed. The drill then had fewer faults than intended. */
+  /** The reasons why steps of the scenario failed. The drill then had fewer faults than intended. */
   refusedSteps: readonly string[];
   /** The reasons why the cluster is not healthy yet. */
   stillWrong: readonly string[];
 };
 
-/** What gets worse within this time after a move counts as its effect, unless something else happened. */
+/** If the cluster gets worse within this time after a user's move, the move is blamed, unless something else happened in between. */
 const blameMs = 30_000;
-/** A switchover stops writes for some seconds: only what stays worse for longer is held against a move. */
+/** A move is blamed only for damage that lasts longer than this, because a switchover also stops writes for some seconds. */
 const lastingMs = 15_000;
 
 /** Whether a finding's code is one of the codes for the cause. The comparison ignores case. */

@@ -48,7 +48,7 @@ export function watchMoves(world: World, moved: Moved): World {
     },
     monitor: {
       ...monitor,
-      // These are getters, because the spread above would freeze their current values.
+      // These properties are getters, because spreading the wrapped world would copy their current values.
       get host() {
         return monitor.host;
       },

@@ -2,7 +2,7 @@ import type {Timer} from '../../scheduling/timer.ts';
 
 /** The clock that advances the simulated time of a world. */
 type Clock = {
-  /** Simulated seconds a second. */
+  /** The speed of the simulation, in simulated seconds per real second. */
   speed(): number;
   setSpeed(speed: number): void;
   isPaused(): boolean;
@@ -17,7 +17,7 @@ type Clock = {
 const tickMs = 25;
 /** Simulated time advances in steps of at most this length, so that listeners never fall far behind. */
 const pieceMs = 50;
-/** The longest time that one tick works. The next ticks do the rest. */
+/** The most real time that one tick may spend on the simulation. Later ticks do the remaining work. */
 const busyMs = 20;
 /** After a sleep or an overload, the clock catches up by at most this many simulated milliseconds, times the speed. */
 const mostOwedMs = 60_000;

@@ -3,7 +3,7 @@ import type {Truth} from '../model/truth.ts';
 import type {Scenario} from '../scenarios/scenario.ts';
 import type {ServedHost} from './serve-cluster.ts';
 
-/** What the thread of an embedded cluster is started with. */
+/** The options with which the simulator's worker thread is started. */
 export type Setup = {
   kind: typeof setupKind;
   seed: number;
@@ -22,7 +22,7 @@ const setupKind = 'pgaf embedded cluster';
 /** A request from the main thread to the simulator's thread. */
 export type ThreadRequest =
   | {ask: 'scenario'; scenario: Scenario}
-  /** A line such as `poweroff vm1`. */
+  /** Runs a simulator command, such as `poweroff vm1`. */
   | {ask: 'command'; line: string}
   | {ask: 'speed'; speed: number}
   | {ask: 'pause'}
@@ -43,7 +43,7 @@ export type FromThread =
   | {say: 'time'; at: number; clock: number; pace: number; turns: number}
   /** A notice to show to the user. */
   | {say: 'notice'; text: string; tone: 'info' | 'warning'}
-  /** The drill is solved: healthy again, and the cause was named. */
+  /** The drill is solved: the cluster is healthy again, and the user has named the cause. */
   | {say: 'solved'};
 
 /** Whether a worker thread was started as a simulator. Checking `kind` is enough, because both threads run the same program. */

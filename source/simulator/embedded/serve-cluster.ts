@@ -4,7 +4,7 @@ import {serveHost} from '../host-server/serve-host.ts';
 import type {World} from '../model/world.ts';
 import {connectFrom} from './connect-from.ts';
 
-/** A world's hosts as SSH servers on loopback. */
+/** The simulated hosts, served as SSH servers on loopback addresses. */
 type ServedCluster = {
   hosts: readonly ServedHost[];
   /** The private key that all hosts accept, in OpenSSH's format. */

@@ -174,7 +174,7 @@ function reply(text: string, lines: readonly string[] = []): Outcome<Reply> {
   return good({text, lines});
 }
 
-/** The real state of the simulated cluster, for a person. */
+/** Formats the real state of the simulated cluster as lines for the user. */
 function truthLines(truth: Truth): readonly string[] {
   const names = (nodes: readonly string[]) => (nodes.length === 0 ? 'none' : nodes.join(', '));
   return [

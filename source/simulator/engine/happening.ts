@@ -1,7 +1,7 @@
 /** A NOTIFY of the monitor: channel and exact payload (notifications.c). */
 export type Notification = {kind: 'notification'; at: number; channel: 'state' | 'log'; payload: string};
 
-/** A line that a container wrote, as docker keeps it; pg_autoctl logs on standard error. */
+/** A line in a container's Docker log. pg_autoctl logs on standard error. */
 type ContainerLine = {
   kind: 'line';
   at: number;
@@ -34,5 +34,5 @@ type HostEvent = {
 /** The monitor's PostgreSQL has crashed and ends all its sessions. Its container keeps running. */
 type MonitorCrash = {kind: 'monitor-crash'; at: number};
 
-/** Something that happened in the world; `at` is milliseconds since 1970 of simulated time. */
+/** An event in the simulated cluster. `at` is the simulated time, in milliseconds since 1970. */
 export type Happening = Notification | ContainerLine | DockerEvent | HostEvent | MonitorCrash;

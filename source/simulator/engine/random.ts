@@ -5,7 +5,7 @@ export type Random = {
   between(low: number, high: number): number;
 };
 
-/** Mulberry32: small, fast, the same on every machine. */
+/** Creates a Mulberry32 generator, which is small and fast, and gives the same numbers on every machine. */
 export function createRandom(seed: number): Random {
   let state = seed | 0;
   const next = () => {

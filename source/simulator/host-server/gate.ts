@@ -6,11 +6,11 @@ type GateState = 'open' | 'frozen' | 'lost' | 'off';
 /** The simulated path between a console and the sshd of a host. It can delay or block the data. */
 export type Gate = {
   state(): GateState;
-  /** How long a byte takes in one direction, milliseconds. */
+  /** The one-way network delay, in milliseconds. */
   delayMs(): number;
-  /** Called after every change of the state; returns the unsubscriber. */
+  /** Calls the listener after every change of the gate's state. Returns a function that unsubscribes. */
   subscribe(listener: (state: GateState) => void): () => void;
-  /** Ends the watch on the world. */
+  /** Stops listening to the events of the simulation. */
   close(): void;
 };
 

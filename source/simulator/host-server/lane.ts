@@ -1,7 +1,7 @@
 /** The number of bytes that can be in transit in one direction before the sender waits. */
 const mostBytes = 256 * 1024;
 
-/** Shorter delays are skipped, because timers are not more precise than this. */
+/** Network delays below this are skipped, because timers are not more precise. */
 const shortestDelayMs = 1;
 
 type LaneOptions = {
@@ -68,7 +68,7 @@ export class Lane {
     const now = performance.now();
     while (this.#open) {
       const next = this.#queue[0];
-      // A timer may be early by a part of a millisecond.
+      // Allow one millisecond of tolerance, because a timer may fire slightly early.
       if (next === undefined || next.due > now + 1) break;
       this.#queue.shift();
       this.#bytes -= next.chunk?.length ?? 0;

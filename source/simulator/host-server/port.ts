@@ -3,13 +3,10 @@ import {once} from 'node:events';
 import {connect, createServer, type Server, type Socket} from 'node:net';
 import {setTimeout as sleep} from 'node:timers/promises';
 
-/** The sshd port of a simulated host, at an address of loopback. */
+/** The sshd port of a simulated host, on a loopback address. */
 type Port = {
   number: number;
-  /**
-   * true: connections are accepted. false: packets to the port vanish, as those to a machine without power do. A connection that is open
-   * stays open either way.
-   */
+  /** With true, the port accepts connections. With false, it drops packets like a machine without power. Open connections stay open in both cases. */
   setReachable(reachable: boolean): void;
   /** Stops listening. Resolves when the listener and all connections are closed; the caller must close the connections. */
   close(): Promise<void>;

@@ -9,7 +9,7 @@ type ProcessOutput = {
   end(): Promise<void>;
 };
 
-/** A channel takes no more than this at once, so that a program notices soon that its reader is slow. */
+/** The most bytes in one write to an SSH channel. The limit lets a program notice a slow reader early. */
 const pieceBytes = 64 * 1024;
 
 /**

@@ -13,13 +13,13 @@ import {type ConnectFromHost, serveTunnels} from './tunnels.ts';
 export type HostServerOptions = {
   world: World;
   host: string;
-  /** Private key in OpenSSH's format. */
+  /** The private host key, in OpenSSH's format. */
   hostKey: string;
   /** The public key that the server accepts for any user name, as a line of authorized_keys. */
   userKey: string;
-  /** Where the host's own connections go, for tunnels. */
+  /** Opens the host's outgoing connections, which SSH tunnels need. */
   connect: ConnectFromHost;
-  /** What runs inside containers. */
+  /** The simulated programs that can run inside containers. */
   programs: ContainerPrograms;
 };
 
@@ -31,12 +31,12 @@ type HostServer = {
   close(): Promise<void>;
 };
 
-/** How long programs may take to notice that their host is closed. */
+/** How long closing a host waits for its programs to end. */
 const politeMs = 1000;
 
 /**
- * The sshd of a host of the world, as a real SSH server. While sshd is frozen, connections are accepted and hear nothing. Without power or
- * network an attempt to connect is not answered at all. Connections from before a power cut are reset when the host is back.
+ * Runs the sshd of a simulated host as a real SSH server. While sshd is frozen, connections are accepted but get no data. Without power or network,
+ * connection attempts get no answer. Connections from before a power cut are reset when the host is back.
  */
 export async function serveHost(options: HostServerOptions): Promise<HostServer> {
   const {world, host} = options;
@@ -52,7 +52,7 @@ export async function serveHost(options: HostServerOptions): Promise<HostServer>
   };
 
   const ssh = new ssh2.Server(
-    // No keepalive: it would end a connection that a frozen host has to keep.
+    // Avoid SSH keepalives, because they would end a connection that a frozen host has to keep open.
     {hostKeys: [options.hostKey], ident: 'OpenSSH_9.2p1 Debian-2+deb12u3', keepaliveInterval: aDayMs},
     connection => {
       // Every session and tunnel adds a listener for the end of the connection, so lift the listener limit.
@@ -75,12 +75,12 @@ export async function serveHost(options: HostServerOptions): Promise<HostServer>
     links.add(link);
     link.on('error', ignoreConnectionError);
     link.once('close', () => links.delete(link));
-    // The type asks for a socket; the library uses it as a stream.
+    // ssh2's type requires a socket here, but the library only uses it as a stream.
     Reflect.apply(ssh.injectSocket, ssh, [link]);
   };
   /** Sockets from before a power cut. */
   let dead: readonly Socket[] = [];
-  /** Connections that came while the host did not answer. */
+  /** The connections that arrived while the host did not answer. */
   const silent = new Map<Socket, UnansweredSocket>();
   const unsubscribe = gate.subscribe(state => {
     if (state === 'off') {
@@ -153,7 +153,7 @@ function authenticate(context: AuthContext, key: ParsedKey): void {
 /** Connection errors are ignored, because a close event follows each one. */
 function ignoreConnectionError(): void {}
 
-/** A connection that nobody answers yet. */
+/** A connection that the simulated sshd has not answered yet. */
 type UnansweredSocket = {
   /** Hands the connection to the SSH server, with all data that was received so far. */
   answer(): void;

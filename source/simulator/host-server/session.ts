@@ -7,7 +7,7 @@ import {processOutput} from './process-output.ts';
 /** Runs the command of an SSH session, and returns its exit status. It must end soon after the process's abort signal. */
 type RunSession = (request: HostRequest, process: SimulatedProcess) => Promise<number>;
 
-/** OpenSSH's MaxSessions. */
+/** The limit of sessions per connection, like MaxSessions in OpenSSH. */
 const mostSessions = 10;
 
 /** Serves the sessions of one SSH connection. `track` receives every running program, so that the server can wait for all of them. */
@@ -109,7 +109,7 @@ async function runIn(
     else channel.exit(status);
     channel.end();
   }
-  // What the other side still sends is read, so that the channel can close.
+  // Discard further input from the client, so that the channel can close.
   channel.resume();
 }
 

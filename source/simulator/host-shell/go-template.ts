@@ -9,7 +9,10 @@ type Part =
   | {kind: 'value'; words: readonly string[]}
   | {kind: 'block'; word: 'if' | 'with' | 'range'; words: readonly string[]; body: Part[]; otherwise: Part[]};
 
-/** Reads a template: fields, json, index, len, join, split, lower, upper, println, eq, ne, not, parentheses, and if, with, range with else and end. */
+/**
+ * Parses a Go template. Supports fields, json, index, len, join, split, lower, upper, println, eq, ne, not, parentheses, and the blocks if, with and
+ * range, with else and end.
+ */
 export function parseTemplate(source: string): GoTemplate {
   const tokens = source.split(/(\{\{-?[\s\S]*?-?\}\})/);
   const {parts, rest} = parseParts(tokens, 0);

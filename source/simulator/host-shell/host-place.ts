@@ -1,7 +1,7 @@
 import type {ContainerPrograms} from '../model/machines/program.ts';
 import type {World} from '../model/world.ts';
 
-/** A host of the world, as the programs on it see it. */
+/** The simulated host on which a program runs. */
 export type HostPlace = {
   world: World;
   host: string;

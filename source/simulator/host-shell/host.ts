@@ -10,15 +10,15 @@ import {runIdentityScript} from './identity-scripts.ts';
 import {lifelineCall, withinLifeline} from './lifeline-call.ts';
 import {parseOptions} from './options.ts';
 
-/** What a session runs on a host: one command line for the login shell, or the shell itself. */
+/** The request of an SSH session: one command line for the login shell, or the shell itself. */
 export type HostRequest = {kind: 'exec'; command: string} | {kind: 'shell'};
 
 type SimulatedHost = {
-  /** Runs a request as that user, and returns the exit status. It ends soon after the process's abort signal. */
+  /** Runs a request as `user`, and returns the exit status. The request ends soon after the process's abort signal. */
   run(user: string, request: HostRequest, process: SimulatedProcess): Promise<number>;
 };
 
-/** A host of the world with its shell and its docker. */
+/** Creates a simulated host with its shell and its docker command. */
 export function createHost(place: HostPlace): SimulatedHost {
   const nowhere: ContainerPlace = {
     world: place.world,
@@ -68,7 +68,7 @@ export function createHost(place: HostPlace): SimulatedHost {
   };
 }
 
-/** Runs a script of `pgaf bootstrap`. Their simulation is loaded only when the script has one of their names. */
+/** Simulates a script of `pgaf bootstrap`. The module for these scripts is loaded only if the script's name is one of theirs. */
 async function bootstrapScript(process: SimulatedProcess, place: HostPlace): Promise<number | undefined> {
   if (!['folder', 'read', 'write', 'passwords', 'remove'].includes(process.argv[3] ?? '')) return undefined;
   const {runHostScript} = await import('./bootstrap-scripts.ts');
@@ -114,7 +114,7 @@ const options = {
   stopAtWord: true,
 };
 
-/** `sudo`: everyone may run everything, without a password. */
+/** Simulates `sudo`. Every user may run every command without a password. */
 async function sudo(process: SimulatedProcess, run: (process: SimulatedProcess) => Promise<number>): Promise<number> {
   const given = parseOptions(process.argv.slice(1), options);
   if ('mistake' in given || given.words.length === 0) {

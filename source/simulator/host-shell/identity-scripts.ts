@@ -19,7 +19,7 @@ export async function runIdentityScript(
 ): Promise<number | undefined> {
   const [, option, script, , ...parameters] = process.argv;
   if (option !== '-c') return undefined;
-  // The simulator prints less than the limit, so it cuts nothing.
+  // Run the command without the output limit, because simulated output is always shorter than that limit.
   if (script === partOfOutputScript) return run({...process, argv: parameters.slice(2)});
   if (script === dockerLogScript) {
     // A simulated power cut never damages a log file, so plain `docker logs` is enough.

@@ -5,7 +5,7 @@ import type {SimulatedProcess} from '../model/machines/program.ts';
 /** A command that the console wrapped so that it ends with its SSH session. With the input kind `session`, it handles its own input. */
 type LifelineCall = {argv: readonly string[]; input: LifelineInput | {kind: 'session'}};
 
-/** Recognises the console's own wrappers: the script is the one that withLifeline or withSession makes. */
+/** Recognizes a command that the console has wrapped with `withLifeline` or `withSession`, by comparing the wrapper script. */
 export function lifelineCall(argv: readonly string[]): LifelineCall | undefined {
   const [, option, script = '', , ...wrapped] = argv;
   if (option !== '-c' || wrapped.length === 0) return undefined;
@@ -26,7 +26,7 @@ export function lifelineCall(argv: readonly string[]): LifelineCall | undefined 
   return input === undefined ? undefined : {argv: wrapped, input};
 }
 
-/** How long a command that reads a stream may continue after the end of it. */
+/** How long a command that reads a stream may continue after the stream has ended. */
 const graceMs = 5000;
 
 /** Runs a wrapped command as the real script would: when the session's input ends, the command is ended, at once or after a grace period. */
@@ -71,7 +71,7 @@ function inputOf(stdin: Readable, input: LifelineInput): Readable {
   }
 }
 
-/** The first bytes, as `head -c` passes them on; the rest is read and thrown away. */
+/** Passes on the first bytes of a stream, as `head -c` does. The rest is read and discarded. */
 function firstBytes(stdin: Readable, count: number): Readable {
   const head = new PassThrough();
   let left = count;

@@ -1,14 +1,14 @@
 /** The options of a command line, by their long names; a flag's value is ''. */
 export type ShellOptions = {
   has(name: string): boolean;
-  /** The last value that was given. */
+  /** The last value that was given for an option. */
   value(name: string): string | undefined;
   values(name: string): readonly string[];
   words: readonly string[];
 };
 
 export type OptionTable = {
-  /** Names of options without and with a value; a short one is an alias of a long one: `f: 'follow'`. */
+  /** `flags` lists the options without a value, and `valued` those with one. `short` maps short names to long ones: `f: 'follow'`. */
   flags: readonly string[];
   valued: readonly string[];
   short?: Readonly<Record<string, string>>;

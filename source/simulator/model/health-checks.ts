@@ -41,7 +41,7 @@ function check(simulation: Simulation, row: MonitorRow, attempt: number, judged:
   const timeout = database.setting('health_check_timeout');
   const takes =
     route === 'open' && !hangs ? 0 : route !== 'unreachable' ? timeout : Math.min(timeout, unreachableAfter);
-  // The health check worker also pauses after its last attempt, before it judges (health_check_worker.c).
+  // The real health check worker also pauses after its last attempt, before it marks the node as unhealthy (health_check_worker.c).
   afterwards(simulation, takes + database.setting('health_check_retry_delay'), () => {
     const known = database.node(row.nodeid) === row;
     if (known && attempt <= database.setting('health_check_max_retries')) {

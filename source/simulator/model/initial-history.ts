@@ -106,7 +106,7 @@ function recallStart(past: Past, simulation: Simulation, node: DataNode, at: num
   ]);
 }
 
-/** `docker restart` of a standby: the monitor sends it to catchingup, and a few seconds later it is a secondary again. */
+/** Adds a past `docker restart` of a standby to the history: the node goes to catchingup, and is a secondary again a few seconds later. */
 function recallRestart(past: Past, simulation: Simulation, node: DataNode, at: number, random: Random): void {
   const {container, keeper, postgres, state} = node;
   const row = simulation.monitor.database.node(state?.nodeId ?? 0);

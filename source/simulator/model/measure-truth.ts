@@ -7,7 +7,7 @@ import {acknowledges, isOpen, liveSynchronous, settle} from './postgres/wal.ts';
 import {type DataNode, isDiskFull, type ReplicationGroup, type Simulation} from './simulation.ts';
 import type {GroupTruth} from './truth.ts';
 
-/** Whether an application outside can write now, and its commit is acknowledged. */
+/** Whether an application outside the cluster can write now, and gets its commit acknowledged. */
 export function writesPossible(simulation: Simulation, group: ReplicationGroup): boolean {
   return group.nodes.some(
     node =>

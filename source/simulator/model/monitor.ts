@@ -40,7 +40,7 @@ export function stopMonitor(simulation: Simulation): void {
   monitor.round = undefined;
 }
 
-/** Calls `pgautofailover.synchronous_standby_names()`; undefined: that has crashed the monitor's Postgres. */
+/** Calls `pgautofailover.synchronous_standby_names()`. Returns undefined if the call has crashed the monitor's PostgreSQL. */
 export function askStandbyNames(simulation: Simulation, formation: string, group: number): string | undefined {
   const names = standbyNamesOf(simulation.monitor.database, formation, group);
   if (names === undefined && simulation.monitor.answers) crashMonitor(simulation);

@@ -32,16 +32,16 @@ import {type ContainerView, type HostView, outside, type World} from './world.ts
 /** Reads snapshots directly from a world. They match what the real console sees through SSH, Docker, psql and the monitor's database. */
 export type Observer = {look(): Snapshot; close(): void};
 
-/** `jumpHost`: every other host is reached through this one. */
+/** If `jumpHost` is set, the console reaches every other host through that host. */
 export type ObserverOptions = {jumpHost?: string};
 
-/** How many of the newest events and messages are kept. */
+/** The number of recent events and messages that a snapshot keeps. */
 const kept = 500;
 
 /** A psql query times out after this long. */
 const answerMs = 4000;
 
-/** How often the disks are read. Everything else is read more often. */
+/** The interval between disk readings. All other sources are read more often. */
 const diskMs = 10_000;
 
 /** The snapshot that a newly started console would see now. */
@@ -198,7 +198,7 @@ function readPostgres(
   );
 }
 
-/** Reads a node's database sessions as if the sessions screen were open. This begins with the first forgotten transaction. */
+/** Reads a node's database sessions as if the sessions screen were open. Reading starts when a client first leaves a transaction open. */
 function readSessions(
   world: World,
   host: string,

@@ -4,7 +4,7 @@ import type {Engine, ScheduledCall} from '../engine/engine.ts';
 import type {Database} from '../monitor-functions/database.ts';
 import type {Files} from './machines/files.ts';
 
-/** Everything that the modules of the world share: the machines, the monitor's database and the nodes, as they are now. */
+/** The current state that all modules of the simulation share: the hosts, the monitor's database and the nodes. */
 export type Simulation = {
   engine: Engine;
   hosts: Map<string, Host>;
@@ -54,7 +54,7 @@ export type ContainerState = {
   tmpfs: boolean;
   /** The container exited at its last start because of an old pidfile. */
   heldByPidfile: boolean;
-  /** Stopped by a person: `unless-stopped` does not start it again. */
+  /** Whether a user stopped the container. The restart policy `unless-stopped` then does not start it again. */
   stoppedByHand: boolean;
   pid: number;
   /** Changes whenever the container starts or stops. Work that was scheduled under an earlier value is skipped. */
@@ -96,7 +96,7 @@ export type DataNode = {
   port: number;
   container: ContainerState;
   command: 'create' | 'run';
-  /** pg_autoctl's state file; undefined before it has registered. */
+  /** The state file of the node's pg_autoctl; undefined until the node has registered. */
   state: KeeperFile | undefined;
   keeper: Keeper;
   postgres: Postgres;
@@ -115,13 +115,13 @@ export type KeeperFile = {
 type Keeper = {
   running: boolean;
   pid: number;
-  /** The next round of its loop. */
+  /** The scheduled next round of the keeper's loop. */
   next: ScheduledCall | undefined;
   /** True during a transition, in which the keeper does not report to the monitor. */
   busy: boolean;
   firstRound: boolean;
   couldContact: boolean;
-  /** Failed starts of Postgres in a row. */
+  /** The number of consecutive failed starts of PostgreSQL. */
   failedStarts: number;
   /** The keeper's last error, so that it is not logged again every second. */
   complaint: string;
@@ -134,17 +134,17 @@ export type Branch = {
   parent: Branch | undefined;
   /** The LSN at which this branch forked from its parent. */
   fork: number;
-  /** Transactions in the history up to the fork. */
+  /** The number of transactions in the WAL history up to the fork. */
   forkTransactions: number;
   /** WAL without transactions (checkpoints, the end of recovery). Each gap has its end LSN, its size, and the total size of all gaps so far. */
   gaps: {end: number; bytes: number; total: number}[];
-  /** The furthest position whose commits were acknowledged. */
+  /** The highest LSN up to which commits were acknowledged. */
   acknowledged: number;
 };
 
 export type Postgres = {
   running: boolean;
-  /** The processes of PostgreSQL stand still: it accepts connections, and answers nothing. */
+  /** Whether PostgreSQL hangs: it accepts connections, but answers nothing. */
   hangs: boolean;
   startedAt: number;
   /** Whether the file standby.signal exists. */
@@ -169,7 +169,7 @@ export type Postgres = {
   lostStreamAt: number;
   /** Whether the server stopped without a shutdown checkpoint. */
   crashed: boolean;
-  /** Commits that wait for a synchronous standby. */
+  /** The number of commits that wait for a synchronous standby. */
   waiting: number;
   systemIdentifier: string;
   /** The time of the last commit that the server has written or replayed. */
@@ -177,7 +177,7 @@ export type Postgres = {
   hasData: boolean;
   /** Replication slots that belong to no node, by name, with the LSN from which they keep WAL. They do not move in a failover. */
   otherSlots: Map<string, number>;
-  /** When a client began a transaction that it has forgotten. */
+  /** The time at which a client began a transaction that it has left open. */
   forgottenAt: number | undefined;
   endedSessions: Set<number>;
 };
@@ -186,7 +186,7 @@ export type Postgres = {
 type Stream = {
   from: DataNode;
   since: number;
-  /** Since when no packet has got through; undefined while the stream works. */
+  /** The time since which no packet has arrived; undefined while the stream works. */
   stalledAt: number | undefined;
   /** The upstream has closed the connection (wal_sender_timeout), but the standby does not know that yet. */
   dropped: boolean;

@@ -9,21 +9,21 @@ export type Truth = {
 export type GroupTruth = {
   formation: string;
   group: number;
-  /** Nodes whose Postgres is out of recovery and not read-only. */
+  /** The nodes whose PostgreSQL is out of recovery and not read-only. */
   open: readonly string[];
   /** The writable nodes on which a commit is acknowledged now. */
   acknowledging: readonly string[];
   /** An application outside the three hosts can write, and its commit is acknowledged. */
   writesPossible: boolean;
-  /** Since when writesPossible has its value. */
+  /** The time of the last change of `writesPossible`. */
   since: number;
   /** A node accepts writes, but its commits wait for a synchronous standby. */
   blocked: boolean;
-  /** Writes are possible, and would be again after the loss of any one node. */
+  /** Whether writes are possible now, and would be possible again after the loss of any one node. */
   redundant: boolean;
   acknowledgedWrites: number;
   /** The number of acknowledged writes that are missing from the surviving history. */
   lostWrites: number;
-  /** Seconds without possible writes since the world began. */
+  /** The total seconds without possible writes since the simulation began. */
   secondsWithoutWrites: number;
 };

@@ -14,7 +14,7 @@ import {reviewStreams} from './postgres/streaming.ts';
 import {type ContainerState, type DataNode, diskUsed, type Host, isDiskFull, type Simulation} from './simulation.ts';
 import type {Faults} from './world.ts';
 
-/** The part of a disk that is in use when nothing is wrong. */
+/** The fraction of a disk that is in use when no fault fills it. */
 const usual = 0.35;
 
 /** Creates the functions that inject faults. `inPlace` lists the active faults as text. */

@@ -13,11 +13,11 @@ export type WorldOptions = {
   seed: number;
   /** The number of data nodes in each group; 3 by default. */
   nodesPerGroup?: number;
-  /** Groups of the formation; 1 unless given. Each group beyond the first has hosts of its own. */
+  /** The number of groups in the formation; 1 by default. Each further group has its own hosts. */
   groups?: number;
-  /** Simulated time at the start, milliseconds since 1970. */
+  /** The simulated time at the start, in milliseconds since 1970. */
   startAt: number;
-  /** Transactions a second that the application writes; 25 unless given. */
+  /** The transactions per second that the application writes; 25 by default. */
   transactionsPerSecond?: number;
   /** The monitor's `pgautofailover.*` settings, by name without the prefix. Values are in milliseconds or bytes. */
   settings?: Readonly<Record<string, number>>;
@@ -31,10 +31,10 @@ export type WorldOptions = {
   startAsRoot?: boolean;
 };
 
-/** A simulated cluster: hosts, containers, the monitor, its nodes, and a load that writes. No sockets, no clock of its own. */
+/** A simulated cluster: hosts, containers, the monitor, the nodes, and an application that writes. It uses no sockets and no real clock. */
 export type World = {
   now(): number;
-  /** Lets simulated time pass; everything due happens in order of time. */
+  /** Advances the simulated time, and runs everything that becomes due, in order of time. */
   advance(milliseconds: number): void;
   /** Schedules a function after a simulated delay, in order with all other events. Returns a function that cancels it. */
   schedule(milliseconds: number, run: () => void): () => void;
@@ -45,9 +45,9 @@ export type World = {
   files(host: string): Files;
   /** The host with this name; undefined when there is none. */
   host(name: string): HostView | undefined;
-  /** Whether packets get from one place to the other and back; places are host names and `outside` (the console and the application). */
+  /** The network path between two places, in both directions. A place is a host name, or `outside` for the console and the application. */
   path(from: string, to: string): Path;
-  /** Containers of a host, sorted by name; none while it is off. */
+  /** The containers of a host, sorted by name. Empty while the host is off. */
   containers(host: string): readonly ContainerView[];
   /** The container events that Docker on a host has kept since it started, oldest first. The limit is 256 events across all hosts. */
   dockerEvents(host: string): readonly DockerEvent[];
@@ -79,7 +79,7 @@ export type HostView = {
   disk: {totalBytes: number; usedBytes: number};
 };
 
-/** `open`: packets pass. `unreachable`: the machine is off, and that is known after 3 s. `lost`: nothing answers, ever. */
+/** `open`: packets pass. `unreachable`: the machine is off, so a connection fails after 3 s. `lost`: packets are dropped without an error. */
 type Path = {state: 'open' | 'unreachable' | 'lost'; roundTripMs: number};
 
 export type ContainerView = Container & {
@@ -96,7 +96,7 @@ export type ContainerView = Container & {
   /** The name of the container's data volume. */
   volume: string;
   startsAsRoot: boolean;
-  /** /tmp is in memory. */
+  /** Whether the container's /tmp is a tmpfs. */
   tmpfs: boolean;
 };
 
@@ -117,9 +117,9 @@ type MonitorView = {
   lastEventId(): number;
   /** A counter that changes whenever the monitor's PostgreSQL starts or crashes. All earlier sessions have then ended. */
   life(): number;
-  /** Calls `pgautofailover.synchronous_standby_names()`. undefined: the call has crashed the monitor's Postgres. */
+  /** Calls `pgautofailover.synchronous_standby_names()`. Returns undefined if the call has crashed the monitor's PostgreSQL. */
   synchronousStandbyNames(formation: string, group: number): string | undefined;
-  /** `pgautofailover.*` settings, milliseconds and bytes, by name without the prefix. */
+  /** The `pgautofailover.*` settings, by name without the prefix. Values are in milliseconds or bytes. */
   settings(): Readonly<Record<string, number>>;
   /** Changes a `pgautofailover.*` setting, like ALTER SYSTEM SET followed by a reload. */
   set(name: string, value: number): void;
@@ -128,7 +128,7 @@ type MonitorView = {
 };
 
 export type PostgresView = PostgresReading & {
-  /** PostgreSQL runs, and does not answer. */
+  /** Whether PostgreSQL runs but does not answer. */
   hangs: boolean;
   port: number;
   dataDirectory: string;
@@ -164,10 +164,10 @@ export type Supervisor = {
   reload(host: string, container: string): void;
 };
 
-/** What `docker` does on a host. Each returns undefined, or the error text that docker prints. */
+/** The Docker operations on a simulated host. Each returns undefined on success, or else the error text that docker prints. */
 export type DockerCommands = {
   start(host: string, container: string): string | undefined;
-  /** SIGTERM, then SIGKILL after 10 s; ends at once in simulated time unless Postgres needs longer. */
+  /** Stops a container with SIGTERM, and SIGKILL after 10 s. It takes no simulated time unless PostgreSQL needs longer to shut down. */
   stop(host: string, container: string): string | undefined;
   kill(host: string, container: string): string | undefined;
   restart(host: string, container: string): string | undefined;
@@ -178,7 +178,7 @@ export type DockerCommands = {
   create(host: string, container: NewContainer): string | undefined;
   /** Empties the data directory of a stopped container, like `find $PGDATA -mindepth 1 -delete`. */
   emptyData(host: string, container: string): string | undefined;
-  /** `pg_autoctl create postgres` on the files of a container that does not run; `ended` gets its exit status, now or later. */
+  /** Runs `pg_autoctl create postgres` on the files of a stopped container. `ended` gets the exit status, at once or later. */
   createAgain(host: string, container: string, ended: (status: number) => void): string | undefined;
   /** Removes a container like `docker rm --force`. With `volumes`, also deletes its data. */
   remove(host: string, container: string, volumes: boolean): string | undefined;
@@ -189,7 +189,7 @@ export type NewContainer = {
   image?: string;
   port: number;
   restartPolicy?: ContainerView['restartPolicy'];
-  /** /tmp is in memory; true unless given. */
+  /** Whether the container's /tmp is a tmpfs; true by default. */
   tmpfs?: boolean;
   labels?: Readonly<Record<string, string>>;
   volume?: string;
@@ -204,17 +204,17 @@ export type NewContainer = {
     | {kind: 'node'; nodeName: string; formation?: string; group?: number; command: 'create' | 'run'};
 };
 
-/** The faults of the lab under the same names, plus those that only a simulation can do. An unknown host or container name throws. */
+/** The faults that the simulator can inject: those of the test lab under the same names, and some more. An unknown host or container throws. */
 export type Faults = {
   powerOff(host: string): void;
   powerOn(host: string): void;
-  /** Drops all packets of a host, or those between two. */
+  /** Drops all packets of a host, or only the packets between two hosts. */
   partition(host: string, other?: string): void;
   /** Ends the given network partition, or all partitions when no host is given. */
   heal(host?: string, other?: string): void;
   freeze(host: string, daemon: 'sshd' | 'dockerd'): void;
   thaw(host?: string): void;
-  /** Kills a container; it stays down until start. */
+  /** Kills a container. It stays down until `start` is called. */
   kill(container: string): void;
   stop(container: string): void;
   start(container: string): void;
@@ -222,7 +222,7 @@ export type Faults = {
   killKeeper(container: string): void;
   /** Recreates a container with the same settings and its old volume, like `docker compose up -d --force-recreate`. */
   recreate(container: string): void;
-  /** PostgreSQL of a node takes connections and answers nothing, until it is ended or restarted. */
+  /** Makes a node's PostgreSQL accept connections but answer nothing, until the fault is ended or PostgreSQL is restarted. */
   hang(node: string, hangs: boolean): void;
   /** Creates or drops an unused replication slot in a container. The slot belongs to no node. */
   slot(container: string, name: string, exists: boolean): void;
@@ -233,16 +233,16 @@ export type Faults = {
   /** Puts /tmp of a container on the disk, as a Compose file without `tmpfs` does. A pidfile then survives a power cut. */
   withoutTmpfs(container: string): void;
   slow(host: string, milliseconds: number): void;
-  /** Transactions a second that the application writes; 0 ends it. */
+  /** Sets the transactions per second that the application writes. 0 stops the writes. */
   load(transactionsPerSecond: number): void;
   /** Limits the bytes a second that a standby receives, or with `replay` that it replays. undefined removes the limit. */
   lag(node: string, bytesPerSecond: number | undefined, what?: 'receive' | 'replay'): void;
-  /** Fills the host's disk to this part (0..1), or lets it grow by bytes a second until full. */
+  /** `fillDisk` fills a host's disk to a fraction from 0 to 1. `growDisk` fills it at a rate in bytes per second until it is full. */
   fillDisk(host: string, part: number): void;
   growDisk(host: string, bytesPerSecond: number): void;
   skewClock(host: string, milliseconds: number): void;
   /** Makes the monitor's health checks fail and succeed in turn, node after node, at this many results a second. 0 stops it. */
   flapHealth(verdictsPerSecond: number): void;
-  /** Ends every fault: machines on, containers started, disks emptied. */
+  /** Ends every fault: powers the hosts on, starts the containers, and frees the disks. */
   repair(): void;
 };

@@ -15,7 +15,7 @@ const defaultSettings: Readonly<Record<string, number>> = {
   promote_wal_log_threshold: 16_777_216,
 };
 
-/** How many events are kept; the real monitor keeps all. */
+/** The number of events that the simulated monitor keeps. The real monitor keeps all. */
 const keptEvents = 20_000;
 
 /** The monitor's tables and notifications. Everything between two commits is one transaction. */
@@ -26,7 +26,7 @@ export type Database = {
   events: EventRow[];
   lastEventId: number;
   lastNodeId: number;
-  /** When the monitor's PostgreSQL started. */
+  /** The start time of the monitor's PostgreSQL. */
   startedAt: number;
   now(): number;
   setting(name: string): number;
@@ -45,7 +45,7 @@ export type Database = {
   recall(row: MonitorRow, at: number, description: string): void;
   /** Deletes the monitor's data, as when a new monitor replaces it. */
   clear(): void;
-  /** Assigns a state, with its event (SetNodeGoalState). */
+  /** Assigns a goal state to a node, and records the event (SetNodeGoalState). */
   assign(row: MonitorRow, state: ReplicationState, description: string): void;
   commit(): void;
   /** Returns a function that undoes all changes from now on. Event ids stay used up. */

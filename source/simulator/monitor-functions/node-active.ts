@@ -16,7 +16,7 @@ type Report = {
   syncState: string;
 };
 
-/** `pgautofailover.node_active`: stores the report, lets the rules decide, and answers the state that is assigned. */
+/** Simulates `pgautofailover.node_active`: stores a keeper's report, applies the monitor's rules, and returns the assigned state. */
 export function nodeActive(
   database: Database,
   report: Report,

@@ -25,7 +25,7 @@ export function isInPrimaryState(row: States | undefined): boolean {
   return isPrimaryOrApplying(row.goalstate) && isPrimaryOrApplying(row.reportedstate);
 }
 
-/** Whether a node is a primary that has been told to step down (IsBeingDemotedPrimary). */
+/** Whether a node is a primary that the monitor has ordered to step down (IsBeingDemotedPrimary). */
 export function isBeingDemoted(row: States | undefined): boolean {
   return (
     row !== undefined &&

@@ -5,7 +5,7 @@ import {isBeingPromoted, isCurrent} from './node-predicates.ts';
 import {proceedGroup} from './rules.ts';
 import {type MonitorRow, nodeText} from './tables.ts';
 
-/** A node that wants to join. */
+/** A node that asks the monitor to register it. */
 type Joining = {
   formation: string;
   group: number;

@@ -1,8 +1,8 @@
 import type {ReplicationState} from '../../cluster/replication-state.ts';
 
 /**
- * A row of `pgautofailover.node`, named as its columns. Times are milliseconds since 1970, positions are bytes (0: `0/0`).
- * `sysidentifier` is text because it exceeds what a number holds.
+ * A row of `pgautofailover.node`, with the same column names. Times are milliseconds since 1970, and LSNs are bytes (0 is `0/0`). `sysidentifier` is
+ * text, because it is too large for a number.
  */
 export type MonitorRow = {
   formationid: string;
@@ -62,7 +62,7 @@ export function nodeText(row: {nodeid: number; nodename: string; nodehost: strin
   return `node ${row.nodeid} "${row.nodename}" (${row.nodehost}:${row.nodeport})`;
 }
 
-/** A position in bytes as PostgreSQL prints it: `0/405B688`. */
+/** Formats a WAL position in bytes as an LSN: `0/405B688`. */
 export function lsnText(bytes: number): string {
   const high = Math.floor(bytes / 0x1_0000_0000);
   return `${high.toString(16).toUpperCase()}/${(bytes % 0x1_0000_0000).toString(16).toUpperCase()}`;

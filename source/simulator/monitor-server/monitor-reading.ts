@@ -2,7 +2,7 @@ import {eventPage} from '../../monitor/reading-query.ts';
 import type {World} from '../model/world.ts';
 import {type EventRow, lsnText, type MonitorRow} from '../monitor-functions/tables.ts';
 
-/** How many events a first reading gets. */
+/** The number of events that the first reading of the monitor returns. */
 const firstEvents = 200;
 
 /** The JSON result of `readingQuery` on the simulated monitor. The query's parameters are the formation and the last known event id. */
@@ -63,7 +63,7 @@ export function settingText(name: string, value: number | undefined): string | n
   return value === 0 ? '0' : `${value}ms`;
 }
 
-/** An event as to_jsonb gives it. */
+/** Formats an event row as to_jsonb does. */
 function eventJson(row: EventRow): Record<string, unknown> {
   return {...row, eventtime: isoText(row.eventtime), reportedlsn: lsnText(row.reportedlsn), at: row.eventtime};
 }

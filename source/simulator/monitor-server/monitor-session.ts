@@ -15,9 +15,9 @@ import {formationUri, monitorTable} from './monitor-tables.ts';
 
 type SessionOptions = {user: string; database: string; pid: number; settings: ReadonlyMap<string, string>};
 
-/** A session in the monitor's database. What a transaction calls takes effect when it commits. */
+/** A session in the monitor's database. The function calls of a transaction take effect when it commits. */
 export type MonitorSession = {
-  /** Runs one statement; parameters stand for $1 and so on. An empty statement gives the tag ''. */
+  /** Runs one statement, with `parameters` in place of $1, $2 and so on. An empty statement gives the tag ''. */
   run(statement: string, parameters?: readonly (string | null)[]): StatementResult;
   /** The transaction status of the ReadyForQuery message: idle, in a transaction, or in a failed transaction. */
   transaction(): 'I' | 'T' | 'E';

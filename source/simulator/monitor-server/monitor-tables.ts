@@ -5,7 +5,7 @@ import type {CallArguments} from '../sql/evaluate.ts';
 import {columnsOf, type SqlColumn, type SqlTable, type SqlValue} from '../sql/table.ts';
 import {settingText, shownSettings} from './monitor-reading.ts';
 
-/** The monitor's tables and its functions that return rows, by their names; undefined: there is none of that name. */
+/** Returns the rows of a monitor table or set-returning function by its name; undefined for an unknown name. */
 export function monitorTable(world: World, name: string, given: CallArguments | undefined): SqlTable | undefined {
   const {monitor} = world;
   if (given === undefined) {
@@ -106,7 +106,7 @@ function nodeSetting(row: MonitorRow, setting: string, value: string): Values {
   };
 }
 
-/** `formation_uri()`: where an application connects. */
+/** Simulates the monitor's `formation_uri()`, which returns the connection string for applications. */
 export function formationUri(world: World, formation: string): string {
   const hosts = world.monitor
     .nodes(formation)

@@ -8,7 +8,7 @@ export type Protocol = {
   receive(type: string, body: Buffer): void;
   /** Sends ReadyForQuery, which tells the client that it may send the next statement. */
   ready(): void;
-  /** Sends a notification: at once when no transaction is open, at its end otherwise. */
+  /** Sends a notification to the client. If a transaction is open, the notification waits until the transaction ends. */
   notify(channel: string, payload: string): void;
 };
 

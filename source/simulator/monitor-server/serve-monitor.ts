@@ -37,7 +37,7 @@ export function serveMonitor(world: World, stream: Duplex): void {
   let protocol: Protocol | undefined;
   let silent = false;
   let gone = false;
-  /** The session is about to answer a message. */
+  /** Whether this session is processing a client's message right now. */
   let working = false;
 
   // Like PostgreSQL, buffer the messages of one answer and send them together.
@@ -81,7 +81,7 @@ export function serveMonitor(world: World, stream: Duplex): void {
       return;
     }
     if (code === cancelRequest) {
-      // Every statement is answered at once: there is nothing to cancel.
+      // Close the connection of a cancel request. The simulator answers every statement at once, so there is nothing to cancel.
       hangUp();
       return;
     }

@@ -4,7 +4,7 @@ import {type Failure, printed, type SqlTable, type SqlType} from '../sql/table.t
 /** One message of a client: its type ('' for the startup packet) and its body, without the length. */
 type ClientMessage = {type: string; body: Buffer};
 
-/** The longest message of a client. A stream that announces a longer one speaks another protocol. */
+/** The size limit for a client's message. A client that announces a longer message is not speaking PostgreSQL's protocol. */
 const longest = 16 * 1024 * 1024;
 
 /** Cuts a stream of bytes into the client's messages (PostgreSQL's protocol 3.0: type, length that counts itself, body). */
@@ -64,7 +64,7 @@ export class BodyReader {
     return text;
   }
 
-  /** A value with its length in front; null for length -1. */
+  /** Reads a value that is prefixed with its length. Returns null for the length -1. */
   value(): string | null {
     const length = this.int32();
     if (length < 0) return null;
@@ -73,7 +73,7 @@ export class BodyReader {
   }
 }
 
-/** A message of the server: type, length, parts; texts end with a zero byte. */
+/** Builds a server message from its type, its length and its parts. Each text part ends with a zero byte. */
 export function message(type: string, ...parts: readonly (string | Buffer)[]): Buffer {
   const body = Buffer.concat(parts.map(part => (typeof part === 'string' ? Buffer.from(`${part}\0`) : part)));
   return Buffer.concat([Buffer.from(type), int32(body.length + 4), body]);

@@ -20,7 +20,7 @@ const schema = z.strictObject({
   story: z.string().optional(),
   /** `settled`: the cluster has run for a day (the default). `empty`: the machines have Docker and nothing else. */
   begin: z.enum(['settled', 'empty']).optional(),
-  /** The application's transactions a second. */
+  /** The transactions per second that the simulated application writes. */
   load: z.number().min(0).optional(),
   steps: z.array(
     z.strictObject({
@@ -48,7 +48,7 @@ const remedies = {
   empty: 'start from config/scenario.example.yaml',
 };
 
-/** Reads a scenario that a team has written. The problem says what is wrong, and where. */
+/** Parses a scenario file that a user has written. A problem names the mistake and its place in the file. */
 export function parseScenario(text: string, file: string): Outcome<Scenario> {
   const yaml = parseYaml(text, file, remedies);
   if (!yaml.ok) return yaml;

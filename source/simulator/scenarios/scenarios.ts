@@ -152,7 +152,6 @@ export const scenarios: readonly Scenario[] = [
   },
 ];
 
-/** The scenario of that name. */
 export function scenarioNamed(name: string): Scenario | undefined {
   return scenarios.find(scenario => scenario.name === name);
 }

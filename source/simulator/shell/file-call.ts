@@ -4,7 +4,7 @@ import {homeDirectory} from '../model/machines/places.ts';
 import type {ContainerProgram, SimulatedProcess} from '../model/machines/program.ts';
 import {outputOf} from './output.ts';
 
-/** A program that works on the files of its host or container. */
+/** Builds a simulated program that works on the files of its host or container. */
 export function fileTool(run: (call: FileCall) => Promise<number>): ContainerProgram {
   return (process, place) => run(newCall(process, filesOf(place)));
 }

@@ -2,7 +2,7 @@ import {baseName} from '../model/machines/files.ts';
 import type {ContainerProgram} from '../model/machines/program.ts';
 import {each, type FileCall, fileTool} from './file-call.ts';
 
-/** Programs that change files, as those of coreutils do. */
+/** The simulated coreutils programs that change files. */
 export const fileChanges: Readonly<Record<string, ContainerProgram>> = {
   mkdir: fileTool(mkdir),
   rmdir: fileTool(rmdir),

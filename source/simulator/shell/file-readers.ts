@@ -6,7 +6,7 @@ import {each, type FileCall, fileTool, printed} from './file-call.ts';
 import {takeLines} from './input.ts';
 import {outputOf} from './output.ts';
 
-/** Programs that look at files, as those of coreutils and dash do. */
+/** The simulated programs from coreutils and dash that only read files. */
 export const fileReaders: Readonly<Record<string, ContainerProgram>> = {
   cat: fileTool(cat),
   test: fileTool(async call => examine(call, call.words)),

@@ -5,11 +5,11 @@ import type {SimulatedProcess} from '../model/machines/program.ts';
 import {applyKeys, emptyLine, type LineState, shownLine} from './line-editor.ts';
 import type {Output} from './output.ts';
 
-/** What a program read: a line, Ctrl-C, or the end of its input. */
+/** The result of reading a program's input: a line, Ctrl-C, or the end of the input. */
 type Input = {kind: 'line'; text: string} | {kind: 'interrupt'} | {kind: 'end'};
 
 type LineReader = {
-  /** The next line; a terminal shows the prompt, echoes and edits. */
+  /** Reads the next line. On a terminal, it shows the prompt, echoes the keys and supports line editing. */
   read(prompt: string): Promise<Input>;
   /** Releases standard input for another program, until the next `read`. */
   release(): void;
@@ -182,7 +182,7 @@ function wholeCharacters(bytes: Uint8Array): number {
   return bytes.length;
 }
 
-/** All that a program gets on its standard input, until that ends. */
+/** Reads a program's standard input to its end. */
 export async function readAll(stdin: Readable): Promise<string> {
   const chunks: Buffer[] = [];
   for await (const chunk of stdin) chunks.push(Buffer.from(chunk));

@@ -1,4 +1,4 @@
-/** A line that is being typed: its text, the cursor in it, and where in the history it stands. */
+/** A line that is being typed: its text, the cursor position, and the position in the history. */
 export type LineState = {text: string; cursor: number; history: readonly string[]; at: number};
 
 type Keys = {

@@ -1,7 +1,7 @@
 import {Writable} from 'node:stream';
 import type {ContainerPlace, ContainerProgram, SimulatedProcess} from '../model/machines/program.ts';
 
-/** Prints text of a program; with a terminal every line feed goes with a carriage return, as the terminal driver does it. */
+/** The print functions of a program. On a terminal, they add a carriage return to every line feed, as the terminal driver does. */
 export type Output = {out(text: string): Promise<void>; error(text: string): Promise<void>};
 
 /** Returns the print functions of a program. They wait while the reader is not ready for more data. */
@@ -13,7 +13,7 @@ export function outputOf(process: SimulatedProcess): Output {
   };
 }
 
-/** A program that prints one text. */
+/** Builds a simulated program that only prints a text. */
 export function print(text: (process: SimulatedProcess, place: ContainerPlace) => string): ContainerProgram {
   return async (process, place) => {
     await outputOf(process).out(text(process, place));

@@ -1,4 +1,4 @@
-/** One command of a line: its words, where its streams go, and what joins it to the next. */
+/** One command of a shell line: its words, its redirections, and the operator that joins it to the next command. */
 export type ShellCommand = {
   /** Returns the command's words, with variables expanded at the time of the call. */
   words(variable: Variable): string[];
@@ -11,7 +11,7 @@ export type ShellCommand = {
 
 export type Redirection = {stream: 'stdin' | 'stdout' | 'stderr'; path: string; append: boolean};
 
-/** The value of a variable; `?` is the last status, `@` all parameters with a NUL between two. */
+/** Returns the value of a shell variable. `?` is the last exit status, and `@` is all parameters, separated by NUL. */
 type Variable = (name: string) => string | undefined;
 
 /** Parses the subset of sh that the simulator supports: quotes, variables, `;`, `&&`, `||`, `|`, and redirections. */
@@ -81,7 +81,7 @@ export function parseShell(line: string): ShellCommand[] | {mistake: string} {
   return commands;
 }
 
-/** A part of a word; `expands`: variables in it stand for their values. */
+/** A part of a shell word. If `expands` is true, the variables in this part are replaced by their values. */
 type Piece = {text: string; expands: boolean; length: number};
 
 /** Expands a word. The result is one word, except for `$@`, which gives one word for each parameter. */

@@ -8,10 +8,10 @@ import {outputOf, terminalBytes} from './output.ts';
 import {redirected} from './redirect.ts';
 import {parseShell, type ShellCommand} from './shell-words.ts';
 
-/** The prompt of bash. */
+/** Returns the prompt of the simulated bash. */
 export type ShellPrompt = (process: SimulatedProcess, place: ContainerPlace, directory: string) => string;
 
-/** Simulates a whole script that it recognizes. Returns undefined for any other script. */
+/** Simulates a known script as a whole. Returns undefined for any other script. */
 export type ScriptRunner = (
   process: SimulatedProcess,
   place: ContainerPlace,
@@ -20,7 +20,7 @@ export type ScriptRunner = (
   parameters: readonly string[],
 ) => Promise<number | undefined>;
 
-/** sh and bash: -c with simple commands and with the scripts that `runScript` knows, lines from standard input, or a prompt on a terminal. */
+/** Simulates sh and bash. -c runs simple commands, or a script that `runScript` knows. Without -c, it reads standard input or shows a prompt. */
 export function createShell(programs: ContainerPrograms, prompt: ShellPrompt, runScript?: ScriptRunner) {
   return async (process: SimulatedProcess, place: ContainerPlace): Promise<number> => {
     const [name = 'sh', ...rest] = process.argv;

@@ -14,13 +14,13 @@ import {
 /** The arguments of a call: by position, or by name. */
 export type CallArguments = {positional: readonly SqlValue[]; named: ReadonlyMap<string, SqlValue>};
 
-/** What a function returns: its value, an error, or undefined when there is no such function. */
+/** The result of an SQL function: its value, an error, or undefined if there is no such function. */
 export type FunctionResult =
   | {ok: true; value: SqlValue; type: SqlType; notices?: readonly ServerNotice[]}
   | Failure
   | undefined;
 
-/** What a database knows: its functions, and its tables, views and functions that return rows. */
+/** The objects of a simulated database: its scalar functions, and its tables, views and set-returning functions. */
 export type Catalog = {
   call(name: string, given: CallArguments): FunctionResult;
   table(name: string, given: CallArguments | undefined): SqlTable | Failure | undefined;

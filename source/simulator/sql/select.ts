@@ -1,6 +1,6 @@
 import type {Token} from './tokens.ts';
 
-/** A value of a select list, or an argument. */
+/** An expression in a select list, or in the arguments of a function. */
 export type Expression =
   | {kind: 'literal'; value: string | number | boolean | null}
   | {kind: 'column'; name: string}

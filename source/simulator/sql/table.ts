@@ -1,6 +1,6 @@
 import type {DatabaseError, ServerNotice} from '../monitor-functions/answer.ts';
 
-/** A value in a table: times as milliseconds since 1970, everything else as SQL prints it or as JavaScript has it. */
+/** A value in a simulated table. A time is in milliseconds since 1970. Any other value is its SQL text, or a JavaScript number or boolean. */
 export type SqlValue = string | number | boolean | null;
 
 const types = ['text', 'bool', 'int4', 'int8', 'float8', 'json', 'timestamptz', 'interval', 'pg_lsn', 'void'] as const;
@@ -41,13 +41,13 @@ export function timestampText(at: number): string {
     .replace(/\.?0+$/, '')}+00`;
 }
 
-/** The error of PostgreSQL for what the embedded cluster does not do (feature_not_supported). */
+/** The error for SQL that the simulator does not support (feature_not_supported). */
 export function notKnown(detail?: string): Failure {
   const message = 'the simulated cluster does not know this statement';
   return failure('0A000', message, detail === undefined ? {} : {detail});
 }
 
-/** An error as a statement's result. */
+/** Builds the result of a failed statement. */
 export function failure(code: string, message: string, more: {detail?: string; hint?: string} = {}): Failure {
   return {ok: false, error: {code, message, ...more}, notices: []};
 }

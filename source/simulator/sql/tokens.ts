@@ -4,7 +4,7 @@ export type Token = {kind: 'word' | 'string' | 'number' | 'parameter' | 'symbol'
 const pattern =
   /\s+|--[^\n]*|\/\*[\s\S]*?\*\/|(?<string>[eE]?'(?:[^']|'')*')|(?<quoted>"(?:[^"]|"")*")|(?<word>[A-Za-z_][A-Za-z0-9_$]*)|(?<number>\d+(?:\.\d+)?)|(?<parameter>\$\d+)|(?<symbol>::|=>|:=|<=|>=|<>|!=|->>|->|\|\||[\s\S])/y;
 
-/** Cuts a text into tokens; blanks and comments are left out. A quote that does not end is a symbol of its own. */
+/** Splits SQL text into tokens, without blanks and comments. An unterminated quote becomes a symbol token. */
 export function tokensOf(text: string): Token[] {
   return [...text.matchAll(new RegExp(pattern, 'gy'))].flatMap(({groups = {}}): Token[] => {
     const {string, quoted, word, number, parameter, symbol} = groups;

@@ -3,12 +3,13 @@ import {type RouterSettings, routerContainer} from '../../../config/router-setti
 import {type DesiredCluster, hostsOf} from '../desired-cluster.ts';
 import {type RoutedNode, type Router, routerService} from './router-service.ts';
 
-/** The role with which the routers on the VMs ask the nodes. It has no privileges. */
+/** The role with which the routers on the VMs query the nodes. It has no privileges. */
 export const routerRole = 'pgaf_router';
 
 /**
- * The router on a VM of the cluster. The nodes let the monitor's health check in without a password, and know it only by its address. So the router
- * on the monitor's VM never connects to another node itself: its clients would get that login. It sends through the router of that node's VM.
+ * The router on a VM of the cluster. The nodes admit the monitor's health check without a password, and recognize it only by its address. So the router
+ * on the monitor's VM never connects directly to another node, because its clients would get that login. It forwards to the router on that node's VM
+ * instead.
  */
 export function routerOn(cluster: DesiredCluster, {port, readPort}: RouterSettings, host: string): Router {
   const remote = host === cluster.monitor.host ? 'router' : 'direct';
@@ -23,7 +24,7 @@ export function routerOn(cluster: DesiredCluster, {port, readPort}: RouterSettin
   return {port, readPort, listens: hasIPv6 ? '[::]' : '', admits, nodes};
 }
 
-/** The hosts with a router. That of the monitor is last, because it needs the others. */
+/** The hosts with a router. The monitor's host is last, because its router forwards to the other routers. */
 export function routerHosts(cluster: DesiredCluster): readonly string[] {
   const [first = '', ...others] = hostsOf(cluster);
   return [...others, first];

@@ -1,8 +1,8 @@
 import {signature} from '../compose-project.ts';
 
 /**
- * router.lua runs inside HAProxy, and turns the answers of the nodes into its choice of a server. HAProxy's own checks cannot do that: each of them
- * sees one node, and an old primary that is cut off looks like a good one. No byte of a client passes through this script.
+ * router.lua runs inside HAProxy, and chooses a server from the answers of all nodes. HAProxy's own checks cannot do that: each check sees only one
+ * node, and an old primary that is cut off looks healthy. No client data passes through this script.
  */
 export const decisionScript = String.raw`-- Chooses the nodes for writes and reads from the answers that router.sh notes. This file is ${signature}.
 local folder = os.getenv('PGAF_STATE') or '/tmp'

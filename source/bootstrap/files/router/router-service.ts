@@ -6,17 +6,17 @@ import {decisionScript} from './decision-script.ts';
 
 /** One router: on a VM of the cluster, or on the machine of the application. */
 export type Router = RouterPorts & {
-  /** The address that it listens on, as HAProxy writes it. Empty for all IPv4 addresses. */
+  /** The address that the router listens on, in HAProxy's notation. Empty for all IPv4 addresses. */
   listens: string;
-  /** The addresses and networks of its clients. */
+  /** The addresses and networks from which the router accepts clients. */
   admits: readonly string[];
   nodes: readonly RoutedNode[];
 };
 
-/** `way`: straight to the node, to the node on the router's own VM, or through the router on the node's VM. */
+/** A node behind a router. `way` says how the router reaches it: directly, on the router's own VM, or through the router on the node's VM. */
 export type RoutedNode = {name: string; address: string; port: number; way: 'direct' | 'local' | 'router'};
 
-/** The file with the user and the password of the check. Only its owner may read it. */
+/** The file with the user and the password for the router's checks. Only its owner may read it. */
 export const routerLoginFile = 'router.env';
 
 /** The address from which a router connects to the node of its own VM. No line of initdb or pg_auto_failover trusts it. */
@@ -34,7 +34,7 @@ export function routerFiles(router: Router, folder = '/pgaf'): ReadonlyMap<strin
   ]);
 }
 
-/** The router as a service of Compose, without its image. */
+/** The Compose service of a router, without the image. */
 export function routerService({nodes}: Pick<Router, 'nodes'>, container: string) {
   return {
     container_name: container,
@@ -46,7 +46,7 @@ export function routerService({nodes}: Pick<Router, 'nodes'>, container: string)
     env_file: [routerLoginFile],
     environment: {
       PGAF_NODES: nodes.map(({name, address, port}) => `${name}=${address}:${port}`).join(' '),
-      // PostgreSQL frees the connection of a router whose machine has lost power.
+      // These keepalives let PostgreSQL free the connection of a router whose machine has lost power.
       PGOPTIONS: '-c tcp_keepalives_idle=10 -c tcp_keepalives_interval=5 -c tcp_keepalives_count=3',
     },
     volumes: routerFileNames.map(name => `./${name}:/pgaf/${name}:ro`),
@@ -55,7 +55,7 @@ export function routerService({nodes}: Pick<Router, 'nodes'>, container: string)
   };
 }
 
-/** The text of router.env: variables of libpq. */
+/** The text of router.env, which sets libpq's environment variables. */
 export function routerLogin(login: {database: string; user: string; password: string; sslMode: string}): string {
   const {database, user, password, sslMode} = login;
   return `PGDATABASE=${database}\nPGUSER=${user}\nPGPASSWORD=${password}\nPGSSLMODE=${sslMode}\n`;

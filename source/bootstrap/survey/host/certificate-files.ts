@@ -10,7 +10,7 @@ import {isMissingSource} from './storage.ts';
 
 const deadlineMs = 60_000;
 
-/** Looks at the certificates of a host as its containers would see them; undefined: it needs none. */
+/** Checks the certificates of a host as its containers would see them. Returns undefined if the host needs no certificates. */
 export async function surveyCertificates(
   cluster: DesiredCluster,
   host: string,

@@ -10,24 +10,24 @@ import type {FolderSurvey} from './folder.ts';
 import type {PeerView} from './peers.ts';
 import type {HiddenFile} from './read-host-file.ts';
 
-/** How a container encrypts, as its PostgreSQL and its pg_autoctl say. */
+/** The TLS state of a container, according to its PostgreSQL and its pg_autoctl. */
 export type Encryption = {
   /** PostgreSQL in the container accepts connections with TLS. */
   isOn: boolean;
-  /** The file of the certificate of its PostgreSQL. */
+  /** The path of the server certificate that PostgreSQL uses. */
   certificate: string;
-  /** libpq's sslmode of the connections that pg_autoctl and a standby's PostgreSQL make. */
+  /** The sslmode with which pg_autoctl and a standby's PostgreSQL connect to other servers. */
   mode: string;
-  /** The certificates of the host are mounted. */
+  /** Whether the host's certificates are mounted into the container. */
   hasCertificates: boolean;
-  /** Lines that pg_auto_failover wrote into pg_hba.conf let nodes or clients in without TLS. */
+  /** Whether pg_auto_failover's lines in pg_hba.conf admit nodes or clients without TLS. */
   letsPlainIn: boolean;
 };
 
 /** The facts about a host that a bootstrap plans from. A part that could not be read holds a problem, or is undefined. */
 export type HostSurvey = {
   host: string;
-  /** Why the host cannot be reached. If this is set, the other fields are empty. */
+  /** The reason why the host cannot be reached. If this is set, the other fields are empty. */
   unreachable: Problem | undefined;
   architecture: string | undefined;
   memoryBytes: number | undefined;
@@ -45,7 +45,7 @@ export type HostSurvey = {
   /** The folder of the bootstrap on this host; undefined if the host did not answer. */
   folder: FolderSurvey | undefined;
   docker: {version: string} | {problem: Problem} | undefined;
-  /** The argv that stands for Compose here; undefined: there is none. */
+  /** The Compose command of this host; undefined if Compose is not installed. */
   compose: readonly string[] | undefined;
   /** The cluster's image on this host; undefined if the host does not have it. */
   image: {id: string; architecture: string; software?: Outcome<Software>} | undefined;
@@ -69,11 +69,11 @@ export type HostSurvey = {
   certificates: CertificateSurvey | undefined;
   /** The passwords that are stored on the host. They must never be shown. */
   secrets: Secrets | undefined;
-  /** Whether the file is there that containers read their passwords from. */
+  /** Whether the host has the file from which the containers read their passwords. */
   hasPasswordFile?: boolean;
   /** The text of the applications' settings files, by name. They contain passwords, and must never be shown. */
   applications: ReadonlyMap<string, string>;
-  /** Absent if the configuration has no router, and the host has no files of one. */
+  /** The survey of the host's router. Absent if no router is configured and the host has no router files. */
   router?: RouterSurvey;
   /** The `address:port` of other containers to which packets get no answer. A refused connection counts as an answer. */
   cutOff: readonly string[];
@@ -83,13 +83,13 @@ export type HostSurvey = {
 
 export type RouterSurvey = {
   container: ContainerSurvey | undefined;
-  /** Undefined if the host does not have the router's image. */
+  /** The id of the router's image; undefined if the host does not have the image. */
   imageId: string | undefined;
-  /** What a router needs and that image lacks. */
+  /** The things that a router needs and that the router's image lacks. */
   lacks: readonly string[];
   /** The text of router.env. It has a password, and must never be shown. */
   login: string | undefined;
-  /** The ports in its present haproxy.cfg. */
+  /** The ports in the router's present haproxy.cfg. */
   ports: readonly number[];
 };
 
@@ -103,31 +103,34 @@ export type ContainerSurvey = {
   imageId: string | undefined;
   state: string;
   project: string | undefined;
-  /** The volume or folder that its data is in; undefined: none. */
+  /** The volume or folder with the container's data; undefined if the container has none. */
   storage?: string | undefined;
-  /** The labels of pgaf, by name; empty: it has none. */
+  /** The labels that pgaf has put on the container, by name. May be empty. */
   labels?: Readonly<Record<string, string>>;
   /** Whether the container's labels match the present Compose file. Undefined if the container has no labels of pgaf. */
   isCurrent: boolean | undefined;
-  /** Set only for a running node whose creation is complete. */
+  /** The monitor that the node uses. Set only for a running node whose creation is complete. */
   registration?: Registration;
-  /** Set only if the container runs and its PostgreSQL answers. */
+  /** The container's TLS state. Set only if the container runs and its PostgreSQL answers. */
   encryption?: Encryption;
-  /** Set only if the container runs. */
+  /** The software in the container. Set only if the container runs. */
   software?: Software;
 };
 
-/** The monitor's address from a node's configuration, or `disabled` if the node runs without one. `answers`: a monitor answers there. `partitionSeconds`: its network_partition_timeout. */
+/**
+ * `place` is the monitor's address from a node's configuration, or `disabled` if the node runs without a monitor. `answers` is true if a monitor answers
+ * at that address. `partitionSeconds` is the node's network_partition_timeout.
+ */
 export type Registration = {place: string; answers: boolean; partitionSeconds?: number};
 
-/** What the volume or folder of a container holds. */
+/** The facts about the content of a container's volume or data folder. */
 export type VolumeSurvey = {
   exists: boolean;
   systemIdentifier: string | undefined;
   hasData: boolean;
   /** The major version of PostgreSQL that wrote the data. */
   postgres?: number;
-  /** False: the user of the image may not write there. */
+  /** Whether the image's user may write to the volume or folder. */
   isOwn: boolean;
   isEmpty: boolean;
   /** The volume has the ~/.pgpass of its node, so new passwords would not match. */
@@ -140,7 +143,7 @@ export type VolumeSurvey = {
   isInUse?: boolean;
 };
 
-/** Prints one fact a line: `name value`. Its arguments are the folders that may hold Docker's volumes, the first that exists counts. */
+/** Prints facts about a host as `name value` lines. The arguments are the folders that may hold Docker's volumes; the first existing one counts. */
 export const hostFactsScript = [
   'echo "architecture $(uname -m)"',
   'echo "clock $(date +%s.%N)"',
@@ -152,7 +155,7 @@ export const hostFactsScript = [
   'ip -o address 2>/dev/null | awk \'{print "network", $4}\'',
 ].join('\n');
 
-/** The facts in what the script printed. `askedAt` and `answeredAt` are this machine's clock in milliseconds. */
+/** Parses the output of `hostFactsScript`. `askedAt` and `answeredAt` are in milliseconds, by this machine's clock. */
 export function parseHostFacts(
   output: string,
   askedAt: number,

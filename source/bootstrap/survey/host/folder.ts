@@ -2,10 +2,10 @@ import {configurationLabel, projectName} from '../../files/compose-project.ts';
 import {type DesiredCluster, systemFolder} from '../../files/desired-cluster.ts';
 import type {Run} from './run-on-host.ts';
 
-/** Where a host keeps the files of a cluster, and what decides whether they work there. */
+/** The folder in which a host keeps a cluster's files, and the facts that decide whether the folder is suitable. */
 export type FolderSurvey = {
   path: string;
-  /** The SSH user may write it, or create it. */
+  /** Whether the SSH user may write to the folder, or create it. */
   isWritable: boolean;
   /** The type of the folder's file system, as `stat -f` prints it: `ext2/ext3`, `nfs`. */
   fileSystem: string;
@@ -13,9 +13,9 @@ export type FolderSurvey = {
   names: readonly string[];
   user: string;
   home: string;
-  /** Docker is a snap, which sees little of the host beside the homes. */
+  /** Whether Docker is installed as a snap. Such a Docker sees little of the host except the home folders. */
   isSnap: boolean;
-  /** ID of /etc/os-release. */
+  /** The value of ID in /etc/os-release. */
   distribution: string;
 };
 
@@ -36,7 +36,7 @@ export const folderScript = [
   'else folder=$own; fi',
   'if writable "$folder"; then echo "writable yes"; fi',
   'echo "file-system $(stat -f -c %T "$at")"',
-  // Docker creates a folder in the place of a file that it should mount and that is missing.
+  // Skip subfolders: Docker creates a folder in place of a missing file that it should mount.
   'ls -p "$folder" | sed -n "/\\/$/!s/^/name /p"',
   'echo "user $(id -un)"; echo "home $HOME"; echo "snap $snap"',
   'echo "distribution $(. /etc/os-release; echo "$ID")"',

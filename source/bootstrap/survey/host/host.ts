@@ -32,7 +32,7 @@ const deadlineMs = 15_000;
 /** The deadline for `compose version`. Compose v1 starts slowly on a busy host. */
 const composeDeadlineMs = 60_000;
 
-/** Learns everything about one host that a plan needs; nothing there is changed. */
+/** Collects all facts about one host that a plan needs. Changes nothing on the host. */
 export async function surveyHost(
   cluster: DesiredCluster,
   {name, docker}: Pick<HostConfiguration, 'name' | 'docker'>,
@@ -131,7 +131,7 @@ export async function surveyHost(
   };
 }
 
-/** The folders of the host that will hold data, and their parents where they do not exist yet. */
+/** The data folders on the host, and their parents, which count while a data folder does not exist yet. */
 function storageFolders(here: readonly DesiredContainer[]): readonly string[] {
   return here.flatMap(({storage}) => {
     if ('volume' in storage) return [];
@@ -208,7 +208,7 @@ async function systemIdentifierOf(container: string, docker: readonly string[], 
   return answer.value.stdout.split('\n').flatMap(line => parseIdentity(line) ?? [])[0]?.systemIdentifier;
 }
 
-/** What earlier bootstraps of the cluster created on a host and the configuration does not name. */
+/** The containers and volumes that earlier bootstraps created on a host, and that are no longer in the configuration. */
 async function straysOf(
   cluster: DesiredCluster,
   docker: readonly string[],
@@ -216,7 +216,7 @@ async function straysOf(
 ): Promise<Pick<HostSurvey, 'strays' | 'strayVolumes'>> {
   const {containers, volumes} = await projectOn(cluster, docker, run);
   const described = [cluster.monitor, ...cluster.nodes];
-  // Somebody else's project has the same name: its volumes look like those of the cluster.
+  // If somebody else's Compose project has the same name, its volumes cannot be distinguished from the cluster's.
   const isShared = containers.some(each => !each.isOwn);
   const strays = containers.filter(
     each =>

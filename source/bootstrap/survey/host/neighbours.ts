@@ -20,7 +20,7 @@ export async function surveyNeighbours(
   return {cutOff, peers};
 }
 
-/** The ports on other hosts that do not answer, because something on the way drops packets. A refused connection counts as an answer. */
+/** The ports on other hosts that do not answer, because the network drops the packets. A refused connection counts as an answer. */
 async function cutOffFrom(cluster: DesiredCluster, from: string, run: Run): Promise<readonly string[]> {
   const others = [cluster.monitor, ...cluster.nodes].filter(each => each.host !== from);
   const found = await Promise.all(others.map(other => answers(other, run)));

@@ -2,10 +2,10 @@ import {configurationLabel, projectNames} from '../../files/compose-project.ts';
 import type {DesiredCluster} from '../../files/desired-cluster.ts';
 import type {Run} from './run-on-host.ts';
 
-/** `status` as docker ps shows it. `isOwn`: a bootstrap created it; otherwise somebody gave a project the cluster's name. */
+/** A container of the Compose project, with its `status` from `docker ps`. `isOwn` is false if a bootstrap did not create it. */
 type ProjectContainer = {container: string; status: string; isOwn: boolean};
 
-/** What the Compose projects with the name of a cluster have on a host. `answers`: Docker listed everything. */
+/** The contents of the Compose projects on a host that have the cluster's name. `answers` is true if Docker listed everything. */
 type ProjectOnHost = {
   containers: readonly ProjectContainer[];
   volumes: readonly string[];

@@ -13,7 +13,7 @@ export const readScript = [
   'exit 1',
 ].join('\n');
 
-/** The text of a file on a host; undefined: it is not there, or the host did not answer. */
+/** Reads a file on a host. Returns undefined if the file does not exist, or if the host did not answer. */
 export async function readHostFile(path: string, run: Run): Promise<string | HiddenFile | undefined> {
   const answer = await run(['sh', '-c', readScript, 'read', path]);
   if (!answer.ok) return undefined;

@@ -14,10 +14,10 @@ import {projectOn} from './project-on-host.ts';
 import {readHostFile} from './read-host-file.ts';
 import type {Run} from './run-on-host.ts';
 
-/** What a host has of a cluster: only what carries a mark of pgaf, and volumes and networks that nobody else uses. */
+/** The parts of a cluster on one host. Includes only things that pgaf has marked, and volumes and networks that nobody else uses. */
 export type Remains = {
   host: string;
-  /** Why the host cannot be reached. If this is set, the lists are empty. */
+  /** The reason why the host cannot be reached. If this is set, the lists are empty. */
   unreachable: Problem | undefined;
   containers: readonly string[];
   volumes: readonly string[];
@@ -25,7 +25,7 @@ export type Remains = {
   folder: string;
   /** The names of the files in the folder. The Compose file is last, because it proves that the others belong to the cluster. */
   files: readonly string[];
-  /** What looks like the cluster's and stays, because it may be somebody else's. */
+  /** The things that seem to belong to the cluster, but are kept because they may be somebody else's. */
   strange: readonly string[];
 };
 

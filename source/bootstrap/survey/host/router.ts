@@ -6,14 +6,14 @@ import type {HostSurvey, RouterSurvey} from './facts.ts';
 import {readHostFile} from './read-host-file.ts';
 import type {Run} from './run-on-host.ts';
 
-/** Prints what a router needs and an image lacks, one a line. */
+/** Prints the things that a router needs and that an image lacks, one per line. */
 const lacksScript = [
   'PATH=$PATH:/usr/sbin:/usr/local/sbin',
   'command -v psql >/dev/null || echo psql',
   'haproxy -vv 2>/dev/null | grep -q +LUA || echo "HAProxy with Lua"',
 ].join('; ');
 
-/** Looks at the router of a host, where one is configured or its files are left. */
+/** Surveys the router of a host, if a router is configured or its files still exist. */
 export async function surveyRouter(
   cluster: DesiredCluster,
   {folder, files}: Pick<HostSurvey, 'folder' | 'files'>,

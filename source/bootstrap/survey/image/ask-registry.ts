@@ -4,7 +4,7 @@ import type {HostConfiguration} from '../../../config/configuration.ts';
 import type {CommandResult, HostConnection} from '../../../ssh/host-connection.ts';
 import {architecturesIn, isLocalRegistry, type RegistryAnswer, refusedAnswer, registryOf} from './registry-answer.ts';
 
-/** The deadline for a question to a registry. The list of an image's architectures takes dozens of round trips. */
+/** The deadline for a request to a registry. Listing the architectures of an image takes dozens of round trips. */
 const deadlineMs = 20_000;
 
 const daemonInfo = z.object({
@@ -16,7 +16,7 @@ const daemonInfo = z.object({
   }),
 });
 
-/** Asks from a host whether an image can be pulled there, without pulling it. */
+/** Asks the registry whether a host can pull an image, without pulling it. The request runs on that host. */
 export async function askRegistry(
   image: string,
   {name: host, docker}: Pick<HostConfiguration, 'name' | 'docker'>,

@@ -21,13 +21,13 @@ export function withKeptImage(
   return {...cluster, image: running.image};
 }
 
-/** The cluster with pgaf's image in place of its own; undefined: there is none that fits. */
+/** The cluster with pgaf's own image instead of the configured one; undefined if none of pgaf's images fits. */
 export function withOwnImage(cluster: DesiredCluster): DesiredCluster | undefined {
   const own = ownImageNamed(cluster.image) === undefined ? ownImageFor(cluster.image) : undefined;
   return own && {...cluster, image: own.name, inPlaceOf: cluster.image};
 }
 
-/** Whether no host has a container of the cluster: only then may it get another image than the configured one. */
+/** Whether no host has a container of the cluster. Only such a cluster may get another image than the configured one. */
 export function hasNoContainers(surveys: readonly HostSurvey[]): boolean {
   return surveys.every(({docker, containers}) => docker !== undefined && 'version' in docker && containers.size === 0);
 }

@@ -1,4 +1,4 @@
-/** What a registry says of an image that no host has, asked from a host that pulled nothing yet. */
+/** A registry's answer about an image that no host has. A host asks for it before anything is pulled. */
 export type RegistryAnswer =
   /** The registry has the image for these architectures, as Docker names them. Empty if they are unknown. */
   | {kind: 'has-it'; architectures: readonly string[]}
@@ -12,11 +12,11 @@ type Asked = {
   host: string;
   /** The version of the host's Docker client. The client asks the registry itself; the daemon, which pulls, has its own routes and rights. */
   clientVersion: string;
-  /** The daemon has a proxy or a mirror, of which the client knows nothing. */
+  /** Whether the Docker daemon uses a proxy or a mirror. The Docker client does not use them. */
   hasOwnWay: boolean;
 };
 
-/** The registry that an image names; undefined: Docker's own. */
+/** The registry in an image's name; undefined for Docker Hub. */
 export function registryOf(image: string): string | undefined {
   const [first = '', ...rest] = image.split('/');
   return rest.length > 0 && (/[.:]/.test(first) || first === 'localhost') ? first : undefined;
@@ -36,7 +36,7 @@ export function architecturesIn(manifests: string): readonly string[] {
 /** Older Docker clients report an OCI image as missing (docker/cli#3990), or ask for more rights than a read-only token gives (docker/cli#4345). */
 const firstThat = {seesEveryImage: 23, asksOnlyToRead: 25};
 
-/** Interprets the error with which a registry was asked for an image. */
+/** Interprets the error that Docker printed when it asked a registry for an image. */
 export function refusedAnswer(words: string, {image, host, clientVersion, hasOwnWay}: Asked): RegistryAnswer {
   const {cause, reason, remedy} = registryRefusalOf(words, image, host);
   const version = Number.parseInt(clientVersion, 10);
@@ -60,7 +60,7 @@ const causes: readonly (readonly [RegExp, Cause])[] = [
   [/no space left/i, 'full'],
 ];
 
-/** Why an image cannot be pulled, in Docker's words in a line, and what helps. */
+/** Explains why an image cannot be pulled: one line of Docker's error, and a remedy. */
 export function registryRefusalOf(
   words: string,
   image: string,
@@ -76,7 +76,7 @@ export function registryRefusalOf(
   const registry = registryOf(image);
   const login = `on ${host}: docker login${registry === undefined ? '' : ` ${registry}`}`;
   const allow = `on ${host}: name it in insecure-registries of /etc/docker/daemon.json`;
-  // Docker's client, unlike its daemon, also says "no such manifest" if a registry has no TLS.
+  // The Docker client, unlike the daemon, also prints "no such manifest" if a registry has no TLS.
   const mayLackTls = registry !== undefined && !isLocalRegistry(registry) && words.includes('no such manifest');
   const remedies: Record<Cause, string> = {
     limit: `wait, or ${login}`,

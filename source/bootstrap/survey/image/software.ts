@@ -7,17 +7,17 @@ export type Software = {
   userId: number;
   user: string;
   home: string;
-  /** Folders that the user has to write and may not. */
+  /** The folders that the container's user needs to write to, but may not. */
   closed: readonly string[];
   /** Programs that a cluster needs and that are not in the PATH. */
   lacks: readonly string[];
-  /** The major version. */
+  /** The major version of PostgreSQL. */
   postgres: number | undefined;
   /** The version of the extension that pg_autoctl works with. */
   extension: string | undefined;
   /** The version of the C library, which sorts text. */
   libc: string | undefined;
-  /** As `locale -a` lists them; empty: not known. */
+  /** The locales as `locale -a` lists them; empty if they are unknown. */
   locales: readonly string[];
 };
 

@@ -7,13 +7,13 @@ export type FollowedCall = {
   group: number;
   call: MonitorCall;
   print: Print;
-  /** What is logged when the monitor refuses, and the exit status then. */
+  /** The lines that are logged when the monitor refuses the call. The next field is the exit status in that case. */
   refused: readonly (readonly ['ERROR' | 'FATAL', string])[];
   refusedStatus: number;
   /** The message that is logged before the wait begins. */
   waiting?: string;
   reached: (change: StateChange) => boolean;
-  /** How long to wait, in simulated milliseconds. */
+  /** How long to wait for the goal state, in simulated milliseconds. */
   waitMs: number;
   /** The error that is logged when the state is not reached in time, or the monitor is lost. */
   missed: string;

@@ -45,7 +45,7 @@ export async function status(command: AutoctlCommand): Promise<number> {
       port: container.port,
       proxyport: 0,
       pid: 23,
-      // The real command reads only the pid file.
+      // Always false, because the real `pg_autoctl status` reads only the pid file.
       in_recovery: false,
       control: {version: 0, catalog_version: 0, system_identifier: '0'},
       postmaster: {status: 'ready'},

@@ -1,7 +1,7 @@
 import {WakeUp} from '../../../scheduling/wake-up.ts';
 import {type AutoctlCommand, exitCode} from './autoctl-command.ts';
 
-/** `do service restart postgres`: the supervisor ends the service and starts it again; prints its new pid. */
+/** Simulates `pg_autoctl do service restart postgres`: the supervisor restarts the service, and the command prints the new pid. */
 export async function restartService(command: AutoctlCommand): Promise<number> {
   const {place, argument, signal} = command;
   if (argument !== 'postgres') {

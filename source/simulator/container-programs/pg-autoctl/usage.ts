@@ -105,7 +105,7 @@ export function knownWords(words: readonly string[]): readonly string[] {
   return count === -1 ? words : words.slice(0, count);
 }
 
-/** What --help prints of a command, or of a group of commands. */
+/** The text that --help prints for a command, or for a group of commands. */
 export function helpText(words: readonly string[]): string {
   const [name, help = 'pg_auto_failover control tools and service', follows] = find(words) ?? [];
   const head = `${['pg_autoctl', ...(name === undefined ? [] : [name])].join(' ')}: ${help}\n`;

@@ -21,7 +21,7 @@ export type ComposeProject = {
   /** The path of the Compose file; undefined when it came from standard input, or there is none. */
   file?: string;
   services: readonly {service: string; container: NewContainer}[];
-  /** The content of its file. */
+  /** The content of the project's Compose file. */
   content: unknown;
 };
 
@@ -60,7 +60,7 @@ async function readProject(text: string, file: string, fallback: string): Promis
   return {name: name ?? (fallback.toLowerCase().replaceAll(/[^a-z0-9_-]/g, '') || 'default'), services, content};
 }
 
-/** The containers that were created as parts of a project. */
+/** The existing containers of a Compose project. */
 function containersOf({world, host}: HostPlace, name: string): ComposeProject['services'] {
   const found = world.containers(host).filter(({labels}) => labels['com.docker.compose.project'] === name);
   return found.map(view => ({

@@ -13,7 +13,7 @@ import {containerRow} from './ps.ts';
 import {formatted} from './table.ts';
 import {makeVolume} from './volumes.ts';
 
-/** One of Compose's commands; its `words` are services. */
+/** A subcommand of `docker compose`. Its `words` are the names of services. */
 type ComposeCommand = {
   table: OptionTable;
   usage: string;

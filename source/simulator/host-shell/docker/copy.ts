@@ -16,7 +16,7 @@ export const copyOptions: OptionTable = {
 export const copyUsage =
   '[OPTIONS] CONTAINER:SRC_PATH DEST_PATH|-\n\tdocker cp [OPTIONS] SRC_PATH|- CONTAINER:DEST_PATH';
 
-/** `docker cp` of one file, out of a container or into it. */
+/** Simulates `docker cp` for one file, out of a container or into it. */
 export async function dockerCopy(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   const [from = '', to = ''] = options.words;
   const [source, target] = [inContainer(from), inContainer(to)];

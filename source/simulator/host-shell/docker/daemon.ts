@@ -1,6 +1,6 @@
 import type {ContainerView, World} from '../../model/world.ts';
 
-/** A docker command's failure: what it prints, and its exit status. */
+/** The failure of a docker command, with its error message and exit status. */
 export class DockerFailure extends Error {
   readonly status: number;
   /** The stream that gets the message. Docker prints some errors of `docker exec` on standard output. */

@@ -3,7 +3,7 @@ import type {HostPlace} from '../host-place.ts';
 import {type OptionTable, parseOptions, type ShellOptions} from '../options.ts';
 import {DockerFailure} from './daemon.ts';
 
-/** One of docker's commands: the options that it takes, how it is used, and what it does. */
+/** A simulated docker command: its options, its usage text, and its implementation. */
 export type DockerCommand = {
   table: OptionTable;
   /** The usage text after the command's name. */

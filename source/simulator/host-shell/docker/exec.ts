@@ -188,7 +188,7 @@ function gate(
   });
 }
 
-/** Resolves when all that was written has been passed on. */
+/** Resolves when a stream has passed on all data that was written to it. */
 function ended(stream: Transform, signal: AbortSignal): Promise<void> {
   return new Promise(resolve => {
     if (stream.readableEnded || stream.destroyed || signal.aborted) return resolve();

@@ -17,7 +17,7 @@ const knownImage = 'citusdata/pg_auto_failover:15';
 const bytes = 409_832_448;
 const createdAt = Date.UTC(2025, 5, 12, 8, 30, 11);
 
-/** How long a pull takes; simulated milliseconds. */
+/** The duration of `docker pull`, in simulated milliseconds. */
 const pullMs = 4000;
 
 function isThere({world, host}: HostPlace): boolean {

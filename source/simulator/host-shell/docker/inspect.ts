@@ -11,7 +11,7 @@ import {imageId, inspectImages} from './image.ts';
 
 export const inspectOptions = {flags: ['size'], valued: ['format', 'type'], short: {f: 'format', s: 'size'}};
 
-/** `docker inspect` of containers, plain or with a template. */
+/** Simulates `docker inspect` for containers, with or without a template. */
 export function dockerInspect(process: SimulatedProcess, place: HostPlace, options: ShellOptions): Promise<number> {
   return inspect(process, place, options, 'Error: No such object: ');
 }

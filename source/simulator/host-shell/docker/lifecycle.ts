@@ -21,7 +21,7 @@ type Step = {
   ) => string | undefined;
   /** The error message for a container that does not exist. */
   missing?: (name: string) => string;
-  /** What the command waits for. */
+  /** The command waits until this function returns true for the container. */
   until?: (now: ContainerView | undefined, before: ContainerView) => boolean;
 };
 

@@ -14,7 +14,7 @@ export const logsOptions = {
 
 type Line = {at: number; stream: 'stdout' | 'stderr'; text: string};
 
-/** The number of lines in one write. */
+/** The number of log lines that `docker logs` writes at once. */
 const batch = 200;
 
 /**

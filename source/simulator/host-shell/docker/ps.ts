@@ -13,7 +13,7 @@ export const psOptions = {
   short: {a: 'all', q: 'quiet', s: 'size', l: 'latest', f: 'filter', n: 'last'},
 };
 
-/** `docker ps`: a table, ids, or a template. */
+/** Simulates `docker ps`, which prints a table, ids, or the output of a template. */
 export async function dockerPs(
   process: SimulatedProcess,
   {world, host}: HostPlace,

@@ -3,7 +3,7 @@ import {parseTemplate} from '../go-template.ts';
 /** The columns of a Docker table, each as its heading and its field. */
 type Columns<R> = readonly (readonly [head: string, field: keyof R & string])[];
 
-/** Rows as docker prints them: its own table, JSON, a template, or a table of a template. */
+/** Formats rows as Docker does for --format: as the default table, as JSON, with a template, or as a table from a template. */
 export function formatted<R extends Record<string, unknown>>(
   rows: readonly R[],
   format: string | undefined,
@@ -41,7 +41,7 @@ function aligned(rows: readonly (readonly string[])[]): string {
     .join('');
 }
 
-/** A duration as docker words it. */
+/** Formats a duration in Docker's words. */
 export function ago(milliseconds: number): string {
   const seconds = Math.floor(Math.max(0, milliseconds) / 1000);
   const minutes = Math.floor(seconds / 60);

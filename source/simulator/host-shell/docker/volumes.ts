@@ -66,7 +66,7 @@ export async function removeVolumes(
   return 0;
 }
 
-/** `docker network ls`: every container here uses the network of its host. */
+/** Simulates `docker network ls`. Every simulated container uses the network of its host. */
 export async function listNetworks(
   process: SimulatedProcess,
   _place: HostPlace,

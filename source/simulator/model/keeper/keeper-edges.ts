@@ -1,6 +1,6 @@
 import type {ReplicationState} from '../../../cluster/replication-state.ts';
 
-/** What a keeper does to its Postgres on the way to a state (fsm_transition.c). */
+/** The action that a keeper performs on its PostgreSQL during a state transition (fsm_transition.c). */
 export type KeeperAction =
   | 'nothing'
   | 'initPrimary'
@@ -194,7 +194,7 @@ const dropEdge: KeeperEdge = {
   longest: 200,
 };
 
-/** The edge from one state to another; undefined when the keeper knows none (fsm.c). */
+/** The keeper's transition from one state to another; undefined if pg_autoctl has no such transition (fsm.c). */
 export function keeperEdge(from: ReplicationState, to: ReplicationState): KeeperEdge | undefined {
   return to === 'dropped' ? dropEdge : edges.get(`${from} ${to}`);
 }

@@ -10,12 +10,12 @@ import {complain, say, write} from './keeper-log.ts';
 import {otherNodesLines, runningLines, servingLines} from './service-lines.ts';
 import {beginAction, finishAction} from './transition.ts';
 
-/** PG_AUTOCTL_KEEPER_SLEEP_TIME, and network_partition_timeout. */
+/** The keeper's pause between rounds (PG_AUTOCTL_KEEPER_SLEEP_TIME), and its network_partition_timeout, in milliseconds. */
 const sleepTime = 1000;
 const partitionTimeout = 20_000;
 /** The extra time of a keeper round while PostgreSQL hangs: the keeper sends two or three queries, and waits 2 s for each. */
 const unanswered: readonly [number, number] = [4000, 6000];
-/** How often PostgreSQL has to fail to start before the keeper reports that it does not run. */
+/** The number of failed starts of PostgreSQL after which the keeper reports it as not running. */
 const startRetries = 3;
 /** The range of milliseconds that PostgreSQL takes for its first start in a container. */
 const firstStart: readonly [number, number] = [1100, 1900];
@@ -33,7 +33,7 @@ export function beginLoop(simulation: Simulation, node: DataNode, ended: () => v
   write(simulation, node, runningLines(node.keeper.pid, node.state?.role ?? 'init'));
 }
 
-/** Starts the loop of a keeper that has been running for long. It starts nothing, and logs nothing. */
+/** Starts the loop of a keeper that is assumed to be running already. Does not start PostgreSQL, and logs nothing. */
 export function resumeLoop(simulation: Simulation, node: DataNode, ended: () => void): void {
   const {keeper} = node;
   keeper.running = true;
@@ -109,7 +109,7 @@ function round(simulation: Simulation, node: DataNode, ended: () => void): void 
     reach(simulation, node, state, own, ended);
     return;
   }
-  // An attempt to connect to a machine that does not answer takes its time.
+  // A keeper's round takes longer while its PostgreSQL hangs or the monitor does not answer.
   const questions = node.postgres.hangs ? simulation.engine.random.between(...unanswered) : 0;
   const sleep = sleepTime + questions + (route === 'open' ? roundTrip(host, simulation.monitor.host) : 1500);
   const next = (noticed = false) =>
@@ -147,7 +147,7 @@ function report(simulation: Simulation, node: DataNode, state: KeeperFile): bool
   return before !== answer.assigned;
 }
 
-/** Whether the keeper reports PostgreSQL as running. After its first round, a primary's keeper says yes while it still tries to restart it. */
+/** Whether the keeper reports PostgreSQL as running. After its first round, a primary's keeper does so even while it tries to restart PostgreSQL. */
 function saysRunning({keeper, postgres}: DataNode, role: ReplicationState): boolean {
   if (postgres.running) return true;
   return canTakeWrites(role) && !keeper.firstRound && keeper.failedStarts < startRetries;
@@ -228,7 +228,7 @@ function durationOf(
   if (edge.action === 'reportLsn' && lost && lostFor > lostBetween[0] && lostFor < lostBetween[1]) {
     return duration + engine.random.between(...afterLoss);
   }
-  // The candidate that completed the election itself goes through one more round of its loop.
+  // A candidate whose own report completed the election needs one more round of its keeper's loop.
   const round = own && state.role === 'report_lsn' && state.assigned === 'prepare_promotion';
   return duration + (round && !keeper.firstRound ? sleepTime : 0);
 }

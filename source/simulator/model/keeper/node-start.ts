@@ -7,13 +7,13 @@ import {beginLoop, endLoop} from './keeper.ts';
 import {say} from './keeper-log.ts';
 import {insidePids, startLines} from './service-lines.ts';
 
-/** How often pg_autoctl starts its keeper before it gives up (supervisor.c), and its exit status in that case. */
+/** The number of times that pg_autoctl starts its keeper before it gives up (supervisor.c), and its exit status in that case. */
 const attempts = 5;
 const gaveUp = 12;
 
 /**
- * pg_autoctl starts in its container. Before anything else it asks the monitor whether this node was dropped in the meantime: without an
- * answer the node does not come up. `exit` ends the container.
+ * Starts pg_autoctl in a node's container. pg_autoctl first asks the monitor whether the node was dropped, and does not come up without an answer.
+ * `exit` ends the container.
  */
 export function startNode(simulation: Simulation, node: DataNode, exit: (code: number) => void): void {
   const {container, keeper} = node;
@@ -40,7 +40,7 @@ export function createNode(simulation: Simulation, node: DataNode, ended: (statu
   }
   const {life} = node.container;
   const before = node.state;
-  // The node may be a secondary a moment after it has begun to catch up.
+  // Accept `secondary` too, because the node may be in catchingup only for a moment.
   const hasData = () => node.state !== before && ['catchingup', 'secondary'].includes(node.state?.role ?? '');
   let status: number | undefined;
   join(simulation, node, code => {

@@ -13,7 +13,6 @@ import type {KeeperAction} from './keeper-edges.ts';
 /** How long pg_autoctl waits for PostgreSQL before a start fails because of a timeline fork. */
 const startTimeout = 10_000;
 
-/** How long pg_rewind takes. */
 const rewindMilliseconds = 900;
 
 /** Performs the first part of a keeper transition. Returns how many milliseconds longer than usual the transition takes. */

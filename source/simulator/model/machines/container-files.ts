@@ -15,7 +15,7 @@ export function overlayPath(container: string, path: string): string {
   return `/var/lib/docker/overlay2/${container}${path}`;
 }
 
-/** The hostname of a place: the short id in a container, or the host's name on a host. */
+/** The hostname that a program sees: the short container id in a container, or else the host's name. */
 export function machineName({world, host, container}: ContainerPlace): string {
   const id = world.containers(host).find(each => each.name === container)?.id;
   return id?.slice(0, 12) ?? container;
@@ -76,7 +76,7 @@ export function filesOf(place: ContainerPlace): Files {
   return {...files, write: refuse, makeDirectory: refuse, remove: refuse, move: refuse, change: refuse};
 }
 
-/** pg_autoctl.cfg as sections of settings. */
+/** The settings in a container's pg_autoctl.cfg, by section. */
 export function configuration({world, host, container}: ContainerPlace): Map<string, Map<string, string>> {
   const view = world.containers(host).find(each => each.name === container);
   const address = world.host(host)?.address ?? host;

@@ -87,7 +87,7 @@ export function stopContainer(
   });
 }
 
-/** `docker kill`: everything in it is gone at once. */
+/** Simulates `docker kill`: all processes of the container end at once. */
 export function killContainer(simulation: Simulation, container: ContainerState): void {
   if (container.state !== 'running' && container.state !== 'paused') return;
   container.held = [];
@@ -118,12 +118,12 @@ export function afterBoot(simulation: Simulation, container: ContainerState): vo
   if (wanted) startContainer(simulation, container);
 }
 
-/** The node in a container. */
+/** The data node that runs in a container. */
 export function nodeOf(simulation: Simulation, container: ContainerState): DataNode | undefined {
   return simulation.nodes.find(node => node.container === container);
 }
 
-/** Publishes one of docker's events. */
+/** Emits a Docker event for a container. */
 export function emit(simulation: Simulation, container: ContainerState, action: DockerEvent['action']): void {
   simulation.engine.emit({
     kind: 'docker',

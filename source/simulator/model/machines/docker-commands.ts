@@ -10,7 +10,7 @@ import {settleAll} from './host-power.ts';
 import {newContainer, newNode} from './new-container.ts';
 import {thaw} from './pause.ts';
 
-/** `docker` on the hosts of a simulation. */
+/** Creates the Docker operations for the hosts of a simulation. */
 export function createDocker(simulation: Simulation): DockerCommands {
   const withContainer =
     (run: (container: ContainerState) => string | undefined) =>

@@ -28,7 +28,7 @@ export type Files = {
   entry(path: string): FileEntry | undefined;
   /** The paths of all files below a folder. */
   below(path: string): readonly string[];
-  /** Names in a folder, sorted. */
+  /** The sorted names of the entries in a folder. */
   names(path: string): readonly string[];
   write(path: string, content: string, by: {owner: string; mode: number}): FileComplaint | undefined;
   makeDirectory(path: string, by: {owner: string; mode: number}): FileComplaint | undefined;
@@ -110,7 +110,7 @@ export function createFiles(now: () => number, content: ReadonlyMap<string, stri
   };
 }
 
-/** Creates a folder and those above it, where they are missing. */
+/** Creates a folder and its missing parents, like `mkdir -p`. */
 export function makeFolders(files: Files, path: string, by: {owner: string; mode: number}): void {
   for (let end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1))
     files.makeDirectory(path.slice(0, end), by);

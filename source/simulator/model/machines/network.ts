@@ -3,7 +3,7 @@ import type {ContainerState, Host, Simulation} from '../simulation.ts';
 /** `unreachable`: the host is off, so a connection fails after 3 s. `lost`: packets are dropped without an error. */
 type Route = 'open' | 'unreachable' | 'lost';
 
-/** An end of a connection: a machine, or what runs in a container on it. */
+/** One end of a connection: a host, or a container on a host. */
 type End = Host | {host: Host; container: ContainerState | undefined};
 
 /** Whether packets get from one end to the other and back. An undefined end is the outside, where the console and the application are. */
@@ -37,7 +37,7 @@ export function roundTrip(from: Host | undefined, to: Host | undefined): number 
   return 0.4 + (from?.delay ?? 0) + (to?.delay ?? 0);
 }
 
-/** How a pair of hosts is written in the set of partitions. */
+/** The key for a pair of hosts in the set of network partitions. */
 export function pairOf(one: string, other: string): string {
   return [one, other].sort((a, b) => a.localeCompare(b, 'en', {numeric: true})).join(' ');
 }

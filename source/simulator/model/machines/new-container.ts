@@ -10,7 +10,7 @@ const defaultImage = 'citusdata/pg_auto_failover:15';
 /** The arguments that pass PGDATA to pg_autoctl when the environment does not have it. */
 const pgdataWords = ['--pgdata', '/var/lib/postgres/pgaf'];
 
-/** A container that was created and has not run. */
+/** Creates the state of a container that has not been started yet. */
 export function newContainer(host: Host, settings: NewContainer): ContainerState {
   const node = settings.role.kind === 'node' ? settings.role : undefined;
   const startsAsRoot = settings.startsAsRoot === true;

@@ -16,9 +16,9 @@ export type SimulatedProcess = {
   environment: Readonly<Record<string, string>>;
   /** Standard input, which ends when the other side closes it. With a terminal it delivers raw keys, and the program echoes them. */
   stdin: Readable;
-  /** Honours backpressure: `write` returns false, and 'drain' follows. */
+  /** The program's standard output. It applies backpressure: `write` returns false, and 'drain' follows. */
   stdout: Writable;
-  /** With a terminal, this is the same stream as stdout. */
+  /** The program's standard error. With a terminal, this is the same stream as stdout. */
   stderr: Writable;
   terminal?: SimulatedTerminal;
   signal: AbortSignal;
@@ -31,7 +31,7 @@ export type ContainerUser = {id: number; group: number; name: string | undefined
 export type SimulatedTerminal = {
   readonly columns: number;
   readonly rows: number;
-  /** Returns the unsubscriber. */
+  /** Calls the listener when the window is resized. Returns a function that unsubscribes. */
   onResize(listener: () => void): () => void;
 };
 
@@ -46,5 +46,5 @@ export type ContainerPlace = {
   readonly files?: Files;
 };
 
-/** The programs of a container's image by name; undefined: not found in its PATH. */
+/** Finds a program of a container's image by name. Returns undefined if the program is not in the PATH. */
 export type ContainerPrograms = (name: string) => ContainerProgram | undefined;

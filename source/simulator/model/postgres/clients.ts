@@ -2,11 +2,11 @@ import type {ServerSession} from '../../../cluster/sessions/session.ts';
 import type {Postgres} from '../simulation.ts';
 
 const [forgottenPid, migrationPid, firstInsertPid, firstPoolPid] = [4711, 4802, 4810, 3001];
-/** The migration comes this long after the forgotten transaction, and a write queues behind it every second. */
+/** A schema migration starts this long after a client has left a transaction open. Then one write per second queues behind the migration. */
 const migrationMs = 2000;
 const mostWaiting = 12;
 
-/** Whether the writes of the application queue behind a forgotten transaction. */
+/** Whether the application's writes are blocked by a transaction that a client has left open. */
 export function isLockedUp({forgottenAt, endedSessions}: Postgres, now: number): boolean {
   return forgottenAt !== undefined && now >= forgottenAt + migrationMs && !endedSessions.has(migrationPid);
 }

@@ -4,10 +4,10 @@ import {transactionsAt} from './wal.ts';
 /** The number of WAL branches that are kept. Older ones that no server uses are reduced to their count of lost writes. */
 const keptBranches = 40;
 
-/** Where WAL begins in a new cluster. */
+/** The LSN at which the WAL of a new cluster begins. */
 const firstLsn = 0x155_a068;
 
-/** The history of a new cluster. */
+/** The first WAL branch of a new cluster. */
 export function firstBranch(lsn = firstLsn): Branch {
   return {
     id: 1,
@@ -116,7 +116,7 @@ function forgetOldBranches(group: ReplicationGroup): void {
   for (const node of group.nodes) used.add(node.postgres.branch).add(ownBranch(node.postgres));
   const firstUsed = group.branches.findIndex(branch => used.has(branch));
   const surplus = group.branches.length - keptBranches / 2;
-  // With too many branches, drop even those still in use. A node that was away that long then needs a new base backup.
+  // With too many WAL branches, drop even those still in use. A node on such an old branch then needs a new base backup.
   const cut = group.branches.length > keptBranches * 10 ? surplus : Math.min(firstUsed, surplus);
   const old = group.branches.slice(0, Math.max(0, cut));
   for (const branch of old) group.lostSettled += lostOn(group, branch);

@@ -8,7 +8,7 @@ import {liveSynchronous, settle, streamsOf, writeGap} from './wal.ts';
 const checkpointBytes = 0x78;
 const promotionBytes = 0x190;
 
-/** A Postgres that has never run. */
+/** Creates the state of a PostgreSQL server that has never run. */
 export function newPostgres(branch: Branch, systemIdentifier: string): Postgres {
   return {
     running: false,
@@ -48,7 +48,7 @@ export function startPostgres(simulation: Simulation, node: DataNode): string | 
   }
   if (postgres.standby) {
     const upstream = upstreamOf(node);
-    // A node that knows the new timeline's history, but has WAL beyond the point where it began, cannot start.
+    // PostgreSQL cannot start if it knows the new timeline's history, but has WAL beyond the point where that timeline forked.
     if (upstream?.postgres.running === true && canFollow(postgres, upstream.postgres) === 'forked') {
       return `FATAL:  requested timeline ${upstream.postgres.branch.timeline} is not a child of this server's history`;
     }

@@ -37,7 +37,7 @@ export function connectStream(simulation: Simulation, node: DataNode): boolean {
   return false;
 }
 
-/** Ends a standby's connection; it tries again unless it has no upstream any more. */
+/** Ends a standby's replication connection. The standby reconnects later, unless it has no upstream any more. */
 function endStream(simulation: Simulation, node: DataNode, after: number): void {
   node.postgres.stream = undefined;
   node.postgres.lostStreamAt = simulation.engine.now();

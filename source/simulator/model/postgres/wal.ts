@@ -4,10 +4,10 @@ import type {Branch, DataNode, Postgres, ReplicationGroup, Simulation} from '../
 /** The bytes of WAL that one transaction of the application writes. */
 export const bytesPerTransaction = 200;
 
-/** The number of connections of the application, and so of commits that can wait at once. */
+/** The number of the application's connections, which is also the most commits that can wait at once. */
 const connections = 8;
 
-/** The bytes a second that a standby can receive, unless a fault slows it. */
+/** The bytes per second that a standby can receive, unless a fault slows it down. */
 const unhindered = 200_000_000;
 
 /** Brings a group's WAL up to the present, assuming that nothing has changed since the last call. Call this before every change. */
@@ -46,7 +46,7 @@ export function liveSynchronous(node: DataNode): readonly DataNode[] {
   );
 }
 
-/** Standbys that the node shows in pg_stat_replication. */
+/** The standbys that a node lists in pg_stat_replication. */
 export function streamsOf(node: DataNode): readonly DataNode[] {
   return node.group.nodes.filter(standby => {
     const stream = standby.postgres.stream ?? standby.postgres.ghost;
@@ -69,7 +69,7 @@ export function transactionsAt(branch: Branch, lsn: number): number {
     const begin = gap.end - gap.bytes;
     const before = gap.total - gap.bytes;
     if (lsn >= gap.end) return forkTransactions + (lsn - fork - gap.total) / bytesPerTransaction;
-    // A gap contains no transactions, so a position inside it counts like its start.
+    // A gap in the WAL, such as a checkpoint, has no transactions. So an LSN inside a gap counts like the gap's start.
     if (lsn > begin) return forkTransactions + (begin - fork - before) / bytesPerTransaction;
   }
   return forkTransactions + Math.max(0, lsn - fork) / bytesPerTransaction;
@@ -84,7 +84,7 @@ export function writeGap(postgres: Postgres, bytes: number): void {
   if (branch.gaps.length > 500) branch.gaps.splice(0, 250);
 }
 
-/** The node that the application writes to. It stays with its node while that accepts writes, and otherwise picks another. */
+/** The node that the application writes to. The application keeps its node while that node accepts writes, and otherwise picks another. */
 function writerTarget(simulation: Simulation, group: ReplicationGroup): DataNode | undefined {
   const usable = (node: DataNode) => isOpen(node.postgres) && routeBetween(simulation, undefined, node) === 'open';
   if (group.writesTo !== undefined && usable(group.writesTo)) return group.writesTo;
