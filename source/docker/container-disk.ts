@@ -65,15 +65,15 @@ export function watchDisk(
   const abort = new AbortController();
   let sample: Sample<DiskReading> | undefined;
   let timer: NodeJS.Timeout | undefined;
-  let looking = false;
+  let isPolling = false;
   let failures = 0;
 
-  const look = async () => {
-    if (looking) return;
+  const poll = async () => {
+    if (isPolling) return;
     clearTimeout(timer);
-    looking = true;
+    isPolling = true;
     const outcome = await readDisk(host, docker, container, abort.signal, pgdata);
-    looking = false;
+    isPolling = false;
     if (abort.signal.aborted) return;
     const at = clock.now();
     sample = outcome.ok
@@ -87,19 +87,19 @@ export function watchDisk(
         : isFilling(reading)
           ? soonMs
           : idleMs;
-    timer = setTimeout(() => void look(), wait);
+    timer = setTimeout(() => void poll(), wait);
     listener(sample);
   };
-  void look();
+  void poll();
   return {
     close() {
       abort.abort();
       clearTimeout(timer);
     },
-    refresh: () => void look(),
+    refresh: () => void poll(),
     see(space) {
       const reading = current(sample);
-      if (reading !== undefined && hasMoved(reading, space)) void look();
+      if (reading !== undefined && hasMoved(reading, space)) void poll();
     },
   };
 }

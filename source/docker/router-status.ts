@@ -34,7 +34,7 @@ export function watchRouter(
 ): {close(): void} {
   const source = `${container}@${host.name}`;
   let asking: NodeJS.Timeout | undefined;
-  const tell = (outcome: Outcome<RouterReading>) => {
+  const report = (outcome: Outcome<RouterReading>) => {
     const at = clock.now();
     listener(outcome.ok ? {value: outcome.value, at, source} : failed(undefined, outcome.problem, at, source));
   };
@@ -47,7 +47,7 @@ export function watchRouter(
         const lines = (rest + chunk.toString()).split('\n');
         rest = lines.pop()?.slice(-4096) ?? '';
         const outcome = parseRouterStatus(lines.at(-1) ?? '');
-        if (outcome !== undefined) tell(outcome);
+        if (outcome !== undefined) report(outcome);
       });
       const ask = () => process.write('\n');
       asking = setInterval(ask, 1000);
@@ -55,7 +55,7 @@ export function watchRouter(
     },
     ended({problem, stderr}) {
       clearInterval(asking);
-      tell(
+      report(
         problem === undefined ? bad('command-failed', stderr.trim() || 'the router has ended') : {ok: false, problem},
       );
     },

@@ -10,21 +10,21 @@ export type KeptLock = {kind: 'held' | 'unknown'; release(): void} | {kind: 'tak
 export async function keepLock(
   take: () => Promise<FormationLock>,
   monitorSpeaks: () => Promise<void>,
-  tell: (by: string) => void,
+  report: (by: string) => void,
 ): Promise<KeptLock> {
   const first = await take();
   if (first.kind === 'taken') return first;
   const released = Promise.withResolvers<'released'>();
   const keep = async () => {
     let lock: FormationLock = first;
-    let told = false;
+    let reported = false;
     while (
       (await Promise.race([released.promise, lock.kind === 'held' ? lock.lost : monitorSpeaks()])) !== 'released'
     ) {
       if (lock.kind === 'held') lock.release();
       lock = lock.kind === 'held' ? {kind: 'unknown'} : await take();
-      if (lock.kind === 'taken' && !told) tell(lock.by);
-      told ||= lock.kind === 'taken';
+      if (lock.kind === 'taken' && !reported) report(lock.by);
+      reported ||= lock.kind === 'taken';
     }
     if (lock.kind === 'held') lock.release();
   };

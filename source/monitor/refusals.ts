@@ -24,7 +24,7 @@ export function watchRefusals(
   const abort = new AbortController();
   let askedAt = Number.NEGATIVE_INFINITY;
   let known: readonly Refusal[] = [];
-  const tell = (refusals: readonly Refusal[]) => {
+  const report = (refusals: readonly Refusal[]) => {
     if (refusals.length === 0 && known.length === 0) return;
     known = refusals;
     listener(refusals);
@@ -47,12 +47,12 @@ export function watchRefusals(
       const reading = current(sample);
       if (reading === undefined) return;
       const nodes = refusedNodes(reading).slice(0, mostNodes);
-      if (nodes.length === 0) tell([]);
+      if (nodes.length === 0) report([]);
       const now = clock.now();
       if (nodes.length === 0 || now - askedAt < restMs) return;
       askedAt = now;
       void Promise.all(nodes.map(ask)).then(found => {
-        if (!abort.signal.aborted) tell(found.flat());
+        if (!abort.signal.aborted) report(found.flat());
       });
     },
     close: () => abort.abort(),

@@ -36,10 +36,10 @@ export async function autoctlPrompt(lent: LentTerminal, options: AutoctlPrompt):
       const given = first === 'pg_autoctl' ? rest : words.value;
       lines.leaveTerminal();
       const ended = await options.run(given.length === 0 || given[0] === '?' ? ['help'] : given);
-      if (!ended.ok) await lent.write(told(ended.problem.message, ended.problem.remedy));
+      if (!ended.ok) await lent.write(problemText(ended.problem.message, ended.problem.remedy));
       else if (ended.value.kind === 'exited') status = ended.value.status;
       else if (ended.value.kind === 'lost')
-        await lent.write(told(ended.value.problem.message, ended.value.problem.remedy));
+        await lent.write(problemText(ended.value.problem.message, ended.value.problem.remedy));
       if (ended.ok && ended.value.kind === 'exited' && status !== 0) await lent.write(`(exit status ${status})\r\n`);
     }
   } finally {
@@ -49,7 +49,7 @@ export async function autoctlPrompt(lent: LentTerminal, options: AutoctlPrompt):
 
 const mostTypedAhead = 64;
 
-function told(message: string, remedy: string | undefined): string {
+function problemText(message: string, remedy: string | undefined): string {
   return `${[message, ...(remedy === undefined ? [] : [`  ${remedy}`])].join('\r\n')}\r\n`;
 }
 

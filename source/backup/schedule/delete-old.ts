@@ -53,12 +53,12 @@ export async function deleteOld(parent: string, taken: string, keep: number, mac
 /** Whether a backup's folder and files are not symbolic links, and the files have their recorded sizes. Other backups are never counted or deleted. */
 async function isWhole({folder, description}: StoredBackup): Promise<boolean> {
   // A file that cannot be examined counts as missing.
-  const look = (path: string) => lstat(path).catch(() => undefined);
+  const inspect = (path: string) => lstat(path).catch(() => undefined);
   for (const {name, bytes} of description.files) {
-    const file = await look(join(folder, name));
+    const file = await inspect(join(folder, name));
     if (file?.isFile() !== true || file.size !== bytes) return false;
   }
-  return (await look(folder))?.isDirectory() === true;
+  return (await inspect(folder))?.isDirectory() === true;
 }
 
 /**

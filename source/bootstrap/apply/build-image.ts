@@ -26,7 +26,7 @@ export async function buildImage(
   const {stdin, stdout, stderr, ended} = session.value;
   const timer = setTimeout(() => silence.abort(), silenceDeadlineMs);
   let lines: readonly string[] = [];
-  let said = '';
+  let reportedLine = '';
   for (const output of [stdout, stderr])
     createInterface({input: output}).on('line', line => {
       timer.refresh();
@@ -37,9 +37,9 @@ export async function buildImage(
       if (plain !== '') lines = [...lines.slice(-200), plain];
     });
   const saying = setInterval(() => {
-    const newest = lines.at(-1) ?? said;
-    if (newest !== said) say(`  ${newest.slice(0, 100)}`, {what: image});
-    said = newest;
+    const newest = lines.at(-1) ?? reportedLine;
+    if (newest !== reportedLine) say(`  ${newest.slice(0, 100)}`, {what: image});
+    reportedLine = newest;
   }, sayEveryMs);
   stdin.end(input);
   const {exitCode, problem} = await ended;

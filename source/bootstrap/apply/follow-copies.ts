@@ -6,7 +6,7 @@ import {baseBackupQuery, copiedFrom, parseBaseBackups, progressWords, type Trans
 /** `subscribe` calls the listener whenever a base backup progresses or waits for its checkpoint, and returns a function that unsubscribes. */
 export type Copies = {subscribe(listener: () => void): () => void; stop(): void};
 
-const lookEveryMs = 1000;
+const pollEveryMs = 1000;
 const sayEveryMs = 5000;
 const deadlineMs = 5000;
 
@@ -14,7 +14,7 @@ const deadlineMs = 5000;
 export function followCopies(cluster: DesiredCluster, adapters: ApplyAdapters): Copies {
   const listeners = new Set<() => void>();
   const ending = new AbortController();
-  const look = async (): Promise<string | undefined> => {
+  const poll = async (): Promise<string | undefined> => {
     const node = cluster.nodes.find(each => each.container === copiedFrom(adapters.monitor()));
     const host = node === undefined ? undefined : adapters.host(node.host);
     if (node === undefined || host === undefined) return undefined;
@@ -24,25 +24,26 @@ export function followCopies(cluster: DesiredCluster, adapters: ApplyAdapters): 
   };
   const follow = async () => {
     let before: readonly TransferProgress[] = [];
-    let lookedAt = adapters.now();
-    const saidAt = new Map<string, number>();
+    let polledAt = adapters.now();
+    const reportedAt = new Map<string, number>();
     while (!ending.signal.aborted) {
-      const output = await look();
+      const output = await poll();
       const now = adapters.now();
       if (output !== undefined) {
-        const copies = parseBaseBackups(output, adapters.monitor(), before, (now - lookedAt) / 1000);
+        const copies = parseBaseBackups(output, adapters.monitor(), before, (now - polledAt) / 1000);
         const moved = copies.filter(each => each.bytes !== before.find(({what}) => what === each.what)?.bytes);
         const isMoving = moved.length > 0 || copies.some(each => each.waitsForCheckpoint);
         if (isMoving) for (const listener of listeners) listener();
         for (const copy of moved) {
-          if (ending.signal.aborted || now - (saidAt.get(copy.what) ?? Number.NEGATIVE_INFINITY) < sayEveryMs) continue;
-          saidAt.set(copy.what, now);
+          if (ending.signal.aborted || now - (reportedAt.get(copy.what) ?? Number.NEGATIVE_INFINITY) < sayEveryMs)
+            continue;
+          reportedAt.set(copy.what, now);
           adapters.say(`  ${progressWords(copy)}`, copy);
         }
         before = copies;
-        lookedAt = now;
+        polledAt = now;
       }
-      await sleep(lookEveryMs);
+      await sleep(pollEveryMs);
     }
   };
   const following = follow();

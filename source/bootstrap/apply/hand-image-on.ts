@@ -63,11 +63,11 @@ export async function handImageOn(
 function counter(say: (bytes: number) => void): PassThrough {
   const counted = new PassThrough();
   let bytes = 0;
-  let said = 0;
+  let reportedBytes = 0;
   counted.on('data', (chunk: Buffer) => {
     bytes += chunk.length;
-    if (bytes - said < sayEveryBytes) return;
-    said = bytes;
+    if (bytes - reportedBytes < sayEveryBytes) return;
+    reportedBytes = bytes;
     say(bytes);
   });
   return counted;

@@ -30,11 +30,11 @@ export async function pullImage(
   if (!session.ok) return session;
   const pull = followPull();
   const timer = setTimeout(() => silence.abort(), silenceDeadlineMs);
-  let said = 0;
+  let reportedBytes = 0;
   const saying = setInterval(() => {
     const {bytes, totalBytes} = pull.progress();
-    if (bytes === said) return;
-    said = bytes;
+    if (bytes === reportedBytes) return;
+    reportedBytes = bytes;
     say(bytes, totalBytes);
   }, sayEveryMs);
   session.value.stdout.on('data', chunk => {

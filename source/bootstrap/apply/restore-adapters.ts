@@ -47,11 +47,11 @@ export async function restoreBackup(
   await host.run(remove, {deadlineMs});
   const words = [...argv, String(Buffer.byteLength(statements)), String(firstFileBytes(backup))];
   const startedAt = now();
-  let saidAt = startedAt;
+  let reportedAt = startedAt;
   const progress = (bytes: number, totalBytes: number) => {
     const isComplete = bytes === totalBytes;
-    if (now() - saidAt < sayEveryMs && !isComplete) return;
-    saidAt = now();
+    if (now() - reportedAt < sayEveryMs && !isComplete) return;
+    reportedAt = now();
     const bytesPerSecond = (bytes * 1000) / Math.max(1, now() - startedAt);
     const known = {what: backup.name, bytes, totalBytes, bytesPerSecond};
     say(`  ${progressWords(known)}`, known);

@@ -33,11 +33,11 @@ export function waitForCluster(
   adapters: ApplyAdapters,
 ): Promise<Outcome<void>> {
   const {promise, resolve} = Promise.withResolvers<Outcome<void>>();
-  let said = '';
+  let reported = '';
   let gone: NodeJS.Timeout | undefined;
   let troubles: readonly Trouble[] = [];
   let isOver = false;
-  const look = () => {
+  const check = () => {
     const reading = adapters.monitor();
     const containers = missing(reading);
     if (containers.length === 0) return resolve(good(undefined));
@@ -54,8 +54,8 @@ export function waitForCluster(
     );
     const states = [...new Set(containers.map(({container}) => stateOf(reading, container)))].join(', ');
     const words = [states, ...causes.map(each => each.words), ...lost.map(({message}) => message)].join('; ');
-    if (words !== said) {
-      said = words;
+    if (words !== reported) {
+      reported = words;
       adapters.say(`  waiting until ${what}: ${words}`);
     }
     const [problem] = lost;
@@ -71,17 +71,17 @@ export function waitForCluster(
     const reading = adapters.monitor();
     const found = await Promise.all((reading === undefined ? [cluster.monitor] : missing(reading)).map(troubleOf));
     troubles = found.filter(each => each !== undefined);
-    if (!isOver) look();
+    if (!isOver) check();
   }, askEveryMs);
   const interrupt = () => resolve(interrupted());
   const timer = setTimeout(() => {
-    const message = `gave up after ${duration(deadlineMs / 1000)} of waiting until ${what} (${said})`;
+    const message = `gave up after ${duration(deadlineMs / 1000)} of waiting until ${what} (${reported})`;
     resolve(bad('timeout', message, {remedy: `\`docker logs\` of that container shows why; ${resumes}`}));
   }, deadlineMs);
-  const unsubscribe = adapters.subscribe(look);
+  const unsubscribe = adapters.subscribe(check);
   const unsubscribeCopies = copies?.subscribe(() => timer.refresh());
   adapters.signal.addEventListener('abort', interrupt, {once: true});
-  look();
+  check();
   return promise.finally(() => {
     isOver = true;
     clearTimeout(timer);

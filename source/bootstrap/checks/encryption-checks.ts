@@ -27,7 +27,7 @@ export function encryptionChecks(
   const less = encryptingLess(cluster, surveys);
   if (less.length === 0) {
     if (there.length === 0) return [];
-    if (known.length < there.length && wasMadeOtherwise(cluster, survey))
+    if (known.length < there.length && hasOtherSslOptions(cluster, survey))
       return no(
         'a stopped container was created with another value',
         'start that container, or write its value in the configuration',
@@ -63,7 +63,7 @@ function openLines(surveys: readonly HostSurvey[], there: readonly DesiredContai
 }
 
 /** Whether the Compose file on a host has other SSL options than the configuration. */
-function wasMadeOtherwise(cluster: DesiredCluster, {host, files}: HostSurvey): boolean {
+function hasOtherSslOptions(cluster: DesiredCluster, {host, files}: HostSurvey): boolean {
   const before = files.get('docker-compose.yml');
   const options = (file: string) => [...new Set(file.match(/^ +PGAF_SSL: .*$/gm)?.map(line => line.trim()))].join();
   return before !== undefined && options(before) !== options(composeFile(cluster, host));

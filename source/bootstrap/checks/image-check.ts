@@ -13,13 +13,13 @@ export function imageCheck(cluster: DesiredCluster, survey: HostSurvey, all: rea
   const title = `the image ${image} is there, or can be brought there`;
   const source = imageSource(image, survey, all);
   const owner = source.kind === 'host' ? source.from : survey;
-  const made = source.kind === 'here' ? [source.architecture] : architecturesOf(owner);
-  if (architecture !== undefined && made.length > 0 && !made.some(each => runsOn(each, architecture)))
+  const builtFor = source.kind === 'here' ? [source.architecture] : architecturesOf(owner);
+  if (architecture !== undefined && builtFor.length > 0 && !builtFor.some(each => runsOn(each, architecture)))
     return failedCheck(
       host,
       'image',
       title,
-      `the image ${image}${source.kind === 'here' ? ' on this machine' : owner === survey ? '' : ` on ${owner.host}`} is for ${made.join(', ')}, but the host is ${architecture}`,
+      `the image ${image}${source.kind === 'here' ? ' on this machine' : owner === survey ? '' : ` on ${owner.host}`} is for ${builtFor.join(', ')}, but the host is ${architecture}`,
       owner.image === undefined
         ? `write an image for ${architecture} in the configuration: \`image\``
         : `on ${owner.host}: docker image rm ${image}, then docker pull ${image}`,
@@ -37,7 +37,7 @@ export function imageCheck(cluster: DesiredCluster, survey: HostSurvey, all: rea
     case 'build':
       return passed(host, 'image', title, 'it is built here');
     case 'there':
-      return passed(host, 'image', title, made.join(', '));
+      return passed(host, 'image', title, builtFor.join(', '));
     case 'host':
       return passed(
         host,

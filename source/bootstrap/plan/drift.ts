@@ -87,9 +87,9 @@ function movedNodes(
 ): readonly string[] {
   return cluster.nodes.flatMap(({host, container, address, port}) => {
     const found = nodeOf(monitor, container);
-    const made = surveys.find(survey => survey.host === host)?.containers.get(container);
+    const existing = surveys.find(survey => survey.host === host)?.containers.get(container);
     // If only the address differs and a bootstrap created the container, the plan changes the address in place.
-    const isMended = isOwn(cluster, made) && made?.registration !== undefined;
+    const isMended = isOwn(cluster, existing) && existing?.registration !== undefined;
     if (neverStarted(cluster, surveys, monitor).includes(container)) return [];
     if (found === undefined || (found.port === port && (found.host === address || isMended))) return [];
     const was = `${found.host}:${found.port}`;

@@ -26,15 +26,15 @@ export function nodesWithoutMonitor(
   monitor: MonitorReading | undefined,
   hosts: readonly HostSnapshot[],
 ): readonly CreatedNode[] {
-  const made = cluster.nodes.flatMap(node => {
+  const created = cluster.nodes.flatMap(node => {
     const survey = surveys.find(({host}) => host === node.host);
     const registration = survey?.containers.get(node.container)?.registration;
     const postgres = current(hosts.find(({name}) => name === node.host)?.postgres);
     return registration === undefined ? [] : [{node, registration, postgres}];
   });
-  const isDisabled = ({registration}: (typeof made)[number]) => registration.place === 'disabled';
-  if (!monitorIsLost(cluster, surveys, monitor) && !made.some(isDisabled)) return [];
-  return made.map(each => ({
+  const isDisabled = ({registration}: (typeof created)[number]) => registration.place === 'disabled';
+  if (!monitorIsLost(cluster, surveys, monitor) && !created.some(isDisabled)) return [];
+  return created.map(each => ({
     ...each,
     isOrphan: isDisabled(each) || nodeOf(monitor, each.node.container) === undefined,
   }));

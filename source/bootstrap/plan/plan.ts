@@ -147,20 +147,20 @@ export function planBootstrap(
   }
   steps.push(...registeringSteps(cluster, monitor, withoutMonitor, dockerOn));
   const others = cluster.nodes.filter(node => node !== primary);
-  const isMade = (node: DesiredNode) => withoutMonitor.some(each => each.node === node);
+  const isCreated = (node: DesiredNode) => withoutMonitor.some(each => each.node === node);
   if (primary !== undefined) {
-    if (!isMade(primary)) {
+    if (!isCreated(primary)) {
       start(primary, 'primary');
       add(hbaSteps(cluster, primary, found));
     }
     // Set the replication password before a standby connects. Replication copies it to all nodes.
-    if (asks && !others.every(node => isMade(node) || isMember(monitor, node)))
+    if (asks && !others.every(node => isCreated(node) || isMember(monitor, node)))
       password(primary, 'postgres', 'pgautofailover_replicator', secrets.replicationPassword);
     add(databaseSteps(cluster, primary, found, fresh));
     add(parameterSteps(cluster, primary, found));
   }
   for (const node of others) {
-    if (!isMade(node)) {
+    if (!isCreated(node)) {
       start(node, 'node');
       add(hbaSteps(cluster, node, found));
     }

@@ -33,10 +33,10 @@ export function routerSteps(
   const password = kept ?? derived(routerRole).toString('hex').slice(0, 32);
   const login = routerLogin({database: 'postgres', user: routerRole, password, sslMode: 'prefer'});
   const runs = (survey: HostSurvey) => survey.router?.container?.state === 'running';
-  const isCurrent = ({host, router: made}: HostSurvey) =>
-    made?.container?.labels?.[configurationLabel] === routerLabel(cluster, router, host) &&
-    made.container.imageId === made.imageId &&
-    made.login === login;
+  const isCurrent = ({host, router: present}: HostSurvey) =>
+    present?.container?.labels?.[configurationLabel] === routerLabel(cluster, router, host) &&
+    present.container.imageId === present.imageId &&
+    present.login === login;
   const mayStop = cluster.access?.mayStopRouters === true;
   const due = surveys.filter(survey => !runs(survey) || (!isCurrent(survey) && mayStop));
   const old = surveys.filter(survey => !due.includes(survey) && !isCurrent(survey)).map(({host}) => host);

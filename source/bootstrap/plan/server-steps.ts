@@ -158,8 +158,8 @@ export function isToCome(
   {surveys, monitor}: SurveyedServers,
 ): boolean {
   if (container === cluster.monitor.container) return monitor === undefined;
-  const isMade = surveys.find(survey => survey.host === host)?.containers.has(container) === true;
-  return container === cluster.nodes[0]?.container && (monitor?.nodes.length ?? (isMade ? 1 : 0)) === 0;
+  const isCreated = surveys.find(survey => survey.host === host)?.containers.has(container) === true;
+  return container === cluster.nodes[0]?.container && (monitor?.nodes.length ?? (isCreated ? 1 : 0)) === 0;
 }
 
 /** Whether a node is the only one, so that restarting it cannot promote another node. */

@@ -47,14 +47,14 @@ export function pastedNear(text: string, offset: number): PastedCharacter | unde
   const newline = text.indexOf('\n', offset);
   const lines = text.slice(0, newline === -1 ? undefined : newline).split('\n');
   let end = lines.join('\n').length;
-  let looked = 0;
+  let checkedLines = 0;
   for (const line of lines.toReversed()) {
     const begin = end - line.length;
     end = begin - 1;
     if (/^\s*(#|$)/.test(line)) continue;
     const found = firstOf(inBrokenLine, line, begin);
-    looked += 1;
-    if (found !== undefined || looked === 2) return found;
+    checkedLines += 1;
+    if (found !== undefined || checkedLines === 2) return found;
   }
   return undefined;
 }

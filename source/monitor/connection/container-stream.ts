@@ -72,15 +72,15 @@ export async function streamIntoContainer(server: ServerContainer, deadlineMs: n
 function readMark(stdout: Readable): Promise<boolean> {
   const {promise, resolve} = Promise.withResolvers<boolean>();
   let head = Buffer.alloc(0);
-  const look = (chunk: Buffer) => {
+  const readChunk = (chunk: Buffer) => {
     head = Buffer.concat([head, chunk]);
     const end = head.indexOf('\n');
     if (end < 0 && head.length <= streamMark.length) return;
-    stdout.off('data', look).pause();
+    stdout.off('data', readChunk).pause();
     if (end >= 0 && end + 1 < head.length) stdout.unshift(head.subarray(end + 1));
     resolve(head.subarray(0, Math.max(0, end)).toString('latin1') === streamMark);
   };
-  stdout.on('data', look);
+  stdout.on('data', readChunk);
   stdout.once('end', () => resolve(false));
   return promise;
 }

@@ -184,7 +184,7 @@ async function tryInside(
 type Failure = Extract<Outcome<MonitorConnection>, {ok: false}>;
 
 function better(first: Failure, second: Outcome<MonitorConnection>): Outcome<MonitorConnection> {
-  return second.ok || moreTelling(second.problem, first.problem) ? second : first;
+  return second.ok || isMoreInformative(second.problem, first.problem) ? second : first;
 }
 
 export function plainWay(options: MonitorOptions, password: string | undefined): Omit<Way, 'route'> {
@@ -243,7 +243,8 @@ async function tryWays(
       memory.way = way;
       return outcome;
     }
-    if (worst.ok || worst.problem.kind === 'internal' || moreTelling(outcome.problem, worst.problem)) worst = outcome;
+    if (worst.ok || worst.problem.kind === 'internal' || isMoreInformative(outcome.problem, worst.problem))
+      worst = outcome;
     if (!mayDifferElsewhere(outcome, options.host)) return outcome;
   }
   return worst;
@@ -256,7 +257,7 @@ function mayDifferElsewhere(outcome: Outcome<unknown>, host: HostConnection): bo
   return kind.startsWith('monitor-') || ['refused', 'unreachable', 'timeout'].includes(kind);
 }
 
-const telling: readonly Problem['kind'][] = [
+const ranking: readonly Problem['kind'][] = [
   'monitor-schema',
   'monitor-authentication',
   'monitor-tls',
@@ -265,7 +266,7 @@ const telling: readonly Problem['kind'][] = [
   'monitor-refused',
 ];
 
-function moreTelling(problem: Problem, than: Problem): boolean {
-  const rank = (kind: Problem['kind']) => (telling.includes(kind) ? telling.indexOf(kind) : telling.length);
+function isMoreInformative(problem: Problem, than: Problem): boolean {
+  const rank = (kind: Problem['kind']) => (ranking.includes(kind) ? ranking.indexOf(kind) : ranking.length);
   return rank(problem.kind) < rank(than.kind);
 }

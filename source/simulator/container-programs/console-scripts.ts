@@ -117,7 +117,7 @@ function settingsText(place: ContainerPlace): string {
 }
 
 /** How often a waiting commit checks for its standby, in simulated milliseconds. */
-const lookMs = 20;
+const pollMs = 20;
 
 /** Simulates the write probe's script: one commit for each input line. A commit waits for a standby, like those of the simulated application. */
 async function probeCommits(
@@ -144,7 +144,7 @@ async function commit({signal}: SimulatedProcess, place: ContainerPlace, deadlin
     const isAcknowledged = world.truth().groups.some(({acknowledging}) => acknowledging.includes(node ?? ''));
     const took = world.now() - begin;
     if (isAcknowledged) return {exitStatus: 0, text: `3/5B0 Time: ${(took + 0.8).toFixed(3)} ms`};
-    if (took >= deadlineMs || !(await waitFor(world, lookMs, signal)))
+    if (took >= deadlineMs || !(await waitFor(world, pollMs, signal)))
       return {exitStatus: 124, text: 'WARNING:  canceling wait for synchronous replication due to user request'};
   }
 }

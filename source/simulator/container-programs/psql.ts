@@ -17,7 +17,7 @@ import {noAnswer, type SqlServer} from './sql-server.ts';
 /** How long TCP keeps trying to connect to a host that does not answer. */
 const tcpTriesMs = 130_000;
 /** How often psql checks whether a hanging server answers again. */
-const lookMs = 200;
+const pollMs = 200;
 
 /** Simulates psql with -c, piped statements, or an interactive prompt. Exit status: 1 failed -c, 2 connection error, 3 script error. */
 export async function psql(process: SimulatedProcess, place: ContainerPlace): Promise<number> {
@@ -52,7 +52,7 @@ export async function psql(process: SimulatedProcess, place: ContainerPlace): Pr
     return 2;
   }
   const answers = async () => {
-    while (server.hangs?.() === true) if (!(await waitFor(place.world, lookMs, process.signal))) return false;
+    while (server.hangs?.() === true) if (!(await waitFor(place.world, pollMs, process.signal))) return false;
     return true;
   };
   const session = {server, output, format: formatOf(options), quiet: options.quiet, answers};

@@ -20,11 +20,11 @@ export function harmfulMoves(
   moves: readonly DrillMove[],
 ): ReadonlyMap<DrillMove, string> {
   const harmful = new Map<DrillMove, string>();
-  const made = moves.filter(move => move.refused === undefined && move.again !== undefined).slice(0, mostMoves);
-  for (const [index, move] of made.entries()) {
+  const accepted = moves.filter(move => move.refused === undefined && move.again !== undefined).slice(0, mostMoves);
+  for (const [index, move] of accepted.entries()) {
     const end = move.at + horizonMs;
-    const before = play(makeWorld(), scenario, made.slice(0, index), end);
-    const after = play(makeWorld(), scenario, made.slice(0, index + 1), end);
+    const before = play(makeWorld(), scenario, accepted.slice(0, index), end);
+    const after = play(makeWorld(), scenario, accepted.slice(0, index + 1), end);
     const longer = after.secondsWithoutWrites - before.secondsWithoutWrites;
     const lost = after.lostWrites - before.lostWrites;
     if (lost > 0) harmful.set(move, `${lost} acknowledged writes were lost, which waiting would have kept`);

@@ -19,7 +19,7 @@ export type RunningDrill = {
 };
 
 /** A drill is over when the cluster has been healthy, and no container has started, for this many simulated milliseconds. */
-const calmMs = 10_000;
+const stableMs = 10_000;
 const sampleMs = 1000;
 
 /** Plays a scenario and records what happens. `healthy` is called once, when the cluster has been healthy again for a while. */
@@ -37,7 +37,7 @@ export function recordDrill(world: World, scenario: Scenario, healthy: () => voi
   const isRepeating = scenario.steps.some(step => step.every !== undefined);
   const nodes = world.monitor.nodes().map(row => row.nodename);
   let lastFault = Math.max(0, ...scenario.steps.map(lastTimeOf));
-  let calm: {since: number; starts: string} | undefined;
+  let stable: {since: number; starts: string} | undefined;
   let healthyAt: number | undefined;
 
   const endScenario = playScenario(world, scenario, step => {
@@ -57,10 +57,10 @@ export function recordDrill(world: World, scenario: Scenario, healthy: () => voi
     });
     if (healthyAt !== undefined || since() <= lastFault) return;
     const starts = startsOf(world);
-    if (whatIsWrong(world, nodes).length > 0) calm = undefined;
-    else if (calm?.starts !== starts) calm = {since: since(), starts};
-    else if (since() - calm.since >= calmMs) {
-      healthyAt = calm.since;
+    if (whatIsWrong(world, nodes).length > 0) stable = undefined;
+    else if (stable?.starts !== starts) stable = {since: since(), starts};
+    else if (since() - stable.since >= stableMs) {
+      healthyAt = stable.since;
       healthy();
     }
   }

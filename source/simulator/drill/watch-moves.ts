@@ -6,26 +6,27 @@ import type {Moved} from './record-drill.ts';
 export function watchMoves(world: World, moved: Moved): World {
   const {monitor, docker} = world;
   /** Runs a Docker command in this world, and reports it with a function that repeats it in another world. */
-  const told = (words: string, act: (commands: DockerCommands) => string | undefined) => {
+  const runAndReport = (words: string, act: (commands: DockerCommands) => string | undefined) => {
     const refused = act(docker);
     moved(words, refused, again => void act(again.docker));
     return refused;
   };
   const watchedDocker: DockerCommands = {
-    start: (host, name) => told(`docker start ${name}`, each => each.start(host, name)),
-    stop: (host, name) => told(`docker stop ${name}`, each => each.stop(host, name)),
-    kill: (host, name) => told(`docker kill ${name}`, each => each.kill(host, name)),
-    restart: (host, name) => told(`docker restart ${name}`, each => each.restart(host, name)),
-    pause: (host, name) => told(`docker pause ${name}`, each => each.pause(host, name)),
-    unpause: (host, name) => told(`docker unpause ${name}`, each => each.unpause(host, name)),
+    start: (host, name) => runAndReport(`docker start ${name}`, each => each.start(host, name)),
+    stop: (host, name) => runAndReport(`docker stop ${name}`, each => each.stop(host, name)),
+    kill: (host, name) => runAndReport(`docker kill ${name}`, each => each.kill(host, name)),
+    restart: (host, name) => runAndReport(`docker restart ${name}`, each => each.restart(host, name)),
+    pause: (host, name) => runAndReport(`docker pause ${name}`, each => each.pause(host, name)),
+    unpause: (host, name) => runAndReport(`docker unpause ${name}`, each => each.unpause(host, name)),
     updateRestartPolicy: docker.updateRestartPolicy,
-    emptyData: (host, name) => told(`empty PGDATA of ${name}`, each => each.emptyData(host, name)),
+    emptyData: (host, name) => runAndReport(`empty PGDATA of ${name}`, each => each.emptyData(host, name)),
     createAgain: (host, name, ended) =>
-      told(`pg_autoctl create postgres in ${name}`, each =>
+      runAndReport(`pg_autoctl create postgres in ${name}`, each =>
         each.createAgain(host, name, status => (each === docker ? ended(status) : undefined)),
       ),
-    create: (host, container) => told(`docker compose up ${container.name}`, each => each.create(host, container)),
-    remove: (host, name, volumes) => told(`docker rm ${name}`, each => each.remove(host, name, volumes)),
+    create: (host, container) =>
+      runAndReport(`docker compose up ${container.name}`, each => each.create(host, container)),
+    remove: (host, name, volumes) => runAndReport(`docker rm ${name}`, each => each.remove(host, name, volumes)),
   };
   return {
     ...world,

@@ -12,22 +12,22 @@ export function replaceableWorld(first: World): ReplaceableWorld {
   let current = first;
   const listeners = new Set<(happening: Happening) => void>();
   // Cache the list of listeners: there are hundreds, and they seldom change.
-  let told: readonly ((happening: Happening) => void)[] | undefined;
-  const tell = (happening: Happening) => {
-    told ??= [...listeners];
-    for (const listener of told) listener(happening);
+  let cachedListeners: readonly ((happening: Happening) => void)[] | undefined;
+  const emit = (happening: Happening) => {
+    cachedListeners ??= [...listeners];
+    for (const listener of cachedListeners) listener(happening);
   };
-  let unlisten = first.listen(tell);
+  let unlisten = first.listen(emit);
   const world: World = {
     now: () => current.now(),
     advance: milliseconds => current.advance(milliseconds),
     schedule: (milliseconds, run) => current.schedule(milliseconds, run),
     listen(listener) {
       listeners.add(listener);
-      told = undefined;
+      cachedListeners = undefined;
       return () => {
         listeners.delete(listener);
-        told = undefined;
+        cachedListeners = undefined;
       };
     },
     hosts: () => current.hosts(),
@@ -59,8 +59,8 @@ export function replaceableWorld(first: World): ReplaceableWorld {
       for (const {name} of current.hosts()) current.faults.powerOff(name);
       unlisten();
       current = next;
-      unlisten = next.listen(tell);
-      for (const {name} of next.hosts()) tell({kind: 'host', at: next.now(), host: name, action: 'power-on'});
+      unlisten = next.listen(emit);
+      for (const {name} of next.hosts()) emit({kind: 'host', at: next.now(), host: name, action: 'power-on'});
     },
   };
 }

@@ -29,7 +29,7 @@ type Stage = {
 const restMs = 20_000;
 
 /** How often the thread reports the simulated time, in real milliseconds. */
-const tellMs = 1000;
+const reportMs = 1000;
 
 /** Creates the world, and starts its clock and its scenario. `say` sends messages to the main thread. */
 export function setStage(setup: Setup, timer: Timer, say: (message: FromThread) => void): Stage {
@@ -37,9 +37,9 @@ export function setStage(setup: Setup, timer: Timer, say: (message: FromThread) 
   const addresses = setup.scenario.begin === 'empty' ? 'loopback' : 'private';
   const makeWorld = ({begin = 'settled'}: Scenario, more: {startAt?: number} = {}) => {
     const {seed, nodesPerGroup, groups, startAt} = {...setup, ...more};
-    const made = createWorld({...{seed, nodesPerGroup, groups, begin, addresses}, startAt: startAt - restMs});
-    made.advance(restMs);
-    return made;
+    const created = createWorld({...{seed, nodesPerGroup, groups, begin, addresses}, startAt: startAt - restMs});
+    created.advance(restMs);
+    return created;
   };
   const {world, replace} = replaceableWorld(makeWorld(setup.scenario));
   const clock = startClock(world.advance, timer, {speed: setup.speed, paused: setup.paused});
@@ -49,18 +49,18 @@ export function setStage(setup: Setup, timer: Timer, say: (message: FromThread) 
   let over = false;
 
   let turns = 0;
-  let stopTelling = () => {};
-  const tellTime = () => {
-    stopTelling();
-    stopTelling = timer.after(tellMs, tellTime);
+  let stopReporting = () => {};
+  const reportTime = () => {
+    stopReporting();
+    stopReporting = timer.after(reportMs, reportTime);
     say({say: 'time', at: Date.now(), clock: world.now(), pace: clock.isPaused() ? 0 : clock.speed(), turns});
   };
   /** Reports the time at once after a speed change or a step. */
   const turn = () => {
     turns += 1;
-    tellTime();
+    reportTime();
   };
-  tellTime();
+  reportTime();
 
   const notice = (text: string, tone: 'info' | 'warning') => say({say: 'notice', text, tone});
   const play = (scenario: Scenario) => {
@@ -163,7 +163,7 @@ export function setStage(setup: Setup, timer: Timer, say: (message: FromThread) 
     },
     close() {
       clock.close();
-      stopTelling();
+      stopReporting();
       endScenario();
       drill?.end();
     },

@@ -17,16 +17,16 @@ export type Gate = {
 /** Watches the power, the network and the sshd of one host of the world. */
 export function watchGate(world: World, host: string): Gate {
   const listeners = new Set<(state: GateState) => void>();
-  const look = (): GateState => {
+  const readState = (): GateState => {
     const view = world.host(host);
     if (view === undefined || !view.powered) return 'off';
     if (world.path(outside, host).state !== 'open') return 'lost';
     return view.frozen.sshd ? 'frozen' : 'open';
   };
-  let state = look();
+  let state = readState();
   const unlisten = world.listen(happening => {
     if (happening.kind !== 'host') return;
-    const now = look();
+    const now = readState();
     if (now === state) return;
     state = now;
     for (const listener of [...listeners]) listener(now);

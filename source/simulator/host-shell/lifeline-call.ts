@@ -11,8 +11,8 @@ export function lifelineCall(argv: readonly string[]): LifelineCall | undefined 
   if (option !== '-c' || wrapped.length === 0) return undefined;
   const inSession = wrapped.slice(1);
   const isSession = [true, false].some(terminal => {
-    const made = withSession(inSession, terminal, ['true']);
-    return made.ok && made.value[2] === script;
+    const sample = withSession(inSession, terminal, ['true']);
+    return sample.ok && sample.value[2] === script;
   });
   if (isSession) return {argv: inSession, input: {kind: 'session'}};
   const count = /head -c (\d+)/.exec(script)?.[1];

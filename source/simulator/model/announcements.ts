@@ -46,12 +46,12 @@ function listens(simulation: Simulation, node: DataNode): boolean {
 
 /** The monitor's row for a notification, with the states from the notification. The current row may have changed since. */
 function rowOf({monitor}: Simulation, {payload}: Notification): MonitorRow | undefined {
-  const told = /"nodeId": (\d+),.*"reportedState": "(\w+)", "goalState": "(\w+)"/.exec(payload);
-  const row = monitor.database.node(Number(told?.[1]));
-  if (row === undefined || told === null) return undefined;
+  const announced = /"nodeId": (\d+),.*"reportedState": "(\w+)", "goalState": "(\w+)"/.exec(payload);
+  const row = monitor.database.node(Number(announced?.[1]));
+  if (row === undefined || announced === null) return undefined;
   return {
     ...row,
-    reportedstate: parseReplicationState(told[2] ?? ''),
-    goalstate: parseReplicationState(told[3] ?? ''),
+    reportedstate: parseReplicationState(announced[2] ?? ''),
+    goalstate: parseReplicationState(announced[3] ?? ''),
   };
 }

@@ -71,7 +71,7 @@ export function createObserver(world: World, options: ObserverOptions = {}): Obs
   return {
     close,
     look() {
-      const hosts = world.hosts().map(host => lookAtHost(world, host, last.get(host.name), linkOf(host)));
+      const hosts = world.hosts().map(host => sampleHost(world, host, last.get(host.name), linkOf(host)));
       for (const host of hosts) last.set(host.name, host);
       const source = `monitor ${world.monitor.host}:${world.monitor.port}`;
       const problem = monitorProblem(world, linkOf);
@@ -94,7 +94,7 @@ export function createObserver(world: World, options: ObserverOptions = {}): Obs
   };
 }
 
-function lookAtHost(
+function sampleHost(
   world: World,
   host: HostView,
   before: HostSnapshot | undefined,

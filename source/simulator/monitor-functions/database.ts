@@ -123,11 +123,11 @@ export function createDatabase(
       database.record(row, description);
     },
     commit() {
-      const [said, rows] = [pending, touched];
+      const [notifications, rows] = [pending, touched];
       pending = [];
       touched = new Set();
       const seen = new Set<string>();
-      for (const {channel, payload} of said) {
+      for (const {channel, payload} of notifications) {
         // PostgreSQL delivers identical notifications of one transaction only once.
         if (seen.has(channel + payload)) continue;
         seen.add(channel + payload);
@@ -139,14 +139,14 @@ export function createDatabase(
       const rows = database.nodes.map(row => [row, {...row}] as const);
       const formations = database.formations.map(row => [row, {...row}] as const);
       const newest = database.events.at(-1);
-      const said = pending.length;
+      const pendingCount = pending.length;
       return () => {
         database.nodes = rows.map(([row, before]) => Object.assign(row, before));
         byId.clear();
         for (const row of database.nodes) byId.set(row.nodeid, row);
         database.formations = formations.map(([row, before]) => Object.assign(row, before));
         while (database.events.length > 0 && database.events.at(-1) !== newest) database.events.pop();
-        pending.length = said;
+        pending.length = pendingCount;
         touched = new Set();
         groups.clear();
       };

@@ -25,9 +25,9 @@ export async function surveyCertificates(
     const [source = '', target = ''] = mount.split(':');
     return ['--mount', `type=bind,source=${source},target=${target},readonly`];
   });
-  const look = [...docker, 'run', '--rm', '--network', 'none', ...mounts, '--entrypoint', 'sh', cluster.image];
+  const checkCommand = [...docker, 'run', '--rm', '--network', 'none', ...mounts, '--entrypoint', 'sh', cluster.image];
   const address = cluster.settings.ssl === 'verify-full' ? here.address : '';
-  const answer = await run([...look, '-c', certificateFactsScript, 'survey', address], deadlineMs);
+  const answer = await run([...checkCommand, '-c', certificateFactsScript, 'survey', address], deadlineMs);
   if (!answer.ok) return {mistakes: ['not-seen'], ends: undefined};
   if (isMissingSource(answer.value.stderr)) return {mistakes: ['missing'], ends: undefined};
   return parseCertificateFacts(answer.value.stdout);

@@ -73,7 +73,7 @@ export async function surveyHost(
     if (!found.ok) silent = found.problem;
     return found.ok ? found.value : undefined;
   };
-  const look = async (each: DesiredContainer) => {
+  const surveyContainer = async (each: DesiredContainer) => {
     const {container, storage} = each;
     const found = await inspect(container);
     if (found !== undefined) containers.set(container, found);
@@ -95,7 +95,7 @@ export async function surveyHost(
       ...(software.ok && {software: software.value}),
     });
   };
-  const lookForFormerMonitor = async () => {
+  const findFormerMonitor = async () => {
     // A monitor that moves to another host has to be stopped on its old host.
     const former = await inspect(cluster.monitor.container);
     if (former !== undefined) containers.set(cluster.monitor.container, former);
@@ -104,8 +104,8 @@ export async function surveyHost(
     image === undefined ? undefined : surveyCertificates(cluster, name, docker, run),
     straysOf(cluster, docker, run),
     surveyRouter(cluster, files, docker, run),
-    ...here.map(look),
-    ...(cluster.monitor.host === name ? [] : [lookForFormerMonitor()]),
+    ...here.map(surveyContainer),
+    ...(cluster.monitor.host === name ? [] : [findFormerMonitor()]),
   ]);
   // If Docker did not answer about a container, that container may still be running.
   if (silent !== undefined) return {...known, docker: {problem: silent}, ...files};

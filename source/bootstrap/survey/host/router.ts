@@ -31,7 +31,7 @@ export async function surveyRouter(
   const container = found.ok ? found.value : undefined;
   const imageId = inspected.ok && inspected.value.exitCode === 0 ? inspected.value.stdout.trim() : undefined;
   const isTried = router === undefined || imageId === undefined || container?.imageId === imageId;
-  const looked = isTried
+  const checked = isTried
     ? undefined
     : await run(
         [...docker, 'run', '--rm', '--network', 'none', '--entrypoint', 'sh', image, '-c', lacksScript],
@@ -39,7 +39,7 @@ export async function surveyRouter(
       );
   const survey: RouterSurvey = {
     ...{container, imageId},
-    lacks: looked?.ok === true ? looked.value.stdout.split('\n').filter(line => line !== '') : [],
+    lacks: checked?.ok === true ? checked.value.stdout.split('\n').filter(line => line !== '') : [],
     login: typeof login === 'string' ? login : undefined,
     ports: [...(files.get('haproxy.cfg') ?? '').matchAll(/^ +bind \S*:(\d+)/gm)].map(([, port]) => Number(port)),
   };

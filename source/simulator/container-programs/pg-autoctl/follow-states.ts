@@ -31,17 +31,17 @@ type StateFollower = {
   close(): void;
 };
 
-type Said = {change: StateChange | undefined; text: string};
+type Announcement = {change: StateChange | undefined; text: string};
 
 /** Listens to the monitor's notifications from now on, as pg_autoctl does before it calls a function. */
 export function followStates(command: AutoctlCommand, group: number, print: Print): StateFollower {
   const {world} = command.place;
-  const waiting: Said[] = [];
+  const waiting: Announcement[] = [];
   let lost = false;
   const wake = new WakeUp();
   const unlisten = world.listen(happening => {
-    const said = saidBy(happening, command.formation, group);
-    if (said !== undefined) waiting.push(said);
+    const announcement = announcementOf(happening, command.formation, group);
+    if (announcement !== undefined) waiting.push(announcement);
     else if (isLoss(happening, world.monitor)) lost = true;
     else return;
     wake.ring();
@@ -57,9 +57,9 @@ export function followStates(command: AutoctlCommand, group: number, print: Prin
       });
       try {
         for (;;) {
-          for (let said = waiting.shift(); said !== undefined; said = waiting.shift()) {
-            await printSaid(command, said, print);
-            if (said.change !== undefined && reached(said.change)) return 'reached';
+          for (let announcement = waiting.shift(); announcement !== undefined; announcement = waiting.shift()) {
+            await printAnnouncement(command, announcement, print);
+            if (announcement.change !== undefined && reached(announcement.change)) return 'reached';
           }
           if (command.signal.aborted) return 'aborted';
           if (lost) {
@@ -77,7 +77,7 @@ export function followStates(command: AutoctlCommand, group: number, print: Prin
   };
 }
 
-function saidBy(happening: Happening, formation: string, group: number): Said | undefined {
+function announcementOf(happening: Happening, formation: string, group: number): Announcement | undefined {
   if (happening.kind !== 'notification') return undefined;
   if (happening.channel === 'log') return {change: undefined, text: happening.payload};
   const change = parseState(happening.payload);
@@ -118,7 +118,7 @@ async function printHead(command: AutoctlCommand, group: number): Promise<void> 
   await command.print(`${widths.map(size => '-'.repeat(size)).join('-+-')}\n`);
 }
 
-async function printSaid(command: AutoctlCommand, {change, text}: Said, print: Print): Promise<void> {
+async function printAnnouncement(command: AutoctlCommand, {change, text}: Announcement, print: Print): Promise<void> {
   if (print === 'log') {
     if (change === undefined) await command.log('INFO', text);
     return;

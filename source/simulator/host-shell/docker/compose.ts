@@ -137,21 +137,21 @@ async function up(call: Call): Promise<number> {
   for (const {container} of meant(call)) {
     const before = findContainer(world, host, container.name);
     if (before?.state === 'running' && !options.has('force-recreate')) {
-      await tell(process, container.name, 'Running');
+      await printProgress(process, container.name, 'Running');
       continue;
     }
     if (before !== undefined && options.has('force-recreate')) {
-      await tell(process, container.name, 'Recreate');
+      await printProgress(process, container.name, 'Recreate');
       complainOf(world.docker.remove(host, container.name, false));
-      await tell(process, container.name, 'Recreated');
+      await printProgress(process, container.name, 'Recreated');
     } else if (before === undefined) {
-      await tell(process, container.name, 'Creating');
-      await tell(process, container.name, 'Created');
+      await printProgress(process, container.name, 'Creating');
+      await printProgress(process, container.name, 'Created');
     }
-    await tell(process, container.name, 'Starting');
+    await printProgress(process, container.name, 'Starting');
     if (container.volume !== undefined) makeVolume(world.files(host), container.volume, call.project.name);
     complainOf(world.docker.create(host, {...container, ...labelled(call.project, container)}));
-    await tell(process, container.name, 'Started');
+    await printProgress(process, container.name, 'Started');
   }
   if (options.has('detach') || options.has('wait') || options.has('no-start')) return 0;
   const names = meant(call).map(({container}) => container.name);
@@ -177,15 +177,15 @@ async function down(call: Call): Promise<number> {
   for (const {container} of meant(call)) {
     const before = findContainer(world, host, container.name);
     if (before === undefined) continue;
-    await tell(process, container.name, 'Stopping');
+    await printProgress(process, container.name, 'Stopping');
     if (before.state === 'running' || before.state === 'restarting') {
       complainOf(await carryOut('stop', process, place, container.name));
       if (process.signal.aborted) return 130;
     }
-    await tell(process, container.name, 'Stopped');
-    await tell(process, container.name, 'Removing');
+    await printProgress(process, container.name, 'Stopped');
+    await printProgress(process, container.name, 'Removing');
     complainOf(world.docker.remove(host, container.name, options.has('volumes')));
-    await tell(process, container.name, 'Removed');
+    await printProgress(process, container.name, 'Removed');
     if (options.has('volumes')) await outputOf(process).error(` Volume ${container.name}_home  Removed\n`);
   }
   return 0;
@@ -203,10 +203,10 @@ async function each(
       if (command === 'start') throw new DockerFailure(`service "${service}" has no container to start`);
       continue;
     }
-    await tell(process, container.name, begin);
+    await printProgress(process, container.name, begin);
     complainOf(await carryOut(command, process, place, container.name));
     if (process.signal.aborted) return 130;
-    await tell(process, container.name, end);
+    await printProgress(process, container.name, end);
   }
   return 0;
 }
@@ -282,7 +282,7 @@ async function config(call: Call): Promise<number> {
   return 0;
 }
 
-async function tell(process: SimulatedProcess, name: string, what: string): Promise<void> {
+async function printProgress(process: SimulatedProcess, name: string, what: string): Promise<void> {
   await outputOf(process).error(` Container ${name}  ${what}\n`);
 }
 

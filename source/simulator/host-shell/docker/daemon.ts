@@ -31,15 +31,15 @@ export function isPaused(world: World, host: string, name: string): boolean {
 async function reached(world: World, isSo: () => boolean, signal: AbortSignal): Promise<void> {
   if (signal.aborted || isSo()) return;
   const end = Promise.withResolvers<void>();
-  const look = () => {
+  const check = () => {
     if (signal.aborted || isSo()) end.resolve();
   };
   const unlisten = world.listen(({kind}) => {
-    if (kind === 'docker' || kind === 'host') look();
+    if (kind === 'docker' || kind === 'host') check();
   });
-  signal.addEventListener('abort', look);
+  signal.addEventListener('abort', check);
   await end.promise;
-  signal.removeEventListener('abort', look);
+  signal.removeEventListener('abort', check);
   unlisten();
 }
 

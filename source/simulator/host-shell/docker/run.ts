@@ -55,7 +55,7 @@ async function createAgain(
   container: ContainerView,
 ): Promise<number> {
   const ended = Promise.withResolvers<number>();
-  const said = world.lines(host, container.name).at(-1);
+  const lastOldLine = world.lines(host, container.name).at(-1);
   const complaint = world.docker.createAgain(host, container.name, ended.resolve);
   if (complaint !== undefined) throw new DockerFailure(complaint);
   const interrupted = () => ended.resolve(130);
@@ -63,7 +63,7 @@ async function createAgain(
   const status = await ended.promise;
   signal.removeEventListener('abort', interrupted);
   const lines = world.lines(host, container.name);
-  const output = lines.slice(said === undefined ? 0 : lines.indexOf(said) + 1);
+  const output = lines.slice(lastOldLine === undefined ? 0 : lines.indexOf(lastOldLine) + 1);
   await outputOf({signal, ...process}).error(output.map(line => `${line.text}\n`).join(''));
   return status;
 }

@@ -46,17 +46,17 @@ export function createNode(simulation: Simulation, node: DataNode, ended: (statu
   join(simulation, node, code => {
     status = code;
   });
-  const look = () => {
+  const poll = () => {
     if (node.container.life !== life) return;
     if (status === undefined && !hasData()) {
-      engine.after(100, look);
+      engine.after(100, poll);
       return;
     }
     endLoop(node);
     stopPostgres(simulation, node);
     ended(status ?? 0);
   };
-  look();
+  poll();
 }
 
 function askMonitor(simulation: Simulation, node: DataNode, exit: (code: number) => void, attempt: number): void {
