@@ -1,6 +1,6 @@
 /**
- * What `pgaf` starts. An old Node cannot even read the program, so its version is checked here first. This file therefore has no import
- * at its top, and uses nothing that Node 10 does not know.
+ * The entry point of `pgaf`. It checks the version of Node first, because an old Node cannot even parse the program. This file therefore has no import
+ * at its top, and uses nothing that Node 10 lacks.
  */
 declare const PGAF_OLDEST_NODE: string;
 declare const PGAF_PROGRAM: string;
@@ -17,7 +17,7 @@ if (isOlder(found, PGAF_OLDEST_NODE)) {
   void import(PGAF_PROGRAM);
 }
 
-/** Node keeps what it compiles of imported files. Its own default is the temporary folder, which other users share. */
+/** Turns on Node's compile cache in the user's cache folder. Node's default is the temporary folder, which other users share. */
 function keepCompiledCode(): void {
   const given = process.env.XDG_CACHE_HOME ?? '';
   const cache = given.startsWith('/') ? given : `${process.getBuiltinModule('node:os').homedir()}/.cache`;

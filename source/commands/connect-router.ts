@@ -11,7 +11,7 @@ export function routerFolder(cluster: string): string {
   return `${projectName(cluster) || 'pgaf'}-router`;
 }
 
-/** Writes the files of the application's own router, and returns the lines that say what to do with them. A login that a person has typed in stays. */
+/** Writes the files for a router on the application's machine, and returns instructions for the user. A login that the user entered is kept. */
 export function writeRouter(
   folder: string,
   {files, router}: OwnRouter,
@@ -30,7 +30,7 @@ export function writeRouter(
       if (name === routerLoginFile && keepsLogin) continue;
       const path = join(folder, name);
       writeFileSync(`${path}.new`, text, {mode: 0o600});
-      // The user in the container reads the other files, whatever the umask is.
+      // The container's user must be able to read all files except the login file, whatever the umask is.
       if (name !== routerLoginFile) chmodSync(`${path}.new`, 0o644);
       renameSync(`${path}.new`, path);
     }

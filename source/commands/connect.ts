@@ -55,7 +55,7 @@ export async function connectCommand(
   }
 }
 
-/** What `pgaf connect` prints, for the end of a bootstrap. */
+/** Returns the lines that `pgaf connect` prints. A bootstrap prints them too when it ends. */
 export async function connectLines(
   configuration: ClusterConfiguration,
   collector: Collector,

@@ -7,7 +7,7 @@ import {asTypedInShell} from './io/shell-words.ts';
 /** The widest line of an explanation. Wider lines are tiring to read. */
 const mostColumns = 100;
 
-/** The text of `pgaf explain`: each code that was asked for, or the list of all. */
+/** The text of `pgaf explain`: the explanation of each given finding code, or the list of all codes. */
 export function explain(codes: readonly string[], columns = mostColumns): Outcome<string> {
   if (codes.length === 0) return good(codeListLines().join('\n'));
   const pages: string[] = [];

@@ -56,7 +56,7 @@ type Runner<Name extends CommandName> = (
   line: CommandLine,
 ) => Promise<number>;
 
-/** What each command does. Its code is loaded only when it runs. */
+/** The function that runs each command. The code of a command is loaded only when it runs. */
 const runners: {[Name in CommandName]: Runner<Name>} = {
   '': flags => onTerminal(() => openConsole(flags)),
   help,
@@ -173,7 +173,7 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
   },
 };
 
-/** `pgaf help COMMAND` and `pgaf COMMAND --help`; without a command the list of all. */
+/** `pgaf help COMMAND` and `pgaf COMMAND --help`: prints the help of a command. Without a command, it lists all commands. */
 async function help(flags: Flags, words: readonly string[]): Promise<number> {
   const [first] = words;
   if (first === undefined) return print((await import('./help/help.ts')).helpText(process.stdout.columns));

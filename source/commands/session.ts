@@ -26,7 +26,7 @@ type SessionArguments = {
   argv: readonly string[] | undefined;
   write: boolean;
   terminal: boolean;
-  /** How long to wait for the host, and for the monitor where a name is looked up there. */
+  /** How long to wait for the host, and for the monitor if a node name has to be looked up on it. */
   timeoutMs: number;
 };
 

@@ -29,13 +29,13 @@ export type ConsoleContext = Navigation &
     /** Assesses the newest snapshot at once, and updates the store. */
     observe(urgent: boolean): void;
     host(name: string): HostConnection | undefined;
-    /** The argv that stands for `docker`, by host. */
+    /** The command that runs Docker on each host, as an argv, by host name. */
     docker: ReadonlyMap<string, readonly string[]>;
     clock: AdapterClock;
     now(): number;
-    /** Puts a text into the clipboard of the person's terminal. */
+    /** Copies a text to the clipboard of the user's terminal. */
     copy(text: string): void;
-    /** Shows a text in the person's own pager. */
+    /** Shows a text in the user's pager. */
     page(pieces: Iterable<LogPiece>): void;
     /** Sets whether this console is visible. SSH prompts are dismissed while it is hidden, and repeated when it is shown again. */
     setVisible(visible: boolean): void;

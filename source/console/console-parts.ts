@@ -28,11 +28,11 @@ export type ConsoleParts = {
   lineFilter: LineFilterKeys;
   /** Quits the console. While an action runs, it asks for confirmation first. */
   leave(): void;
-  /** Shows how an application connects. */
+  /** Shows how an application connects to the cluster. */
   showConnection(): Promise<void>;
 };
 
-/** `left` is called when the person leaves the console. */
+/** Creates the features of a console. `left` is called when the user quits the console. */
 export function consoleParts(context: ConsoleContext, left: () => void): ConsoleParts {
   const actions = actionKeys(context);
   const logs = logKeys(context);

@@ -28,7 +28,7 @@ export function openContext(
   const collector = open(cluster, {...environment, ask: asking.ask});
   const snapshot = collector.snapshot();
   const usualBindings = clusters === undefined ? bindingsOf(kinds) : withOtherClusters(bindingsOf(kinds));
-  // The keys were validated together with `previous-cluster`, which a console of one cluster does not have.
+  // The custom keys were validated together with `previous-cluster`, a command that a console of one cluster does not have.
   const {'previous-cluster': _previous, ...ownKeys} = keys;
   const chosen = withChosenKeys(usualBindings, kinds, clusters === undefined ? ownKeys : keys);
   const bindings = chosen.ok ? chosen.value : usualBindings;

@@ -21,7 +21,7 @@ import {expired, newWindow, type WindowState} from './window-state.ts';
 export type OverviewState = WindowState & {
   /** The clusters, sorted so that the one in the worst state is first. */
   clusters: readonly ListedCluster[];
-  /** The name of the selected cluster; undefined selects whichever is first. */
+  /** The name of the selected cluster; undefined selects the first cluster in the list. */
   selected: string | undefined;
 };
 
@@ -37,7 +37,7 @@ type OverviewEnvironment = {
   running(): string | undefined;
   retryNow(): void;
   suspend(): void;
-  /** Prompt commands in addition to those of the list. */
+  /** Prompt commands in addition to the built-in ones of the list of clusters. */
   commands: readonly PromptCommand[];
 };
 
@@ -141,7 +141,7 @@ export function clusterFilter({screens: [list]}: Pick<OverviewState, 'screens'>)
   return list?.name === 'clusters' ? list.filter : undefined;
 }
 
-/** The clusters that fit the filter, in their order. */
+/** The clusters that match the filter, in the order of the list. */
 export function shownClusters(state: Pick<OverviewState, 'clusters' | 'screens'>): readonly ListedCluster[] {
   return fittingLines(
     state.clusters,
@@ -151,7 +151,7 @@ export function shownClusters(state: Pick<OverviewState, 'clusters' | 'screens'>
   );
 }
 
-/** The cluster that enter opens. */
+/** The selected cluster, which the enter key opens. */
 export function selectedCluster(
   state: Pick<OverviewState, 'clusters' | 'screens' | 'selected'>,
 ): ListedCluster | undefined {

@@ -22,17 +22,17 @@ import type {Urgency} from './state/state-changes.ts';
 import type {ConsoleStore} from './store.ts';
 import type {Notice} from './window-state.ts';
 
-/** The console while it runs: what the screens read, and the keys that they pass on. */
+/** The interface of a running console. The screens read its state, and pass key presses to it. */
 export type RunningConsole = {
   store: ConsoleStore;
   /** The pane of the open log, from which the log screen reads its lines. */
   logPane(): LogPane | undefined;
   press(event: KeyEvent): void;
-  /** The screens give a function that says whether a dialog is completely visible. Until it is, nothing can be confirmed. */
+  /** Sets the function with which the screens report whether a dialog is fully visible. Until it is, nothing can be confirmed. */
   setVisibilityCheck(isShownWhole: (shown: ActionRun | BootstrapPage) => boolean): void;
-  /** The screens give a function that finds the node in a row of the window, for the mouse. */
+  /** Sets the function with which the mouse handler finds the node in a row of the window. The screens provide that function. */
   setRowLookup(nodeAt: (row: number) => string | undefined): void;
-  /** Sets whether a person sees this console, and can answer what SSH asks. */
+  /** Sets whether the user sees this console, and so can answer SSH prompts. */
   setVisible(visible: boolean): void;
   resize: Navigation['resize'];
   scrolled: Navigation['scrolled'];
@@ -40,9 +40,9 @@ export type RunningConsole = {
   onRedraw(listener: () => void): () => void;
   /** Shows a notice at the bottom of the screen. */
   notify(text: string, tone: Notice['tone'], more?: Pick<Notice, 'stays'>): void;
-  /** Shows a page of text, as an answer of the prompt. */
+  /** Shows a page of text, as a prompt command does. */
   showPage(page: {title: string; lines: readonly string[]}): void;
-  /** Resolves when the person asked to leave. */
+  /** Resolves when the user quits the console. */
   left: Promise<void>;
   close(): Promise<void>;
 };
@@ -56,19 +56,19 @@ export type OtherClusters = {
 };
 
 export type ConsoleEnvironment = AdapterClock & {
-  /** The console is read-only, and `:write` cannot change that. */
+  /** True when the console is read-only, and `:write` cannot change that. */
   readOnly: boolean;
-  /** The actions that can be started; pgaf's own when not given. */
+  /** The actions that can be started. The default is pgaf's built-in actions. */
   kinds?: readonly ActionKind[];
   /** The user's custom keys, already validated. */
   keys?: ChosenKeys;
   /** Gives the terminal back to the shell until `fg`. */
   suspend?(): void;
-  /** Puts a text into the clipboard of the person's terminal. */
+  /** Copies a text to the clipboard of the user's terminal. */
   copy?(text: string): void;
   /** Plans and runs a bootstrap. The code is loaded on first use. */
   bootstrap?: OpenBootstrap;
-  /** The newest backup that this machine has of the cluster. */
+  /** Returns the cluster's newest backup on this machine. */
   lastBackup?(): Promise<KnownBackup | undefined>;
   /** Reads the audit log of the cluster on this machine. */
   audit?: ReadAudit;
@@ -82,13 +82,13 @@ export type ConsoleEnvironment = AdapterClock & {
   recordSession: RecordSession;
   /** Key handlers in addition to the console's own. */
   handlers?: {readonly [command in Command]?: () => void};
-  /** Commands of the prompt beside the console's own. */
+  /** Prompt commands in addition to the console's own. */
   commands?: readonly PromptCommand[];
-  /** Opens the write probe, which tests commits on the primary. Without it, the console never probes. */
+  /** Opens the write probe, which tests commits on the primary. Without this function, the console never probes. */
   probe?: OpenProbe;
   /** Hands the terminal to a program in a container. Without it, the console cannot open such programs. */
   handover?: TerminalHandover;
-  /** Shows a text in the person's own pager. */
+  /** Shows a text in the user's pager. */
   page?(pieces: Iterable<LogPiece>): Promise<Outcome<void>>;
   /** Saved logs that the console shows in place of a cluster. */
   savedLogs?: SavedLogs;

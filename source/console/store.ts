@@ -13,13 +13,13 @@ import {topScreen} from './screen.ts';
 import type {ProbeState} from './state/probe-state.ts';
 import {editedFilter, newWindow, type WindowState} from './window-state.ts';
 
-/** Everything a screen draws. Replaced, never mutated; the log pane's lines are the one exception (see log-pane.ts). */
+/** Everything that the screens draw. The state is replaced, never mutated; only the log pane's lines are mutated (see log-pane.ts). */
 export type ConsoleState = WindowState & {
   snapshot: Snapshot;
   assessment: Assessment;
   /** The highest lag in each interval of a few seconds, newest last, by node name. */
   lagHistory: ReadonlyMap<string, readonly LagPoint[]>;
-  /** Names of nodes and fields that changed lately, with the time of the change: `pg_node1.reportedState`. */
+  /** The time of each recent change of a node's field, with keys such as `pg_node1.reportedState`. */
   changes: ReadonlyMap<string, number>;
   /** What is known about past events. It is updated only while the user views it. */
   past: PastState;
@@ -35,7 +35,7 @@ export type ConsoleState = WindowState & {
   logPane: LogPaneState | undefined;
   /** The timeline of the recording; set only during a replay. */
   timeline?: Timeline | undefined;
-  /** The actions that can be started here; never changes. */
+  /** The actions that can be started in this console. The list never changes. */
   kinds: readonly ActionKind[];
 };
 

@@ -4,7 +4,7 @@ import type {PromptState} from './prompt/prompt.ts';
 import {type Screen, topScreen} from './screen.ts';
 import type {Question} from './sessions/question.ts';
 
-/** What a console and the list of clusters both have. The prompt, the notices, the footer and the help read only this. */
+/** The state that a console and the list of clusters have in common. The prompt, the notices, the footer and the help read only this. */
 export type WindowState = {
   /** This machine's clock in ms. It is updated at least once a second. */
   now: number;
@@ -14,12 +14,12 @@ export type WindowState = {
   nodeFilter: TypedFilter | undefined;
   /** An open question, such as an SSH prompt. It covers the screen until it is answered. */
   question: Question | undefined;
-  /** The line that is typed after `:`; undefined when none is. */
+  /** The state of the `:` prompt; undefined while the prompt is closed. */
   prompt: PromptState | undefined;
   notice: Notice | undefined;
-  /** The keys that work here; never changes. */
+  /** The key bindings of this window. The list never changes. */
   bindings: readonly Binding[];
-  /** Set when ctrl-c was pressed once. */
+  /** The time of the first ctrl-c, while the console waits for a second one to quit. */
   quitAskedAt: number | undefined;
 };
 

@@ -4,14 +4,14 @@ import {type LogEntry, maskEntry} from './log-entry.ts';
 type EntrySource = {name: string; host: string | null};
 
 type EntryFormat = {
-  /** Passwords are shown. */
+  /** Whether passwords are shown. */
   secrets: boolean;
-  /** Columns of the longest name. */
+  /** The width of the longest log name, in columns. */
   width: number;
   style: Readonly<Record<'danger' | 'warning' | 'dim', (text: string) => string>>;
 };
 
-/** An entry for people: `2026-12-20 10:40:05.123Z  pg_node1  ERROR    message`, its further lines below the message. */
+/** Formats a log entry for reading: `2026-12-20 10:40:05.123Z  pg_node1  ERROR    message`. Further lines follow below the message. */
 export function entryText(given: LogEntry, source: EntrySource, {secrets, width, style}: EntryFormat): string {
   const entry = secrets ? given : maskEntry(given);
   const time = entry.at === null ? noTime : shownTime(entry.at);

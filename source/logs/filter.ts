@@ -3,7 +3,7 @@ import {errorText, good, type Outcome} from '../cluster/problem.ts';
 /** Decides which lines are shown, and where in a line it matched. */
 export type LineFilter = {
   matches(text: string): boolean;
-  /** The places to highlight: [start, end) in characters, in order. None for an inverted filter. */
+  /** The ranges to highlight, as [start, end) in characters and in order. An inverted filter has none. */
   ranges(text: string): readonly (readonly [start: number, end: number])[];
   inverted: boolean;
   /** A pattern that finds every match even when many lines are searched as one text. Undefined for an inverted or anchored filter. */
@@ -11,8 +11,8 @@ export type LineFilter = {
 };
 
 /**
- * What a person types: a piece of text, or `/regular expression/`; a leading `!` shows the lines that do not match (`\!` is a plain
- * exclamation mark). Small letters match either case; one capital makes it exact. An empty filter lets everything through.
+ * Parses a filter: plain text, or `/regular expression/`. A leading `!` shows the lines that do not match (`\!` is a plain exclamation mark). The filter
+ * ignores case unless it has a capital letter. An empty filter matches everything.
  */
 export function parseFilter(input: string): Outcome<LineFilter> {
   const inverted = input.startsWith('!');

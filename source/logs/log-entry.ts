@@ -2,14 +2,14 @@ import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
 import type {LogLevel} from './severity.ts';
 
 /**
- * Who wrote an entry: the server, pg_autoctl, what ran in the container before them, Docker and the monitor with their events, or pgaf itself,
- * which says what became of a log (its container stopped, its connection was lost).
+ * The writer of a log entry: PostgreSQL, pg_autoctl, the container's entrypoint, Docker or the monitor (for their events), or pgaf itself. pgaf's own
+ * entries report what happened to a log, such as a stopped container or a lost connection.
  */
 export type LogComponent = 'postgres' | 'pg_autoctl' | 'entrypoint' | 'docker' | 'monitor' | 'pgaf';
 
 /** One log message, with all the lines that belong to it. */
 export type LogEntry = {
-  /** Milliseconds since 1970; null where nothing says when it was written. */
+  /** When the entry was written, in milliseconds since 1970; null when that is unknown. */
   at: number | null;
   /**
    * The time by which entries of several logs are merged, in milliseconds since 1970: Docker's time, else the entry's own, else that of the
@@ -26,7 +26,7 @@ export type LogEntry = {
   message: string;
   /** The further lines of the entry: continuation lines, DETAIL, HINT, CONTEXT, STATEMENT. */
   lines: readonly string[];
-  /** The first line of the entry as it stands in the log. It ends with the message. */
+  /** The first line of the entry, exactly as in the log. It ends with the message. */
   text: string;
   /** The container that wrote the entry, in a combined log such as the output of `docker compose logs`. */
   origin?: string;
@@ -44,7 +44,7 @@ export function searchableText({text, lines, component, message}: LogEntry): str
   return lines.length === 0 ? first : `${first}\n${lines.join('\n')}`;
 }
 
-/** An entry with its secrets masked. One line may show that another has a secret, such as a statement and its parameters. */
+/** Masks the secrets in a log entry. All lines are examined together, because a statement may show that its parameters are secret. */
 export function maskEntry(entry: LogEntry): LogEntry {
   const said = entry.lines.length === 0 ? entry.message : `${entry.message}\n${entry.lines.join('\n')}`;
   const masked = maskPasswords(said);

@@ -5,29 +5,29 @@ import {noLines} from './log-entry.ts';
 
 /** One log, wherever it comes from. Reading begins with `start`. */
 export type LogInput = {
-  /** The container, or the file as it was named. */
+  /** The name of the container, or the file name as the user gave it. */
   name: string;
   host: string | null;
   /** How many of the existing entries to show at the start, counted from the newest. Undefined means all. */
   newest?: number | undefined;
-  /** The log begins with old entries, so the merge waits for its first one. */
+  /** True when the log begins with old entries, so that the merge of logs waits for its first entry. */
   hasPast?: boolean;
   start(listener: LogInputListener): RunningInput;
 };
 
 export type LogInputListener = {
   entry(entry: LogEntry): void;
-  /** The existing entries take longer to read than usual, and the merge should wait for them. */
+  /** Called when the existing entries take longer to read than usual, so that the merge of logs waits for them. */
   delayed?(): void;
-  /** The existing entries have been read. All further entries are new. */
+  /** Called when the existing entries have been read. All further entries are new. */
   caughtUp(): void;
-  /** The log cannot be read at the moment. The input keeps trying. */
+  /** Called when the log cannot be read at the moment. The input keeps trying. */
   problem(problem: Problem): void;
   /** A note for the user about how the log is read, such as its guessed encoding. */
   note?(note: Problem): void;
-  /** The log is being read, perhaps again after a problem, even if it has no new entries. */
+  /** Called when the log is being read, or is read again after a problem, even if it has no new entries. */
   following?(): void;
-  /** The log has ended, and no more entries follow. */
+  /** Called when the log has ended, and no more entries follow. */
   ended(problem: Problem | undefined): void;
 };
 

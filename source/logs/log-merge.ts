@@ -3,7 +3,7 @@ import type {LogEntry} from './log-entry.ts';
 /** Receives the merged entries. `isLate` means that newer entries were emitted before this one. */
 type MergedListener = (entry: LogEntry, source: number, isLate: boolean) => void;
 
-/** One log's entries that wait, sorted by time from `head` on. */
+/** The entries of one log that wait to be merged. They are sorted by time from the index `head` on. */
 type Queue = {
   entries: LogEntry[];
   head: number;
@@ -25,7 +25,7 @@ type LogMergeOptions = {
  * every open log has passed its time, or for `patienceMs`. An entry that arrives too late is still emitted, and is marked as late.
  */
 export class LogMerge {
-  /** Entries that came after later ones had been given out. */
+  /** The number of entries that arrived after newer ones had been emitted. */
   late = 0;
 
   readonly #options: LogMergeOptions;
@@ -34,7 +34,7 @@ export class LogMerge {
   /** For each moment of arrival, the newest entry time so far. Every entry up to that time has been waiting since that moment. */
   #arrivals: {at: number; newest: number}[] = [];
   #newest = Number.NEGATIVE_INFINITY;
-  /** The time of the newest entry that was given out. */
+  /** The time of the newest entry that was emitted. */
   #given = Number.NEGATIVE_INFINITY;
 
   constructor(options: LogMergeOptions, onEntry: MergedListener) {
@@ -69,7 +69,7 @@ export class LogMerge {
     else this.#arrivals.push({at: now, newest: this.#newest});
   }
 
-  /** How many entries of a log wait: one that is far ahead of the others should be read more slowly. */
+  /** The number of a log's entries that wait to be merged. A log that is far ahead of the others should be read more slowly. */
   waiting(source: number): number {
     const queue = this.#queues[source];
     return queue === undefined ? 0 : queue.entries.length - queue.head;
@@ -85,7 +85,7 @@ export class LogMerge {
     this.#giveUntil(this.#passed() + this.#options.disorderMs);
   }
 
-  /** Gives out the oldest entries until at most `most` entries of one log wait. */
+  /** Emits the oldest entries until at most `most` entries of one log are waiting. */
   relieve(source: number, most: number): void {
     const {entries, head} = this.#queues[source] ?? {entries: [], head: 0};
     const newest = entries[entries.length - most - 1];
@@ -97,7 +97,7 @@ export class LogMerge {
     this.#giveUntil(Number.POSITIVE_INFINITY);
   }
 
-  /** The time that every open log has come past. */
+  /** The time that every open log has passed, less the margin for lines that are out of order. */
   #passed(): number {
     let passed = Number.POSITIVE_INFINITY;
     for (const {isOpen, newest} of this.#queues) if (isOpen && newest < passed) passed = newest;
@@ -124,7 +124,7 @@ export class LogMerge {
     }
   }
 
-  /** The log with the earliest entry; -1 when none waits. */
+  /** The number of the log with the earliest waiting entry; -1 when no entry is waiting. */
   #earliest(): number {
     let found = -1;
     let earliest = Number.POSITIVE_INFINITY;

@@ -12,7 +12,7 @@ type PrintOptions = {
   openingMs?: number;
   /** How far the clock of a log's host is ahead. */
   offsetMs(input: LogInput): number;
-  /** `isLate`: later entries were printed before it. */
+  /** Prints one log entry. `isLate` means that newer entries were printed before this one. */
   print(entry: LogEntry, input: LogInput, isLate: boolean): void;
   /** Called once for each problem of a log, and again when it changes. */
   problem(problem: Problem, input: LogInput): void;
@@ -33,7 +33,7 @@ const quietMs = 400;
 /** How far a container's lines may be out of order, because its stdout and stderr arrive separately. */
 const disorderMs = 50;
 
-/** Reads several logs at once and gives out their entries merged; resolves with those that could be read when all have ended. */
+/** Reads several logs at once, and prints their entries merged by time. When all have ended, resolves with the logs that could be read. */
 export function printLogs(inputs: readonly LogInput[], options: PrintOptions): Promise<readonly LogInput[]> {
   const {promise, resolve} = Promise.withResolvers<readonly LogInput[]>();
   const merge = new LogMerge(
@@ -59,7 +59,7 @@ export function printLogs(inputs: readonly LogInput[], options: PrintOptions): P
   });
   const startedAt = options.now();
   let isOpening = options.follow;
-  /** Whether entries still wait for logs that have said nothing yet. */
+  /** Whether entries still wait for logs that have delivered nothing yet. */
   const opening = () => {
     if (!isOpening) return false;
     const now = options.now();
@@ -151,7 +151,7 @@ export function printLogs(inputs: readonly LogInput[], options: PrintOptions): P
   return promise;
 }
 
-/** Keeps the newest entries of a log until it is read to its present end. */
+/** Holds back the newest entries of a log until the log has been read to its current end. */
 class Newest {
   #count: number | undefined;
   #entries: LogEntry[] = [];

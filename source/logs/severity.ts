@@ -1,12 +1,12 @@
 export type LogLevel = 'debug' | 'info' | 'warning' | 'error' | 'fatal';
 
-/** From the least to the worst. */
+/** The log levels, from the least to the most severe. */
 export const logLevels: readonly LogLevel[] = ['debug', 'info', 'warning', 'error', 'fatal'];
 
 /** The meaning of the word before `:  ` in a log line: a level, or `part` for a line such as DETAIL that continues an entry. */
 export type SeverityWord = LogLevel | 'part';
 
-/** The words of PostgreSQL in the languages that its messages are translated to. */
+/** PostgreSQL's severity words, in all languages that its messages are translated to. */
 const words: Readonly<Record<SeverityWord, string>> = {
   debug: 'DEBUG DEBUG1 DEBUG2 DEBUG3 DEBUG4 DEBUG5 DEPURAÇÃO გამართვა 디버그 ОТЛАДКА НАЛАГОДЖЕННЯ 调试 除錯',
   info:
@@ -34,12 +34,12 @@ const known: ReadonlyMap<string, SeverityWord> = new Map(
   ),
 );
 
-/** What a word of PostgreSQL before a colon means; undefined for any other word. */
+/** The meaning of a severity word of PostgreSQL, such as `ERROR` or `DETAIL`; undefined for any other word. */
 export function severityWord(word: string): SeverityWord | undefined {
   return known.get(word);
 }
 
-/** The levels of pg_autoctl's own lines. */
+/** The log level for a severity word of pg_autoctl; undefined for any other word. */
 export function autoctlLevel(word: string): LogLevel | undefined {
   switch (word) {
     case 'INFO':
@@ -80,7 +80,7 @@ export function levelOfAutoctlError(message: string): LogLevel {
   return message.startsWith('Unknown subprocess died with pid ') ? 'info' : 'error';
 }
 
-/** What programs put before their messages: `pg_basebackup: error: `. The first one counts, as the message may quote others. */
+/** Matches a label such as the `error: ` in `pg_basebackup: error: `. The first label counts, because a message may quote others. */
 const label = /\b(fatal|panic|error|warning):\s/i;
 const bad =
   /^(?:Killed$|Aborted\b|Segmentation fault|pg_ctl: could not )|core dumped|Out of memory|oom-kill|No space left on device|Permission denied/;

@@ -1,7 +1,7 @@
 import type {LogEntry} from './log-entry.ts';
 import {changeText, statesOfEvent} from './sources/monitor-entry.ts';
 
-/** `node 2 "pg_node2" (10.0.0.12:5432)`, as pg_auto_failover calls a node. */
+/** Matches a node as pg_auto_failover names it in messages: `node 2 "pg_node2" (10.0.0.12:5432)`. */
 const node = String.raw`node \d+,? "([^"]*)"\)? \([^()\s]*\)`;
 const anyNode = new RegExp(String.raw`\b(?:Node )?${node}`, 'g');
 
@@ -16,7 +16,7 @@ export function stateChange(message: string): string | undefined {
   return name === undefined ? undefined : changeText(name, before, after);
 }
 
-/** What an entry says, in a form that fits a narrow window: `pg_node2 report_lsn → prepare_promotion`. Most messages stay as they are. */
+/** Shortens the message of a log entry for a narrow window: `pg_node2 report_lsn → prepare_promotion`. Most messages stay unchanged. */
 export function shortMessage({message, component, text}: Pick<LogEntry, 'message' | 'component' | 'text'>): string {
   if (component === 'pgaf') return message;
   if (message.startsWith('FSM ')) return message.replace(transition, '$1 → $2');

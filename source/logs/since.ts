@@ -1,7 +1,7 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {momentOf} from '../text/moment.ts';
 
-/** How many seconds ago the value of an option was. */
+/** Parses the time in an option such as --since, and returns how many seconds ago that time was. */
 export function secondsSince(text: string, now: number, option = '--since'): Outcome<number> {
   const moment = momentOf(text, now);
   if (moment !== undefined) return good(Math.max(0, Math.ceil((now - moment) / 1000)));

@@ -1,7 +1,7 @@
 /** The clock (milliseconds) and the random numbers (0 to 1) that the adapters use. Tests replace both. */
 export type AdapterClock = {now(): number; random(): number};
 
-/** How long to wait before the next attempt after `failures` failures in a row (1 is the first): doubling, jittered by a quarter, bounded. */
+/** The wait before the next attempt after `failures` failures in a row (1 is the first). It doubles up to a limit, with a jitter of a quarter. */
 export function backOffMs(
   failures: number,
   random: () => number,

@@ -4,7 +4,7 @@
  */
 export type PollSchedule = {leadMs: number; round?: PollRound | undefined};
 
-/** While this returns a number, each source is polled only once for each number. That saves processor time with many clusters at rest. */
+/** Returns the number of the current polling round, if any. A source is polled once per round, which saves CPU with many idle clusters. */
 export type PollRound = () => number | undefined;
 
 const periodMs = 1000;
@@ -17,12 +17,12 @@ const shortestRestMs = 100;
 /** A source that takes longer than this to answer may be overloaded, and is not polled on the schedule. */
 const quickMs = 100;
 
-/** The schedule of the host with this place in the configuration, from 0. */
+/** The polling schedule of a host. `place` is the host's index in the configuration, from 0. */
 export function pollScheduleOf(place: number, round?: PollRound): PollSchedule {
   return {leadMs: shortestLeadMs + Math.floor(place / hostsAtOnce) * betweenPollsMs, round};
 }
 
-/** Milliseconds from an answer until the next poll. undefined: the source keeps its own pace, because it has no schedule or is slow. */
+/** Milliseconds from an answer until the next poll; undefined if the source keeps its own pace, because it has no schedule or is slow. */
 export function untilNextPoll(schedule: PollSchedule | undefined, now: number, tookMs: number): number | undefined {
   if (schedule === undefined || tookMs > quickMs) return undefined;
   const wait = periodMs - ((now + schedule.leadMs) % periodMs);

@@ -1,6 +1,6 @@
 import {machineTimer, type Timer} from './timer.ts';
 
-/** Something that is drawn when it has changed, but not too often. */
+/** Runs a function after a change, such as a redraw, but not too often. */
 type Throttle = {
   /** Requests a run. It happens at once if the last run is long enough ago, and later otherwise. Many requests lead to one run. */
   request(): void;
@@ -14,14 +14,14 @@ type ThrottleOptions = {
   readonly intervalMs: number;
   /** After a run, wait this many times its duration, so that slow runs do not use all the time. The default is 0. */
   readonly rest?: number;
-  /** While true, runs wait: the terminal is still taking the last frame. */
+  /** While this returns true, runs are delayed, because the terminal is still receiving the last frame. */
   readonly busy?: () => boolean;
   readonly clock?: Timer;
 };
 
 /**
- * Paces `run`: the first change after quiet shows at once, a flood at the given interval, and nothing runs while nothing changes. A run that
- * returns a promise lasts until that is settled.
+ * Limits how often `run` is called. The first request after a pause runs at once, a flood of requests runs at the given interval, and nothing runs
+ * without a request. A run that returns a promise lasts until the promise settles.
  */
 export function createThrottle(run: () => unknown, options: ThrottleOptions): Throttle {
   const {intervalMs, rest = 0, busy = () => false, clock = machineTimer} = options;

@@ -1,4 +1,4 @@
-/** Wakes a loop that waits for a change. `ring()` ends the wait, and is kept for the next one when nobody waits at that moment. */
+/** Wakes a loop that waits for a change. `ring()` ends the current wait, or else the next one if the loop is not waiting. */
 export class WakeUp {
   #rung: boolean = false;
   #resolve: (() => void) | undefined;
@@ -13,7 +13,7 @@ export class WakeUp {
     this.#rung = false;
   }
 
-  /** Waits until it rings, for `limit` milliseconds at most, or until the signal `limit` aborts. Returns whether it rang. */
+  /** Waits for `ring()`, for at most `limit` milliseconds or until the signal `limit` aborts. Returns whether `ring()` was called. */
   async wait(limit: number | AbortSignal): Promise<boolean> {
     const isOver = typeof limit === 'number' ? limit <= 0 : limit.aborted;
     if (!this.#rung && !isOver) {

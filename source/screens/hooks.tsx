@@ -19,15 +19,15 @@ export type ShownState = ShownConsole | OverviewState;
 export type Reports = {
   /** Reports the scroll position of the current screen. */
   scrolled(place: ScrollPosition): void;
-  /** Which node or cluster is in a row of the window; null when no table shows. */
+  /** Reports the function that finds the node or cluster in a row of the window; null when no table is shown. */
   setRowLookup(keyAt: KeyAtRow | null): void;
 };
 
 /** Formats times for display. */
 export type Clock = {
-  /** `03:12:47` for milliseconds since 1970. */
+  /** Formats milliseconds since 1970 as a time of day: `03:12:47`. */
   timeOfDay(at: number): string;
-  /** Formats the same kind of time as month and day: `01-15`. */
+  /** Formats milliseconds since 1970 as month and day: `01-15`. */
   day(at: number): string;
 };
 
@@ -55,7 +55,7 @@ export function useShown<Selected>(select: (state: ShownState) => Selected): Sel
   return useStore(store, useShallow(select));
 }
 
-/** Selects from what every screen has: the prompt, the notice, the keys. */
+/** Selects a value from the state that every screen has: the prompt, the notice and the key bindings. */
 export function useWindow<Selected>(select: (state: WindowState) => Selected): Selected {
   return useShown(select);
 }

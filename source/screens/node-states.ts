@@ -18,7 +18,7 @@ export function statesText(node: Pick<NodeAssessment, 'reportedState' | 'assigne
     : `${node.reportedState} → ${node.assignedState ?? '?'}`;
 }
 
-/** Whether the node is on its way from one state to another. */
+/** Whether a node is in transition from its reported state to another assigned state. */
 export function isMoving(node: Pick<NodeAssessment, 'reportedState' | 'assignedState'>): boolean {
   return node.reportedState !== null && node.reportedState !== node.assignedState;
 }

@@ -17,5 +17,5 @@ export function withRememberedMonitor(state: ConsoleState, monitor: Sample<Monit
   return {...state, snapshot, assessment: {...assess(snapshot, state.now), findings}};
 }
 
-/** No rule treats a reading of this age as current. */
+/** A monitor reading of this age is old enough that no rule treats it as current. */
 const oldMs = 6000;

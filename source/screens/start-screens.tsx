@@ -32,7 +32,7 @@ export function startScreens(subject: Subject, terminal: Output, remembered?: Sa
   const {screen} = terminal;
   const shown = createStore(() => stateOf(subject, remembered));
   const pace = paceDrawing(
-    // React draws in a microtask. The promise ends after it, so the pace knows how long a frame takes.
+    // React draws in a microtask. This promise resolves after that microtask, so `paceDrawing` can measure how long a frame takes.
     async () => shown.setState(stateOf(subject, remembered), true),
     () => ({busy: screen.busy, flooding: topScreen(subject.store.getState()).name === 'log'}),
   );

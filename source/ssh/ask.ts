@@ -1,11 +1,14 @@
 /**
- * How the ssh adapter asks a person. Every answer may be undefined: not answered; the connection then fails with a typed problem instead of waiting.
- * Only one question is asked at a time, over all hosts. Texts that come from a server are free of control sequences.
+ * The prompts that the SSH adapter shows to the user. An answer of undefined means no answer; the connection then fails with a problem instead of
+ * waiting. Only one prompt is open at a time, across all hosts. Texts from a server are free of control sequences.
  */
 export type Ask = {
-  /** The passphrase of a private key. `again`: the last answer did not open it. */
+  /** Asks for the passphrase of a private key. `again` means that the last answer was wrong. */
   passphrase(keyFile: string, again: boolean): Promise<string | undefined>;
-  /** The password of `user` on `host` (its name, with the address where that differs). `again`: the last one was refused. `refusedKeys`: what the host did not accept before. */
+  /**
+   * Asks for the password of `user` on `host` (its name, plus the address if that differs). `again` means that the last password was refused.
+   * `refusedKeys` are the keys that the host has refused.
+   */
   password(user: string, host: string, again: boolean, refusedKeys?: readonly string[]): Promise<string | undefined>;
   /** Asks the server's own prompts, such as a one-time code or a PAM password. Returns one answer for each prompt. */
   keyboardInteractive(question: InteractiveQuestion): Promise<readonly string[] | undefined>;
@@ -25,13 +28,13 @@ export type InteractiveQuestion = {
 
 export type HostKeyQuestion = {
   host: string;
-  /** `ssh-ed25519`, ... */
+  /** The type of the host key, such as `ssh-ed25519`. */
   keyType: string;
-  /** `SHA256:...`, as `ssh-keygen -l` prints it. */
+  /** The fingerprint of the host key, as `ssh-keygen -l` prints it: `SHA256:...`. */
   fingerprint: string;
   /** Keys of other types that known_hosts holds for this host: the server did not offer those. Usually empty. */
   otherKnownKeys: readonly string[];
-  /** The file that the key is added to; undefined: remembered for this run only. */
+  /** The known_hosts file that the key is added to; undefined if the key is only remembered until pgaf exits. */
   file: string | undefined;
 };
 

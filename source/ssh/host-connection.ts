@@ -11,13 +11,13 @@ import type {Ask} from './ask.ts';
  */
 export type HostConnection = {
   readonly name: string;
-  /** Latest link state; undefined while the first attempt is under way. */
+  /** The latest state of the SSH connection; undefined during the first attempt to connect. */
   link(): Sample<HostLink> | undefined;
-  /** Called after every change of link(); returns the unsubscriber. */
+  /** Calls the listener after every change of `link()`. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void;
-  /** Try again at once (a key was pressed); questions that were left unanswered may be asked again. */
+  /** Tries to connect at once, because the user has pressed a key. Prompts that were left unanswered may appear again. */
   retryNow(): void;
-  /** Runs argv on the host to its end. The deadline includes waiting for the connection. If the call is given up, the remote processes are ended. */
+  /** Runs argv on the host until it exits. The deadline includes waiting for the connection. An aborted call ends the remote processes. */
   run(argv: readonly string[], options: RunOptions): Promise<Outcome<CommandResult>>;
   /** Starts a long-lived process; the deadline is for its start. When the stream is closed, or this program dies, the remote process ends. */
   stream(argv: readonly string[], options: StreamOptions): Promise<Outcome<RemoteProcess>>;
@@ -26,9 +26,9 @@ export type HostConnection = {
    * The deadline covers only the start. The process ends whenever the session ends.
    */
   session(argv: readonly string[], options: SessionOptions): Promise<Outcome<Session>>;
-  /** A byte stream to host:port as seen from this host (direct-tcpip). Ends and breaks as a socket does. */
+  /** Opens a byte stream to host:port as seen from this host (direct-tcpip). The stream ends and fails like a socket. */
   forward(host: string, port: number, deadlineMs: number): Promise<Outcome<Duplex>>;
-  /** Ends everything on this host; resolves when the connections are down. */
+  /** Ends all of pgaf's processes on this host, and resolves when the connections are closed. */
   close(): Promise<void>;
 };
 
@@ -46,7 +46,7 @@ export type CommandResult = {exitCode: number | null; signal: string | null; std
 export type StreamOptions = {
   deadlineMs: number;
   signal?: AbortSignal;
-  /** The process reads what write() sends. Without it, its standard input is empty. */
+  /** Whether the process reads what write() sends. Otherwise its standard input is empty. */
   stdin?: boolean;
   /** For a process with much output and no input. The output arrives in large blocks, so the last lines may arrive only when it exits. */
   inBulk?: boolean;
@@ -57,7 +57,7 @@ export type RemoteProcess = {
   stdout: Readable;
   stderr: Readable;
   write(text: string): void;
-  /** Resolves once, when the process has ended and both outputs are complete. `problem`: the connection was lost, or the caller's signal came. */
+  /** Resolves when the process has ended and both outputs are complete. `problem` is set after a lost connection or an abort by the caller. */
   ended: Promise<ProcessEnd>;
   close(): void;
 };
@@ -82,25 +82,25 @@ export type Session = {
   stdin: Writable;
   /** The caller has to read this output, or the process blocks. On a terminal, it carries all output. */
   stdout: Readable;
-  /** The caller has to read this output too. On a terminal, it is empty. */
+  /** The standard error of the process. The caller has to read it, like standard output. On a terminal, it is empty. */
   stderr: Readable;
   /** Tells the process the new window size. Without a terminal, it does nothing. */
   resize(size: WindowSize): void;
-  /** Resolves once, when the process has ended and both outputs are complete. `problem`: the connection was lost, or the caller's signal came. */
+  /** Resolves when the process has ended and both outputs are complete. `problem` is set after a lost connection or an abort by the caller. */
   ended: Promise<ProcessEnd>;
   close(): void;
 };
 
 export type ProcessEnd = {exitCode: number | null; signal: string | null; problem?: Problem};
 
-/** What a host's connection needs of the program around it: the person, the clock in milliseconds, randomness from 0 to 1. */
+/** The dependencies of a host's connection: the prompts for the user, a clock in milliseconds, and random numbers from 0 to 1. */
 export type HostEnvironment = {
   ask: Ask;
   now: () => number;
   random: () => number;
   /** The first attempt to connect waits for this promise. */
   begin?: Promise<void>;
-  /** Every attempt to connect waits for its turn among those of the other hosts. */
+  /** Limits how many hosts connect at once. Every attempt to connect waits for a free slot. */
   turns?: Slots;
   /** Called when the host, or a jump host on the way, accepts a connection. */
   reached?: () => void;

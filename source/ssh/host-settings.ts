@@ -1,5 +1,5 @@
 import {shownCommand} from './quote.ts';
-/** How one host is reached: what pgaf's configuration and ssh_config say, resolved. Paths are absolute. */
+/** The SSH settings of one host, resolved from pgaf's configuration and ssh_config. Paths are absolute. */
 export type HostSettings = {
   /** The host's name in pgaf's configuration, or the name of a jump host. */
   name: string;
@@ -9,25 +9,24 @@ export type HostSettings = {
   user: string;
   /** The private keys in the order in which they are offered. A default key is listed only if its file exists. */
   identityFiles: string[];
-  /** Offer these keys only, not all that the agent holds. */
+  /** IdentitiesOnly of ssh_config: offer only the configured keys, not all keys of the ssh agent. */
   identitiesOnly: boolean;
-  /** Socket of the ssh agent. */
   agentSocket: string | undefined;
   /** known_hosts files, the user's before the system's; those that do not exist hold no keys. */
   knownHostsFiles: string[];
-  /** HostKeyAlgorithms of ssh_config, as far as they can be verified; undefined: the defaults. */
+  /** HostKeyAlgorithms of ssh_config, limited to those that pgaf can verify; undefined selects the defaults. */
   hostKeyAlgorithms?: string[];
-  /** The name under which the host key stands in known_hosts, when it is not the address. */
+  /** The name under which known_hosts lists the host key, if that is not the address. */
   hostKeyAlias?: string;
-  /** StrictHostKeyChecking of ssh_config; undefined: a person is asked about unknown keys. */
+  /** StrictHostKeyChecking of ssh_config. If it is undefined, the user is asked about unknown host keys. */
   strictHostKeyChecking?: 'yes' | 'accept-new' | 'no';
   /** A file with host keys that are never accepted. */
   revokedHostKeysFile?: string;
   /** CertificateFile of ssh_config. */
   certificateFile?: string;
-  /** A library that gives access to the keys of a token. */
+  /** PKCS11Provider of ssh_config: a library that gives access to the keys of a security token. */
   pkcs11Provider?: string;
-  /** What is typed after `ssh` to reach this host by hand. */
+  /** The arguments of `ssh` with which the user can connect to this host by hand. */
   sshWords?: string[];
   /** ProxyCommand of ssh_config, with its tokens: a program that is run in place of a TCP connection. */
   proxyCommand?: string;
@@ -39,15 +38,15 @@ export type HostSettings = {
   timing?: Partial<ConnectionTiming>;
 };
 
-/** How long each step of a connection may take, and how its death is noticed. Milliseconds. */
+/** The timeouts for each step of an SSH connection, and for detecting a dead connection, in milliseconds. */
 export type ConnectionTiming = {
   /** How long name resolution and the TCP connection may take. */
   connectMs: number;
-  /** How long the server may be silent from TCP to the verified host key; a person's time to answer does not count. */
+  /** How long the server may be silent between the TCP connection and the verified host key. The user's time to answer does not count. */
   handshakeMs: number;
   /** How long the server may be silent between the verified host key and a session. */
   authenticateMs: number;
-  /** A request is sent this often; after `keepaliveMisses` intervals without a byte from the host, the connection is dead. */
+  /** The interval of keepalive requests. After `keepaliveMisses` intervals without a byte from the host, the connection counts as dead. */
   keepaliveMs: number;
   keepaliveMisses: number;
 };
@@ -60,7 +59,7 @@ export const defaultTiming: ConnectionTiming = {
   keepaliveMisses: 3,
 };
 
-/** What a person types to connect to a host by hand. */
+/** The ssh command with which the user can connect to a host by hand. */
 export function commandOf({sshWords, name}: Pick<HostSettings, 'sshWords' | 'name'>): string {
   return shownCommand(['ssh', ...(sshWords ?? [name])]);
 }

@@ -157,7 +157,7 @@ function ptyOptions({type, size}: NonNullable<SessionOptions['terminal']>): Pseu
   };
 }
 
-/** A deadline together with the signals of those who may end the work earlier. */
+/** Combines a deadline with abort signals that may end the work earlier. */
 class Limit {
   readonly #controller = new AbortController();
   readonly #others: readonly AbortSignal[];

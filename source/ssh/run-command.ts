@@ -4,7 +4,7 @@ import type {CommandResult, RemoteProcess, RunOptions} from './host-connection.t
 
 const defaultMaxBytes = 4 * 1024 * 1024;
 
-/** Reads a started process to its end. `command` and `host` are for the text of a problem. */
+/** Reads the output of a started process until it ends. `command` and `host` are used only in error messages. */
 export async function collectOutput(
   process: RemoteProcess,
   options: Pick<RunOptions, 'maxBytes'> & {command(): string; host: string},

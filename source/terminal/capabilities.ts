@@ -1,15 +1,15 @@
 import type {Colours} from './style.ts';
 
-/** What the terminal can show, as far as its environment says. */
+/** What the terminal can show, according to its environment variables. */
 export type Capabilities = {
-  /** Box drawing, block elements and marks beyond ASCII. */
+  /** Whether the terminal can show box drawing, block elements and other marks beyond ASCII. */
   readonly unicode: boolean;
   readonly colours: Colours;
   /** Whether the terminal has bold, dim and inverse. All except dumb terminals do. */
   readonly attributes: boolean;
 };
 
-/** The environment variables that are looked at. */
+/** The environment variables from which the terminal's capabilities are detected. */
 export type TerminalEnvironment = {readonly [name: string]: string | undefined};
 
 /** Reads the capabilities from LC_ALL, LC_CTYPE, LANG, TERM, COLORTERM and NO_COLOR; `colour: false` is `--no-color`. */

@@ -35,7 +35,7 @@ export class KeyDecoder {
   /** The character after ESC that starts a sequence. It is cleared when the next character arrives. */
   #introducer = '';
   #incomplete = 0;
-  /** The last event was an ESC that was emitted after a timeout. The rest of its sequence may still arrive. */
+  /** True when the last event was an ESC that was emitted after a timeout. The rest of its sequence may still arrive. */
   #resolvedEscape: boolean = false;
   #events: KeyEvent[] = [];
   #answer = '';

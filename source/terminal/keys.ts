@@ -1,7 +1,7 @@
 import {machineTimer, type Timer} from '../scheduling/timer.ts';
 import {KeyDecoder, type KeyDecoderOptions, type KeyEvent} from './key-decoder.ts';
 
-/** The input of a terminal, as much of process.stdin as is needed; the tests pass a PassThrough. */
+/** The part of process.stdin that reading keys needs. The tests pass a PassThrough. */
 type KeyInput = {
   on(event: 'data', listener: (chunk: Uint8Array | string) => void): unknown;
   off(event: 'data', listener: (chunk: Uint8Array | string) => void): unknown;

@@ -32,7 +32,7 @@ export class LeftModes {
     // Leave the alternate screen last: that also restores the cursor, and the other modes must be undone on the screen where they were set.
     modes.sort((one, other) => Number(one.includes('1049')) - Number(other.includes('1049')));
     const undone = [
-      // Ends a sequence or a string that was cut off.
+      // The character CAN ends a control sequence or a control string that was cut off.
       this.#tail === '' ? '' : '\u0018',
       this.#kittyLevels > 0 ? `\u001B[<${this.#kittyLevels}u` : '',
       this.#otherKeys ? '\u001B[>4m' : '',

@@ -8,7 +8,7 @@ export type LentTerminal = {
   onResize(listener: () => void): () => void;
   /** Sends typed bytes to the listener; there is only one at a time. Input without a listener waits for the next one. */
   listen(listener: (bytes: Uint8Array) => void): () => void;
-  /** While input is held, what is typed waits in the terminal. */
+  /** Pauses or resumes reading input. During the pause, typed bytes wait in the terminal. */
   hold(held: boolean): void;
   /** Resolves when the terminal has accepted all the data. Writes are queued in order. */
   write(data: Uint8Array | string): Promise<void>;

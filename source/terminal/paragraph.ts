@@ -24,7 +24,7 @@ export function paragraph(text: string, columns: number, limit = Number.POSITIVE
   return limit <= 0 ? [] : [...lines.slice(0, limit - 1), cutAtWord(lines.slice(limit - 1).join(' '), width)];
 }
 
-/** Lines with as many whole items as fit on each. */
+/** Joins items into lines, with as many whole items on each line as fit. */
 export function packed(items: readonly string[], separator: string, columns: number): readonly string[] {
   const lines: string[] = [];
   for (const item of items) {

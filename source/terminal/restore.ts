@@ -12,7 +12,7 @@ type RestoreOptions = {
 type TerminalGuard = {
   /** Restores the terminal now, so that it is not restored again at exit. */
   restore(): void;
-  /** Stops watching the process. */
+  /** Removes the process hooks that restore the terminal. */
   release(): void;
 };
 
@@ -27,7 +27,7 @@ export function guardTerminal(options: RestoreOptions): TerminalGuard {
   let restored: boolean | undefined;
   const restore = () => {
     if (restored === undefined) {
-      // Set first: if restoring itself fails, the crash that follows must not try it again.
+      // Set this before restoring the terminal: if restoring fails, the crash that follows must not try again.
       restored = false;
       restored = options.restore();
     }

@@ -50,7 +50,7 @@ export class TerminalScreen {
     else this.#ink.show(element);
   }
 
-  /** Takes the terminal, and draws everything. */
+  /** Takes over the terminal, and draws the whole window. */
   enter(): void {
     if (this.#isOwned) return;
     this.#isOwned = true;
@@ -102,12 +102,11 @@ export class TerminalScreen {
     this.#stream.aside(sequence);
   }
 
-  /** Puts a text into the clipboard of the person's terminal, where it allows that (OSC 52, xterm's control sequences). */
+  /** Copies a text to the clipboard of the user's terminal, if the terminal allows that (OSC 52, xterm's control sequences). */
   copy(text: string): void {
     this.ask(`\u001B]52;c;${Buffer.from(text).toString('base64')}\u0007`);
   }
 
-  /** Rings the bell of the terminal. */
   ring(): void {
     this.ask('\u0007');
   }

@@ -6,7 +6,7 @@ export type Sink = {
   /** True while the last frame is still being written. Do not call `write` then. */
   readonly busy: boolean;
   write(frame: string | Uint8Array): void;
-  /** Called whenever the sink is no longer busy; returns the unsubscriber. */
+  /** Calls the listener whenever the sink is no longer busy. Returns a function that unsubscribes. */
   onDrain(listener: () => void): () => void;
   /** Called once when the terminal is gone (its window or connection was closed). */
   onGone(listener: (error: Error) => void): void;

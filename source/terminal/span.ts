@@ -2,7 +2,7 @@ import {safeLine} from '../text/safe-line.ts';
 import type {Tones} from './style.ts';
 import {displayWidth} from './width.ts';
 
-/** A piece of text and its tone. The text may be external, because it is sanitized when it is drawn. */
+/** A piece of text and its tone (its style). The text may be untrusted, because it is sanitized when it is drawn. */
 export type Span = {readonly text: string; readonly tone?: Tones};
 
 /** The number of columns that an external text takes after it is sanitized. */

@@ -1,6 +1,6 @@
 /**
- * Catches what libraries write to standard output or standard error, and the warnings of Node, while a screen owns the
- * terminal: written through, it would spoil the picture. The returned function lets everything through again.
+ * Catches Node's warnings, and what libraries write to standard output or standard error, while a screen owns the terminal. Such output would corrupt
+ * the screen. The returned function stops the catching.
  */
 export function catchStrayOutput(listener: (text: string) => void): () => void {
   const {stdout, stderr} = process;

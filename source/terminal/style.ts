@@ -6,18 +6,18 @@ export type Colours = 0 | 16 | 256;
  * instead of Ink's colour properties, which ignore NO_COLOR.
  */
 export type Style = {
-  /** For text that says that writes or data are in danger. */
+  /** The style for text that says that writes or data are in danger. */
   readonly danger: Paint;
-  /** For reduced redundancy, or a change in progress. */
+  /** The style for reduced redundancy, or a change in progress. */
   readonly warning: Paint;
-  /** For a healthy verdict, and nothing else. */
+  /** The style for a healthy verdict, and nothing else. */
   readonly ok: Paint;
-  /** For old or unimportant text. */
+  /** The style for old or unimportant text. */
   readonly dim: Paint;
-  /** For the primary, the selection and headings. */
+  /** The style for the primary, the selection and headings. */
   readonly bold: Paint;
   readonly underline: Paint;
-  /** For the selected row, and the label of a production cluster. */
+  /** The style for the selected row, and the label of a production cluster. */
   readonly inverse: Paint;
   readonly plain: Paint;
 };

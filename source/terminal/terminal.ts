@@ -13,16 +13,16 @@ import {createStyle, type Style} from './style.ts';
 /** The options and callbacks for taking over the terminal. */
 type TerminalOptions = {
   readonly environment: TerminalEnvironment;
-  /** False for `--no-color`. */
+  /** Whether colours may be used; false with `--no-color`. */
   readonly colour?: boolean;
   /** The colour theme; `auto` by default. */
   readonly theme?: Theme;
-  /** Whether the wheel and clicks are wanted. */
+  /** Whether the terminal should report the mouse wheel and clicks. */
   readonly mouse?: boolean;
   /** Opens the keyboard when standard input is not the terminal. It is called each time pgaf takes the terminal back from another program. */
   readonly openInput?: (() => ReadStream) | undefined;
   onKey(event: KeyEvent): void;
-  /** The terminal is gone: its window was closed, or the connection to it. Nothing can be shown any more. */
+  /** Called when the terminal's window or the connection to it was closed. Nothing can be shown any more. */
   onGone(): void;
   /** Receives text that was written to standard output or standard error while the screen was shown. */
   onStrayOutput?(text: string): void;
@@ -44,9 +44,9 @@ export type Terminal = {
    * terminal in that time.
    */
   lend<T>(use: (lent: LentTerminal) => Promise<T>): Promise<T>;
-  /** Ctrl-z: stops this program as a shell expects, and takes the terminal again when it is continued. */
+  /** Handles ctrl-z: stops this program as a shell expects, and takes the terminal back when the program is continued. */
   stop(): void;
-  /** Gives the terminal back for good. */
+  /** Restores the terminal and releases it permanently. */
   close(): void;
 };
 
@@ -101,7 +101,7 @@ export function openTerminal(options: TerminalOptions): Terminal | undefined {
   };
   const onResize = () => screen.resize(...stdout.getWindowSize());
   const onContinued = () => {
-    // Another program had the terminal and may have left it in any state.
+    // While pgaf was stopped, another program had the terminal, and may have left it in any state.
     if (stopKeys === undefined) return;
     giveBack();
     take();

@@ -46,12 +46,12 @@ export function truncateStart(text: string, columns: number, ellipsis = '…'): 
   return mark + clusters.slice(start).join('');
 }
 
-/** Fills with blanks on the right; a text that is wider stays as it is. */
+/** Pads a text with spaces on the right. A wider text stays unchanged. */
 export function padEnd(text: string, columns: number): string {
   return text + ' '.repeat(Math.max(0, columns - displayWidth(text)));
 }
 
-/** Fills with blanks on the left; a text that is wider stays as it is. */
+/** Pads a text with spaces on the left. A wider text stays unchanged. */
 export function padStart(text: string, columns: number): string {
   return ' '.repeat(Math.max(0, columns - displayWidth(text))) + text;
 }

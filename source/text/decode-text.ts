@@ -16,12 +16,12 @@ export function decodeText(bytes: Uint8Array): Decoded {
     if (index === -1) return {ok: true, text: withLineFeeds(text)};
     return {ok: false, ...placeAfter(text.slice(0, index)), cause: 'there is a NUL byte'};
   } catch {
-    // The decoder does not say where: find the first byte that it refuses.
+    // TextDecoder does not report where it failed, so search for the first invalid byte.
     return firstMistake(bytes, encoding);
   }
 }
 
-/** Lines can end with a carriage return alone, as on an old Mac, or all of them with a line separator of Unicode. */
+/** Converts lone carriage returns (old Mac) into line feeds. Unicode's line separators are converted only if there is no other line end. */
 function withLineFeeds(text: string): string {
   const lines = text.replaceAll(/\r(?!\n)/g, '\n');
   return lines.includes('\n') ? lines : lines.replaceAll(/[\u0085\u2028\u2029]/g, '\n');

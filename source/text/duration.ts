@@ -1,6 +1,6 @@
 /**
- * An age or a length of time in whole units: `4 s`, `119 s`, `14 min`, `3 h`, `2 d`. Everything that a person reads uses it, so that two texts
- * about the same moment show the same number.
+ * Formats an age or a length of time in whole units: `4 s`, `119 s`, `14 min`, `3 h`, `2 d`. All texts for the user are formatted with this function, so
+ * that two texts about the same moment show the same number.
  */
 export function duration(seconds: number): string {
   const length = Math.max(0, seconds);

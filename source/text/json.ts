@@ -1,7 +1,7 @@
 /** A JSON object that another program has printed. Nothing in it is trusted to have the expected type. */
 export type JsonObject = Record<string, unknown>;
 
-/** Returns undefined for a text that is incomplete or is not JSON, such as a warning between the lines of an answer. */
+/** Parses JSON. Returns undefined for a text that is incomplete or is not JSON, such as a warning between the lines of an answer. */
 export function parseJson(source: string): unknown {
   try {
     return JSON.parse(source);

@@ -22,7 +22,7 @@ export function singleQuoted(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
 
-/** A literal of SQL (PostgreSQL documentation, 4.1.2.1). */
+/** Quotes a text as an SQL string literal (PostgreSQL documentation, 4.1.2.1). */
 export function literal(text: string): string {
   const quoted = `'${text.replaceAll("'", "''")}'`;
   return text.includes('\\') ? `E${quoted.replaceAll('\\', '\\\\')}` : quoted;

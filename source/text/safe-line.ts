@@ -12,7 +12,7 @@ export function safeLine(text: string): string {
   return shown.includes('\t') ? expandTabs(shown) : shown;
 }
 
-/** What a server says, on one line: without blanks around it, and cut at a length that no normal message reaches. */
+/** Makes a server's message one safe line. It is trimmed, and cut at a length that no normal message reaches. */
 export function safeMessage(text: string): string {
   return safeLine(text.slice(0, longestMessage)).trim();
 }

@@ -1,6 +1,6 @@
 const units = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] as const;
 
-/** Bytes in words, in PostgreSQL's units (1 kB is 1024 bytes): `0 B`, `1.5 MB`, `316 MB`. Small amounts are never rounded to 0. */
+/** Formats bytes in PostgreSQL's units (1 kB is 1024 bytes): `0 B`, `1.5 MB`, `316 MB`. Small amounts are never rounded to 0. */
 export function size(bytes: number): string {
   const sign = bytes < 0 ? '-' : '';
   let value = Math.abs(bytes);

@@ -1,7 +1,7 @@
 /** The most names that a sentence lists. A longer list is shortened and ends with a count. */
 const mostNames = 8;
 
-/** Names for a sentence, as `vm1, vm2`; of many the first ones and how many more there are. */
+/** Lists names for a sentence: `vm1, vm2`. A long list shows only the first names, and a count of the others. */
 export function fewNames(names: readonly string[]): string {
   if (names.length <= mostNames) return names.join(', ');
   const shown = names.slice(0, mostNames - 2);
@@ -13,7 +13,7 @@ export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** A name from outside as a part of a sentence: one plain word as it is, everything else in quotes, so that it cannot be read as a sentence. */
+/** Formats an untrusted name for a sentence. Anything but one plain word is quoted, so that it cannot be read as part of the sentence. */
 export function quotedName(name: string): string {
   return /^[\w.-]+$/.test(name) ? name : JSON.stringify(name);
 }

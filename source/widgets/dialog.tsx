@@ -32,7 +32,7 @@ type DialogProps = {
   children: ReactNode;
 };
 
-/** A box in front of the screen, a little above its middle. */
+/** A dialog box that is drawn over the screen, a little above its middle. */
 export function Dialog({title, keys, columns, rows, tone, children}: DialogProps): ReactNode {
   const appearance = useAppearance();
   const window = {columns: useColumns(), rows: useRows()};

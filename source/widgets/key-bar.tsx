@@ -4,7 +4,7 @@ import {textWidth} from '../terminal/span.ts';
 import {useColumns} from './area.tsx';
 import {Phrase} from './label.tsx';
 
-/** A key and what it does here. */
+/** A hint that shows a key, and what the key does on the current screen. */
 export type KeyHint = {
   readonly key: string;
   readonly label: string;

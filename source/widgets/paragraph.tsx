@@ -7,7 +7,7 @@ import {Line} from './label.tsx';
 
 type TextProps = {tone?: Tones; left?: number; right?: number};
 
-/** A text in as many rows as it needs. After `limit` rows the last one is cut. */
+/** Wraps a text into as many rows as it needs. The text is cut after `limit` rows. */
 export function Paragraph({limit, children, ...look}: TextProps & {limit?: number; children: string}): ReactNode {
   const columns = useColumns() - (look.left ?? 0) - (look.right ?? 0);
   return <Lines lines={paragraph(children, columns, limit)} {...look} />;

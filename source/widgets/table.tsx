@@ -11,7 +11,7 @@ export type KeyAtRow = (row: number) => string | undefined;
 
 type TableProps<Row> = {
   columns: readonly Column<Row>[];
-  /** Only the visible rows; see `rowsAround`. */
+  /** The rows that are visible, as `rowsAround` picks them. */
   rows: readonly Row[];
   keyOf(row: Row): string;
   selected?: string | undefined;

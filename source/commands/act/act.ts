@@ -116,7 +116,7 @@ export async function act(
   }
 }
 
-/** Waits until every source has answered or failed once, or until the person interrupts. */
+/** Waits until every source of cluster data has answered or failed once, or until the user interrupts. */
 async function firstLook(collector: Collector, io: CommandIo): Promise<void> {
   const {promise: interrupted, resolve} = Promise.withResolvers<void>();
   const abort = () => resolve();

@@ -40,7 +40,7 @@ export function planLines(
   ];
 }
 
-/** A wait that takes longer than this gets its own progress line. */
+/** If an action waits for longer than this, a progress line says what it waits for. */
 const patienceMs = 3000;
 
 /**

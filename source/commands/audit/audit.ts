@@ -44,7 +44,7 @@ export async function audit(
     }
     const more = lines.value.flatMap(text => parseAuditLine(text) ?? []);
     tellOfBroken(lines.value.length - more.length);
-    // Each line is printed at once, also one that only begins a run.
+    // Print each audit line at once, even if it only records the start of a run.
     print(more.map(line => ({line, ended: line.event !== 'begin'})));
   }
   return 0;

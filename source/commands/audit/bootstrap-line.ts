@@ -2,7 +2,7 @@ import {type AuditLine, type AuditPlace, checkRecord, whoAndWhere} from '../../a
 import type {BootstrapRecord} from '../../bootstrap/apply/bootstrap-record.ts';
 import {argvOf} from '../../bootstrap/plan/step-argv.ts';
 
-/** A bootstrap as a line of the audit log: its steps, their hosts and their results. */
+/** Builds the audit log line for a bootstrap, with its steps, their hosts and their results. */
 export function bootstrapLine(
   {options, forced, checks, steps, startedAt, ended}: BootstrapRecord,
   id: string,

@@ -20,7 +20,7 @@ import type {Ask} from '../../ssh/ask.ts';
 import {collect} from '../../watch/collect.ts';
 import type {Collector} from '../../watch/collector.ts';
 
-/** What the commands and the schedule need to take or try a backup. */
+/** The dependencies that the backup commands and the backup schedule need to take or test a backup. */
 export type BackupWork = {
   cluster: ClusterConfiguration;
   collector: Collector;
@@ -34,7 +34,7 @@ export type BackupWork = {
 /** How long a backup waits for the hosts. That is longer than `pgaf status` waits, because the best standby may answer slowly. */
 const firstLookMs = 60_000;
 
-/** Connects to the hosts for the time of one piece of work. A transfer on the connections of a watch would delay its readings. */
+/** Opens separate connections to the hosts for one task. A transfer over the watchers' connections would delay their readings. */
 export async function whileConnected<T>(
   cluster: ClusterConfiguration,
   {ask, signal}: {ask: Ask; signal: AbortSignal},
@@ -117,12 +117,12 @@ export async function storeBackup(
     return finished.ok ? good({backup: {name, folder: finished.value, description}, verification}) : finished;
   } finally {
     unsubscribe();
-    // A finished backup has another name by now. A folder of this process would never count as a leftover while `pgaf serve` runs.
+    // Delete the partial folder now: it does not count as a leftover while this process runs. A finished backup was already renamed.
     await partial.discard();
   }
 }
 
-/** Tries a backup on the host of a standby. The host of the primary is used only if the cluster has no other node. */
+/** Tests a backup on the host of a standby. The host of the primary is used only if the cluster has no other node. */
 export async function runTrial(work: BackupWork, backup: StoredBackup): Promise<Outcome<Trial>> {
   const source = sourceOf(work);
   if (!source.ok) return source;
@@ -142,7 +142,7 @@ export async function runTrial(work: BackupWork, backup: StoredBackup): Promise<
   }
 }
 
-/** Writes the result of a trial beside the backup. */
+/** Writes the result of a backup's trial (a test restore) beside the backup. */
 export function recordTrial({folder}: StoredBackup, trial: Trial): Outcome<Trial> {
   const reason = replaceFile(join(folder, trialFile), `${JSON.stringify(trial, null, 2)}\n`);
   if (reason === undefined) return good(trial);

@@ -43,7 +43,7 @@ export async function backup(
   });
 }
 
-/** `pgaf backup try [BACKUP]`: starts PostgreSQL on a copy of a backup, asks it, and records the result beside the backup. */
+/** `pgaf backup try [BACKUP]`: starts PostgreSQL on a copy of a backup, queries the server, and records the result beside the backup. */
 export async function tryCommand(
   cluster: ClusterConfiguration,
   options: {word: string | undefined; rate: string | undefined; json: boolean},
@@ -63,7 +63,7 @@ export async function tryCommand(
   });
 }
 
-/** Connects to the hosts, and runs work that gives an exit status. A problem gives `problemStatus`, unless no host can be reached. */
+/** Connects to the hosts, calls `run`, and returns its exit status. After a problem the status is `problemStatus`, or 69 if no host answered. */
 async function onHosts(
   cluster: ClusterConfiguration,
   givenRate: string | undefined,

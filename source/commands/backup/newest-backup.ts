@@ -23,7 +23,7 @@ export async function newestKnown(
   return newest && {at: takenAt(newest), place: newest.folder, local: localBackups(own)};
 }
 
-/** `backups` has the newest first. */
+/** Summarizes the backups on this machine. `backups` must be sorted with the newest first. */
 function localBackups(backups: readonly StoredBackup[]): LocalBackups {
   const checked = backups.find(isChecked);
   const [tried] = backups.flatMap(backup => {

@@ -14,10 +14,10 @@ import {outcomeLines, trialLine} from './backup-text.ts';
 import {type BackupWork, recordTrial, runTrial, storeBackup, whileConnected} from './backup-work.ts';
 import {folderOf} from './newest-backup.ts';
 
-/** The longest delay that a timer of Node takes. */
+/** The longest delay that Node's timers accept. */
 const longestDelayMs = 2 ** 31 - 1;
 
-/** Takes, tries and deletes the backups of a cluster as its configuration says. `close` interrupts the work, and resolves when nothing is left of it. */
+/** Takes, tests and deletes the backups of a cluster on its configured schedule. `close` interrupts the work, and resolves when it has ended. */
 export function scheduleBackups({
   configuration: cluster,
   alarm,

@@ -32,7 +32,7 @@ export async function apply(
   const end = await carryOut(work, found, what, {say, agrees, warn, signal: io.signal});
   if (end.kind !== 'done') return complain(end.problem, end.kind === 'refused' ? refused : failed, io);
   await sayConnection(work, io);
-  // With --rolling, the containers are recreated next.
+  // With --rolling, do not list outdated containers as still to do, because they are recreated next.
   const left = laterSentences(choices.rolling ? {...end.left, renewals: [], drift: []} : end.left);
   if (left.length > 0) io.stderr(`\nStill to do:\n${left.map(sentence => `  -  ${sentence}\n`).join('')}`);
   return done;

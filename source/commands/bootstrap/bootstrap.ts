@@ -64,7 +64,7 @@ export async function bootstrap(
   {stderr, ...others}: CommandIo,
   record: BootstrapRecords,
 ): Promise<number> {
-  // Every line may contain text from the hosts or the monitor.
+  // Sanitize all output, because every line may contain text from the hosts or the monitor.
   const plain = (write: (text: string) => void) => (text: string) => write(text.split('\n').map(safeLine).join('\n'));
   const io: CommandIo = {...others, stderr: plain(stderr)};
   // With --plan, the plan goes to standard output, so that it can be piped.

@@ -24,12 +24,12 @@ export type CommandEntry = {
   /** The words after `pgaf`. Capitals are placeholders; brackets enclose optional parts. */
   usage: string;
   help: string;
-  /** The options of this command, beside those that every command takes. */
+  /** The options of this command, in addition to those that every command accepts. */
   options: Options;
   /** One to three example command lines. */
   examples: readonly Example[];
   exits: readonly ExitMeaning[];
-  /** Set for commands that run an action. */
+  /** The action that the command runs; absent for other commands. */
   action?: ActionKind;
 };
 

@@ -12,7 +12,7 @@ export function problemStatus({kind}: Problem): number {
   return kind === 'configuration' ? configurationStatus : failedStatus;
 }
 
-/** Refused by a check; nothing was changed. */
+/** The exit status when a check has refused the command, and nothing was changed. */
 export const refusedStatus = 4;
 export const usageStatus = 64;
 export const unreachableStatus = 69;

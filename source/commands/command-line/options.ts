@@ -16,10 +16,10 @@ export type CommandOption = {
 /** A test for the allowed values of a number, and their description for the error message. */
 type Range = readonly [holds: (value: number) => boolean, words: string];
 
-/** The same for a text. */
+/** A test for the allowed values of a text option, and their description for the error message. */
 type Form = readonly [holds: (value: string) => boolean, words: string];
 
-/** Options by their names in camel case. */
+/** Command-line options, keyed by their names in camel case. */
 export type Options = Readonly<Record<string, CommandOption>>;
 
 export const toggle = (help: string) => ({type: 'boolean' as const, default: false, help});
@@ -103,7 +103,7 @@ export const bootstrapOptions = {
   ...{yes, force, json},
 };
 
-/** The highest `--speed`, in simulated seconds a second. More would only keep the machine busy. */
+/** The highest `--speed`, in simulated seconds per real second. A higher speed would only keep the machine busy. */
 export const mostSpeed = 100;
 
 /** The options that configure the simulated cluster. */
@@ -146,7 +146,7 @@ export function wrongUsage(message: string, remedy = 'pgaf --help lists the comm
   return bad('configuration', message, {remedy});
 }
 
-/** An option as it is typed: `--log-file`. An option that is on by default is typed to turn it off. */
+/** The name of an option as the user types it: `--log-file`. An option that is on by default gets the form that turns it off. */
 export function typedAs([key, option]: readonly [string, CommandOption]): string {
   return `--${option.default === true ? 'no-' : ''}${key.replaceAll(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)}`;
 }

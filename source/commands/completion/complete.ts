@@ -10,14 +10,14 @@ type CompletionWord = {word: string; help: string};
 /** The names that can replace the placeholders in a command's usage. */
 type Names = {
   clusters: readonly string[];
-  /** Containers and hosts of nodes. */
+  /** The names of the nodes' containers and hosts. */
   nodes: readonly string[];
   monitors: readonly string[];
   hosts: readonly string[];
   scenarios: readonly string[];
 };
 
-/** The completions of the last word, which may be empty. The words are those after `pgaf`, and the list has every command and action. */
+/** The completions of the last word, which may be empty. `words` are the words after `pgaf`, and `list` has every command and action. */
 export function complete(words: readonly string[], list: readonly CommandEntry[], names: Names): Completion {
   const last = words.at(-1) ?? '';
   const {plain, open} = withoutOptions(words.slice(0, -1), list);
@@ -108,7 +108,7 @@ function standingFor(placeholder: string, names: Names, last: string): Completio
   );
 }
 
-/** The options of some commands, and those that every command takes. */
+/** The options of the given commands, plus those that every command accepts. */
 function optionsOf(entries: readonly CommandEntry[]): readonly (readonly [string, CommandOption])[] {
   return [...entries.map(({options}) => options), commonOptions].flatMap((options: Options) => Object.entries(options));
 }
@@ -120,7 +120,7 @@ function beginning(typed: string, words: readonly CompletionWord[]): readonly Co
   return [...found.values()];
 }
 
-/** The words and placeholders of a usage that may not be left out. */
+/** The mandatory words and placeholders of a command's usage. */
 export function partsOf(usage: string): readonly string[] {
   return usage
     .replaceAll(/\[[^\]]*\]/g, '')

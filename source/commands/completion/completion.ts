@@ -5,14 +5,14 @@ import {commandList, commandOfTeam} from '../command-line/command-list.ts';
 import {complete} from './complete.ts';
 import {completionScripts} from './completion-scripts.ts';
 
-/** `pgaf completion bash|zsh|fish`: the script that a shell reads; undefined for another word. */
+/** `pgaf completion bash|zsh|fish`: returns the completion script for a shell; undefined for an unknown shell. */
 export function completionScript(shell: string): string | undefined {
   return Object.entries(completionScripts).find(([name]) => name === shell)?.[1];
 }
 
 /**
- * What the scripts ask for, as the words after `pgaf` of which the last is being typed: a line for each that it could become, with what it is
- * for after a tab; `:files` when it is the name of a file.
+ * Answers the completion scripts. `words` are the words after `pgaf`; the last one is being typed. Returns a line for each completion, with its
+ * description after a tab, or `:files` if the shell should complete a file name.
  */
 export async function completionLines(words: readonly string[]): Promise<readonly string[]> {
   const joined = withoutLoneEquals(words);
@@ -28,7 +28,7 @@ export async function completionLines(words: readonly string[]): Promise<readonl
     .map(({word, help}) => (help === '' ? word : `${word}\t${safeMessage(help)}`));
 }
 
-/** bash makes three words of `--to=NODE`. */
+/** Removes each `=` that is a word of its own, because bash splits `--to=NODE` into three words. */
 function withoutLoneEquals(words: readonly string[]): readonly string[] {
   return words.flatMap((word, index) => (word === '=' ? (index === words.length - 1 ? [''] : []) : [word]));
 }

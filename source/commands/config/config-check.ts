@@ -60,7 +60,7 @@ export async function checkCluster(
   return trials;
 }
 
-/** 0: all is well; 1: something failed; 69: no host could be reached. */
+/** The exit status of `config check`: 0 if everything works, 1 if a test failed, 69 if no host could be reached. */
 export function checkStatus(trials: readonly ConnectionTrial[]): number {
   if (trials.every(trial => trial.result === 'ok')) return 0;
   return trials.some(trial => trial.result === 'ok') ? 1 : unreachableStatus;

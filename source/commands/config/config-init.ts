@@ -22,10 +22,10 @@ import {type Answers, keepAnswers, readAnswers, writeAnswers} from './kept-answe
 import {keptConnections} from './kept-connections.ts';
 import {DialogEnded, type Questions, questions} from './questions.ts';
 
-/** What `config init` needs: where files are, and how hosts are found and tried. */
+/** The dependencies of `config init`: the locations of files, and the functions that find and test hosts. */
 export type InitEnvironment = HostDiscovery & {
   load: LoadOptions;
-  /** undefined: nobody is there to answer (standard input is not a terminal). */
+  /** The dialog with the user; undefined when standard input is not a terminal. */
   dialog: LineDialog | undefined;
 };
 
@@ -99,7 +99,7 @@ async function keep(file: string, answers: Answers): Promise<string> {
   return `interrupted; no configuration was written${isKept ? '. The next `pgaf config init` proposes your answers again' : ''}`;
 }
 
-/** The configuration file that was written. `isNew`: its cluster does not exist yet. */
+/** The configuration file that was written. `isNew` means that its cluster does not exist yet. */
 type Written = {file: string; isNew: boolean};
 
 async function dialogue(plain: Questions, answers: Answers, environment: InitEnvironment): Promise<Outcome<Written>> {

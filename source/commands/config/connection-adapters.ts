@@ -39,7 +39,7 @@ export type ConnectionAdapters = {
   monitor(connection: HostConnection, host: HostConfiguration, formation: string): Promise<Outcome<FoundMonitor>>;
 };
 
-/** `way` describes how the monitor was reached, if not through its port on the host. */
+/** A reading of the monitor, and its port. `way` describes how the monitor was reached, if not through its port on the host. */
 type FoundMonitor = {reading: MonitorReading; port: number | undefined; way?: string | undefined};
 
 const firstSampleMs = 15_000;

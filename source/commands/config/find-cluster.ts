@@ -23,7 +23,7 @@ export function registeredNodes(hosts: readonly FoundHost[]): readonly MonitorNo
   return monitorsOf(hosts).find(({container}) => container.registered.length > 0)?.container.registered ?? [];
 }
 
-/** The nodes that the monitor knows and none of these hosts has; undefined if no monitor has answered. */
+/** The nodes that are registered on the monitor, but were found on none of these hosts; undefined if no monitor has answered. */
 export function missingNodes(hosts: readonly FoundHost[]): readonly MonitorNode[] | undefined {
   const rows = registeredNodes(hosts);
   return rows.length === 0

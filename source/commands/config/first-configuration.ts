@@ -2,7 +2,7 @@ import {type ConfigurationPlaces, lacksConfiguration} from '../../config/find-co
 import {isYes} from '../io/ask-on-terminal.ts';
 import type {LineDialog} from '../io/dialog.ts';
 
-/** `written`: a configuration was created. `none`: nothing changed. A number: the exit status of a `config init` that wrote no file. */
+/** The result of offering `config init`: `written` if it created a file, `none` if nothing changed, or its exit status if it wrote no file. */
 type FirstConfiguration = 'written' | 'none' | number;
 
 /** Asks a person who has no configuration yet whether to start `pgaf config init`. */

@@ -16,9 +16,9 @@ export type FoundContainer = {
   identity: NodeIdentity | undefined;
   /** The address at which other containers reach this container. */
   address: string | undefined;
-  /** Where a data node finds its monitor. */
+  /** The address at which a data node reaches its monitor. */
   monitorAddress: string | undefined;
-  /** The data nodes that a monitor knows. */
+  /** The data nodes that are registered on this container, if it is a monitor. */
   registered: readonly MonitorNode[];
 };
 
@@ -40,11 +40,11 @@ export type FoundHost = {
   names: readonly string[];
   /** Set for a host without pg_auto_failover containers: its IP addresses, and what its configured address resolves to on the host. */
   network?: {addresses: readonly string[]; resolved: readonly string[]};
-  /** The data nodes that the person has chosen. */
+  /** The containers that the user has chosen as data nodes. */
   nodes: readonly ChosenContainer[];
 };
 
-/** Whether containers of the cluster may be there that pgaf has not recognised. */
+/** Whether a host may have containers of the cluster that pgaf has not recognised. */
 export function mayHaveMore({containers, names}: FoundHost): boolean {
   return containers === undefined || (containers.length === 0 && names.length > 0);
 }

@@ -11,14 +11,14 @@ import {proposeHost} from './propose-host.ts';
 import type {Questions} from './questions.ts';
 import {reachHost} from './reach-host.ts';
 
-/** How hosts are found, resolved and reached. */
+/** The functions with which `config init` finds, resolves and connects to hosts. */
 export type HostDiscovery = NameResolution & {
   /** The host aliases in ssh_config. */
   aliases: readonly string[];
   adapters: ConnectionAdapters;
 };
 
-/** Asks for the hosts of a cluster, until its monitor and all data nodes that the monitor knows are found, or the person has no more. */
+/** Asks for the hosts of a cluster, until its monitor and all registered data nodes are found, or the user has no more hosts. */
 export async function askForHosts(ask: Questions, cluster: string, environment: HostDiscovery): Promise<FoundHost[]> {
   ask.say(`\nNow the hosts (VMs) of the cluster. ${offered(environment.aliases)}\n`);
   const found: FoundHost[] = [];

@@ -42,7 +42,7 @@ export async function askForNodes(
   return chosen.length > 0 ? chosen : askForNode(ask, host, '  Container of the data node', usualPort);
 }
 
-/** Asks for the data nodes of hosts that could not be looked at, and of those with containers that pgaf has not recognised. */
+/** Asks for the data nodes of hosts that could not be inspected, and of hosts with containers that pgaf has not recognised. */
 export async function askForUnseenNodes(ask: Questions, hosts: readonly FoundHost[]): Promise<readonly FoundHost[]> {
   const complete: FoundHost[] = [];
   for (const host of hosts) {

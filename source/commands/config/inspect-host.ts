@@ -19,7 +19,7 @@ type Place = {
   adapters: ConnectionAdapters;
 };
 
-/** Finds out how docker is called on a host, and which containers of pg_auto_failover it has. */
+/** Finds the command that runs Docker on a host, and the host's pg_auto_failover containers. */
 export async function inspectHost(
   ask: Questions,
   connection: HostConnection,

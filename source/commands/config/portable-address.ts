@@ -4,7 +4,7 @@ import type {GivenHost} from '../../config/ssh-config/resolve-host.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
 import type {HostAccess} from './found-host.ts';
 
-/** How names become addresses on this machine. */
+/** The functions that resolve host names on this machine. */
 export type NameResolution = {
   /** Resolves the SSH settings of a host with ssh_config. */
   resolve(name: string, given: GivenHost): Promise<Outcome<HostSettings>>;
@@ -43,7 +43,7 @@ export function isLocalName(address: string): boolean {
   return isIP(address) === 0 && !address.includes(':') && !hasDomain(address);
 }
 
-/** The last part of a domain begins with a letter: `ubuntu24.04-1` has none. */
+/** Whether a host name has a domain. The last part of a domain begins with a letter, so `ubuntu24.04-1` has none. */
 export function hasDomain(name: string): boolean {
   return /\.[a-z][\w-]*\.?$/i.test(name);
 }

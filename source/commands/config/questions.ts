@@ -1,9 +1,9 @@
 import type {LineDialog} from '../io/dialog.ts';
 
-/** The person ended the dialog (ctrl-C, ctrl-D, hang-up): nothing more is asked. */
+/** Thrown when the user ends the dialog with ctrl-C, ctrl-D or a hang-up. No further question is asked. */
 export class DialogEnded extends Error {}
 
-/** Questions with a default each, asked again until the answer can be used. Every method throws DialogEnded when the person leaves. */
+/** Asks questions that have a default, and repeats each until its answer is valid. Every method throws DialogEnded when the user leaves. */
 export type Questions = {
   say(text: string): void;
   /** Asks for a text; Enter takes the default. `wrong` returns the error message for an invalid answer. */

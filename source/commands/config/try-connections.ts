@@ -26,7 +26,7 @@ export async function tryConnections(
   const perHost = await Promise.all(cluster.hosts.map(host => tryHost(host, cluster, adapters, tried, facts)));
   const names = cluster.hosts.map(host => host.name);
   const inOrder = found.toSorted((one, other) => names.indexOf(one.host) - names.indexOf(other.host));
-  // A new cluster has no nodes yet.
+  // Do not compare node identities if the monitor has no nodes, as in a new cluster.
   const identities = reading === undefined || reading.nodes.length === 0 ? [] : identityTrials(inOrder, reading);
   for (const trial of identities) tried(trial);
   return [...perHost.flat(), ...identities];
@@ -35,7 +35,7 @@ export async function tryConnections(
 /** Collects the identities of the containers and the monitor's list of nodes, which are compared after all hosts have answered. */
 type Facts = {identity(found: FoundIdentity): void; monitor(reading: MonitorReading): void};
 
-/** Waits until a connection is up, or the first attempt has failed. A person's time to answer a question does not count. */
+/** Waits until a connection is up, or the first attempt has failed. The time that the user takes to answer a prompt does not count. */
 export function firstLink(connection: HostConnection): Promise<Outcome<HostLink>> {
   const {promise, resolve} = Promise.withResolvers<Outcome<HostLink>>();
   const look = () => {
@@ -48,7 +48,7 @@ export function firstLink(connection: HostConnection): Promise<Outcome<HostLink>
   return promise.finally(unsubscribe);
 }
 
-/** `ubuntu@10.0.0.11:22 through admin@bastion`: who connects to where. */
+/** Describes the destination of an SSH connection: `ubuntu@10.0.0.11:22 through admin@bastion`. */
 export function destinationText({user, address, port, jump}: HostSettings): string {
   const place = (settings: {user: string; address: string; port: number}) =>
     `${settings.user}@${settings.address.includes(':') ? `[${settings.address}]` : settings.address}${settings.port === 22 ? '' : `:${settings.port}`}`;

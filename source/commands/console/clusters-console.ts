@@ -56,7 +56,7 @@ class ClustersSession {
   /** The cluster whose console is on the screen. */
   #shown: string | undefined;
   #isListed: boolean = false;
-  /** An SSH prompt was dismissed while the list of clusters was hidden. */
+  /** Set when an SSH prompt was dismissed because the list of clusters was hidden. */
   #hasQuestions: boolean = false;
   #lines: () => readonly string[] = () => [];
   #go: (destination: Destination) => void = () => undefined;
@@ -107,7 +107,7 @@ class ClustersSession {
     await Promise.all([this.#watch.close(), ...[...this.#open.values()].map(opened => opened.close())]);
   }
 
-  /** Shows the list until a person leaves it. */
+  /** Shows the list of clusters until the user leaves it. */
   async #list(): Promise<Destination> {
     const {terminal, hear} = this.#shared;
     const see = () => this.#overview.see(this.#watch.clusters());
@@ -132,7 +132,7 @@ class ClustersSession {
     return next;
   }
 
-  /** Shows the console of a cluster until a person leaves it. */
+  /** Shows the console of a cluster until the user leaves it. */
   async #visit(name: string): Promise<Destination> {
     const opened = this.#open.get(name) ?? (await this.#start(name));
     if (opened === undefined) return {to: 'overview'};

@@ -32,7 +32,7 @@ export type ConsoleOptions = {
   logFile: string | undefined;
   /** The user's console settings from the configuration file. */
   settings?: ConsoleSettings;
-  /** The actions that can be started; pgaf's own when not given. */
+  /** The actions that can be started. The default is pgaf's built-in actions. */
   kinds?: readonly ActionKind[];
   /** Returns the time of the simulated cluster; absent for a real cluster. */
   time?: () => ClusterTime | undefined;
@@ -49,7 +49,7 @@ export type ConsoleOptions = {
   audit?: ReadAudit;
   /** Key handlers in addition to the console's own. */
   handlers?: ConsoleEnvironment['handlers'];
-  /** Commands of the prompt beside the console's own. */
+  /** Prompt commands in addition to the console's own. */
   commands?: readonly PromptCommand[];
   /** Switches to the other clusters of the configuration; absent when there is only one cluster. */
   clusters?: OtherClusters;
@@ -57,7 +57,7 @@ export type ConsoleOptions = {
   opened?(running: RunningConsole): void;
   /** Opens the keyboard when standard input is not the terminal. */
   openInput?: () => ReadStream;
-  /** Shows these logs, and no cluster. */
+  /** Saved logs that the console shows in place of a cluster. */
   savedLogs?: SavedLogs;
   /** Replays a recording instead of connecting to hosts. The user then cannot change anything or open a program. */
   replay?: {now(): number; open: typeof collect};
@@ -67,7 +67,7 @@ export type ConsoleOptions = {
   ended?: Promise<unknown>;
 };
 
-/** `pgaf`: opens the console and resolves with the exit status when the person has left it. */
+/** `pgaf`: opens the console, and resolves with the exit status when the user quits. */
 export async function consoleCommand(cluster: ClusterConfiguration, options: ConsoleOptions): Promise<number> {
   const shared = openSharedTerminal(options);
   if (shared === undefined) return usageStatus;
@@ -87,7 +87,7 @@ export type OpenedConsole = {
   running: RunningConsole;
   /** Shows the console and sends the keys to it. Returns a function that hides the console. */
   show(): () => void;
-  /** Does not wait long for a host that does not answer. */
+  /** Closes the console. It waits only briefly for a host that does not answer. */
   close(): Promise<void>;
 };
 
@@ -111,7 +111,7 @@ export async function openConsole(
     ...(options.settings === undefined ? {} : {keys: options.settings.keys}),
     suspend: () => terminal.stop(),
     copy: text => terminal.screen.copy(text),
-    // Nobody needs a backup of a simulated cluster.
+    // Look for local backups only for a real cluster, because a simulated one needs none.
     ...(options.time === undefined
       ? {lastBackup: async () => (await import('../backup/newest-backup.ts')).newestKnown(cluster)}
       : {time: options.time}),
@@ -169,7 +169,7 @@ export async function openConsole(
     recorder?.end();
     kept?.end();
   };
-  // A signal or a crash ends the process without closing the console.
+  // Also save at exit, because a signal or a crash ends the process without closing the console.
   process.on('exit', saveWhatIsPending);
   // Yield to the event loop, so that the first connection opens and its host answers while React and Ink load.
   await setImmediate();

@@ -15,8 +15,8 @@ import {kindsWithKeys} from './cluster-kinds.ts';
 import {type ConsoleOptions, consoleCommand} from './console.ts';
 
 /**
- * `pgaf` without a command: the console of the cluster that the command line means, or the list of all when the file has several and none is named.
- * A problem is one of the configuration.
+ * `pgaf` without a command: opens the console of the selected cluster, or the list of clusters if the file has several and none is named. A returned
+ * problem is a configuration error.
  */
 export async function consoleOfFile(flags: Flags): Promise<Outcome<number>> {
   const opened = await openClusters(flags);
@@ -39,7 +39,7 @@ export async function consoleOfFile(flags: Flags): Promise<Outcome<number>> {
   return options.ok ? good(await consoleCommand(named.value, options.value)) : options;
 }
 
-/** Every cluster of the configuration, with what the command line says of all. */
+/** Loads every cluster of the configuration, and applies the command-line flags to each. */
 export async function openClusters(flags: Flags): Promise<Outcome<OpenedConfiguration>> {
   const opened = await openConfiguration(ownPlaces(flags.config));
   if (!opened.ok) return opened;
@@ -56,7 +56,7 @@ function withFlags({configuration, withHosts}: OpenedCluster, flags: Flags): Ope
   };
 }
 
-/** What the console of a cluster is opened with; a problem when its actions or the chosen keys clash. */
+/** Returns the options for opening the console of a cluster. Fails when its actions or the custom keys clash. */
 function optionsOf(
   cluster: ClusterConfiguration,
   {readOnly, color, logFile, config, formation}: Flags,

@@ -22,7 +22,7 @@ export function demoCommands({ask, configuration, access}: DemoCluster): readonl
   ];
 }
 
-/** The commands at the prompt of a drill: those of a demo, without the ones that would give the answer away or do the work. */
+/** The prompt commands of a drill: those of a demo, except the ones that would reveal the fault or fix it for the user. */
 export function drillCommands(
   {ask, configuration, access}: DemoCluster,
   codesShown: () => readonly string[],

@@ -12,7 +12,7 @@ import {findScenario} from './find-scenario.ts';
 /** The command-line options for the simulated cluster. */
 export type DemoOptions = Flags<'drill'> & {nodes: number; scenario?: string | undefined};
 
-/** `pgaf demo`: opens the console on the embedded cluster; resolves with the exit status when the person has left it. `program` is the file that runs. */
+/** `pgaf demo`: opens the console on a simulated cluster, and resolves with the exit status. `program` is the file that runs as `pgaf`. */
 export async function demo(options: DemoOptions, program: URL): Promise<Outcome<number>> {
   const scenario = await findScenario(options.scenario ?? 'healthy');
   if (!scenario.ok) return scenario;
@@ -39,7 +39,7 @@ export async function demo(options: DemoOptions, program: URL): Promise<Outcome<
   }
 }
 
-/** The line at the bottom of the first screen. */
+/** The hint at the bottom of the first screen of a demo. */
 function firstWords({step}: DemoOptions, {story, begin}: Scenario, {command}: DemoAccess): string {
   if (story !== undefined) return `${story}   (:config: a second terminal)`;
   if (step) return 'time stands still: type :step for one second, :pause to let it run';

@@ -76,7 +76,7 @@ export async function drill(name: string, options: DemoOptions, program: URL): P
   }
 }
 
-/** Calls back once, when the person has left the page that is open now. */
+/** Calls back once, when the user closes the page that is open now. */
 function whenClosed(store: ConsoleStore, callback: () => void): void {
   const unsubscribe = store.subscribe(({screens}) => {
     if (screens.some(({name}) => name === 'page')) return;

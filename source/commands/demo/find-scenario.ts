@@ -4,7 +4,7 @@ import {readTextFile} from '../../config/read-text-file.ts';
 import {parseScenarioFile, type Scenario, scenarioNamed, scenarios} from '../../simulator/simulator.ts';
 import {aligned} from '../../text/words.ts';
 
-/** A scenario by its name, or from a YAML file that a team has written: a file has a dot or a slash in its name. */
+/** Finds a built-in scenario by its name, or loads one from a YAML file. A name with a dot or a slash counts as a file. */
 export async function findScenario(name: string): Promise<Outcome<Scenario>> {
   if (/[./]/.test(name)) return readScenario(name);
   const known = scenarioNamed(name);

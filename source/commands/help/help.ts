@@ -63,7 +63,7 @@ const exitSummary: readonly Row[] = [
   ['all', '64 wrong usage, 69 nothing reachable, 78 configuration, 70 the simulated cluster failed (demo, drill)'],
 ];
 
-/** The exit statuses of every command, in one row for commands that have the same. The last row has those that most commands share. */
+/** The exit statuses of every command. Commands with the same statuses share a row. The last row has the statuses that most commands share. */
 export function exitRows(): readonly {commands: readonly string[]; exits: string}[] {
   const rows = [...Map.groupBy(commandList, ({exits}) => exits)].map(([exits, entries]) => ({
     commands: [...new Set(entries.map(entry => (entry.action === undefined ? commandName(entry) : 'actions')))],

@@ -7,7 +7,7 @@ export type CommandIo = {
   /** The width of the terminal; undefined when standard output is not a terminal. */
   columns?: number | undefined;
   ask: Ask;
-  /** Aborted by ctrl-C, SIGTERM and SIGHUP, and when nobody reads the output any more. */
+  /** A signal that aborts on ctrl-C, SIGTERM and SIGHUP, and when the reader of the output has gone. */
   signal: AbortSignal;
   /** Resolves after this many milliseconds, or at once when the signal is aborted. */
   sleep(ms: number): Promise<void>;

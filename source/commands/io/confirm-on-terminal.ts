@@ -2,7 +2,7 @@ import {safeLine} from '../../text/safe-line.ts';
 import {isYes} from './ask-on-terminal.ts';
 import {type LineDialog, openControllingTerminal} from './dialog.ts';
 
-/** `nobody`: there is no terminal on which a person could answer. */
+/** The answer to a confirmation. `nobody` means that there is no terminal on which the user could answer. */
 type Confirmation = 'yes' | 'no' | 'nobody';
 
 /** Keys that arrive within this time are discarded, because the user cannot have meant them as an answer. */

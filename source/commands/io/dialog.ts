@@ -18,7 +18,7 @@ export type LineDialog = {
   inTurn<T>(conversation: () => Promise<T>): Promise<T>;
   /** Whether the user ended the dialog with ctrl-C. */
   interrupted(): boolean;
-  /** Resolves when the person does not answer any more. */
+  /** Resolves when the user has ended the dialog. */
   ended: Promise<void>;
   close(): void;
 };
@@ -27,7 +27,7 @@ export type LineDialog = {
 const markPastes = '\u001b[?2004h';
 const doNotMarkPastes = '\u001b[?2004l';
 
-/** A dialog over any two streams. `terminal`: a person types there (line editing; hidden answers are not echoed). */
+/** Opens a dialog over two streams. `terminal` means that the user types there: lines can be edited, and hidden answers are not echoed. */
 export function openDialog(input: Readable, output: Writable, terminal: boolean): LineDialog {
   let hidden = false;
   let interrupted = false;
@@ -100,7 +100,7 @@ export function openDialog(input: Readable, output: Writable, terminal: boolean)
     },
     inTurn(conversation) {
       const turn = lastTurn.then(conversation);
-      // The caller gets the error. The next conversation only waits for the end.
+      // The caller gets the error of its conversation. The next conversation only waits until this one has ended.
       lastTurn = turn.catch(() => undefined);
       return turn;
     },
@@ -110,7 +110,7 @@ export function openDialog(input: Readable, output: Writable, terminal: boolean)
   };
 }
 
-/** The terminal that the person sits at, even when standard input and output lead elsewhere; undefined where there is none (cron, a service). */
+/** Opens a dialog on the controlling terminal, even when the standard streams are redirected; undefined without one (cron, a service). */
 export function openControllingTerminal(): LineDialog | undefined {
   let descriptor: number;
   try {

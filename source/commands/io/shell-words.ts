@@ -1,6 +1,6 @@
 import {commandList, fixedWords} from '../command-line/command-list.ts';
 
-/** `pgaf config` is left out, because `:config` is another command. */
+/** The prompt commands that also exist as `pgaf` commands. `config` is left out, because `:config` and `pgaf config` do different things. */
 const names = new Set(
   commandList
     .filter(({usage, action}) => action !== undefined || fixedWords(usage).length === 1)

@@ -41,7 +41,7 @@ type LogFlags = {encoding?: string | undefined} & Pick<
 /** The exit status, and the problem that prevented the command from starting. */
 export type LogsResult = {status: number; problem?: Problem};
 
-/** The number of lines of each log, without --since and --tail. */
+/** The number of lines that are printed from each log when neither --since nor --tail is given. */
 const usualTail = 1000;
 /** The exit status when some of the logs could not be read. */
 const partlyStatus = 1;
@@ -117,7 +117,7 @@ export async function logs(
       isLightByEnvironment(process.env),
     );
     const told = new Map<string, number>();
-    /** Older events are skipped: before the first log line, they would have no lines to explain. */
+    /** Events before this time are skipped, because they would have no log lines to explain. */
     let eventsFrom = since === undefined ? clock.now() + skew.usual : Number.NEGATIVE_INFINITY;
     const read = await printLogs(inputs, {
       ...{follow: flags.follow, now: clock.now, signal: io.signal},

@@ -16,7 +16,7 @@ export function canView(names: readonly string[]): boolean {
   return names.length > 0 && names.every(name => name === '-' || (isFile(name) && canRead(name)));
 }
 
-/** `pgaf logs FILE...` on a terminal: saved logs on the log screen of the console, without any cluster. Undefined: there is no keyboard. */
+/** `pgaf logs FILE...` on a terminal: shows saved logs on the log screen, without a cluster. Returns undefined when there is no keyboard. */
 export async function viewLogs(names: readonly string[], flags: Flags<'logs'>): Promise<LogsResult | undefined> {
   if (!process.stdin.isTTY && !hasKeyboard()) return undefined;
   const wanted = wantedEntries(flags);

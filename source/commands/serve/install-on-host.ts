@@ -14,7 +14,7 @@ import {messageSecrets, variablesNamed} from './served-clusters.ts';
 const installMs = 900_000;
 
 type Served = {
-  /** The clusters to watch, and the content of their file. */
+  /** The clusters to watch, and the content of their configuration file. */
   configuration: Configuration;
   content: ConfigurationFile;
   /** The path of pgaf on the host. */
@@ -37,7 +37,7 @@ export async function installServiceOn(host: HostConnection, served: Served, io:
   };
   const text = portableConfiguration(travelling, clusters, ({notify}) => {
     const entries = notify?.flatMap(receiver => entryThere(receiver, configuration));
-    // An empty list would say that no message is wanted.
+    // If no receiver can be copied to the host, omit `notify`, because an empty list would mean that no messages are wanted.
     return entries?.length === 0 && notify?.length !== 0 ? undefined : entries;
   });
   const brought = await bringConfiguration(host, text, 'serve.yaml');
@@ -68,7 +68,7 @@ export async function installServiceOn(host: HostConnection, served: Served, io:
   return answer.value.exitCode === 0 ? 0 : 1;
 }
 
-/** The variables for the host. A secret in a file of this machine becomes a variable there. */
+/** The environment variables for the service on the host. A secret from a file on this machine becomes one of these variables. */
 async function valuesOf({configuration, variables}: Served): Promise<Outcome<readonly (readonly [string, string])[]>> {
   const values = new Map(variablesNamed(configuration).map(name => [name, variables[name]]));
   for (const secret of messageSecrets(configuration).filter(each => 'file' in each)) {
@@ -89,7 +89,7 @@ function addressThere(address: Address, configuration: Configuration): Address {
   return typeof address === 'string' ? address : secretThere(address, configuration);
 }
 
-/** A command is left out, because it is a program of this machine. */
+/** Converts a message receiver for the host's configuration. A `command` receiver is left out, because its program is on this machine. */
 function entryThere(receiver: Receiver, configuration: Configuration): ReceiverEntry[] {
   if (receiver.kind === 'command') return [];
   if (receiver.kind === 'pagerduty')

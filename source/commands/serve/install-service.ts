@@ -25,9 +25,9 @@ export type ServiceMachine = {
   hasSystemd: boolean;
   user: string;
   home: string;
-  /** The folder for the units of the system. Only root has it. */
+  /** The folder for systemd's system units; undefined unless pgaf runs as root. */
   systemUnits: string | undefined;
-  /** The words that start pgaf. */
+  /** The command that starts pgaf, as an argv. */
   program: readonly string[];
   variables: Variables;
   run: RunProgram;
@@ -36,7 +36,7 @@ export type ServiceMachine = {
 export function thisMachine(program: URL): ServiceMachine {
   const {uid, username: user} = userInfo();
   return {
-    // This is the test of sd_booted(3).
+    // sd_booted(3) detects systemd by the same folder.
     hasSystemd: existsSync('/run/systemd/system'),
     ...{user, home: homedir(), systemUnits: uid === 0 ? '/etc/systemd/system' : undefined},
     program: [process.execPath, fileURLToPath(program)].map(lastingPath),
@@ -50,7 +50,7 @@ const outsideAdvice =
 /** The variables that decide where pgaf finds its programs and its files. */
 const usualVariables = ['PATH', 'XDG_CONFIG_HOME', 'XDG_STATE_HOME', 'XDG_DATA_HOME', 'XDG_CACHE_HOME'];
 
-/** `pgaf serve --install`: checks that the service can work, and then writes and starts its unit. Root gets a unit of the system. */
+/** `pgaf serve --install`: checks that the service can work, then writes and starts its systemd unit. Root gets a system unit. */
 export async function installService(
   flags: Flags<'serve'>,
   given: CommandLine['given'],
@@ -143,7 +143,7 @@ function textOf(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {
-    // If the file exists and cannot be read, writing it fails too, and says why.
+    // Ignore a read error. If the file exists and cannot be read, writing it fails too, and that error is reported.
     return '';
   }
 }
@@ -159,7 +159,7 @@ export function runProgram(
   [program = '', ...words]: readonly string[],
   variables?: Readonly<Record<string, string>>,
 ): ReturnType<RunProgram> {
-  // A session of its own has no terminal on which it could ask.
+  // Start the program in its own session (`detached`), so that it has no terminal on which it could prompt.
   const child = spawn(program, words, {env: variables, detached: true, stdio: 'pipe', timeout: programMs});
   child.stdin.destroy();
   let output = '';

@@ -20,7 +20,7 @@ import {asTypedInShell} from '../io/shell-words.ts';
 import {withNamesOfNow} from '../target/load-cluster.ts';
 import {loadServed, receiverProblems} from './served-clusters.ts';
 
-/** What runs beside the watch of each cluster. */
+/** The background tasks that `pgaf serve` runs for each cluster while it watches that cluster. */
 const companions: readonly Companion[] = [scheduleBackups];
 
 /** `pgaf serve`: watches every cluster until it is stopped. SIGHUP makes it read the configuration again. */
@@ -45,7 +45,7 @@ export async function serve(flags: Flags<'serve'>): Promise<number> {
     const used = await service.use(clusters);
     if (!used.ok) return used;
     log(`watching ${fewNames(clusters.map(({name}) => name))}, as configured in ${file}`);
-    // A receiver that cannot work does not stop the watch, because the others may work.
+    // A broken message receiver does not stop the service, because the other receivers may work.
     for (const problem of await receiverProblems(configuration, process.env)) log(problemLine(problem));
     listener.use(parseListen(flags.listen ?? configuration.listen ?? defaultListen) ?? 'off');
     stopHeartbeat?.();

@@ -14,7 +14,7 @@ export async function loadServed(flags: Flags): Promise<Outcome<Configuration>> 
   return good({...loaded.value, clusters: loaded.value.clusters.map(cluster => withSelection(cluster, flags))});
 }
 
-/** The secrets of all receivers and of the heartbeat, each once. */
+/** The secrets of all message receivers and of the heartbeat, without duplicates. */
 export function messageSecrets({clusters, heartbeat}: Configuration): readonly Secret[] {
   const all = [
     ...clusters.flatMap(({notify = []}) => notify.flatMap(secretsOf)),
@@ -24,7 +24,7 @@ export function messageSecrets({clusters, heartbeat}: Configuration): readonly S
   return [...new Map(all.map(secret => [JSON.stringify(secret), secret])).values()];
 }
 
-/** What keeps a message from reaching somebody, as far as pgaf can tell without sending one. */
+/** The problems that would keep messages from reaching their receivers, as far as pgaf can detect them without sending one. */
 export async function receiverProblems(
   configuration: Configuration,
   variables: Variables,

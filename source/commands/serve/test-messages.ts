@@ -14,7 +14,7 @@ import type {CommandIo} from '../io/command-io.ts';
 import {complain} from '../io/endings.ts';
 import {loadServed} from './served-clusters.ts';
 
-/** Each attempt has a shorter deadline of its own. This timer keeps the process alive until then. */
+/** The deadline for all test messages. Each attempt has a shorter one, and this timer keeps the process alive until the attempts end. */
 const longestMs = 60_000;
 
 /** `pgaf serve --test`: sends one message to each receiver, and calls the heartbeat. It connects to no cluster. */

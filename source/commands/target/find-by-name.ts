@@ -8,7 +8,7 @@ import {findContainer} from '../../session/find-container.ts';
 import {collect} from '../../watch/collect.ts';
 import {askOnTerminal} from '../io/ask-on-terminal.ts';
 
-/** Finds a container by a name of the configuration. Only a name that is not there is looked up on the monitor. */
+/** Finds a container by a name from the configuration. Only a name that the configuration lacks is looked up on the monitor. */
 export async function findByName(
   word: string,
   cluster: ClusterConfiguration,

@@ -20,8 +20,8 @@ export async function loadCluster(
 }
 
 /**
- * Looks up the present names of the containers when the hosts of a watched cluster are resolved. While a console has the terminal, only the
- * console can ask the questions of SSH.
+ * Wraps a cluster, so that the current names of its containers are looked up when its hosts are resolved. `ask` is a parameter because only a console
+ * can show SSH prompts while it has the terminal.
  */
 export function withPresentContainers(cluster: OpenedCluster, ask: Ask, open?: OpenHost): OpenedCluster {
   return {

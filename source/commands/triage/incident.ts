@@ -19,7 +19,7 @@ import type {CommandIo} from '../io/command-io.ts';
 type Incident = {
   snapshot: Snapshot;
   assessment: Assessment;
-  /** This machine's clock at the reading. */
+  /** The time of the reading, by this machine's clock. */
   now: number;
   docker: ReadonlyMap<string, readonly string[]>;
   isReached: boolean;
@@ -31,7 +31,7 @@ type Incident = {
 /** How long to wait for the node identity of a stopped container. It is read from the container's files, after everything else. */
 const identityMs = 5000;
 
-/** Connects to a cluster and passes what it sees to `use`. Waits at most `timeout` seconds for slow hosts. Closes all connections at the end. */
+/** Connects to a cluster and passes one reading to `use`. Waits at most `timeout` seconds for slow hosts. Closes all connections at the end. */
 export async function withIncident<T>(
   cluster: ClusterConfiguration,
   {timeout, readOnly}: {timeout: number; readOnly: boolean},
@@ -65,7 +65,7 @@ export async function withIncident<T>(
   }
 }
 
-/** How far back the person wants to look, in seconds. */
+/** How many seconds of the past the user has asked for. */
 export function secondsBack(
   since: string | undefined,
   now: number,

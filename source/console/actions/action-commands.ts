@@ -51,7 +51,7 @@ function entryOf(kind: ActionKind, {situation, selected, typed}: ActionCommandCo
     target === undefined ? good(onSelected(kind, selected())) : withTarget(now, kind, {node: target}, selected());
   const whole = readAction(words, [kind], now, selected());
   const action = whole.ok ? whole.value : request.ok ? kind.of(request.value) : undefined;
-  // While the node name is incomplete, show only a reason that applies to every node.
+  // While the node name is incomplete, show only a reason that makes the action unavailable for every node.
   const possible = action?.available(now) ?? (kind.tier === 'read' ? available : mayChange(now));
   const {usage, help} = kind;
   return {
@@ -103,7 +103,7 @@ function readAction(
   return request.ok ? good(read.value.kind.of(request.value)) : request;
 }
 
-/** Whether an option takes the word after it. */
+/** Whether a command-line option takes the next word as its value. */
 function takesValue(option: string | undefined, kinds: readonly ActionKind[]): boolean {
   if (option === undefined || !option.startsWith('--') || option.includes('=')) return false;
   return kinds.some(kind =>

@@ -13,7 +13,7 @@ import {keyOf, typeInto} from '../keys/typing.ts';
 import {isSameScreen} from '../screen.ts';
 import {isTyping} from '../store.ts';
 
-/** How a person starts an action, confirms it and leaves its screen. */
+/** The key handlers with which the user starts an action, confirms it and leaves its screen. */
 export type ActionKeys = {
   /** Opens the confirmation dialog of an action, or shows the running action instead. `forced` overrides failed checks. */
   start(action: Action, forced?: boolean): void;

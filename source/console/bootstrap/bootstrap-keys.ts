@@ -31,7 +31,7 @@ export type BootstrapKeys = {
 const armMs = 250;
 const maximumLines = 1000;
 
-/** What has to be typed before a cluster is created. */
+/** The text that the user must type to confirm a bootstrap: the cluster's name in production, otherwise `y`. */
 export function bootstrapConfirmation({
   name,
   environment,
@@ -66,7 +66,7 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
     change(looking);
     stopLooking = new AbortController();
     const outcome = await look(cluster, adapters, stopLooking.signal).catch(mistakeOfPgaf);
-    // The person has left the screen.
+    // The user has left the bootstrap screen while the hosts were inspected.
     if (store.getState().bootstrap !== looking) return;
     if (!outcome.ok) {
       leave();
@@ -134,7 +134,7 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
     };
     let last: string | undefined;
     const update = (more: Partial<BootstrapProgress>) => {
-      // Ignore output that arrives after the end, because the screen may already show another bootstrap.
+      // Ignore output that arrives after the bootstrap has ended, because the screen may already show another one.
       if (progress.phase === 'ended') return;
       progress = {...progress, ...more};
       change(progress);
@@ -166,7 +166,7 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
   };
 }
 
-/** Whether there is a cluster now that an application can connect to. */
+/** Whether the bootstrap has succeeded, so that an application can connect to the cluster. */
 export function isDone(bootstrap: BootstrapState): boolean {
   return bootstrap.phase === 'ended' && bootstrap.outcome?.ok === true;
 }

@@ -151,7 +151,7 @@ function stepsOf({steps}: BootstrapPlan): string {
   return steps.map(titleOf).join('\n');
 }
 
-/** The steps that the confirmed plan did not show, except those that only concern the containers which it started. */
+/** The remaining steps that the confirmed plan did not show. Steps that concern a container which that plan started do not count. */
 export function unseenSteps(shown: BootstrapPlan, rest: BootstrapPlan): readonly BootstrapStep[] {
   const started = shown.steps.flatMap(step => (step.kind === 'container' ? [step.container] : []));
   const sentences = new Set(shown.steps.flatMap(step => planSentences({steps: [step]})));

@@ -3,13 +3,12 @@ import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import type {Collector} from '../../watch/collector.ts';
 
-/** What a person reads before a bootstrap starts. */
+/** The texts that the user reads before confirming a bootstrap. */
 export type BootstrapPage = {
   /** The table of checks, with a column for each host. In `short`, the checks that passed on all hosts share one row. */
   matrix: {full: readonly string[]; short: readonly string[]};
   /** The warnings and failed checks, each followed by its remedy. */
   wrong: readonly string[];
-  /** The steps of the plan, in order. */
   sentences: readonly string[];
   /** The changes that this bootstrap does not make, each with the command that does. */
   later: readonly string[];
@@ -21,7 +20,7 @@ export type BootstrapPage = {
 
 export type BootstrapQuestion = BootstrapPage & {phase: 'plan'; typed: string; armed: boolean};
 
-/** Times are in ms of this machine's clock. */
+/** A bootstrap that is running or has ended. Its times are in milliseconds, by this machine's clock. */
 export type BootstrapProgress = {
   phase: 'running' | 'ended';
   /** True when the hosts had no part of the cluster before this bootstrap. */
@@ -36,10 +35,10 @@ export type BootstrapProgress = {
 /** The state of a bootstrap in the console, from the inspection of the hosts to its end. */
 export type BootstrapState = {phase: 'looking'; hosts: readonly string[]} | BootstrapQuestion | BootstrapProgress;
 
-/** What a bootstrap needs of the console around it. */
+/** The functions of the console that a bootstrap uses. */
 export type BootstrapSurroundings = Pick<Collector, 'host' | 'snapshot' | 'subscribe' | 'refresh'> & {
   now(): number;
-  /** Takes the formation's lock. Calls `tell` if another console takes the lock while the monitor is unreachable. */
+  /** Takes the formation's lock. Calls `onTaken` if another console takes the lock while the monitor is unreachable. */
   lock(tell: (by: string) => void): ReturnType<Collector['lock']>;
 };
 

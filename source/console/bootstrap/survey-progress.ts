@@ -20,7 +20,7 @@ export async function followSurvey<T>(
   {say, signal}: BootstrapFollower,
 ): Promise<Outcome<T>> {
   const ending = new AbortController();
-  /** The commands that run now. */
+  /** The commands that are running on the hosts. */
   const running = new Set<{on: string}>();
   const followed: HostByName = name => {
     const connection = host(name);

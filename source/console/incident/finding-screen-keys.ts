@@ -4,7 +4,7 @@ import type {ConsoleContext} from '../console-context.ts';
 import {chosenIndex, findingKeys} from './chosen-finding.ts';
 import {findingHere, remedyHere} from './remedy-here.ts';
 
-/** How a person goes through the findings and acts on them. */
+/** The key handlers with which the user selects a finding, opens it and starts its remedy. */
 export type FindingKeys = {
   /** Moves the focus from the nodes to the findings, or back. */
   toggle(): void;

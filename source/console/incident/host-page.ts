@@ -4,7 +4,7 @@ import type {PromptAnswer} from '../prompt/prompt.ts';
 import type {Notice} from '../window-state.ts';
 
 type HostPage = Pick<ConsoleContext, 'store' | 'set' | 'now' | 'screen' | 'answered'> & {
-  /** Asks the hosts, which may take seconds. */
+  /** Queries the hosts for the content of the page. This may take seconds. */
   ask(): Promise<PromptAnswer>;
   /** A hint on how to open the page again. It is shown if the user has switched screens before the answer arrives. */
   later: string;

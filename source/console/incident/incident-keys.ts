@@ -10,7 +10,7 @@ import {markedMoment, scrollTo} from './marked-event.ts';
 import {readingPast} from './reading-past.ts';
 import {reachCommand, reportCommand} from './triage-page.ts';
 
-/** What a person uses in an incident: findings, triage, the story of the cluster, and the write probe. */
+/** The key handlers for an incident: findings, triage, the cluster's event history, and the write probe. */
 export type IncidentKeys = {
   findings: Pick<FindingKeys, 'leave' | 'move' | 'open'>;
   handlers: {[command in Command]?: () => void};
@@ -20,7 +20,7 @@ export type IncidentKeys = {
   stop(): void;
 };
 
-/** `openLogs` opens the logs of all containers around a moment of the cluster's clock. */
+/** Creates the key handlers for an incident. `openLogs` opens the logs of all containers around a time of the cluster's clock. */
 export function incidentKeys(
   context: ConsoleContext,
   start: (action: Action) => void,

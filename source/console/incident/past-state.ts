@@ -6,7 +6,7 @@ import type {Story} from '../../triage/story/story.ts';
 /** What the console knows about past events. Times are by the hosts' clocks, corrected where the clocks differ. */
 export type PastState = {
   story: Story;
-  /** State files of pg_autoctl, by the names of nodes. */
+  /** The content of pg_autoctl's state files, by node name. */
   keepers: ReadonlyMap<string, KeeperState>;
   reach: readonly Reach[];
   missing: readonly Missing[];

@@ -24,14 +24,14 @@ import type {ConsoleContext} from '../console-context.ts';
 import type {PastState} from './past-state.ts';
 
 type PastContext = Pick<ConsoleContext, 'store' | 'set' | 'situation' | 'host' | 'clock'> & {
-  /** Reads the audit log. Without it, the story does not include the actions of operators. */
+  /** Reads the audit log. Without this function, the cluster's event history does not include the actions of operators. */
   audit: ReadAudit | undefined;
 };
 
 export type ReadingPast = {
-  /** Rebuilds the story from what is known, without querying the hosts. */
+  /** Rebuilds the cluster's event history from what is already known, without querying the hosts. */
   tell(): void;
-  /** Shows what is known now, and asks the hosts for the rest. */
+  /** Shows the past events that are already known, and queries the hosts for more. */
   open(): void;
   /** Tests a PostgreSQL login from each node to every other node. */
   logIn(): Promise<readonly Reach[]>;
@@ -47,15 +47,15 @@ type Heard = Omit<PastPiece, 'logs'> & {
 
 const tellsSeconds = 24 * 3600;
 const deadlineMs = 6000;
-/** A login may take 3 s, and a busy machine starts it late. */
+/** The deadline of the login test between nodes. A login may take 3 s, and a busy machine starts it late. */
 const loginMs = 15_000;
-/** If the story was read less than this long ago, it is shown again without asking the hosts. */
+/** If the past events were read less than this long ago, they are shown again without querying the hosts. */
 const freshMs = 2000;
-/** While the story is on the screen and the monitor has new events, the hosts are asked again at most this often. */
+/** While past events are on the screen and the monitor has new ones, the hosts are queried again at most this often. */
 const againMs = 15_000;
 
 /**
- * Maintains the story (the timeline) of the cluster. The console's own observations appear at once. Logs and other data from the hosts are added as they
+ * Maintains the story (the event history) of the cluster. The console's own observations appear at once. Logs and other data from the hosts are added as they
  * arrive. The hosts are queried only when the user wants to read the story.
  */
 export function readingPast({store, set, situation, host, audit, clock}: PastContext): ReadingPast {
@@ -88,7 +88,7 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
         ),
         audit: answers.flatMap((answer): readonly AuditEntry[] => answer.audit ?? []),
         gaps: writes.gaps,
-        // Leave out later observations, because the user can rewind a recording.
+        // Leave out observations that are later than the shown time, because the user can rewind a recording.
         facts: [...seen().filter(({at}) => at <= known.now), ...answers.flatMap(({facts = []}) => facts)],
       },
       known.now - tellsSeconds * 1000,
@@ -129,7 +129,7 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
     for (const [what, question] of questions) {
       void question
         .then(answer => heard.set(what, withOlder(answer, heard.get(what))))
-        // An unexpected error costs only this answer, and is listed with what could not be read.
+        // An unexpected error loses only the answer to this query. The error is listed with the sources that could not be read.
         .catch((error: unknown) => {
           const {problem} = bad('internal', error instanceof Error ? error.message : String(error));
           heard.set(what, withOlder({missing: [{what, problem}]}, heard.get(what)));
@@ -206,7 +206,7 @@ function newsOf({events, hosts}: Snapshot): string {
   return [events.at(-1)?.id, ...running].join(' ');
 }
 
-/** What the console knows of the story without asking a host. The story is built again only when this changes. */
+/** A key made of what the console knows without querying a host. The cluster's event history is rebuilt only when this key changes. */
 function changeKeyOf({events, hosts}: Snapshot, facts: readonly StoryFact[]): string {
   const containers = hosts.flatMap(({containers: sample}) => latest(sample)?.value ?? []);
   const ends = containers.map(({name, state, startedAt, finishedAt}) => [name, state, startedAt, finishedAt].join());

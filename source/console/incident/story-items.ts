@@ -5,7 +5,7 @@ import {failoverLines} from '../../triage/triage-text.ts';
 import {fittingLines, type TypedFilter} from '../filters/line-filter.ts';
 import {dayAndTime} from '../local-time.ts';
 
-/** One item of the story: a sentence, or the summary of a failover. Its key stays the same when other items are added. */
+/** One item of the story (the cluster's event history): a sentence, or a failover summary. Its key stays the same when other items are added. */
 export type StoryItem = {key: string; at: number} & (
   | {kind: 'line'; line: StoryLine}
   | {kind: 'failover'; failover: Failover}

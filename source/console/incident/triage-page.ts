@@ -11,7 +11,7 @@ import type {PromptCommand} from '../prompt/prompt.ts';
 import type {ReadingPast} from './reading-past.ts';
 
 type TriageContext = Pick<ConsoleContext, 'situation' | 'host' | 'clock'> & {
-  /** Reads the audit log. Without it, the story does not include the actions of operators. */
+  /** Reads the audit log. Without this function, the cluster's event history does not include the actions of operators. */
   audit?: ReadAudit | undefined;
   recorded?: ReadRecorded | undefined;
 };

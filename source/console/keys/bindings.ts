@@ -212,7 +212,7 @@ const known = new WeakMap<readonly ActionKind[], readonly Binding[]>([
   [replayKinds, [...replayBindings, ...bindingsWith(replayKinds)]],
 ]);
 
-/** Every binding of a console with these kinds of actions. */
+/** Returns all key bindings of a console that offers the given kinds of actions. */
 export function bindingsOf(kinds: readonly ActionKind[]): readonly Binding[] {
   const before = known.get(kinds);
   if (before !== undefined) return before;

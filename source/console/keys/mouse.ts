@@ -4,7 +4,7 @@ import type {WindowContext} from './navigation.ts';
 export type Pointing = {
   /** Handles a mouse event. Returns false for any other event. */
   press(event: KeyEvent): boolean;
-  /** The screens report which node or cluster is in a row of the window. */
+  /** Sets the function that finds the node or cluster in a row of the window. The screens provide that function. */
   setRowLookup(nodeAt: (row: number) => string | undefined): void;
 };
 

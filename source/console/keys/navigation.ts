@@ -8,13 +8,13 @@ import type {Notice, WindowState} from '../window-state.ts';
 export type Navigation = {
   screen(): Screen;
   show(next: Screen): void;
-  /** Shows another screen in place of this one. */
+  /** Replaces the current screen with another one. */
   replace(next: Screen): void;
   /** Returns to the previous screen. Does nothing on the first screen. */
   back(): void;
   /** Stores the scroll position that the current screen reports. Only its component knows the length of the content. */
   scrolled(place: Scrolled): void;
-  /** The height of the window, which the screens report. */
+  /** Stores the height of the window, which the screens report. */
   resize(rows: number): void;
   /** The number of lines that a page key scrolls: half a window, like ctrl-d in less and vi. */
   pageRows(): number;
@@ -61,7 +61,7 @@ export function navigation({store, set, now, closeLog}: NavigationOptions): Navi
     },
     scrolled(place) {
       const top = screen();
-      // The window shows this place already, so nothing has to be drawn.
+      // The window already shows this scroll position, so store it without a redraw.
       if ('scroll' in top) store.setState({screens: [...store.getState().screens.slice(0, -1), {...top, ...place}]});
     },
     resize(rows) {

@@ -1,7 +1,7 @@
 import type {ConsoleContext} from '../console-context.ts';
 import type {ConsoleState} from '../store.ts';
 
-/** Leaves the console. While an action runs, it asks first. */
+/** Quits the console. While an action runs, it asks for confirmation first. */
 export function leave({store, set}: ConsoleContext, left: () => void): void {
   const lines = whatRuns(store.getState());
   if (lines === undefined) {

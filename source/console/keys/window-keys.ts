@@ -46,7 +46,7 @@ export function windowHandlers(
   };
 }
 
-/** Opens the screen of a binding, or calls its handler. On that screen the same key goes back. */
+/** Opens the screen of a key binding, or calls its handler. If that screen is already open, the key returns to the previous screen. */
 export function runBinding({id, opens}: Binding, handlers: CommandHandlers, context: WindowContext): void {
   if (opens === undefined) handlers[id]?.();
   else if (context.screen().name === opens.name) context.back();

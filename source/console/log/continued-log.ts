@@ -12,7 +12,7 @@ export class ContinuedLog implements RunningInput {
     this.add(first);
   }
 
-  /** Reads another log too. */
+  /** Starts reading another log in addition to the current ones. */
   add(next: LogInput): void {
     const run: Run = {hasProblem: false, isReplaced: false};
     this.#runs.add(run);

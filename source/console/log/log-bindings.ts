@@ -59,7 +59,7 @@ export function logBindings(kinds: readonly ActionKind[]): readonly Binding[] {
   return all.filter(({id, keys}) => id !== 'log:all' || !keys.some(key => owned.has(key)));
 }
 
-/** What a key does on the log screen. */
+/** Returns the command that a key runs on the log screen; undefined when the key has none. */
 export function logCommandOf(key: string): Binding['id'] | undefined {
   return all.find(binding => binding.screens.includes('log') && binding.keys.includes(key))?.id;
 }

@@ -16,9 +16,9 @@ export type LogContainer = {
   container: string;
   /** The name of the container that this one replaced while its log was open. */
   formerName?: string;
-  /** A router has no PostgreSQL, and so only one log. */
+  /** Whether the container is a router. A router runs no PostgreSQL, so it has only one log. */
   isRouter?: boolean;
-  /** How far the clock of its host is ahead of the others. */
+  /** How far the clock of the container's host is ahead of the other hosts' clocks. */
   offsetMs: number;
 };
 
@@ -41,13 +41,13 @@ export type LogFeed = {
 const pastLines = {together: 20_000, most: 5000, least: 100};
 /** When a log opens, it includes Docker's events from this many milliseconds back. */
 const pastEventsMs = 3_600_000;
-/** How long the merge waits for a slower log. PostgreSQL's files are polled twice a second, so it cannot be shorter. */
+/** How long the merge of logs waits for a slower log. PostgreSQL's files are polled twice a second, so the wait cannot be shorter. */
 const patienceMs = 600;
 /** How long the merge waits when a log opens. A busy host may send its past lines seconds late, and the other logs are shown first. */
 const openingMs = 2000;
 /** For this long after a log is opened, late entries are sorted into their place. After that, they are marked as late. */
 const sortingMs = 60_000;
-/** The pause between two sorts. Late entries arrive by the hundred, and are sorted together. */
+/** The pause between two sorts of a log. Late entries arrive by the hundred, and are sorted together. */
 const sortPauseMs = 500;
 
 export function usualBegin(containers: number): {lines: number} {
@@ -114,7 +114,7 @@ export function feedLogs(
   {begin = usualBegin(containers.length), others = []}: {begin?: LogBegin; others?: readonly OtherLog[]} = {},
 ): LogFeed {
   const ending = new AbortController();
-  /** The pane already has the entries up to this time, from an earlier visit. */
+  /** The log pane already has the entries up to this time, because the user opened this log before. */
   const known = pane.newest;
   const running = new Map<LogInput, ContinuedLog>();
   const problems = new Map<LogInput, {container: LogContainer; problem: Problem}>();

@@ -55,12 +55,12 @@ export class LogFilters {
     return this.#active().flatMap(filter => filter.ranges(text));
   }
 
-  /** Shows a source or hides it. */
+  /** Shows or hides the entries of one log source. */
   toggleSource(source: number): void {
     if (!this.hidden.delete(source)) this.hidden.add(source);
   }
 
-  /** Shows one source alone. Each call shows the next one, and after the last one all of them. */
+  /** Shows only one log source. Each call shows the next source, and the call after the last source shows all again. */
   showNextSource(count: number): void {
     const all = Array.from({length: count}, (_, source) => source);
     const [only, ...others] = all.filter(source => !this.hidden.has(source));
@@ -69,7 +69,6 @@ export class LogFilters {
     for (const source of all) if (next < count && source !== next) this.hidden.add(source);
   }
 
-  /** Adds a filter to the list. */
   add(hides: boolean, text: string): void {
     this.draft(hides);
     this.typeDraft(text);
@@ -124,7 +123,7 @@ export class LogFilters {
     this.#draft = undefined;
   }
 
-  /** Switches the filters of the list off; false when none was on. */
+  /** Switches all listed filters off. Returns false when none was on. */
   clear(): boolean {
     const hadFilters = this.#listed.some(({isOn}) => isOn);
     this.#listed = this.#listed.map(each => ({...each, isOn: false}));

@@ -17,12 +17,12 @@ import {allTargets, differingClocks, type LogTarget, renamedContainers} from './
 import {monitorLog} from './monitor-log.ts';
 import {openSavedLogs, type SavedLogs} from './saved-logs.ts';
 
-/** The log screen as a person opens, filters and leaves it. */
+/** The key handlers with which the user opens, filters and closes the log screen. */
 export type LogKeys = {
   pane(): LogPane | undefined;
   /** Follows the logs of the selected node. */
   open(): void;
-  /** Follows the logs of every container; `around` is a moment of the cluster's clock to go to. */
+  /** Follows the logs of every container. `around` is a time to jump to, by the cluster's clock. */
   openAll(around?: number): void;
   /** Shows saved logs: files, or a pipe. */
   openSaved(saved: SavedLogs): void;
@@ -37,7 +37,7 @@ export type LogKeys = {
 type LogContext = LogScreenContext &
   Pick<ConsoleContext, 'cluster' | 'store' | 'set' | 'selected' | 'host' | 'docker' | 'clock'>;
 
-/** When the person goes to a moment, the log is read from this long before it. */
+/** When the user jumps to a time, the log is read from this many milliseconds before that time. */
 const beforeMs = 600_000;
 
 export function logKeys(context: LogContext): LogKeys {
@@ -140,7 +140,7 @@ export function logKeys(context: LogContext): LogKeys {
     set({logPane: opened.state(), screens: [...below, {name: 'log'}]}, true);
   }
 
-  /** Continues the log with the container that has replaced a shown one. */
+  /** Continues the open log with a new container, which has replaced one of the containers that it shows. */
   function rename(of: string, before: string, name: string): void {
     const source = shown.findIndex(({host: its, container}) => its === of && container === before);
     const container = containers[source];

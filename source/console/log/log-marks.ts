@@ -1,4 +1,4 @@
-/** The entries that a person has marked, by sequence number. */
+/** The log entries that the user has marked, by sequence number. */
 export class LogMarks {
   #marked = new Set<number>();
 
@@ -10,7 +10,7 @@ export class LogMarks {
     if (!this.#marked.delete(sequence)) this.#marked.add(sequence);
   }
 
-  /** The next (1) or the previous (-1) mark; undefined when there is none. */
+  /** The next (1) or the previous (-1) marked log entry; undefined when there is none. */
   next(from: number, step: 1 | -1): number | undefined {
     const beyond = [...this.#marked].filter(sequence => (sequence - from) * step > 0);
     return beyond.length === 0 ? undefined : step === 1 ? Math.min(...beyond) : Math.max(...beyond);

@@ -26,7 +26,7 @@ export class LogPane {
   #connection: string | undefined = 'connecting';
   #version = 0;
   readonly #further = new LogScan();
-  /** The user jumped to the top. The cursor stays there while the filter still finds older entries. */
+  /** Set when the user has jumped to the top of the log. The cursor then stays at the top while the filter still finds older entries. */
   #isAtTop: boolean = false;
   /** A time to jump to as soon as the log has been read that far. */
   #awaited: number | undefined;
@@ -53,7 +53,7 @@ export class LogPane {
     });
   }
 
-  /** Follows a container that was replaced by one of another name. */
+  /** Continues the log with a container that has replaced the previous one under another name. */
   rename(container: string): void {
     this.#subject.container = container;
     this.#changed(true);
@@ -79,12 +79,11 @@ export class LogPane {
     return this.#content.newest;
   }
 
-  /** Memory that the entries take, roughly. */
+  /** The approximate memory that the log entries take. */
   get bytes(): number {
     return this.#content.ring.bytes;
   }
 
-  /** The entries that were read so far. */
   get content(): LogContent {
     return this.#content;
   }

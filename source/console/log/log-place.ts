@@ -9,7 +9,7 @@ export const nearby = 1000;
  */
 export class LogPlace {
   readonly #view: LogView;
-  /** Undefined while following. */
+  /** The sequence numbers of the selected entry and of the last entry in the window; undefined while the log follows its end. */
   #held: {cursor: number; bottom: number} | undefined;
   #isPaused: boolean = false;
   #hasMoved: boolean = false;
@@ -59,13 +59,13 @@ export class LogPlace {
     this.#hasMoved = other.#hasMoved;
   }
 
-  /** The positions that a window with this many rows shows. */
+  /** Returns the range of log entries that a window with this many rows shows, as positions. */
   window(rows: number): {from: number; to: number} {
     this.#rows = Math.max(1, rows);
     return this.#shown;
   }
 
-  /** Moves by this many entries; a page moves the window too. Moving past the end follows again, except when the person has paused. */
+  /** Moves the cursor by this many entries; a page moves the window too. Past the end, following resumes unless the user has paused. */
   move(by: number): void {
     if (this.#last < 0) return;
     const target = this.cursor + by;

@@ -32,7 +32,7 @@ type LogPromptSurroundings = {
   notify(text: string): void;
 };
 
-/** `:logs` everywhere; `:at`, `:since`, `:clocks` and `:save` on the log screen. */
+/** Returns the prompt commands for logs: `:logs` on every screen, and `:at`, `:since`, `:clocks` and `:save` on the log screen. */
 export function logCommands(surroundings: LogPromptSurroundings): readonly PromptCommand[] {
   const {hosts, nodes, pane, now, findingOf, open, show, notify} = surroundings;
   const logs: PromptCommand = {
@@ -116,7 +116,7 @@ export function logCommands(surroundings: LogPromptSurroundings): readonly Promp
   ];
 }
 
-/** Writes a log into a new file that only its owner can read; nothing is overwritten. Calls `tell` with the progress in percent. */
+/** Writes a log into a new file that only its owner can read; nothing is overwritten. Calls `onProgress` with the progress in percent. */
 async function saveLog(
   path: string,
   pieces: Iterable<LogPiece>,

@@ -10,7 +10,7 @@ const width = {first: 1000, least: 250, most: 40_000};
 export class LogScan {
   #next: NodeJS.Immediate | undefined;
 
-  /** Starts the background filtering. Calls `looked` after every time slice. */
+  /** Starts the background filtering. Calls `onSlice` after every time slice. */
   begin(view: LogView, looked: () => void, entries = width.first): void {
     this.stop();
     if (!view.hasOlder && !view.hasNewer) return;

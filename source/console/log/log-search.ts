@@ -33,7 +33,7 @@ export class LogSearch {
   readonly #further = new LogScan();
   #search: Search = nothing;
   #typing: Typing | undefined;
-  /** What n and N look for. */
+  /** The entries that the keys n and N jump to: matches of the search, errors or warnings. */
   #sought: Sought | undefined;
   /** All matches among the visible entries. */
   #found: LogView | undefined;
@@ -57,7 +57,7 @@ export class LogSearch {
     return this.#search.filter?.ranges(text) ?? [];
   }
 
-  /** Begins to type a search. */
+  /** Opens the input line in which the user types a search. */
   open(): void {
     const {content, changed} = this.#surroundings;
     this.#typing ??= {text: '', before: this.#search, goBack: content().place.remember()};
@@ -97,7 +97,7 @@ export class LogSearch {
     this.#surroundings.changed(true);
   }
 
-  /** Searches for a text at once. */
+  /** Searches for a text directly, without the input line. */
   set(text: string): void {
     this.open();
     this.type(text);

@@ -2,16 +2,16 @@ import type {EntryHint, EntryTest} from '../../logs/log-entry.ts';
 import type {LogContent} from './log-content.ts';
 import {turnMs} from './log-scan.ts';
 
-/** What n, N, E and W look for. */
+/** The test for the log entries that the keys n, N, E and W jump to. */
 export type Sought = {test: EntryTest; hint: EntryHint | undefined};
 
-/** `looking`: the search continues between key presses, and reports when it ends. */
+/** The result of a search in a log. `looking` means that the search continues between key presses, and reports when it ends. */
 export type SeekResult = 'found' | 'none' | 'looking';
 
 /** The most entries that are searched before the elapsed time is checked again. */
 const mostAtOnce = 1000;
 
-/** Looks for an entry in a log of any length, and goes to it. */
+/** Finds an entry in a log of any length, and moves the cursor to that entry. */
 export class LogSeek {
   #next: NodeJS.Immediate | undefined;
 

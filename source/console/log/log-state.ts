@@ -9,18 +9,17 @@ export type LogTime = 'local' | 'utc' | 'relative';
 export type LogPaneState = {
   /** The name of the node whose logs are shown, or a label for several nodes. */
   node: string;
-  /** Empty when the logs are of several containers. */
+  /** The host of the container whose logs are shown; empty when the logs come from several containers. */
   host: string;
   container: string;
-  /** The logs are files, or come through a pipe. */
+  /** True when the logs come from files or from a pipe. */
   isSaved?: boolean;
   /** The sources of the log, in the order of their keys 1 to 9. */
   sources: readonly {name: string; isShown: boolean}[];
   following: boolean;
   wrap: boolean;
-  /** The user has paused the log, so scrolling to the end does not resume following. */
+  /** True when the user has paused the log. Scrolling to the end then does not resume following. */
   paused: boolean;
-  /** The text of the search. */
   search: string;
   /** How many visible entries match the search; undefined without a search. `isAll`: the count is complete. */
   found: {count: number; isAll: boolean} | undefined;
@@ -43,9 +42,9 @@ export type LogPaneState = {
   late: number;
   /** The number of entries that are hidden as duplicates. */
   repeated: number;
-  /** The log has entries, and the filters hide all of them. */
+  /** True when the log has entries, but the filters hide all of them. */
   hidesAll: boolean;
-  /** Why no entries arrive at the moment. */
+  /** The reason why no log entries arrive at the moment. */
   connection: string | undefined;
   version: number;
 };

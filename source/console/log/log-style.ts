@@ -3,7 +3,7 @@ import type {LogTime} from './log-state.ts';
 /** The user's display settings for log entries. */
 export class LogStyle {
   time: LogTime = 'local';
-  /** Long lines take several rows. */
+  /** Whether long log lines are wrapped into several rows. */
   wrap: boolean = false;
   /** The horizontal scroll position of the messages when they are not wrapped. */
   column = 0;

@@ -28,7 +28,7 @@ export function allTargets(
   return targets.map(each => (isShared(each) ? {...each, name: containerAt(each.container, each.host)} : each));
 }
 
-/** Containers that were replaced by one of another name since an earlier snapshot. */
+/** Returns the containers that were replaced between two snapshots by a container with another name. */
 export function renamedContainers(
   before: Snapshot,
   now: Snapshot,

@@ -4,9 +4,9 @@ import type {LogContent, MonitorSources} from './log-content.ts';
 import type {LogFilters} from './log-filters.ts';
 import type {LogPaneState} from './log-state.ts';
 
-/** Whose logs a pane shows. */
+/** The node, host and container whose logs a pane shows, and how its entries are labelled. */
 export type LogSubject = Pick<LogPaneState, 'node' | 'host' | 'container' | 'isSaved'> & {
-  /** What the keys 1 to 9 show and hide. */
+  /** The names of the log sources, which the keys 1 to 9 show and hide. */
   sources: readonly string[];
   /** Whether each entry is labelled with the name of its source. */
   showsNames: boolean;
@@ -39,14 +39,14 @@ export class LogTexts {
     return origin ?? this.names[source] ?? this.#subject.container;
   }
 
-  /** An entry as `pgaf logs` prints it. */
+  /** Formats a log entry as `pgaf logs` prints it. */
   textOf(entry: KeptEntry): string {
     const source = {name: this.writerOf(entry), host: null};
     const width = Math.max(0, ...this.names.map(name => name.length));
     return entryText(entry, source, {secrets: this.#subject.secrets === true, width, style: plainStyle});
   }
 
-  /** Everything that passes the filters, or without them everything that was read, in pieces of many lines. */
+  /** Yields the text of the entries that pass the filters, or of all entries if `filters` is undefined. Each piece has many lines. */
   *pieces({ring}: LogContent, filters: LogFilters | undefined): Generator<LogPiece> {
     const {first, end} = ring;
     const test = filters === undefined ? () => true : (filters.test() ?? isNoCopy);

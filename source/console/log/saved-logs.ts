@@ -46,7 +46,7 @@ export function openSavedLogs(
     });
   }
   const ending = new AbortController();
-  /** A note for the person about each log, such as its encoding. */
+  /** A note for the user about each log, such as its encoding. */
   const notes = new Map<string, string>();
   const showNotes = (first: readonly string[] = []) => {
     const texts = [...first, ...notes.values()];

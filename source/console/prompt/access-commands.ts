@@ -2,7 +2,7 @@ import {bad, good} from '../../cluster/problem.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {PromptCommand} from './prompt.ts';
 
-/** `:readonly` and `:write`: whether this console may change the cluster. */
+/** The commands `:readonly` and `:write`, which set whether this console may change the cluster. */
 export function accessCommands({store, environment, collector, observe}: ConsoleContext): readonly PromptCommand[] {
   const {readOnly: isReadOnly} = store.getState().snapshot.cluster;
   const change = (readOnly: boolean) => {

@@ -4,7 +4,7 @@ import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
 import type {PromptCommand} from './prompt.ts';
 
-/** `:explain CODE`: what a code on the screen means and what to do. Without a code: the list of them. */
+/** The `:explain CODE` command: shows what a finding's code means and what to do. Without a code, it lists all codes. */
 export const explainCommand: PromptCommand = {
   name: 'explain',
   parameters: '[CODE]',

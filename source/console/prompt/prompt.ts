@@ -1,7 +1,7 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
 
-/** A word that can be typed after `:`. The prompt, its completion and its help come out of a table of these. */
+/** A command that can be typed after `:`. The prompt, its completion and its help are generated from a table of these commands. */
 export type PromptCommand = {
   name: string;
   /** Other names for the command. */
@@ -16,28 +16,28 @@ export type PromptCommand = {
   unavailable?: string;
   /** The completions for the next word, given the words before it. */
   complete?(before: readonly string[]): readonly string[];
-  /** `text` is what follows the name, as it was typed. */
+  /** Runs the command. `text` is everything after the command's name, as the user typed it. */
   run(words: readonly string[], text: string): PromptAnswer | Promise<PromptAnswer>;
 };
 
 /** The result of a prompt command: a notice or a page. It has neither when the effect is visible anyway. */
 export type PromptAnswer = Outcome<{text?: string; page?: {title: string; lines: readonly string[]}}>;
 
-/** A form of a command as the list above the prompt shows it. */
+/** One form of a command in the palette, which is the list of suggestions above the prompt. */
 export type PaletteEntry = {
   usage: string;
   help: string;
   unavailable?: string;
-  /** The node that the line names. */
+  /** The node that the user has named in the prompt line. */
   target?: string;
 };
 
-/** The line that is being typed, the words that it could continue with, and the commands that it may become. */
+/** The state of the `:` prompt: the typed text, the completions for its last word, and the commands that match it. */
 export type PromptState = {
   typed: string;
   candidates: readonly string[];
   entries: readonly PaletteEntry[];
-  /** The entry that enter takes instead of the line; undefined: none was chosen. */
+  /** The index of the selected suggestion, which the enter key takes instead of the typed text; undefined when none is selected. */
   chosen: number | undefined;
 };
 

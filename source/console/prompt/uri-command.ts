@@ -32,7 +32,7 @@ export function uriCommand(context: UriContext): PromptCommand {
   };
 }
 
-/** What `pgaf connect` prints, as a page. */
+/** Builds a page with the text that `pgaf connect` prints. */
 export async function connectPage(context: UriContext): Promise<PromptAnswer> {
   const {cluster, now, environment} = context;
   const [facts, newest] = await Promise.all([factsOf(context), environment.lastBackup?.()]);

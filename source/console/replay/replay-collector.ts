@@ -81,7 +81,7 @@ export function playerKeys(player: Player, machineNow: () => number): NonNullabl
   };
 }
 
-/** The commands that move through a recording. */
+/** The prompt commands that move through a recording. */
 export function playerCommands(player: Player, machineNow: () => number): readonly PromptCommand[] {
   const place = () => {
     const time = new Date(player.observation.at).toISOString().slice(0, 19).replace('T', ' ');

@@ -168,7 +168,7 @@ export function containerSessions(context: ConsoleContext): ContainerSessions {
           const argv = commandWords(text);
           if (!argv.ok) return argv;
           const [name = '', dashes, ...words] = argv.value;
-          // A program may have `--` as its first argument.
+          // `--` is a separator only after a container's name, because a program may have `--` as its first argument.
           if (dashes !== '--' || !isName(name)) return start({kind: 'exec', words: argv.value}, undefined);
           if (words.length === 0) return bad('configuration', `no program to run in ${name}`);
           return start({kind: 'exec', words}, name);

@@ -2,7 +2,7 @@ import type {Ask} from '../../ssh/ask.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import {keyOf, typeInto} from '../keys/typing.ts';
 
-/** Something only the person can answer: a host key to trust, a passphrase, a password. Shown above everything until it is answered. */
+/** An SSH prompt that only the user can answer: a host key to trust, a passphrase or a password. It covers the screen until it is answered. */
 export type Question = {
   title: string;
   lines: readonly string[];

@@ -5,7 +5,7 @@ import type {Snapshot} from '../../cluster/snapshot.ts';
 
 type Assessing = {
   atOnce(urgent: boolean): void;
-  /** Assesses in steps, and handles key presses between them. A small cluster is assessed at once, and no promise is returned. */
+  /** Assesses the cluster in steps, and handles key presses between them. A small cluster is assessed at once, and no promise is returned. */
   betweenKeys(urgent: boolean): Promise<void> | undefined;
   stop(): void;
 };

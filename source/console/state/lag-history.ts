@@ -1,12 +1,12 @@
 import type {NodeAssessment} from '../../cluster/assessment.ts';
 import type {LagPoint} from '../store.ts';
 
-/** One point of the lag history covers this time. That is fine enough, because one column of a chart covers at least 10 s. */
+/** One point of the lag history covers this many milliseconds. That is precise enough, because a column of a chart covers at least 10 s. */
 const pointMs = 5000;
 /** The number of points in ten minutes. */
 const maximumPoints = 120;
 
-/** Adds the present lag of every node that has one, or is a standby whose lag is not known; forgets nodes that are gone. */
+/** Adds the current lag of every node to the lag history, and drops nodes that are gone. The lag of a writable node counts as unknown. */
 export function addLag(
   history: ReadonlyMap<string, readonly LagPoint[]>,
   nodes: readonly NodeAssessment[],

@@ -12,7 +12,7 @@ import {withProbe} from './probe-state.ts';
 
 /** A timer can end up to a millisecond early, and the clock would then show the same second again. */
 const pastSecondMs = 2;
-/** The clock of a replay can stand still right before a full second. */
+/** The shortest time between two ticks of the console. It is needed because the clock of a replay can stop just before a full second. */
 const shortestTickMs = 100;
 
 /** Feeds the collector's snapshots into the store: urgent changes at once, and the rest once a second. */
@@ -89,7 +89,7 @@ function stillThere(selected: string | undefined, nodes: readonly {name: string}
   return nodes.some(node => node.name === selected) ? selected : nodes[0]?.name;
 }
 
-/** How long a change stays marked. */
+/** How long a changed field of a node stays marked on the screen. */
 const markedMs = 6000;
 
 const watched = [

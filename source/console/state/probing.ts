@@ -8,7 +8,7 @@ import type {ConsoleState} from '../store.ts';
 import {newProbe, type OpenProbe} from './probe-state.ts';
 
 type ProbeContext = Pick<ConsoleContext, 'store' | 'set' | 'host' | 'docker' | 'clock' | 'notify'> & {
-  /** Opens the write probe. Without it, the console never probes. */
+  /** Opens the write probe, which tests commits on the primary. Without this function, the console never probes. */
   open: OpenProbe | undefined;
 };
 
@@ -79,7 +79,7 @@ export function probing(context: ProbeContext): {command: PromptCommand | undefi
     const connection = target && host(target.host);
     if (target === undefined || connection === undefined) return;
     const {name, container, owner, port} = target;
-    // The container of a node may be replaced by one of another name.
+    // Compare the container too, because a node's container may be replaced by one with another name.
     if (name === running?.node && container === running.container) return;
     end();
     const prefix = docker.get(target.host) ?? ['docker'];

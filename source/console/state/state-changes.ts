@@ -2,7 +2,7 @@ import type {StoreApi} from 'zustand/vanilla';
 import {isSameScreen} from '../screen.ts';
 import type {WindowState} from '../window-state.ts';
 
-/** When something should be drawn: at once, because a person pressed a key; soon, because something happened; or later, with the next regular frame. */
+/** When a change is drawn: at once after a key press (`key`), `soon` after an event, or `later` with the next regular frame. */
 export type Urgency = 'key' | 'soon' | 'later';
 
 /** Changes the state, and notifies the screens that draw it. */

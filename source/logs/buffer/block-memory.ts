@@ -19,12 +19,12 @@ export class BlockMemory {
     this.#file = file;
   }
 
-  /** The place of the oldest byte that can still be read. */
+  /** The position of the oldest byte that can still be read. */
   get oldest(): number {
     return Math.min(this.#oldest, this.end);
   }
 
-  /** Memory that is in use. */
+  /** The number of bytes of memory that the buffer uses. */
   get bytes(): number {
     return Math.min(this.end, this.#size);
   }

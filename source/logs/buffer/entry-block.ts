@@ -1,7 +1,7 @@
 import {type KeptEntry, type LogComponent, type LogEntry, noLines} from '../log-entry.ts';
 import type {LogLevel} from '../severity.ts';
 
-/** The fields that have few distinct values. All entries with the same values share one object. */
+/** The fields of a log entry that have few distinct values. All entries with the same values share one object. */
 type EntryKind = {
   severity: string | null;
   level: LogLevel;
@@ -29,20 +29,20 @@ export const fixedBytes = 34;
 
 export type EntryFlags = {source: number; isLate: boolean};
 
-/** What is needed to read a block again from its bytes. */
+/** The metadata that is needed to decode a block of log entries from its bytes. */
 export type BlockShape = {length: number; count: number; isWide: boolean; kinds: readonly EntryKind[]};
 
-/** Writes blocks into the same piece of memory, one after the other. */
+/** Encodes blocks of log entries, and reuses the same memory for each block. */
 export class BlockWriter {
   #memory = new ArrayBuffer(256 * 1024);
-  /** Blocks mostly have the same kinds, and share one list of them. */
+  /** The entry kinds of the last block. Most blocks have the same kinds, so they share this list. */
   #kinds: readonly EntryKind[] = [];
 
   /** Encodes entries as a block. The returned bytes are valid only until the next call. */
   write(entries: readonly LogEntry[], marks: readonly EntryFlags[]): BlockShape & {bytes: Uint8Array} {
     const text = entries.map(wholeText).join('');
     const count = entries.length;
-    // One character beyond Latin-1 makes all of a string twice as large.
+    // A single character beyond Latin-1 makes a string take two bytes for every character.
     const isWide = /[^\0-\xff]/.test(text);
     const length = fixedBytes * count + text.length * (isWide ? 2 : 1);
     if (length > this.#memory.byteLength) this.#memory = new ArrayBuffer(length);
@@ -96,7 +96,7 @@ function wholeText({text, lines}: LogEntry): string {
   return lines.length === 0 ? text : `${text}\n${lines.join('\n')}`;
 }
 
-/** Characters of an entry with all of its lines. */
+/** The number of characters in a log entry, including all its lines. */
 export function wholeLength({text, lines}: LogEntry): number {
   let {length} = text;
   for (const line of lines) length += line.length + 1;

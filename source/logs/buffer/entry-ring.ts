@@ -24,7 +24,7 @@ type Part = BlockShape & {first: number; isPlain: boolean; place: number};
  * have to trace a hundred thousand objects, and that would delay key presses.
  */
 export class EntryRing {
-  /** Entries ever pushed. */
+  /** The number of entries that were ever added. */
   seen = 0;
   /** The number of entries that were dropped to make room. */
   dropped = 0;
@@ -76,7 +76,7 @@ export class EntryRing {
     if (this.#open.length === blockEntries || this.#openBytes >= blockBytes) this.#seal();
   }
 
-  /** The entry with this sequence number; undefined when it has dropped out or has not come yet. */
+  /** The entry with this sequence number; undefined when it was dropped or has not arrived yet. */
   at(sequence: number): KeptEntry | undefined {
     if (sequence >= this.#openFirst) {
       const [entry, marks] = [this.#open[sequence - this.#openFirst], this.#openMarks[sequence - this.#openFirst]];
@@ -147,7 +147,7 @@ export class EntryRing {
     this.copies.forgetBefore(this.first);
   }
 
-  /** The index of the part with this entry, or of the one before it. */
+  /** The index of the last full block that begins at or before this sequence number. */
   #partOf(sequence: number): number {
     let low = 0;
     let high = this.#parts.length - 1;
@@ -159,7 +159,7 @@ export class EntryRing {
     return low;
   }
 
-  /** The returned block is valid only until the next call. */
+  /** Decodes a block of entries for a search. The result is valid only until the next call. */
   #blockToSearch(part: Part): EntryBlock {
     const known = this.#searched?.first === part.first ? this.#searched.block : this.#loaded.get(part.first);
     if (known !== undefined) return known;
@@ -223,7 +223,7 @@ function lookInto(
 
 const knownMarks: EntryFlags[] = [];
 
-/** One object for all entries that have the same marks. */
+/** Returns the flags of a log entry. All entries with the same flags share one object. */
 function marksOf(source: number, isLate: boolean): EntryFlags {
   const index = source * 2 + (isLate ? 1 : 0);
   knownMarks[index] ??= {source, isLate};

@@ -7,7 +7,7 @@ type Copy = {copy: number; original: number};
 
 type Event = {order: number; sequence: number; said: string; states: string; copiedBy: Set<string>};
 
-/** `writer` identifies the log and the program. Each writer repeats an event at most once. */
+/** A log line that may repeat a monitor event. `writer` identifies the log and the program. Each writer repeats an event at most once. */
 type Line = {order: number; sequence: number; said: string; writer: string};
 
 /** How far apart an event and its copy can be. An event has the start time of its transaction, which may have waited for a lock. */
@@ -24,7 +24,7 @@ const mostLines = 500;
 export class EventCopies {
   /** The events, indexed by the text that a copy would have. Most lines of a busy log then need only one failed lookup. */
   readonly #events = new Map<string, Event[]>();
-  /** Lines whose event may still come. */
+  /** The log lines that may repeat a monitor event which has not arrived yet. */
   #lines: Line[] = [];
 
   /** Records an event, and returns the earlier lines that repeat it. */

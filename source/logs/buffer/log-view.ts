@@ -13,7 +13,7 @@ export class LogView {
   readonly #ring: EntryRing;
   #test: EntryTest | undefined;
   #hint: EntryHint | undefined;
-  /** Sequence numbers of what the filter lets through, oldest first. */
+  /** The sequence numbers of the entries that pass the filter, oldest first. */
   #shown = new NumberRow();
   /** The entries from `#begin` up to `#looked` have been tested. */
   #begin = 0;
@@ -42,12 +42,12 @@ export class LogView {
     if (this.#hasNewer) this.scanForward(width);
   }
 
-  /** Older entries have not been tested yet. */
+  /** Whether some older entries have not been tested against the filter yet. */
   get hasOlder(): boolean {
     return this.#test !== undefined && this.#begin > this.#ring.first;
   }
 
-  /** Newer entries have not been tested yet. */
+  /** Whether some newer entries have not been tested against the filter yet. */
   get hasNewer(): boolean {
     return this.#hasNewer;
   }
@@ -72,7 +72,7 @@ export class LogView {
     while (this.hasOlder && this.#begin > sequence) this.scanBack();
   }
 
-  /** How many entries there are to show. */
+  /** The number of visible entries. */
   get count(): number {
     const {first, end, copies} = this.#ring;
     if (this.#test === undefined) return end - first - copies.size;
@@ -88,7 +88,7 @@ export class LogView {
       : this.#shown.at(position);
   }
 
-  /** The position of an entry, or of the next one that is shown when it is not. */
+  /** The position of an entry. If the filter hides that entry, returns the position of the next visible one. */
   positionOf(sequence: number): number {
     if (this.#test === undefined) {
       const {first, copies} = this.#ring;

@@ -2,14 +2,14 @@
 type Block = {start: number; bits: Uint32Array};
 
 /**
- * Whole numbers in ascending order, in a row that grows at both ends. Each takes a bit, and so does each that is left out, so that ten million
+ * A sorted list of integers (a row) that grows at both ends. It is stored as a bitmap with one bit for every integer in its range, so that ten million
  * numbers take little more than a megabyte.
  */
 export class NumberRow {
   #blocks: Block[] = [];
   /** The index of the first stored block, where block 0 is the one that begins with the integer 0. */
   #first = 0;
-  /** Places are counted from the first number that was ever added. */
+  /** The positions of the row's start and end, counted from the first number that was ever added. */
   #begin = 0;
   #end = 0;
 
@@ -108,7 +108,7 @@ function newBlock(start: number): Block {
   return {start, bits: new Uint32Array(blockSize / 32)};
 }
 
-/** The place of a set bit. `before` is the number of set bits that come before it. */
+/** The index of a set bit in a bitmap. `before` is the number of set bits that come before the wanted one. */
 function bitAt(bits: Uint32Array, before: number): number {
   let left = before;
   for (let index = 0; index < bits.length; index++) {
@@ -123,7 +123,7 @@ function bitAt(bits: Uint32Array, before: number): number {
   return 0;
 }
 
-/** How many bits are set before a place. */
+/** The number of set bits before a given index of a bitmap. */
 function countBefore(bits: Uint32Array, place: number): number {
   let count = 0;
   for (let index = 0; index < place >> 5; index++) count += countBits(bits[index] ?? 0);

@@ -75,7 +75,7 @@ export const doubleBytes: readonly DoubleByte[] = [
   {
     encoding: 'shift_jis',
     ranges: [
-      // In this order: hiragana, katakana, punctuation, the common kanji, the rare kanji.
+      // The ranges below are hiragana, katakana, punctuation, the common kanji and the rare kanji, in this order.
       {first: [0x82, 0x82], second: [0x9f, 0xf1], cost: 5},
       {first: [0x83, 0x83], second: [0x40, 0x96], cost: 5.8},
       {first: [0x81, 0x82], second: [0x40, 0xfc], cost: 7},

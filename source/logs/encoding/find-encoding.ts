@@ -2,7 +2,7 @@ import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
 import type {EncodingGuess} from './guess-encoding.ts';
 
-/** The encodings in which logs are saved, by the names that TextDecoder gives them. It knows a few more, and many other names. */
+/** The encodings in which logs are commonly saved, by their TextDecoder names. TextDecoder knows a few more encodings, and many aliases. */
 export const encodings: readonly string[] = [
   ...['utf-8', 'utf-16le', 'utf-16be'],
   ...['windows-1250', 'windows-1251', 'windows-1252', 'windows-1253', 'windows-1254', 'windows-1255', 'windows-1256'],
@@ -17,7 +17,7 @@ const otherNames: Readonly<Record<string, string>> = {
   ...{cp874: 'windows-874', cp932: 'shift_jis', cp936: 'gbk', cp949: 'euc-kr', cp950: 'big5'},
 };
 
-/** The encoding that somebody names: `Windows-1251`, `cp1251`, `WIN1251`, `EUC_JP`. */
+/** Resolves the name of an encoding as a user may type it: `Windows-1251`, `cp1251`, `WIN1251`, `EUC_JP`. */
 export function findEncoding(name: string): Outcome<string> {
   const letters = lettersOf(name);
   const meant =
@@ -27,7 +27,7 @@ export function findEncoding(name: string): Outcome<string> {
     try {
       return good(new TextDecoder(label).encoding);
     } catch {
-      // Node does not know this name. The next one may work.
+      // Node does not know this name for the encoding, so try the next name.
     }
   }
   const close = closestWord(name, encodings);

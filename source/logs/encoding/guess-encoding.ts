@@ -5,7 +5,7 @@ import {type CodePage, codePages, type DoubleByte, doubleBytes} from './code-pag
 export type EncodingGuess = {
   /** The name that TextDecoder uses for the encoding. */
   encoding: string;
-  /** PostgreSQL's own words are in the text, and no other encoding fits as well. */
+  /** True when the text has PostgreSQL's translated severity words, and no other encoding fits as well. */
   isCertain: boolean;
   /** The next most likely encoding, preferably one for the same script. */
   next: string;
@@ -36,10 +36,10 @@ export function guessEncoding(text: Uint8Array): EncodingGuess {
   return {encoding: first.encoding, isCertain: first.words > 0 && isClear, next: next.encoding};
 }
 
-/** In how many of the likeliest encodings pgaf looks for PostgreSQL's own words. */
+/** pgaf searches for PostgreSQL's translated severity words in this many of the most likely encodings. */
 const likely = 6;
 
-/** The lead in price from which one encoding clearly wins. It is then twenty thousand times as likely as the next. */
+/** An encoding clearly wins if its price (a measure of unlikeliness) is this much lower. It is then 20,000 times as likely as the next. */
 const clear = 10;
 
 /** The first non-ASCII bytes of a text with their neighbours, which are enough for a guess. */
@@ -48,7 +48,7 @@ function tellingBytes(text: Uint8Array): Uint8Array {
   return text.filter((_, index) => isHigh(index) || isHigh(index - 1) || isHigh(index + 1)).subarray(0, 1500);
 }
 
-/** The extra price of every encoding but the first, windows-1252, because most such logs come from Western Europe. */
+/** The penalty for every encoding except the first, windows-1252, because most logs that are not UTF-8 come from Western Europe. */
 function unusual(index: number): number {
   return index === 0 ? 0 : 3;
 }
@@ -70,7 +70,7 @@ function priceInPage(text: Uint8Array, {encoding, script, alphabets}: CodePage):
   );
 }
 
-/** The price of a text in one language. `characters` are the decoded characters for the bytes 128 to 255. */
+/** The price (a measure of unlikeliness) of a text in one language. `characters` are the decoded characters for the bytes 128 to 255. */
 function priceInAlphabet(
   text: Uint8Array,
   characters: readonly Character[],
@@ -78,7 +78,7 @@ function priceInAlphabet(
 ): number {
   const costs = new Float64Array(256);
   const kindOf = new Uint8Array(256).fill(kinds.ascii, 65, 91).fill(kinds.ascii, 97, 123);
-  // The frequencies of letters fall about like this in every language. In Latin text most letters are ASCII.
+  // Letter frequencies decline at about this rate in every language. In Latin text, most letters are ASCII.
   const scale = Math.max(1, alphabet.length * 0.27);
   const usual = Math.log(scale) + (isLatin ? 2.5 : 0);
   for (const [index, {character, small, kind, strange}] of characters.entries()) {

@@ -13,9 +13,9 @@ export class LineDecoder {
   #start: Buffer | undefined = Buffer.alloc(0);
   /** Converts to UTF-8 an encoding that cannot be split at the byte of a line feed, such as UTF-16. */
   #stream: InstanceType<typeof TextDecoder> | undefined;
-  /** Lines end with a carriage return alone; undefined until the first line has ended. */
+  /** Whether lines end with a carriage return alone, as on an old Mac; undefined until the first line has ended. */
   #isMac: boolean | undefined;
-  /** Bytes of the line that has not ended. */
+  /** The bytes of the incomplete last line. */
   #rest: Uint8Array[] = [];
   #restLength = 0;
 
@@ -25,7 +25,7 @@ export class LineDecoder {
     this.#chosen = options.encoding;
   }
 
-  /** Lines that were cut so far. */
+  /** The number of lines that were cut because they were too long. */
   get truncated(): number {
     return this.#text.truncated;
   }
@@ -165,7 +165,7 @@ export function isStream(encoding: string): boolean {
   return /^(?:utf-16|iso-2022)/.test(encoding);
 }
 
-/** The encoding that the first four bytes of a log show. In UTF-16 without a mark, every other byte of Latin text is zero. */
+/** Detects an encoding from the first four bytes of a log. In UTF-16 without a byte order mark, every other byte of Latin text is zero. */
 export function encodingOf([first = 0, second = 0, third = 0, fourth = 0]: Uint8Array):
   | 'bytes'
   | 'utf-16le'

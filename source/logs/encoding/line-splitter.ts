@@ -6,7 +6,7 @@ import {StringDecoder} from 'node:string_decoder';
  * `plain` says that a batch holds nothing but printable ASCII.
  */
 export class LineSplitter {
-  /** Lines that were cut so far. */
+  /** The number of lines that were cut because they were too long. */
   truncated = 0;
 
   readonly #onLines: (lines: string[], plain: boolean) => void;

@@ -2,13 +2,13 @@ import {isAscii, isUtf8} from 'node:buffer';
 import {cutMark} from '../log-entry.ts';
 import {type EncodingGuess, guessEncoding} from './guess-encoding.ts';
 
-/** Lines that arrived together; `isPlain`: they have nothing but printable ASCII. */
+/** Receives lines that arrived together. `isPlain` means that they contain only printable ASCII. */
 export type LineListener = (lines: readonly string[], isPlain: boolean) => void;
 
 export type LineTextOptions = {
-  /** Lines with more bytes are cut there, marked and counted. */
+  /** The maximum length of a line, in bytes. Longer lines are cut, marked and counted. */
   longest?: number;
-  /** The log begins in the middle of a line, so its first line is left out. */
+  /** True when reading begins in the middle of a line. That first line is then left out. */
   isCut?: boolean;
   /** The encoding of the lines that are not UTF-8. */
   encoding?: string | undefined;
@@ -24,7 +24,7 @@ export type LineTextOptions = {
  * first line that is not UTF-8, lines are held back until there are enough to guess the other encoding.
  */
 export class LineText {
-  /** Lines that were cut so far. */
+  /** The number of lines that were cut because they were too long. */
   truncated = 0;
 
   readonly #onLines: LineListener;
@@ -33,7 +33,7 @@ export class LineText {
   /** The decoder for lines that are not UTF-8. Undefined until their encoding is known. */
   #other: OtherText | undefined;
   #guessed: string | undefined;
-  /** Later lines do not change the guess. */
+  /** True when the encoding is settled, so that later lines do not change the guess. */
   #isSure: boolean;
   /** The lines from which the encoding was guessed, and the lines that were not UTF-8 since then. */
   #sample = Buffer.alloc(0);
@@ -144,7 +144,7 @@ export class LineText {
     return line.length > this.#longest ? line.subarray(0, characterEnd(line, this.#longest)) : line;
   }
 
-  /** The place of the first line that is not UTF-8; -1 when all are. */
+  /** The byte offset of the first line that is not UTF-8; -1 when all lines are UTF-8. */
   #firstOddLine(bytes: Buffer): number {
     for (const line of linesOf(bytes)) if (!isUtf8(this.#cut(line))) return line.byteOffset - bytes.byteOffset;
     return -1;
@@ -234,7 +234,7 @@ function isShortUtf8(text: string): boolean {
   return /[^\0-\x7f]/.test(text) && !/[\u0800-\uffff]/.test(text);
 }
 
-/** The end of the last character that is whole before this place. */
+/** The end of the last complete UTF-8 character at or before a byte offset. */
 function characterEnd(bytes: Buffer, place: number): number {
   let end = place;
   while (end > place - 4 && ((bytes[end] ?? 0) & 0xc0) === 0x80) end--;

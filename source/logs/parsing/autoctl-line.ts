@@ -1,7 +1,7 @@
 import {autoctlLevel, type LogLevel} from '../severity.ts';
 import {isDigit, twoDigits} from './dated-time.ts';
 
-/** What the beginning of a line of pg_autoctl says: `08:45:36 22 INFO  `. The message begins at `start`. */
+/** The parsed prefix of a pg_autoctl log line, such as `08:45:36 22 INFO  `. The message begins at the index `start`. */
 type AutoctlHeading = {
   /** Milliseconds since midnight, in the container's time zone. */
   timeOfDay: number;
@@ -11,7 +11,7 @@ type AutoctlHeading = {
   start: number;
 };
 
-/** With level DEBUG, pg_autoctl says where in its source a message comes from. */
+/** Matches the source file and line number that pg_autoctl prints before a message at the level DEBUG. */
 const place = /(?:[\w./-]+\.[ch]:\d+:? )?/y;
 
 /** Parses the heading of a pg_autoctl line that begins at `from`, or returns undefined. The caller handles a date before `from`. */

@@ -5,11 +5,11 @@ import {severityWord} from '../severity.ts';
  * and zone, so the costly part is remembered. After `read` the fields say what was found.
  */
 export class DatedTime {
-  /** Milliseconds since 1970; NaN where nobody knows the zone. */
+  /** The parsed time, in milliseconds since 1970; NaN if its zone is unknown. */
   at = Number.NaN;
   /** The index at which the text continues after the timestamp. */
   end = 0;
-  /** Whether a zone was there; without one the time is taken for UTC. */
+  /** Whether the timestamp had a zone. A timestamp without one counts as UTC. */
   hasZone: boolean = false;
 
   /** The last date and hour, such as `2025-08-13 01:`. `#hourMs` is that hour in milliseconds since 1970, in the zone `#zone`. */
@@ -102,7 +102,7 @@ const offsets: Readonly<Record<string, number>> = {
   ...{YAKT: 540, ACST: 570, ACDT: 630, AEST: 600, AEDT: 660, CHST: 600, VLAT: 600, MAGT: 660, NZST: 720, NZDT: 780},
 };
 
-/** Minutes east of UTC of a zone as it stands in a log: `PDT`, `+02`, `-0330`, `+05:30`. Undefined: nobody knows it. */
+/** Minutes east of UTC for a zone in a log, such as `PDT`, `+02`, `-0330` or `+05:30`; undefined for an unknown zone. */
 function zoneOffset(zone: string): number | undefined {
   const match = /^([+-])(\d\d):?(\d\d)?/.exec(zone);
   if (match === null) return Object.hasOwn(offsets, zone.toUpperCase()) ? offsets[zone.toUpperCase()] : undefined;

@@ -17,18 +17,18 @@ export type EntryReaderOptions = {
   now: () => number;
   /** The component for lines that do not show which program wrote them. */
   component?: LogComponent;
-  /** The day of the first time without a date: milliseconds since 1970 at its midnight. The newest possible one when it is not known. */
+  /** The day of the first timestamp without a date, as its midnight in milliseconds since 1970. The default is the latest possible day. */
   firstDay?: number | undefined;
-  /** The log is read from the middle, so leading lines that continue an earlier entry are left out. */
+  /** True when the log is read from the middle. Leading lines that continue an earlier entry are then left out. */
   isCut?: boolean;
 };
 
-/** Of a CSV record, no more lines are kept after this many characters. */
+/** When a CSV record has this many characters, its further lines are dropped. */
 const longestRecord = 4 * 1024 * 1024;
 
 /**
- * Makes entries of the lines of one log, whatever wrote them: pg_autoctl, PostgreSQL in any of its three formats, the scripts before them. An
- * entry is complete when the next one begins, so the last one comes with `flush`.
+ * Groups the lines of one log into entries. It parses pg_autoctl, PostgreSQL's three log formats, and the container's start scripts. An entry is
+ * complete when the next one begins, so only `flush` emits the last one.
  */
 export class EntryReader {
   readonly #onEntry: (entry: LogEntry) => void;
@@ -41,7 +41,7 @@ export class EntryReader {
   #entry: LogEntry | undefined;
   #lines: string[] | undefined;
   #isComplete: boolean = true;
-  /** The pid of pg_autoctl when the entry is a line of PostgreSQL that it quotes. */
+  /** The pid of pg_autoctl, if the current entry is a PostgreSQL line that pg_autoctl quotes. */
   #quotedBy: number | undefined;
   /** The lines of a CSV record that has not ended. */
   #record: {text: string; isOpen: boolean; takenAt: number} | undefined;
@@ -58,11 +58,11 @@ export class EntryReader {
     this.#unwrapper = new LineUnwrapper(options.now);
   }
 
-  /** A line as it came; `isPlain`: it has nothing but printable ASCII. */
+  /** Takes one raw line of the log. `isPlain` means that it contains only printable ASCII. */
   line(raw: string, isPlain: boolean): void {
     const line = isPlain ? withoutEnd(raw) : cleanLine(raw);
     const first = line.charCodeAt(0);
-    // A line that begins with the time of PostgreSQL or pg_autoctl has nothing around it.
+    // A line that begins with a timestamp of PostgreSQL or pg_autoctl has no prefix from Docker, Compose or syslog to remove.
     if (isDigit(first) && line.charCodeAt(10) !== letterT) {
       this.#read(line, Number.NaN);
       return;
@@ -106,7 +106,7 @@ export class EntryReader {
     } else if (first === openingBrace && this.#json(text, takenAt)) {
       return;
     } else if (first === quote && this.#csv(text, takenAt)) {
-      // A spreadsheet has put quotes around every field.
+      // The line was a CSV record that a spreadsheet has saved, with quotes around every field.
       return;
     }
     const heading = readPostgresHeading(text, 0, this.#time);
@@ -114,7 +114,7 @@ export class EntryReader {
     else this.#postgres(text, heading, takenAt);
   }
 
-  /** A line that begins with a date: of PostgreSQL, of its csvlog, or of the file that pg_autoctl writes. */
+  /** Parses a line that begins with a date. It comes from PostgreSQL's plain log or csvlog, or from pg_autoctl's log file. */
   #dated(text: string, takenAt: number): boolean {
     const heading = readPostgresHeading(text, 0, this.#time);
     if (heading !== undefined && text.charCodeAt(this.#time.end) !== comma) {
@@ -163,7 +163,7 @@ export class EntryReader {
     if (Number.isNaN(takenAt) && !Number.isNaN(at)) this.#undated.learn(at);
     let messageAt = start;
     while (text.charCodeAt(messageAt) === space) messageAt++;
-    // With log_error_verbosity = verbose its SQLSTATE comes first.
+    // With log_error_verbosity = verbose, the SQLSTATE comes before the message.
     if (text.charCodeAt(messageAt + 5) === colon && sqlState.test(text.slice(messageAt, messageAt + 7))) messageAt += 7;
     const message = text.slice(messageAt);
     const current = this.#entry;
@@ -224,7 +224,7 @@ export class EntryReader {
     this.#endRecord(record);
   }
 
-  /** A record that has lost its end is read as far as it goes, if it has its severity. */
+  /** Emits a CSV record. A record that was cut off is parsed as far as it goes, if it still has its severity. */
   #endRecord(record: {text: string; takenAt: number}): void {
     const read = readCsvRecord(record.text);
     if (read === undefined) this.#unread(record);
@@ -265,7 +265,7 @@ export class EntryReader {
   }
 
   #plain(text: string, takenAt: number): void {
-    // PostgreSQL's first line may come behind the dots of pg_ctl.
+    // PostgreSQL's first log line may follow the progress dots of pg_ctl on the same line.
     const dots = /^waiting for server to [a-z ]+\.+(?=\d{4}-)/.exec(text);
     if (dots !== null) {
       this.#read(text.slice(dots[0].length), takenAt);

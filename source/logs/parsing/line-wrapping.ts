@@ -14,7 +14,7 @@ type UnwrappedLine = {
   origin?: string;
 };
 
-/** Takes off what Docker, Compose and syslog put before a line. */
+/** Removes the prefixes that Docker, Compose and syslog add to a log line. */
 export class LineUnwrapper {
   readonly #timestamps = new TimestampReader();
   readonly #now: () => number;
@@ -42,7 +42,7 @@ export class LineUnwrapper {
     return {...(syslog === null ? {text} : fromSyslog(syslog)), takenAt: stamped.at};
   }
 
-  /** A line of the file in which Docker keeps a container's log: `{"log":"…\n","stream":"stderr","time":"…"}`. */
+  /** Unwraps a line of Docker's JSON log file: `{"log":"…\n","stream":"stderr","time":"…"}`. */
   #unwrapDockerFile(line: string): UnwrappedLine | undefined {
     if (!line.startsWith('{"log":')) return undefined;
     const value = parseObject(line);
@@ -64,9 +64,9 @@ export class LineUnwrapper {
   }
 }
 
-/** Host, program, its pid, and of PostgreSQL the numbers of the message and of its line: `vm1 postgres[123]: [5-2] `. */
+/** Matches syslog's host, program and pid, and PostgreSQL's message and line numbers: `vm1 postgres[123]: [5-2] `. */
 const syslogHeading = /^\S+ ([\w./-]+)\[(\d+)\]: (?:\[\d+(?:-(\d+))?\] )?(.*)$/;
-/** A severity behind a log_line_prefix that has neither time nor pid, as syslog has both. */
+/** Matches a severity after a log_line_prefix without time and pid. Such a prefix is used with syslog, which adds both. */
 const partHeading = /^(?!\d)(?:[^\t]{0,200}[\s,:|>])?\p{Lu}{3,}\s?: {2}/u;
 
 function fromSyslog([, program = '', pid, line = '1', text = '']: RegExpExecArray): {text: string; pid: number} {
@@ -107,7 +107,7 @@ function closed(text: string): string {
   return `${kept.slice(0, end)}${cutMark}"}`;
 }
 
-/** Where the text of a line begins behind Compose's name, Docker's time, and the time, pid and severity of pg_autoctl. */
+/** Matches what precedes the text of a line: Compose's name, Docker's time, and the time, pid and severity of pg_autoctl. */
 const outerHeading = /^(?:[a-z0-9][\w.-]* *\| )?(?:\d{4}-\d\d-\d\dT\S+ )?/;
 const wholeHeading = /^(?:[a-z0-9][\w.-]* *\| )?(?:\d{4}-\d\d-\d\dT\S+ )?(?:\d\d:\d\d:\d\d \d+ [A-Z]+ +)?/;
 

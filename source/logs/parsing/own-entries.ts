@@ -3,7 +3,7 @@ import type {LogEntry} from '../log-entry.ts';
 /** The clock of the node that the files were copied from may be ahead by this many milliseconds. */
 const aheadMs = 60_000;
 
-/** The first entry of a server, "starting PostgreSQL 15.8 … compiled by …". Its version is the same in every language. */
+/** Matches the first entry of a server, "starting PostgreSQL 15.8 … compiled by …". The version text is the same in every language. */
 const start = /PostgreSQL \d.*, compiled by /;
 
 /**
@@ -11,7 +11,7 @@ const start = /PostgreSQL \d.*, compiled by /;
  * them. Its own entries begin with its first start after the copy.
  */
 export class OwnEntries {
-  /** When the copy ended, by the node's clock, in milliseconds since 1970; 0: there was none. */
+  /** When the node's data was last copied from another node, in milliseconds since 1970 by the node's clock; 0 if it was never copied. */
   copiedAt = 0;
   #isCopied: boolean = false;
 

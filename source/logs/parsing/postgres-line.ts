@@ -1,9 +1,9 @@
 import {type SeverityWord, severityWord} from '../severity.ts';
 import {type DatedTime, isDigit} from './dated-time.ts';
 
-/** What the beginning of a line of PostgreSQL's log says. The message begins at `start`. */
+/** The parsed prefix and severity of a PostgreSQL log line. The message begins at the index `start`. */
 export type PostgresHeading = {
-  /** Milliseconds since 1970; NaN without a time, or with one in an unknown zone. */
+  /** The time of the line, in milliseconds since 1970; NaN if the line has no time, or its zone is unknown. */
   at: number;
   pid: number | null;
   severity: string;
@@ -113,7 +113,7 @@ function findJoinedSeverity(text: string, from: number) {
   return {severity, meaning, wordAt: from + match.index, start: from + match.index + severity.length + 3};
 }
 
-/** `x,client=192.0.2.1 ERROR:  `: what looked like a severity was a part of a value. */
+/** Matches more of a log_line_prefix, such as `x,client=192.0.2.1 ERROR:  `. The word before it was then a value, not a severity. */
 const moreOfPrefix = /^[^,=]*(?:,\w+=[^,=\s]*)+:? [^\s:]+: {2}/;
 
 /** Finds a severity with only one space after its colon, as in a log whose spaces were collapsed: `[123] LOG: `. */

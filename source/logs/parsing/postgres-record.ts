@@ -8,7 +8,7 @@ export type PostgresRecord = {
   pid: number | null;
   severity: string;
   meaning: SeverityWord;
-  /** `user@database`, as far as they are known. */
+  /** The client as `user@database`, as far as user and database are known. */
   client: string;
   message: readonly string[];
   lines: readonly string[];

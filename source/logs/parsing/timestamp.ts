@@ -37,7 +37,7 @@ function thousandths(line: string): number {
   return (line.charCodeAt(20) - zero) * 100 + (line.charCodeAt(21) - zero) * 10 + (line.charCodeAt(22) - zero);
 }
 
-/** Which of two timestamps is earlier (negative: the left one), to the nanosecond when they are written alike. */
+/** Compares two timestamps; the result is negative if the left one is earlier. It is exact to the nanosecond if both have the same format. */
 export function compareStamps(left: string, right: string): number {
   if (left === right) return 0;
   if (left.length === right.length && left.endsWith('Z') && right.endsWith('Z')) return left < right ? -1 : 1;

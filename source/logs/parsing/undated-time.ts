@@ -16,7 +16,7 @@ export class UndatedTime {
     this.#now = options.now;
   }
 
-  /** The moment of a time of day, given in milliseconds since midnight. */
+  /** Converts a time of day, in milliseconds since midnight, into milliseconds since 1970. */
   at(timeOfDay: number): number {
     this.#day ??= this.#newestDay(timeOfDay);
     if (this.#last === undefined) {

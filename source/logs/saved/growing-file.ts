@@ -5,9 +5,9 @@ import {setTimeout as delay} from 'node:timers/promises';
 const lookAgainMs = 300;
 
 type GrowingFileListener = {
-  /** The existing content of the file has been read. */
+  /** Called when the existing content of the file has been read. */
   caughtUp(): void;
-  /** The file was emptied, or another file has taken its name, as after a rotation. */
+  /** Called when the file was emptied, or another file has taken its name, as after a rotation. */
   replaced(): void;
 };
 

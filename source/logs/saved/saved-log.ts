@@ -44,7 +44,7 @@ export function fileInput(path: string, now: () => number, follow: boolean, enco
   };
 }
 
-/** How much of a long log is shown before all of it is read. */
+/** This many bytes from the end of a long log are shown until the whole log is read. */
 const endBytes = 256 * 1024;
 
 /** Reads only the end of a long saved log. Undefined for a short log, a pipe, or a format that has to be read from the start. */
@@ -66,7 +66,7 @@ export function fileEndInput(path: string, now: () => number, encoding?: string)
   };
 }
 
-/** A log that comes in through a pipe, for as long as it does. */
+/** Reads a log from a pipe until the pipe ends. */
 export function streamInput(stream: Readable, now: () => number, encoding?: string): LogInput {
   return {
     name: '-',
@@ -186,7 +186,7 @@ async function firstDayOf(path: string, now: () => number, encoding?: string): P
       if (days.hasDates) return undefined;
     }
   } catch (error) {
-    // The lines before the damage are still to be read.
+    // Ignore a damaged compressed file here, because the lines before the damage should still be read.
     if (!(error instanceof NotUnpacked)) throw error;
   }
   decoder.end();
@@ -195,10 +195,10 @@ async function firstDayOf(path: string, now: () => number, encoding?: string): P
   return Math.floor((Math.min(mtimeMs, now()) + 60_000 - days.last) / dayMs) * dayMs;
 }
 
-/** Counts the midnights in a log of which the lines have only a time. */
+/** Counts how often a log passes midnight, for logs whose lines have a time but no date. */
 class DayCount {
   hasDates: boolean = false;
-  /** Milliseconds from the midnight before the first line to the last one. */
+  /** The time of the last line, in milliseconds since the midnight before the first line. */
   last: number | undefined;
   /** The day of the first line, calculated from the date in a PostgreSQL line that pg_autoctl quotes. */
   quoted: number | undefined;

@@ -9,7 +9,7 @@ const packings: readonly Packing[] = [
   {name: 'gzip', mark: '1f8b', command: 'gzip -dc', kind: 'gzip'},
   {name: 'xz', mark: 'fd377a585a00', command: 'xz -dc', kind: 'program'},
   {name: 'zstd', mark: '28b52ffd', command: 'zstd -dc', kind: 'program'},
-  // pzstd begins its files with these bytes instead.
+  // pzstd begins its files with other bytes than zstd does.
   {name: 'zstd', mark: '502a4d18', command: 'zstd -dc', kind: 'program'},
   {name: 'lz4', mark: '04224d18', command: 'lz4 -dc', kind: 'program'},
   {name: 'bzip2', mark: '425a683', command: 'bzip2 -dc', kind: 'program'},
@@ -18,7 +18,7 @@ const packings: readonly Packing[] = [
 ];
 const tar: Packing = {name: 'tar', mark: '', command: 'tar -xOf', kind: 'archive'};
 
-/** Enough of the first bytes to recognize every format. */
+/** The number of leading bytes that is enough to recognize every compression or archive format. */
 export const markBytes = 265;
 
 /** The compression or archive format of a file with these first bytes. Undefined for a plain file. */

@@ -1,4 +1,4 @@
-/** The line on standard error at the place where lines are missing. */
+/** The line that the log script prints to standard error where lines are missing from Docker's log. */
 export const damageMark = 'pgaf: the log is damaged here';
 
 /** The script counts at most `mostCounted` lines, and looks for at most `longestTail` lines after a damaged place. */

@@ -9,7 +9,7 @@ export const tooEarlyStatus = 4;
 /** The exit status when the file is no longer the one that was being read: it was emptied or deleted, or another node's data has replaced it. */
 export const replacedStatus = 5;
 
-/** pg_basebackup and pg_rewind write one of these files last. PostgreSQL renames the label at its start. */
+/** The files that show when PGDATA was copied: pg_basebackup and pg_rewind write one last. PostgreSQL renames backup_label when it starts. */
 export const copyMarks = ['backup_label', 'backup_label.old', 'backup_manifest'];
 
 /**

@@ -15,7 +15,7 @@ type ContainerInputOptions = {
   docker: readonly string[];
   container: string;
   follow: boolean;
-  /** The number of newest lines; undefined: all since `since`. */
+  /** How many of the newest lines to read; undefined reads all lines from the time `since` on. */
   tail: number | undefined;
   /** The time of the oldest wanted entry, by the local clock. */
   since?: number | undefined;

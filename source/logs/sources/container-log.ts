@@ -25,14 +25,14 @@ type ContainerLogOptions = {
   container: string;
   /** How many existing lines to show at the start. */
   tail: number | 'all';
-  /** Nothing from before this moment, by this machine's clock. */
+  /** The time of the oldest wanted line, by this machine's clock. */
   since?: number | undefined;
   /** If false, the log is read only to its current end, and then `ended` is called. */
   follow?: boolean;
   clock: AdapterClock;
   /** Cleans the text of each line. The default removes control sequences and masks passwords. */
   clean?: (text: string, isPlain: boolean) => string;
-  /** Longer lines are cut. */
+  /** The maximum length of a line. Longer lines are cut. */
   longestLine?: number;
 };
 
@@ -57,8 +57,8 @@ export type ContainerLog = {
 };
 
 /**
- * Follows `docker logs` of a container for ever: through restarts of the container and lost connections, without a line twice, each
- * interruption marked by a gap. Nothing runs on the host after close().
+ * Follows `docker logs` of a container across restarts and lost connections. No line is repeated, and a `gap` line marks each interruption. Nothing runs
+ * on the host after close().
  */
 export function followContainerLog(options: ContainerLogOptions, listener: ContainerLogListener): ContainerLog {
   const {host, docker, container, clock, follow = true} = options;
@@ -71,9 +71,9 @@ export function followContainerLog(options: ContainerLogOptions, listener: Conta
   let state: Sample<{following: true}> | undefined;
   let interruption: {since: number; stopped: boolean} | undefined;
   let lastAt: number | undefined;
-  /** Lines are missing before the next one. */
+  /** True when lines are missing before the next line, because Docker's log file is damaged. */
   let isDamaged = false;
-  /** docker's own words on its standard error, which carry no timestamp. */
+  /** The error messages of docker itself. They arrive on standard error without a timestamp. */
   let complaint = '';
 
   const gap = (text: string): LogLine => ({at: lastAt ?? clock.now(), stream: 'gap', text});
@@ -115,7 +115,7 @@ export function followContainerLog(options: ContainerLogOptions, listener: Conta
     clock,
     argv: async () => {
       if (interruption?.stopped === true) {
-        // Asking `docker logs` instead would make docker read the whole log at every attempt.
+        // Ask only whether the container runs. `docker logs` would read the whole log at every attempt.
         const runs = await containerRuns(host, docker, container);
         if (!runs.ok) return runs;
         if (!runs.value) return {ok: false, problem: notRunning(container, host.name)};
@@ -202,7 +202,7 @@ function resumedText(interruption: {since: number; stopped: boolean}, now: numbe
 /** How far before the newest line reading resumes. stdout and stderr arrive separately, so one may be a little behind the other. */
 const overlapMs = 2000;
 
-/** Where to read again from: `--since` of the next start; undefined when nothing was read yet. */
+/** The value of `--since` for the next start of `docker logs`; undefined when nothing was read yet. */
 function resumeTime(...stamps: readonly (string | undefined)[]): string | undefined {
   const times = stamps.filter(stamp => stamp !== undefined).map(stamp => Date.parse(stamp));
   if (times.length === 0) return undefined;

@@ -14,7 +14,7 @@ type DockerEventsOptions = {
   host: HostConnection;
   docker: readonly string[];
   containers: readonly string[];
-  /** Nothing from before this moment, by this machine's clock. Docker keeps the last few hundred events. */
+  /** The time of the oldest wanted event, by this machine's clock. Docker keeps the last few hundred events. */
   since: number;
   /** If false, only the past events are read, and then `ended` is called. */
   follow: boolean;
@@ -78,7 +78,7 @@ export function dockerEventsInput({host, docker, containers, since, follow, cloc
   };
 }
 
-/** An event as `docker events --format '{{json .}}'` prints it, or podman; undefined for anything else. */
+/** Parses a line of `docker events --format '{{json .}}'`, from Docker or podman. Returns undefined for any other line. */
 export function readDockerEvent(line: string): LogEntry | undefined {
   const event = parseContainerEvent(line);
   if (event === undefined) return undefined;

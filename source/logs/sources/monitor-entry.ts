@@ -26,7 +26,7 @@ export function changeText(node: string, before: string, after: string): string 
 
 const separator = ': ';
 
-/** `pg_node2 report_lsn → prepare_promotion` or `pg_node2 is primary`; empty for what is no event. */
+/** The states in a monitor event's entry: `pg_node2 report_lsn → prepare_promotion` or `pg_node2 is primary`. Empty for other entries. */
 export function statesOfEvent({text, message}: Pick<LogEntry, 'text' | 'message'>): string {
   const said = `${separator}${message}`;
   return text.endsWith(said) ? text.slice(0, -said.length) : '';

@@ -15,7 +15,7 @@ type MonitorEventsOptions = MonitorOptions & {
 /** How long the other logs wait for the monitor's events. */
 const answerMs = 5000;
 
-/** The monitor's events, read from the monitor itself: the last 500, and with `follow` all that come, with what it says on its channel `log`. */
+/** Reads the monitor's last 500 events as a log. With `follow`, it adds new events, and the notifications on the monitor's `log` channel. */
 export function monitorEventsInput(options: MonitorEventsOptions): LogInput {
   const {host, follow, newest, hostTime} = options;
   return {

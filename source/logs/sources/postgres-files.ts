@@ -21,15 +21,15 @@ type PostgresFilesOptions = {
 };
 
 type PostgresFilesListener = {
-  /** Whole lines, each with its end. `copiedAt`: when the files came from another node, by the host's clock; 0: they did not. */
+  /** Receives whole lines with their line ends. `copiedAt` is when the files were copied from another node, by the host's clock, or 0. */
   bytes(chunk: Buffer, copiedAt: number): void;
-  /** The existing lines have been read. All further lines are new. */
+  /** Called when the existing lines have been read. All further lines are new. */
   caughtUp?(): void;
-  /** PostgreSQL writes into another file now. */
+  /** Called when PostgreSQL has switched to another log file. */
   continues(file: string): void;
-  /** Reading resumes after a lost connection or a stopped container. `isExact` means that it resumes at the same byte, so no line repeats. */
+  /** Called when reading resumes after a lost connection or a stopped container. With `isExact`, it resumes at the same byte: no line repeats. */
   resumed(isExact: boolean): void;
-  /** The container does not run, so pgaf copies the log files out of it. */
+  /** Called when the container is not running, so that pgaf copies the log files out of it. */
   stopped(): void;
   problem(problem: Problem): void;
   /** Called when a log that is not followed has been read to its end, or has failed with a problem. */
@@ -37,16 +37,16 @@ type PostgresFilesListener = {
 };
 
 /**
- * Reads what PostgreSQL writes into files in its container; where it was interrupted it resumes, without a line twice. When the container does not run,
- * the newest of the files are copied out of it.
+ * Reads PostgreSQL's log files in its container, and resumes after an interruption without repeating a line. If the container is not running, the newest
+ * files are copied out of it.
  */
 export function readPostgresFiles(options: PostgresFilesOptions, listener: PostgresFilesListener) {
   const {host, docker, container, follow, onlyLastWords, clock} = options;
   let {begin} = options;
   let process: RemoteProcess | undefined;
-  /** The file that is read, and where in it the next line begins. */
+  /** The log file that is being read, and the offset of its next line. */
   let place: Place | undefined;
-  /** When lines came last, by this machine's clock. */
+  /** When the last log lines arrived, by this machine's clock. */
   let heardAt: number | undefined;
   let isInterrupted = false;
   let pieces: FilePieces | undefined;
@@ -176,14 +176,14 @@ type Place = {file: string; offset: number; copiedAt: number; sum: string};
 
 type PieceListener = (behind: Place, data: Buffer) => void;
 
-/** Takes apart what the script sends, and gives out whole lines with the place behind them in their file. */
+/** Parses the output of the script that reads PostgreSQL's log files. Emits whole lines, with the file position after them. */
 class FilePieces {
   readonly #onLines: PieceListener;
   readonly #onPresentEnd: () => void;
   /** The received bytes that are not parsed yet, such as an incomplete header line of a piece. */
   #rest: Buffer = Buffer.alloc(0);
   #piece: {place: Place; left: number} | undefined;
-  /** A line whose end has not come, and where it begins. */
+  /** The incomplete last line, and the file position at which it begins. */
   #half: {place: Place; data: Buffer} | undefined;
 
   constructor(onLines: PieceListener, onPresentEnd: () => void) {

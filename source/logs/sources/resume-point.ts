@@ -1,8 +1,8 @@
 import {compareStamps} from '../parsing/timestamp.ts';
 
 /**
- * Where one of a container's two streams was when it was last read: the timestamp of its newest line, and how many lines carried
- * that same timestamp. After `rewind()` the lines that come a second time are recognised by it.
+ * The read position in a container's stdout or stderr: the timestamp of the newest line, and how many lines had that timestamp. After `rewind()`, this
+ * position identifies the lines that arrive a second time.
  */
 export class ResumePoint {
   #stamp: string | undefined;
@@ -15,7 +15,7 @@ export class ResumePoint {
     return this.#stamp;
   }
 
-  /** The stream is about to be read again from an earlier time. */
+  /** Call this before the stream is read again from an earlier time. */
   rewind(): void {
     this.#repeating = this.#stamp !== undefined;
     this.#repeated = 0;

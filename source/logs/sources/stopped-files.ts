@@ -10,14 +10,14 @@ type StoppedFilesOptions = {
   docker: readonly string[];
   container: string;
   signal: AbortSignal;
-  /** Only the end of the newest file: quick, however much PostgreSQL has logged. */
+  /** Read only the end of the newest log file, which is quick however much PostgreSQL has logged. */
   onlyLastWords?: boolean | undefined;
 };
 
 /** pgaf reads at most this many of the newest log bytes from a stopped container. PostgreSQL begins a new file after 10 MB. */
 const mostBytes = 16 * 1024 * 1024;
 const lastWordsBytes = 2 * 1024 * 1024;
-/** Enough of an archive for the name and the time of its first file. */
+/** The number of bytes of a tar archive that is enough to read the name and the time of its first file. */
 const headerBytes = 4096;
 /** Runs a command and prints only the `head` or `tail` ($1) of its output, $2 bytes long, because an archive of all logs may be large. */
 export const partOfOutputScript = 'part=$1 most=$2; shift 2; "$@" | "$part" -c "$most"';
@@ -28,7 +28,7 @@ type StoppedFiles = {files: readonly ArchivedFile[]; copiedAt: number};
 /** The deadline for `docker cp`. Docker has to copy the whole folder before pgaf gets its end. */
 const deadlineMs = 60_000;
 
-/** Where PGDATA may be when neither the environment nor the command of the container says it. */
+/** The usual locations of PGDATA, for a container whose environment and command do not name it. */
 const usualData = ['/var/lib/postgres/pgaf', '/var/lib/postgresql/pgaf', '/var/lib/postgresql/data'];
 
 /**
@@ -79,7 +79,7 @@ async function timeOfCopy(options: StoppedFilesOptions, data: string): Promise<n
   return Math.max(0, ...marks.map(mark => (mark.ok ? mark.value[0]?.modifiedAt || 0 : 0)));
 }
 
-/** Where the wanted part of the files begins: behind a place in one of them, at the last lines, or at the files that were written after a moment. */
+/** Where to begin reading the log files: at an offset in one file, at the last lines, or at the files that were written after a time. */
 type BeginOfFiles = {file: string; offset: number} | {lines: number} | {since: number};
 
 /** How far the clocks of the machines may differ. The margin is generous, because reading one file too many does no harm. */
@@ -145,7 +145,7 @@ function byAge(one: ArchivedFile, other: ArchivedFile): number {
   return one.modifiedAt - other.modifiedAt || (one.name < other.name ? -1 : 1);
 }
 
-/** The files of a path in the container; none where there is no such path. */
+/** Copies the files at a path out of the container. The result is empty if the path does not exist. */
 async function copied(
   {host, docker, container, signal, onlyLastWords = false}: StoppedFilesOptions,
   path: string,

@@ -1,4 +1,4 @@
-/** A file of an archive. `size` is what it has on disk; `data` may lack its beginning. */
+/** A file from a tar archive. `size` is its full size on disk; `data` may lack the beginning of the file. */
 export type ArchivedFile = {name: string; size: number; modifiedAt: number; data: Buffer};
 
 const blockBytes = 512;

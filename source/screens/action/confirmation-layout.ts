@@ -12,7 +12,7 @@ type Detail = {
   meaning: number;
   passed: 'evidence' | 'titles' | 'sentence' | 'count';
   remedyRows: number;
-  /** A long command begins on the row of its host. */
+  /** If set, a long command begins on the same row as its host, to save rows. */
   isDense?: true;
 };
 

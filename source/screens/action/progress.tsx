@@ -70,7 +70,7 @@ function Title({run, now}: {run: ActionRun; now: number}): ReactNode {
   return <Line spans={title} aside={run.phase === 'running' && hasRoom ? budget : ''} />;
 }
 
-/** The outcome, or what the action waits for. The countdown of the monitor explains the wait. */
+/** Shows the outcome of an action, or what it waits for. The monitor's countdown explains the wait. */
 function Situation({run: {outcome, waitingFor, phase}}: {run: ActionRun}): ReactNode {
   const countdown = useConsole(state => state.assessment.verdict.countdown?.text);
   const waiting = [waitingFor && `waiting for ${waitingFor}`, phase !== 'ended' && countdown]

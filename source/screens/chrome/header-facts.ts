@@ -95,7 +95,7 @@ export function activitySpans(
 /** The monitor is read once a second: when a reading is older than this, something is slow. */
 const liveMs = 3000;
 
-/** `live`, or when the monitor was last read. */
+/** The age of the data for the header: `live`, or when the monitor was last read. */
 function ageSpan({monitor, hosts}: Snapshot, now: number): Span {
   if (monitor === undefined)
     return {text: hosts.every(host => host.link === undefined) ? 'connecting' : 'monitor: connecting', tone: 'dim'};

@@ -117,7 +117,7 @@ function fittingFacts(facts: readonly Fact[], room: number): readonly Fact[] {
   return facts.filter((_, index) => facts.slice(0, index + 1).reduce((sum, {width}) => sum + gap + width, 0) <= room);
 }
 
-/** How many clusters there are at each level, and the time. */
+/** The header row for the list of clusters: the number of clusters at each level, and the time. */
 export function ClustersRow(): ReactNode {
   const columns = useColumns();
   const {clusters, now} = useOverview(state => ({clusters: state.clusters, now: state.now}));

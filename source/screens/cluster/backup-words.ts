@@ -4,7 +4,7 @@ import {duration} from '../../text/duration.ts';
 
 /** The ages of the newest backup and of the last one that has passed a trial; undefined if no backup is known. */
 export function backupWords({localBackups, archiveBackups}: Snapshot, now: number): string | undefined {
-  // Seconds would draw the screen again and again.
+  // Show no seconds in a backup's age, because they would cause a redraw every second.
   const age = (at: number) => (now - at < 120_000 ? '<2 min' : duration((now - at) / 1000));
   const {checkedAt, tried} = localBackups ?? {};
   const archived = latest(archiveBackups)?.value.newestAt;

@@ -14,7 +14,7 @@ const spanMs = 600_000;
 const label = 'LAG 10 min';
 const labelWidth = label.length + 2;
 const worstWidth = 'max 316 MB'.length;
-/** Blanks between the chart of one standby and that of the next. */
+/** The number of spaces between the lag charts of two standbys. */
 const gap = 4;
 const narrowestSpark = 10;
 const widestSpark = 60;
@@ -95,7 +95,7 @@ export function LagChart({
   return <Sparkline values={values} columns={columns} ceiling={bars.length - 1} />;
 }
 
-/** The worst lag of the points; null when it was never known. */
+/** The highest lag in a lag history; null when the lag was never known. */
 export const worstLag = memoize((points: readonly LagPoint[]): number | null =>
   points.reduce<number | null>((worst, {bytes}) => (bytes === null ? worst : Math.max(worst ?? bytes, bytes)), null),
 );

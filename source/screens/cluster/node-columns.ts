@@ -29,7 +29,7 @@ export type NodeRow = {
 type NodeColumn = {
   header: string;
   align: 'left' | 'right';
-  /** Blanks before the column. */
+  /** The number of spaces before the column. */
   gap: number;
   /**
    * The column's priority: a lower rank stays in narrower windows, and 0 is always shown. A column below `extraRank` is shown while the states stay
@@ -261,7 +261,7 @@ function connectionCell({node, host, now}: NodeRow): Span {
   if (host.link === undefined) return {text: 'connecting', tone: 'dim'};
   if (node.health === 'bad') return {text: 'unhealthy', tone: 'warning'};
   if (host.postgres === undefined) return {text: 'ssh ok', tone: 'dim'};
-  // It is not known which node this container is, so no action can change it.
+  // pgaf does not know which node this container is, so no action can change that node.
   if (!node.identified) return {text: 'which node?', tone: 'warning'};
   // A node other than the primary accepts writes. The commits of one of the two will be lost.
   const isStray = node.writable === true && node.primary !== null && node.primary !== node.name;

@@ -14,7 +14,7 @@ import {fittingColumns, type NodeRow} from './node-columns.ts';
 type TableView = Pick<ConsoleState, 'snapshot' | 'assessment' | 'now' | 'changes' | 'nodeFilter'>;
 type FilterView = Pick<ConsoleState, 'assessment' | 'nodeFilter' | 'selectedNode'>;
 
-/** The nodes in `height` rows. More nodes than that scroll with the selection. If there is room, a line says why a node cannot be reached. */
+/** The table of nodes, in `height` rows. It scrolls with the selection. If there is room, a line says why a node is unreachable. */
 export const NodeTable = memo(({height}: {height: number}): ReactNode => {
   const width = useColumns();
   const view = useConsole(({snapshot, assessment, now, changes, nodeFilter}) => ({

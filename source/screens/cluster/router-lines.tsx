@@ -6,7 +6,7 @@ import {useConsole} from '../hooks.tsx';
 
 const heading = 'ROUTER';
 
-/** Where the routers send. Those that agree share a line. */
+/** Shows where each router sends its connections. Routers that agree share a line. */
 export const RouterLines = memo((): ReactNode => {
   const rows = routerRows(useConsole(state => state.assessment.routers) ?? []);
   const width = Math.max(...rows.map(({hosts}) => hosts.length));

@@ -80,7 +80,7 @@ type ChronicleProps<Item> = Props & {
   children(shown: readonly Item[], marked: Item | undefined): ReactNode;
 };
 
-/** A list that follows its newest item. Scrolled back, it ends with the marked item, which stays in its place while newer ones come. */
+/** A list that follows its newest item. After scrolling back, it ends with the marked item, which stays in place while newer items arrive. */
 function Chronicle<Item>({screen, items, keyOf, what, note = '', empty, children}: ChronicleProps<Item>): ReactNode {
   const room = useRows();
   const {scrolled} = useReports();

@@ -16,7 +16,7 @@ export type LogLines = {
   /** The labels for the entries, indexed by source number; empty when entries need no label. */
   readonly names: readonly string[];
   readonly time: LogTime;
-  /** Where a search matches in a text. */
+  /** The ranges of a text that the search matches. */
   places(text: string): Places;
   /** Whether long entries are wrapped into several rows. */
   readonly wrap: boolean;
@@ -24,7 +24,7 @@ export type LogLines = {
   readonly column: number;
 };
 
-/** A row of a message. `note` stands at the right edge. */
+/** One row of a log message. `note` is shown at the right edge. */
 type MessageRow = {spans: readonly Span[]; note: string};
 
 /** A row of the log: a new day, or a part of an entry. Only the first row of an entry has `head`. */

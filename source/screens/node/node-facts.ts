@@ -18,7 +18,7 @@ export type Source = {
 
 type Fact = {label: string; value: string; tones?: readonly Tone[]};
 
-/** The monitor's row of the node. */
+/** The facts about a node that come from the monitor. */
 export function monitorSource(snapshot: Snapshot, node: NodeAssessment, now: number): Source {
   const reading = latest(snapshot.monitor);
   const row = reading?.value.nodes.find(each => each.id === node.id);
@@ -130,7 +130,7 @@ function postgresFacts(reading: PostgresReading): readonly Fact[] {
   ];
 }
 
-/** What Docker says of the node's container. */
+/** The facts about a node's container that come from Docker. */
 export function containerSource(host: HostSnapshot | undefined, node: NodeAssessment, now: number): Source {
   const containers = latest(host?.containers)?.value;
   const container = containers?.find(each => each.name === node.container);

@@ -16,7 +16,7 @@ import {Heading, SourceSection} from './source-section.tsx';
 
 const shownEvents = 20;
 
-/** Everything that is known of one node, each part with its source and its age. */
+/** The node screen: everything that is known about one node, each part with its source and its age. */
 export function NodeScreen({screen}: {screen: ScreenNamed<'node'>}): ReactNode {
   const columns = useColumns();
   const {scrolled} = useReports();

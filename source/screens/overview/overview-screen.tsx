@@ -16,7 +16,7 @@ import {clusterColumns, clusterRow} from './cluster-columns.ts';
 
 const mostDetails = 8;
 
-/** One line for each cluster, the worst on top, and below them all that is wrong in the selected one. */
+/** The list of clusters: one line for each, the worst on top. The findings of the selected cluster follow below. */
 export function OverviewScreen(): ReactNode {
   const [columns, height] = [useColumns(), useRows()];
   const {setRowLookup} = useReports();

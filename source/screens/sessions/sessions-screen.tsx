@@ -73,7 +73,7 @@ function scopeWords(scope: Scope): string {
   return scope === 'all' ? 'all nodes' : scope === 'primary' ? 'the primary' : scope.node;
 }
 
-/** The connections of each server against max_connections, or the seconds that the statements cover. */
+/** Shows each server's connections against max_connections. In the view of statements, shows the period that they cover. */
 function countSpans(servers: readonly Server[], view: View): readonly Span[] {
   const seconds = servers.flatMap(({reading}) =>
     reading?.statements?.kind === 'known' ? [reading.statements.seconds] : [],

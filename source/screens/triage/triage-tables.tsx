@@ -5,7 +5,7 @@ import type {Witness} from '../../triage/witnesses.ts';
 import {Stack, useColumns} from '../../widgets/area.tsx';
 import {TextTable} from '../../widgets/text-table.tsx';
 
-/** Below this width, words are shortened. */
+/** In a window with fewer columns than this, the triage table abbreviates some words. */
 const wide = 100;
 
 /** A table of what each source reports about each node. `isWaiting` is true while some answers are outstanding. */

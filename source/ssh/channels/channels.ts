@@ -1,17 +1,14 @@
 import type {Duplex, Readable} from 'node:stream';
 import type {PseudoTtyOptions} from 'ssh2';
 
-/**
- * A program's outputs and input. It emits `exit` (status, or null and a signal's name) before `close`, and is over only when both outputs
- * are read.
- */
+/** The SSH channel of a remote program. It emits `exit` (a status, or null and a signal) before `close`, and ends only when both outputs are read. */
 export type ProgramChannel = Duplex & {
   stderr: Readable;
   setWindow(rows: number, columns: number, height: number, width: number): void;
   close(): void;
 };
 
-/** A byte stream through a host to somewhere else. */
+/** A byte stream that an SSH host forwards to another address. */
 export type TunnelChannel = Duplex & {close(): void};
 
 /**

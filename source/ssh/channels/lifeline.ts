@@ -2,8 +2,8 @@ import {good, type Outcome} from '../../cluster/problem.ts';
 import {quoteArgv} from '../quote.ts';
 
 /**
- * What a command reads: nothing, a given number of bytes, or a stream. In each case the SSH channel's own input serves as the lifeline
- * as well: it ends when the channel is closed, when this program dies, and when the server notices that the network is gone.
+ * The input of a remote command: nothing, a given number of bytes, or a stream. In each case the SSH channel's input is also the command's lifeline: it
+ * ends when the channel is closed, when pgaf dies, and when the server notices that the network is gone.
  */
 export type LifelineInput = {kind: 'nothing'; inBulk?: boolean} | {kind: 'bytes'; count: number} | {kind: 'stream'};
 
@@ -43,7 +43,7 @@ const onTerminal = [
     '{ trap "" HUP INT QUIT TERM; exec 4>&-; read -r status && test -t 1 && exit $status; exec </dev/null >/dev/null 2>&1; sh -c "$last"; exit 129; }',
 ].join('; ');
 
-/** The nearest ancestor that is an sshd: the parent, unless a login shell of another kind stands between. */
+/** Shell code that finds the nearest sshd among its ancestors. That is the parent, unless another kind of login shell is in between. */
 const findSshd =
   'sshd=$PPID; while read -r name </proc/$sshd/comm; do ' +
   'case $name in (sshd*) break;; esac; ' +
@@ -80,7 +80,7 @@ function endGroup(argv: readonly string[], then?: string): string {
   ].join('; ');
 }
 
-/** The command reads nothing; a subshell waits for the end of the channel's input. */
+/** Wraps a command that reads no input. A subshell waits for the end of the channel's input, and then ends the command. */
 function guarded(argv: readonly string[], inBulk = false): string {
   return [
     'exec 3<&0',

@@ -3,24 +3,24 @@ import {good, type Outcome} from '../../cluster/problem.ts';
 import {singleQuoted} from '../../text/quoting.ts';
 import {quoteArgv} from '../quote.ts';
 
-/** Printed on the host right before a command starts, on each of its outputs. Whatever came before it is the login shell's greeting. */
+/** The mark that the host prints on each output just before a command starts. Any output before the mark is the login shell's greeting. */
 export const outputMark: string = 'pgaf:begins:';
 
-/** Prints the mark. It never stands in the command line as a whole, so a login shell that prints what it runs does not print the mark. */
+/** Prints the mark for the start of a command's output. The mark is split in two, so a login shell that echoes its commands does not print it. */
 const printMark = 'printf %s pgaf: begins:';
 
 /** Sets the language of messages to English, so that pgaf recognises the errors of sudo and others. The character set stays the same. */
 const speakEnglish = 'test -z "$LC_ALL" || LANG=$LC_ALL; export LANG LC_ALL= LC_MESSAGES=C';
 
-/** Restores the script and runs it in the same shell. */
+/** Decodes the octal escapes of a script, and runs the script in the same shell. */
 const runScript = 'eval "$(printf %b "$@")"';
 
 /** The most characters in one part of a script. Old C shells accept words of up to 1024 characters, and an escape takes five. */
 const longestPart = 200;
 
 /**
- * What /bin/sh runs for an argv. `sh -c SCRIPT sh WORDS`, which nearly every command is, needs no second shell for its script, as long as
- * that is one line.
+ * Converts an argv into a script for /bin/sh. Nearly every command has the form `sh -c SCRIPT sh WORDS`. If such a SCRIPT is one line, it runs without a
+ * second shell.
  */
 export function scriptOf(argv: readonly string[]): Outcome<string> {
   const [program, option, script, name, ...words] = argv;
@@ -40,7 +40,7 @@ export function lineForLoginShell(script: string, terminal: boolean): string {
   return `${opening(terminal)}'${parts.join("' '")}'`;
 }
 
-/** Plays the login shell for a simulated host: prints the mark, and returns the command line. Other lines stay as they are. */
+/** Imitates the login shell on a simulated host: prints the mark, and returns the decoded command. Other command lines stay unchanged. */
 export function playLoginShell(line: string, outputs: {stdout: Writable; stderr: Writable}): string {
   const terminal = [true, false].find(each => line.startsWith(opening(each)));
   if (terminal === undefined) return line;

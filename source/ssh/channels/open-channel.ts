@@ -56,7 +56,7 @@ export function execute(
   });
 }
 
-/** Opens a byte stream from the host to somewhere else. A channel that comes after the deadline is closed. */
+/** Opens a tunnel from the SSH host to another address. A channel that opens after the deadline is closed. */
 export function openTunnel(
   connection: SshConnection,
   host: string,

@@ -121,5 +121,5 @@ function wholeRead(stream: Readable): Promise<void> {
   });
 }
 
-/** An error of a channel is always followed by its close, where it is reported. */
+/** A channel's error can be ignored, because a `close` event always follows, and its handler reports the failure. */
 function ignoreChannelError() {}

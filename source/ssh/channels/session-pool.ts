@@ -6,7 +6,7 @@ import {execute, sessionLimit} from './open-channel.ts';
 
 /** The most sessions on one connection. sshd allows ten (MaxSessions); two are left as a margin. */
 const usualLimit = 8;
-/** Sessions that last, such as a followed log, leave this number free for short commands. */
+/** Long-lived SSH sessions, such as a followed log, leave this many sessions free for short commands. */
 const keptForShort = 3;
 /** A second connection that is not used any more is closed after this time. */
 const idleMs = 30_000;
@@ -14,11 +14,11 @@ const idleMs = 30_000;
 /** After this time, a lowered session limit is raised again. The server counts an abandoned session only until its process has ended. */
 const recoveryMs = 30_000;
 
-/** The sessions of one connection. `lasting`: how many of the used ones will not end soon. `served`: the server has allowed a session before. */
+/** The sessions of one connection. `lasting` counts the long-lived ones. `served` means that the server has allowed a session before. */
 type Slots = {connection: SshConnection; used: number; lasting: number; limit: number; served: boolean};
 
 type StartOptions = {
-  /** The session is long-lived, such as a followed log. */
+  /** True for a long-lived session, such as a followed log. */
   isLasting?: boolean;
   /** The terminal for the session, if it needs one. */
   pty?: PseudoTtyOptions | undefined;
@@ -40,7 +40,7 @@ export class SessionPool {
     this.#recoveryMs = recovery;
   }
 
-  /** Starts a script of /bin/sh; waits for a free session until the signal is aborted, then says why there was none. */
+  /** Starts a /bin/sh script. It waits for a free SSH session until the signal aborts, and then reports why none was free. */
   async start(
     script: string,
     signal: AbortSignal,
@@ -174,7 +174,7 @@ function taken(slots: Slots): Slots {
   return slots;
 }
 
-/** The result, or undefined when the signal comes first. */
+/** Resolves with the result of a promise, or with undefined if the signal aborts first. */
 function untilAborted<T>(result: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
   return new Promise(resolve => {
     const giveUp = () => resolve(undefined);

@@ -4,7 +4,7 @@ import type {Duplex} from 'node:stream';
 const turnMs = 8;
 
 /**
- * Lets keys and the screen have their turn while a host sends a lot: Node would hand over everything that has arrived in one go, which can be
+ * Pauses a busy socket regularly, so that key presses and drawing are not blocked. Otherwise Node would deliver all received data at once, which can be
  * megabytes and take a third of a second.
  */
 export function throttleReads(socket: Duplex): void {

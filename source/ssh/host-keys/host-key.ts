@@ -28,7 +28,7 @@ const usualAlgorithms = [
 const supportedAlgorithms = [...usualAlgorithms, 'ssh-rsa', 'ssh-dss'] as const;
 type HostKeyAlgorithm = (typeof supportedAlgorithms)[number];
 
-/** The algorithms to ask the server for: those of keys that known_hosts holds come first, or it would send a key that looks unknown. */
+/** The host key algorithms to request. Those with a key in known_hosts come first, or the server might send a key that looks unknown. */
 export async function preferredAlgorithms(settings: HostSettings): Promise<Outcome<HostKeyAlgorithm[]>> {
   const known = await readKnownHosts(settings.knownHostsFiles);
   if (!known.ok) return known;
@@ -48,7 +48,7 @@ export async function preferredAlgorithms(settings: HostSettings): Promise<Outco
   const name = nameOf(settings);
   const byAddress = knownKeyTypes(known.value, name);
   const types = byAddress.length > 0 ? byAddress : knownKeyTypes(known.value, typedNameOf(settings));
-  // A host on another port may be known by its usual port's key.
+  // For a host on another port, known_hosts may have only the key that was stored for port 22.
   const usual =
     types.length === 0 && settings.hostKeyAlias === undefined
       ? knownKeyTypes(known.value, knownHostsName(settings.address, 22, undefined))
@@ -57,7 +57,7 @@ export async function preferredAlgorithms(settings: HostSettings): Promise<Outco
   return good([...allowed.filter(isKnown), ...allowed.filter(algorithm => !isKnown(algorithm))]);
 }
 
-/** `unsafe`: accepted only because StrictHostKeyChecking is off. As with ssh, such a host gets no password; the text says why. */
+/** An accepted host key. `unsafe` holds a warning if the key passed only because StrictHostKeyChecking is off. As in ssh, such a host gets no password. */
 type AcceptedKey = {unsafe?: string};
 
 /**

@@ -49,7 +49,7 @@ export function fileForNewKeys(files: readonly string[]): string | undefined {
   return files.find(file => !file.startsWith('/etc/') && file !== '/dev/null');
 }
 
-/** Adds one line, making the file (0600) and its folder (0700) where they are missing. */
+/** Adds a host key to a known_hosts file. Creates the file (0600) and its folder (0700) if they are missing. */
 export async function addKnownHost(file: string, name: string, key: Buffer): Promise<Outcome<void>> {
   try {
     await mkdir(path.dirname(file), {recursive: true, mode: 0o700});

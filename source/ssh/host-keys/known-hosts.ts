@@ -3,7 +3,7 @@ import {createHash, createHmac} from 'node:crypto';
 /** One usable line of a known_hosts file. */
 export type KnownHostLine = {
   marker: 'revoked' | 'cert-authority' | undefined;
-  /** The first field as it stands: patterns, or one hashed name. */
+  /** The first field of the known_hosts line, unchanged: host patterns, or one hashed name. */
   hosts: string;
   keyType: string;
   key: Buffer;
@@ -12,10 +12,10 @@ export type KnownHostLine = {
   line: number;
 };
 
-/** How a host's key compares with what known_hosts says. */
+/** The result of comparing a host's key with known_hosts. */
 export type HostKeyVerdict =
   | {kind: 'known'}
-  /** No key of this type is known; `others` are the types that are. */
+  /** known_hosts has no key of this type for the host. `others` are the key types that it has. */
   | {kind: 'unknown'; others: readonly string[]}
   | {kind: 'changed'; known: KnownHostLine}
   | {kind: 'revoked'; known: KnownHostLine}
@@ -36,7 +36,7 @@ export function knownHostsName(address: string, port: number, alias: string | un
   return port === 22 ? address.toLowerCase() : `[${address.toLowerCase()}]:${port}`;
 }
 
-/** Compares a host's key (its wire form) with the lines known. `name` is what knownHostsName gives. */
+/** Compares a host's key (in wire form) with the lines of known_hosts. `name` is the result of `knownHostsName`. */
 export function judgeHostKey(lines: readonly KnownHostLine[], name: string, key: Buffer): HostKeyVerdict {
   const own = linesOfHost(lines, name);
   const revoked = own.find(line => line.marker === 'revoked' && line.key.equals(key));
@@ -79,12 +79,12 @@ export function knownHostsLine(name: string, key: Buffer): string {
   return `${name} ${keyTypeOf(key)} ${key.toString('base64')}\n`;
 }
 
-/** `SHA256:...`, as `ssh-keygen -l` prints it. */
+/** The fingerprint of a key, as `ssh-keygen -l` prints it: `SHA256:...`. */
 export function fingerprint(key: Buffer): string {
   return `SHA256:${createHash('sha256').update(key).digest('base64').replace(/=+$/, '')}`;
 }
 
-/** The type that a key in wire form says it is: its first string. '' when it is no key. */
+/** The type of a key in wire form, which is its first string. Empty when the bytes are not a key. */
 export function keyTypeOf(key: Buffer): string {
   if (key.length < 4) return '';
   const length = key.readUInt32BE(0);

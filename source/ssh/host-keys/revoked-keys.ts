@@ -19,7 +19,7 @@ export async function isRevoked(file: string, key: Buffer): Promise<Outcome<bool
 }
 
 const magic = Buffer.from('SSHKRL\n\0');
-/** The magic, the version of the format and of the list, its time and its flags. */
+/** The size of a key revocation list's fixed header: magic, format version, list version, time and flags. */
 const headerBytes = 8 + 4 + 8 + 8 + 8;
 
 /** Kinds of sections in a key revocation list, as `ssh-keygen -k` writes it. */

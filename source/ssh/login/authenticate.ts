@@ -37,7 +37,7 @@ export class Authentication {
   #notes: string[] = [];
   #accepted: readonly string[] = [];
   #keyProblem: Problem | undefined;
-  /** The server has accepted one of the keys and asked for a signature. */
+  /** True once the server has accepted one of the keys and asked for a signature. */
   #signed: boolean = false;
   #unanswered: boolean = false;
   #refusedAnswers = false;
@@ -146,7 +146,7 @@ export class Authentication {
     }
   }
 
-  /** An agent of one key, because ssh2 signs with an agent's keys only when asked to, and waits for the signature. */
+  /** Wraps one key as an ssh agent. ssh2 lets an agent sign only when the server asks for a signature, and waits for the result. */
   #agentOf(identity: Identity, publicKey: ParsedKey): BaseAgent {
     const sign = async (data: Buffer, hash: SignatureHash | undefined): Promise<Outcome<Buffer>> => {
       this.#signed = true;

@@ -6,11 +6,11 @@ import type {HostSettings} from '../host-settings.ts';
 import {type KeyFile, readKeyFile, unlock} from './private-key.ts';
 import type {SshQuestions} from './questions.ts';
 
-/** A key that can be offered to a server. Its secret is only touched, and its passphrase only asked for, once the server would accept it. */
+/** A key that can be offered to a server. pgaf uses the private key, and asks for its passphrase, only once the server would accept it. */
 export type Identity = {
   /** The key's name in messages: its file, or its comment in the agent. */
   label: string;
-  /** The file of the private key; undefined: the agent has it. */
+  /** The file of the private key; undefined for a key in the ssh agent. */
   file?: string;
   /** Returns the public key. It asks for the passphrase only if the public key cannot be read without it. */
   publicKey(): Promise<Outcome<ParsedKey>>;

@@ -6,13 +6,13 @@ export type OpenSshKey = {
   /** The public key in wire form, which is readable without the passphrase. */
   publicKey: Buffer;
   secret: Buffer;
-  /** What follows the secret: the tag of an authenticating cipher. */
+  /** The bytes after the encrypted private key: the tag of an authenticating cipher. */
   tag: Buffer;
 };
 
 const magic = 'openssh-key-v1\0';
 
-/** Takes a key file apart; undefined when it has another format or more than one key. */
+/** Parses an OpenSSH private key file. Returns undefined for another format, or a file with more than one key. */
 export function readOpenSshKey(content: Buffer): OpenSshKey | undefined {
   const body = /-----BEGIN OPENSSH PRIVATE KEY-----([\s\S]+?)-----END/.exec(content.toString('latin1'))?.[1];
   const data = Buffer.from(body ?? '', 'base64');
@@ -26,7 +26,7 @@ export function readOpenSshKey(content: Buffer): OpenSshKey | undefined {
   return {...names, derivationOptions, publicKey, secret, tag: fields.rest()};
 }
 
-/** A key file with the secret in the clear, for a parser; it never leaves memory. */
+/** Builds the text of an unencrypted key file, so that a parser can read the key. The text never leaves memory. */
 export function writeOpenKey(publicKey: Buffer, secret: Buffer): string {
   const data = Buffer.concat([
     Buffer.from(magic),
@@ -41,7 +41,7 @@ export function writeOpenKey(publicKey: Buffer, secret: Buffer): string {
   return `-----BEGIN OPENSSH PRIVATE KEY-----\n${lines.join('\n')}\n-----END OPENSSH PRIVATE KEY-----\n`;
 }
 
-/** Reads SSH's wire form: numbers of 32 bits and strings with their length. Beyond the end everything is empty. */
+/** Reads SSH's wire format: 32-bit numbers, and strings with a length prefix. A read past the end returns an empty value. */
 export class FieldReader {
   readonly #data: Buffer;
   #at: number;

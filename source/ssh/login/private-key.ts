@@ -6,16 +6,16 @@ import {openPrivateKey} from './open-private-key.ts';
 import {readOpenSshKey} from './openssh-key.ts';
 import {type SshQuestions, whenAlone} from './questions.ts';
 
-/** What a file of `IdentityFile` holds. */
+/** The content of a key file that `IdentityFile` names. */
 export type KeyFile =
   | {kind: 'open'; file: string; key: ParsedKey}
-  /** Needs its passphrase; `publicKey` is undefined when the file does not show it. */
+  /** A private key that needs a passphrase. `publicKey` is undefined when it cannot be read without the passphrase. */
   | {kind: 'encrypted'; file: string; content: Buffer; publicKey: ParsedKey | undefined}
   /** The file has only the public key. An ssh agent may hold the private key. */
   | {kind: 'public'; file: string; publicKey: ParsedKey}
   | {kind: 'unusable'; file: string; reason: string};
 
-/** Keys opened by their passphrase, for the life of the program and all hosts. */
+/** The private keys that were decrypted with their passphrase. They serve all hosts until pgaf exits. */
 const opened = new Map<string, ParsedKey>();
 
 const attempts = 3;
@@ -81,14 +81,14 @@ async function readPublicKey(file: string): Promise<ParsedKey | undefined> {
   }
 }
 
-/** An OpenSSH key file shows its public half without the passphrase. */
+/** Reads the public key from an OpenSSH private key file. That needs no passphrase. */
 function publicHalf(content: Buffer): ParsedKey | undefined {
   const file = readOpenSshKey(content);
   const key = file === undefined ? undefined : parse(file.publicKey);
   return key instanceof Error ? undefined : key;
 }
 
-/** A key is text: an editor may have saved it as UTF-16, or with a byte-order mark. */
+/** Converts a key file to plain text, because an editor may have saved it as UTF-16, or with a byte-order mark. */
 function plainKey(content: Buffer): Buffer {
   const decoded = decodeText(content);
   return decoded.ok ? Buffer.from(decoded.text) : content;

@@ -1,12 +1,12 @@
 import {safeMessage, safeMessageLines} from '../../text/safe-line.ts';
 import type {Ask, HostKeyQuestion, InteractiveQuestion} from '../ask.ts';
 
-/** The questions of all hosts wait here for each other. */
+/** The queue for the SSH prompts of all hosts, so that only one is open at a time. */
 let queue: Promise<unknown> = Promise.resolve();
 
 /**
- * Runs `task` when no other question is open any more. It should look first whether an earlier answer serves, too: three hosts may
- * wait here for the passphrase of one key.
+ * Runs `task` when no other SSH prompt is open. The task should first check whether an earlier answer serves it too, because three hosts may wait for
+ * the passphrase of the same key.
  */
 export function whenAlone<T>(task: () => Promise<T>): Promise<T> {
   const turn = queue.then(task);
@@ -19,7 +19,7 @@ function ignoreFailure() {}
 
 /** Passwords that were not refused, by `user@address:port`, so that a second connection and a reconnect do not ask again. In memory only. */
 const passwords = new Map<string, string>();
-/** Key files whose passphrase somebody declined to give. */
+/** The key files for which the user has declined to give the passphrase. */
 const declinedKeyFiles = new Set<string>();
 
 /**

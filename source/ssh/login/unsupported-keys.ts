@@ -5,9 +5,7 @@ import {keyTypeOf} from '../host-keys/known-hosts.ts';
 import type {HostSettings} from '../host-settings.ts';
 import {FieldReader, readOpenSshKey} from './openssh-key.ts';
 
-/**
- * Keys that ssh would offer to the host and the SSH library cannot: certificates, and keys of a security token. A phrase each, for a person.
- */
+/** Describes, in one phrase each, the keys that ssh would offer but the SSH library cannot: certificates, and keys on a security token. */
 export async function unsupportedKeys(settings: HostSettings): Promise<string[]> {
   const files = await Promise.all(settings.identityFiles.map(inFile));
   const ofAgent = settings.agentSocket === undefined ? [] : await agentKeys(settings.agentSocket);

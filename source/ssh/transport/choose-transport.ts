@@ -8,11 +8,11 @@ import {connectBySystem, type OpenWay} from './system-ssh.ts';
 /** One host on the route: a jump host or the destination. */
 type Hop = {
   settings: HostSettings;
-  /** Opens a stream to its sshd. */
+  /** Opens a stream to the host's sshd. */
   open: OpenWay;
-  /** The way to the host is a plain TCP connection, which ssh can open itself. */
+  /** Whether the host is reached by a plain TCP connection, which the ssh program can open itself. */
   isPlain: boolean;
-  /** Runs SSH over that stream with the SSH library. With `keysOnly`, the user is not asked for a password. */
+  /** Runs SSH over an open stream, with the SSH library. With `keysOnly`, the user is not asked for a password. */
   start(socket: Duplex, keysOnly: boolean): Promise<Outcome<SshConnection>>;
 };
 
@@ -21,7 +21,7 @@ const bySystem = new Map<string, string>();
 /** The accounts that accepted a password after the ssh program had failed. Their unsupported keys no longer make pgaf try the ssh program. */
 const byPassword = new Set<string>();
 
-/** Connects by the SSH library, and by the ssh program of this machine where the library lacks what the host wants. */
+/** Connects with the SSH library, or with this machine's ssh program if the host needs a feature that the library lacks. */
 export async function connectByEitherTransport(hop: Hop, signal: AbortSignal): Promise<Outcome<SshConnection>> {
   const {settings, open} = hop;
   const account = `${settings.user}@${settings.address}:${settings.port}`;
@@ -66,7 +66,7 @@ function lackOf({kind, message}: Problem, keys: readonly string[]): string | und
     case 'authentication':
     case 'key-file':
       if (keys.length > 0) return keys.join(', ');
-      // The message lists what the server accepts.
+      // The error message lists the authentication methods that the server accepts.
       if (message.includes('gssapi-with-mic')) return 'Kerberos';
       return message.includes('hostbased') ? 'host-based logins' : undefined;
     default:

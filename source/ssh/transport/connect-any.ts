@@ -1,7 +1,7 @@
 import {promises as dns, type LookupAddress} from 'node:dns';
 import {connect, isIP, type Socket} from 'node:net';
 
-/** All addresses of a name, in the order in which the system prefers them. */
+/** Resolves a name to all its addresses, in the order in which the system prefers them. */
 export type Lookup = (name: string) => Promise<readonly LookupAddress[]>;
 
 export const systemLookup: Lookup = shared(name => dns.lookup(name, {all: true, order: 'verbatim'}));

@@ -6,7 +6,7 @@ import {commandOf, type HostSettings, hostLabel} from '../host-settings.ts';
 /** The step of a connection that was under way when it failed. */
 export type ConnectStep = 'connect' | 'handshake' | 'authenticate' | 'session';
 
-/** An error of the socket, of name resolution or of the SSH protocol, in the words of the person who has to act. */
+/** Converts an error of the socket, of name resolution or of the SSH protocol into a problem that the user can act on. */
 export function connectProblem(error: unknown, settings: HostSettings, step: ConnectStep): Problem {
   const host = hostLabel(settings);
   const text = safeMessage(innermostText(error));
@@ -46,7 +46,7 @@ export function connectProblem(error: unknown, settings: HostSettings, step: Con
   }
 }
 
-/** The line with which OpenSSH refuses a connection instead of greeting; undefined: what came first was no such line. */
+/** The problem for a line that OpenSSH sends instead of its banner when it refuses a connection; undefined for any other line. */
 export function refusalProblem(firstWords: string, settings: HostSettings): Problem | undefined {
   const host = hostLabel(settings);
   if (firstWords.startsWith('Not allowed at this time')) {
@@ -98,7 +98,7 @@ export function lostProblem(settings: HostSettings, how: string, kind: 'closed' 
   }).problem;
 }
 
-/** A jump host could not open the way to the next host. `reason` is RFC 4254's code. */
+/** The problem for a jump host that could not connect to the next host. `reason` is the code from RFC 4254. */
 export function jumpProblem(jump: HostSettings, next: HostSettings, error: unknown): Problem {
   const words = safeMessage(errorText(error).replace(/^\(SSH\) Channel open failure: /, ''));
   const reason = typeof error === 'object' && error !== null && 'reason' in error ? error.reason : undefined;

@@ -23,10 +23,10 @@ import {openSocket} from './open-socket.ts';
 import {openProxy, proxyDeadlineMs} from './proxy-command.ts';
 import {StepDeadline} from './step-deadline.ts';
 
-/** How long the other side may take to say goodbye before the socket is torn down. */
+/** How long the server may take to close the connection cleanly, before pgaf destroys the socket. */
 const politeMs = 300;
 
-/** A slow line or a busy host may take longer than the limit for silence, as long as it goes forward. */
+/** The longest time for one step of connecting. It exceeds the limit for silence, so that a slow link or a busy host can still finish. */
 const longestStepMs = 15_000;
 
 /**
@@ -72,14 +72,14 @@ export async function connect(
   return good({...last, close});
 }
 
-/** Through the host's ProxyCommand if it has one. */
+/** Opens a stream to a host without a jump host: through the host's ProxyCommand if it has one, or else over TCP. */
 function openDirectly(settings: HostSettings, deadlineMs: number, signal: AbortSignal): Promise<Outcome<Duplex>> {
   const {proxyCommand, timing} = settings;
   if (proxyCommand === undefined) return openSocket(settings, deadlineMs, signal);
   return openProxy(settings, proxyCommand, timing?.connectMs ?? proxyDeadlineMs, signal);
 }
 
-/** The problem is that of a jump host, not of the host behind it. */
+/** Marks a problem as that of a jump host, not of the host behind it. */
 function behind(jump: HostSettings, problem: Problem): {ok: false; problem: Problem} {
   return {ok: false, problem: {...problem, jumpHost: jump.name}};
 }
@@ -117,7 +117,7 @@ function throughJump(
   });
 }
 
-/** The SSH protocol over an open byte stream: host key, authentication, and then a watched session. */
+/** Runs the SSH protocol over an open byte stream: verifies the host key, authenticates, and then starts the keepalives. */
 function startSession(
   settings: HostSettings,
   socket: Duplex,
@@ -146,7 +146,7 @@ function startSession(
     };
     const broken = (error: unknown) =>
       fail(refusalProblem(firstWords, settings) ?? connectProblem(error, settings, step));
-    // ssh2 listens only from connect() on.
+    // Handle socket errors here, because ssh2 listens for them only after its connect() is called.
     socket.on('error', broken);
     socket.on('close', () => broken(new Error('')));
     const newDeadline = (silenceMs: number) =>
@@ -197,7 +197,7 @@ function startSession(
       deadline = newDeadline(timing.authenticateMs);
     });
     client.on('error', error => {
-      // A key that does not sign is only one of the methods.
+      // A key that fails to sign does not end the login, because other methods may still work.
       if (error.level === 'agent') return;
       if (step === 'authenticate' && /authentication/i.test(error.message)) fail(authentication.problem(error.message));
       else broken(error);
@@ -227,7 +227,7 @@ function startSession(
           hostVerifier,
           authHandler: (accepted: readonly string[] | null, _partial, use) => void nextMethod(accepted, use),
         });
-        // This listener is added only now, because the library has to get the first bytes.
+        // Add this data listener only after the SSH library's own, because the library has to get the first bytes.
         socket.on('data', heard);
       } catch (error) {
         fail(bad('internal', `connecting to ${settings.name} failed: ${safeMessage(errorText(error))}`).problem);

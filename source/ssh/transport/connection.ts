@@ -8,14 +8,14 @@ export type SshConnection = {
   settings: HostSettings;
   /** Notes for the user about this connection, one sentence each. */
   remarks: readonly string[];
-  /** Resolves once, with the reason why it is down. Never rejects. */
+  /** Resolves with the reason when the connection is closed or lost. It never rejects. */
   closed: Promise<Problem>;
   /** The reason why the connection is down, as soon as it is known. */
   lost(): Problem | undefined;
   /** Milliseconds of the last round trip; undefined until the first answer. */
   roundTripMs(): number | undefined;
   onRoundTrip(listener: () => void): void;
-  /** Asks for a sign of life now, as after a command that did not answer. */
+  /** Sends a keepalive request at once, for example after a command that did not answer. */
   probe(): void;
   close(): Promise<void>;
 };

@@ -3,15 +3,15 @@ import type {Problem} from '../../cluster/problem.ts';
 import type {TunnelChannel} from '../channels/channels.ts';
 
 /**
- * A channel as a stream that ends, breaks and is destroyed as a socket is. A bare channel ignores the error it is destroyed with and
- * never calls back for what is written after its end.
+ * Wraps an SSH channel as a stream that ends, fails and is destroyed like a socket. A bare channel ignores the error that it is destroyed with, and
+ * never calls back for a write after its end.
  */
 export class ForwardedStream extends Duplex {
   readonly #channel: TunnelChannel;
   #pending: ((error?: Error | null) => void) | undefined;
   #closed: boolean = false;
 
-  /** `lost` says why the connection underneath is down, once it is. */
+  /** `lost` returns the reason why the SSH connection of the channel is down; undefined while it is up. */
   constructor(channel: TunnelChannel, lost: () => Problem | undefined) {
     super();
     this.#channel = channel;

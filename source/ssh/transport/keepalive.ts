@@ -6,7 +6,7 @@ import type {ConnectionTiming} from '../host-settings.ts';
 type Life = {
   roundTripMs(): number | undefined;
   onRoundTrip(listener: () => void): void;
-  /** Sends a request now instead of at the next interval. */
+  /** Sends a keepalive request now instead of at the next interval. */
   probe(): void;
   stop(): void;
 };

@@ -5,7 +5,7 @@ import type {HostSettings} from '../host-settings.ts';
 import {connectAny, type Lookup, systemLookup} from './connect-any.ts';
 import {connectProblem, timeoutProblem} from './connect-problem.ts';
 
-/** A TCP connection to the host's address, within the deadline; aborting the signal gives it up. */
+/** Opens a TCP connection to the host's address within the deadline. Aborting the signal cancels the attempt. */
 export async function openSocket(
   settings: HostSettings,
   deadlineMs: number,

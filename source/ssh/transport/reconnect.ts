@@ -29,7 +29,7 @@ const settledMs = 5000;
 /** Once a host has accepted the TCP connection, it keeps its slot for this long, because the handshake is the costly part on both machines. */
 const handshakeMs = 4000;
 
-/** Connects to a host, and again whenever the connection is lost, for ever. The SSH library is loaded with the first attempt. */
+/** Connects to a host, and reconnects whenever the connection is lost. The SSH library is loaded with the first attempt. */
 export class Reconnecting {
   readonly #settings: HostSettings;
   readonly #environment: HostEnvironment;

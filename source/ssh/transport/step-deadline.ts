@@ -20,7 +20,7 @@ export class StepDeadline {
   #pauses = 0;
   #isOver: boolean = false;
 
-  /** `expired` gets the limit that was reached. */
+  /** `expired` is called at the deadline, with the time limit that was exceeded. */
   constructor(limits: StepLimits, expired: (limitMs: number) => void) {
     this.#limits = limits;
     this.#silenceMs = limits.silenceMs;

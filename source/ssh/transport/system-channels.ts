@@ -53,7 +53,7 @@ class SystemTunnel extends ChildStream implements TunnelChannel {
 class SystemProgram extends ChildStream implements ProgramChannel {
   readonly stderr: PassThrough = new PassThrough();
   readonly #resize: (device: string, rows: number, columns: number) => void;
-  /** The terminal's device on the host, once it is known. */
+  /** The device file of the session's terminal on the host, once it is known. */
   #device: string | undefined;
 
   constructor(child: ChildProcessWithoutNullStreams, resize: (device: string, rows: number, columns: number) => void) {
@@ -143,5 +143,5 @@ function terminalEnvironment({term}: PseudoTtyOptions): NodeJS.ProcessEnv {
   return {...process.env, TERM: term ?? 'xterm'};
 }
 
-/** A window that keeps its old size is no reason to end the session. */
+/** A failed resize of the remote terminal is no reason to end the session. */
 function ignoreFailure() {}

@@ -114,7 +114,7 @@ function endGroup({pid, exitCode, signalCode}: ChildProcessWithoutNullStreams): 
   try {
     process.kill(-pid, 'SIGTERM');
   } catch {
-    // The process has just ended.
+    // The signal could not be sent, because ssh has just exited.
   }
 }
 

@@ -1,7 +1,7 @@
 import type {Outcome} from '../../cluster/problem.ts';
 import type {HostSettings} from '../host-settings.ts';
 
-/** What ssh_config says of a host beyond address, user, keys and jump hosts, as far as pgaf follows it. */
+/** The ssh_config options of a host that pgaf supports, other than address, user, keys and jump hosts. */
 export type WayOptions = {
   proxyCommand: string | undefined;
   proxyUseFdpass: boolean;
@@ -11,7 +11,7 @@ export type WayOptions = {
   pkcs11Provider: string | undefined;
 };
 
-/** `value` gives the first value of a keyword in lower case, as ssh_config or `ssh -G` has it; undefined: not set. */
+/** Reads a host's transport options. `value` takes a lower-case keyword, and returns its first value in ssh_config or `ssh -G`, if any. */
 export function transportOptions(value: (keyword: string) => string | undefined): WayOptions {
   return {
     proxyCommand: unlessNone(value('proxycommand')),
@@ -32,7 +32,7 @@ type Given = {
   jump?: readonly string[] | undefined;
 };
 
-/** The transport settings of the host `name`. `jumps`: jump hosts lead to it. `expand` replaces the tokens of a path. */
+/** The transport settings of the host `name`. `jumps` means that it is behind jump hosts. `expand` replaces the tokens in a path. */
 export function transportSettings(
   options: WayOptions,
   name: string,
