@@ -35,12 +35,12 @@ export async function connectCommand(
     const handover = await currentHandover(configuration, collector, database);
     const isReached = collector.snapshot().hosts.some(({link}) => link !== undefined && 'value' in link);
     if (router) {
-      const made = isReached
+      const files = isReached
         ? ownRouter(configuration, handover, latest(collector.snapshot().monitor)?.value)
         : bad('not-connected', 'no host can be reached, so pgaf does not know the nodes', {
             remedy: '`pgaf config check` says why',
           });
-      const written = made.ok ? writeRouter(routerFolder(configuration.name), made.value, handover) : made;
+      const written = files.ok ? writeRouter(routerFolder(configuration.name), files.value, handover) : files;
       if (!written.ok) return complain(written.problem, isReached ? 1 : unreachableStatus, io);
       (json ? io.stderr : io.stdout)(`${[...written.value, ...handover.notes].map(safeLine).join('\n')}\n`);
       if (!json) return 0;

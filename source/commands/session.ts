@@ -87,7 +87,7 @@ function firstProblem(connection: HostConnection, timeoutMs: number): Promise<Pr
       unsubscribe();
       resolve(problem);
     };
-    const look = () => {
+    const check = () => {
       const link = connection.link();
       if (link !== undefined) give(problemOf(link));
     };
@@ -96,8 +96,8 @@ function firstProblem(connection: HostConnection, timeoutMs: number): Promise<Pr
       () => give(bad('timeout', late, {remedy: 'wait longer with --timeout SECONDS'}).problem),
       timeoutMs,
     );
-    const unsubscribe = connection.subscribe(look);
-    look();
+    const unsubscribe = connection.subscribe(check);
+    check();
   });
 }
 

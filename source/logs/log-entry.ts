@@ -46,9 +46,9 @@ export function searchableText({text, lines, component, message}: LogEntry): str
 
 /** Masks the secrets in a log entry. All lines are examined together, because a statement may show that its parameters are secret. */
 export function maskEntry(entry: LogEntry): LogEntry {
-  const said = entry.lines.length === 0 ? entry.message : `${entry.message}\n${entry.lines.join('\n')}`;
-  const masked = maskPasswords(said);
-  if (masked === said) return entry;
+  const unmasked = entry.lines.length === 0 ? entry.message : `${entry.message}\n${entry.lines.join('\n')}`;
+  const masked = maskPasswords(unmasked);
+  if (masked === unmasked) return entry;
   const [message = '', ...lines] = masked.split('\n');
   return {...entry, message, lines};
 }

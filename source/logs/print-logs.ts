@@ -95,7 +95,7 @@ export function printLogs(inputs: readonly LogInput[], options: PrintOptions): P
       else running[index]?.resume();
     }
   };
-  const tell = (run: (typeof runs)[number], problem: Problem) => {
+  const report = (run: (typeof runs)[number], problem: Problem) => {
     run.hasSpoken = true;
     if (run.told === problem.message) return;
     run.told = problem.message;
@@ -123,7 +123,7 @@ export function printLogs(inputs: readonly LogInput[], options: PrintOptions): P
         run.hasSpoken = true;
         giveNewest(run);
       },
-      problem: problem => tell(run, problem),
+      problem: problem => report(run, problem),
       note: note => options.note?.(note, run.input),
       ended(problem) {
         if (isOver || !run.isOpen) return;
@@ -131,7 +131,7 @@ export function printLogs(inputs: readonly LogInput[], options: PrintOptions): P
         giveNewest(run);
         merge.close(run.source);
         if (problem === undefined) readable.push(run.input);
-        else tell(run, problem);
+        else report(run, problem);
         // Decide later, because a log can end before the other logs have been started.
         setImmediate(() => {
           if (runs.some(each => each.isOpen)) release();

@@ -12,16 +12,16 @@ export function signalVerdict(
   {bell = false, windowTitle = false}: {bell?: boolean | undefined; windowTitle?: boolean | undefined},
 ): () => void {
   let known: Level | undefined;
-  const look = (state: ConsoleState) => {
+  const update = (state: ConsoleState) => {
     const {level} = state.assessment.verdict;
     if (windowTitle) screen.setTitle(titleOf(state));
     // The first known level does not count as a change.
     if (bell && known !== undefined && known !== level) screen.ring();
     if (known !== undefined || level !== 'unknown') known = level;
   };
-  look(store.getState());
+  update(store.getState());
   const unsubscribe = store.subscribe((state, before) => {
-    if (state.assessment !== before.assessment) look(state);
+    if (state.assessment !== before.assessment) update(state);
   });
   return () => {
     unsubscribe();

@@ -41,7 +41,7 @@ export function guardTerminal(options: RestoreOptions): TerminalGuard {
     process.exit(128 + number);
   };
   const onCrash = (error: unknown) => {
-    const text = describe(error) + tell(options.onCrash, error);
+    const text = describe(error) + callCrashListener(options.onCrash, error);
     // Do not write to standard error on a stalled terminal, because that would block forever.
     if (restore() || !process.stderr.isTTY) writeError(text);
     process.exit(crashStatus);
@@ -64,7 +64,7 @@ export function guardTerminal(options: RestoreOptions): TerminalGuard {
 }
 
 /** Calls the crash listener. Its own error is returned as text, so that it does not hide the cause of the crash. */
-function tell(listener: RestoreOptions['onCrash'], error: unknown): string {
+function callCrashListener(listener: RestoreOptions['onCrash'], error: unknown): string {
   try {
     listener?.(error);
     return '';

@@ -8,15 +8,15 @@ import {Line} from './label.tsx';
 type TextProps = {tone?: Tones; left?: number; right?: number};
 
 /** Wraps a text into as many rows as it needs. The text is cut after `limit` rows. */
-export function Paragraph({limit, children, ...look}: TextProps & {limit?: number; children: string}): ReactNode {
-  const columns = useColumns() - (look.left ?? 0) - (look.right ?? 0);
-  return <Lines lines={paragraph(children, columns, limit)} {...look} />;
+export function Paragraph({limit, children, ...lineProps}: TextProps & {limit?: number; children: string}): ReactNode {
+  const columns = useColumns() - (lineProps.left ?? 0) - (lineProps.right ?? 0);
+  return <Lines lines={paragraph(children, columns, limit)} {...lineProps} />;
 }
 
 /** Draws text that is already wrapped, for callers that must know its height in advance. */
-export function Lines({lines, ...look}: TextProps & {lines: readonly string[]}): ReactNode {
+export function Lines({lines, ...lineProps}: TextProps & {lines: readonly string[]}): ReactNode {
   return lines.map((line, position) => (
-    <Line key={position} {...look}>
+    <Line key={position} {...lineProps}>
       {line}
     </Line>
   ));

@@ -62,7 +62,7 @@ export async function act(
     // The time that the user takes to answer SSH prompts does not count toward the timeout.
     do {
       questions.forget();
-      await firstLook(collector, io);
+      await firstReading(collector, io);
     } while (questions.wereAsked() && !io.signal.aborted);
     if (asked.kind.readsSessions === true) {
       collector.sessions?.want('nodes');
@@ -117,7 +117,7 @@ export async function act(
 }
 
 /** Waits until every source of cluster data has answered or failed once, or until the user interrupts. */
-async function firstLook(collector: Collector, io: CommandIo): Promise<void> {
+async function firstReading(collector: Collector, io: CommandIo): Promise<void> {
   const {promise: interrupted, resolve} = Promise.withResolvers<void>();
   const abort = () => resolve();
   io.signal.addEventListener('abort', abort, {once: true});

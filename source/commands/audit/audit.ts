@@ -6,7 +6,7 @@ import {safeLine} from '../../text/safe-line.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {auditText} from './audit-text.ts';
 
-const lookMs = 500;
+const pollMs = 500;
 
 /**
  * `pgaf audit`: prints the last runs in a cluster's audit log, oldest first, with their outcome or as unfinished. `follow` also prints new runs. `json`
@@ -21,7 +21,7 @@ export async function audit(
     for (const entry of entries)
       io.stdout(options.json ? `${JSON.stringify(entry.line)}\n` : `${auditText(entry).map(safeLine).join('\n')}\n`);
   };
-  const tellOfBroken = (count: number) => {
+  const reportBroken = (count: number) => {
     if (count > 0) io.stderr(`pgaf: cannot read ${count === 1 ? 'one line' : `${count} lines`} of ${file}\n`);
   };
 
@@ -31,19 +31,19 @@ export async function audit(
     io.stderr(`pgaf: ${last.problem.message}\n`);
     return 1;
   }
-  tellOfBroken(last.value.broken);
+  reportBroken(last.value.broken);
   if (runs.size === 0 && !options.json) io.stderr(`pgaf: ${file} has no entries yet\n`);
   print(auditEntries(last.value.lines));
   const reader = growingFile(file, last.value.end);
   while (options.follow && !io.signal.aborted) {
-    await io.sleep(lookMs);
+    await io.sleep(pollMs);
     const lines = await reader.read();
     if (!lines.ok) {
       io.stderr(`pgaf: cannot read the audit log: ${lines.problem}\n`);
       return 1;
     }
     const more = lines.value.flatMap(text => parseAuditLine(text) ?? []);
-    tellOfBroken(lines.value.length - more.length);
+    reportBroken(lines.value.length - more.length);
     // Print each audit line at once, even if it only records the start of a run.
     print(more.map(line => ({line, ended: line.event !== 'begin'})));
   }

@@ -32,7 +32,7 @@ export type BackupWork = {
 };
 
 /** How long a backup waits for the hosts. That is longer than `pgaf status` waits, because the best standby may answer slowly. */
-const firstLookMs = 60_000;
+const firstReadingMs = 60_000;
 
 /** Opens separate connections to the hosts for one task. A transfer over the watchers' connections would delay their readings. */
 export async function whileConnected<T>(
@@ -45,7 +45,7 @@ export async function whileConnected<T>(
   const onAbort = () => aborted.resolve();
   signal.addEventListener('abort', onAbort);
   try {
-    if (!signal.aborted) await Promise.race([collector.settled(firstLookMs), aborted.promise]);
+    if (!signal.aborted) await Promise.race([collector.settled(firstReadingMs), aborted.promise]);
     return await work(collector);
   } finally {
     signal.removeEventListener('abort', onAbort);

@@ -105,12 +105,12 @@ export async function bootstrap(
     await collector.settled(answerMs);
     if (teardown !== undefined) return await teardownCommand(work, {...options, teardown}, io);
     io.stderr('Checking Docker, ports, disks, memory, clocks and the network between the hosts\n');
-    const looked = await inspectHosts(work, options);
-    if (looked.misfit !== undefined) return complain(looked.misfit, configurationStatus, io);
+    const inspected = await inspectHosts(work, options);
+    if (inspected.misfit !== undefined) return complain(inspected.misfit, configurationStatus, io);
     const restored =
       options.restore === undefined
-        ? good(looked)
-        : await restoring(work, looked, options.restore, options.keepPassword, {
+        ? good(inspected)
+        : await restoring(work, inspected, options.restore, options.keepPassword, {
             atEnd: release => releases.push(release),
             warn: line => io.stderr(`${line}\n`),
           });

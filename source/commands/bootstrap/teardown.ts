@@ -46,9 +46,9 @@ export async function teardownCommand(
     say([`pgaf: the configuration describes ${cluster.name}, not ${options.teardown}: nothing was changed`]);
     return usageStatus;
   }
-  const look = (): Promise<readonly Remains[]> =>
+  const inspect = (): Promise<readonly Remains[]> =>
     Promise.all(configuration.hosts.map(host => remainsOn(cluster, host, collector.host(host.name))));
-  const remains = await look();
+  const remains = await inspect();
   const isAway = remains.some(({unreachable}) => unreachable !== undefined);
   if (remains.every(({unreachable}) => unreachable !== undefined)) {
     say(leftLines(cluster, remains));
@@ -88,7 +88,7 @@ export async function teardownCommand(
   }
   const run = await followAction(opened, identity, situation, collector, record, io);
   if (options.json) io.stdout(`${JSON.stringify(actionDocument(run), null, 2)}\n`);
-  say([...outcomeLine(run), ...leftLines(cluster, await look())]);
+  say([...outcomeLine(run), ...leftLines(cluster, await inspect())]);
   const status = actionStatus[run.outcome?.kind ?? 'unknown'];
   return status === done && isAway ? failed : status;
 }

@@ -30,13 +30,13 @@ export async function readCluster(
     };
     return [{name, ssh: settings, docker: [...docker], ...(node && {node}), ...ofMonitor}];
   });
-  const made = await madeAs(hosts, adapters);
-  if (made === undefined || hosts.length < found.length) return undefined;
-  const {name, formation, folder} = made;
+  const composed = await readComposeSettings(hosts, adapters);
+  if (composed === undefined || hosts.length < found.length) return undefined;
+  const {name, formation, folder} = composed;
   const configuration: ClusterConfiguration = {
     name,
     formation,
-    image: made.image,
+    image: composed.image,
     readOnly: false,
     actions: [],
     bootstrap: defaultBootstrap,
@@ -73,7 +73,7 @@ export async function readCluster(
 }
 
 /** Reads the cluster's name, formation, image and folder from the Compose file of the first node. */
-async function madeAs(
+async function readComposeSettings(
   hosts: readonly HostConfiguration[],
   adapters: ConnectionAdapters,
 ): Promise<{name: string; formation: string; image: string; folder: string} | undefined> {

@@ -85,29 +85,30 @@ async function examine(container: Container, place: Place): Promise<FoundContain
   const {connection, docker, adapters} = place;
   const {name, image, state} = container;
   const runs = state === 'running';
-  const said = runs ? await adapters.role(connection, docker, name) : undefined;
+  const reported = runs ? await adapters.role(connection, docker, name) : undefined;
   const found =
-    said?.role === 'monitor'
+    reported?.role === 'monitor'
       ? undefined
       : await adapters.identity(connection, docker, name, runs ? undefined : container);
   const identity = found?.ok === true ? found.value : undefined;
-  const role = roleOf(name, said, identity);
-  const outside = said === undefined ? undefined : await adapters.publishedPort(connection, docker, name, said.port);
-  const published = outside === said?.port ? undefined : outside;
+  const role = roleOf(name, reported, identity);
+  const outside =
+    reported === undefined ? undefined : await adapters.publishedPort(connection, docker, name, reported.port);
+  const published = outside === reported?.port ? undefined : outside;
   const registered =
-    role === 'monitor' && runs ? await nodesOfMonitor(name, published ?? said?.port ?? 5432, place) : [];
+    role === 'monitor' && runs ? await nodesOfMonitor(name, published ?? reported?.port ?? 5432, place) : [];
   return {
     ...{name, image, state, role, published, registered},
-    port: said?.port,
+    port: reported?.port,
     identity: role === 'node' ? identity : undefined,
-    address: said?.address,
-    monitorAddress: said?.monitor,
+    address: reported?.address,
+    monitorAddress: reported?.monitor,
   };
 }
 
 /** Determines a container's role. A monitor has a data directory but no node id, so this also works for a stopped container with any name. */
-function roleOf(name: string, said: ContainerRole | undefined, identity: NodeIdentity | undefined) {
-  if (said !== undefined) return said.role;
+function roleOf(name: string, reported: ContainerRole | undefined, identity: NodeIdentity | undefined) {
+  if (reported !== undefined) return reported.role;
   if (identity?.nodeId !== undefined) return 'node';
   return identity?.systemIdentifier === undefined ? likelyRole(name) : 'monitor';
 }

@@ -38,13 +38,13 @@ type Facts = {identity(found: FoundIdentity): void; monitor(reading: MonitorRead
 /** Waits until a connection is up, or the first attempt has failed. The time that the user takes to answer a prompt does not count. */
 export function firstLink(connection: HostConnection): Promise<Outcome<HostLink>> {
   const {promise, resolve} = Promise.withResolvers<Outcome<HostLink>>();
-  const look = () => {
+  const check = () => {
     const link = connection.link();
     if (link === undefined) return;
     resolve('value' in link ? {ok: true, value: link.value} : {ok: false, problem: link.error});
   };
-  const unsubscribe = connection.subscribe(look);
-  look();
+  const unsubscribe = connection.subscribe(check);
+  check();
   return promise.finally(unsubscribe);
 }
 

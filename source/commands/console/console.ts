@@ -221,10 +221,10 @@ export function copyCommand(lines: () => readonly string[], copy: (text: string)
 function callOnChange(
   {onChange}: ClusterConfiguration,
   store: StateChanges,
-  tell: (problem: Problem) => void,
+  onProblem: (problem: Problem) => void,
 ): () => void {
   if (onChange === undefined) return () => undefined;
-  const hook = changeHook(onChange, tell);
+  const hook = changeHook(onChange, onProblem);
   return store.subscribe((state, before) => {
     if (state.assessment !== before.assessment) hook(state);
   });

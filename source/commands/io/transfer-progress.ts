@@ -15,21 +15,21 @@ export function transferProgress(
 ): {at(bytes: number, totalBytes: number): void; end(): void} {
   const everyMs = isTerminal ? onTerminalMs : inLogMs;
   let latest = {at: now(), bytes: 0, totalBytes: 0};
-  let saidAt = latest.at;
+  let printedAt = latest.at;
   /** The progress reports within the last `rateOverMs`, plus the last report before that period. */
-  let said: {at: number; bytes: number}[] = [latest];
+  let samples: {at: number; bytes: number}[] = [latest];
   const print = (at: number) => {
     const {bytes, totalBytes} = latest;
-    said = said.filter((_, index) => at - (said[index + 1]?.at ?? at) < rateOverMs);
-    const from = said[0] ?? latest;
+    samples = samples.filter((_, index) => at - (samples[index + 1]?.at ?? at) < rateOverMs);
+    const from = samples[0] ?? latest;
     const seconds = Math.min(rateOverMs, Math.max(1, at - from.at)) / 1000;
     const line = `  ${what}: ${size(bytes)} of ${size(Math.max(bytes, totalBytes))}, ${size((bytes - from.bytes) / seconds)}/s`;
-    said.push({at, bytes});
-    saidAt = at;
+    samples.push({at, bytes});
+    printedAt = at;
     stderr(isTerminal ? `\r${line}\u001b[K` : `${line}\n`);
   };
   const printWhenDue = () => {
-    if (now() - saidAt >= everyMs) print(now());
+    if (now() - printedAt >= everyMs) print(now());
   };
   const timer = setInterval(() => {
     if (latest.bytes > 0 && latest.bytes < latest.totalBytes) printWhenDue();

@@ -116,7 +116,7 @@ export async function logs(
     const style = createStyle(isTerminal ? colours : 0, isTerminal && attributes, () =>
       isLightByEnvironment(process.env),
     );
-    const told = new Map<string, number>();
+    const reportedAt = new Map<string, number>();
     /** Events before this time are skipped, because they would have no log lines to explain. */
     let eventsFrom = since === undefined ? clock.now() + skew.usual : Number.NEGATIVE_INFINITY;
     const read = await printLogs(inputs, {
@@ -136,8 +136,8 @@ export async function logs(
       },
       problem(problem, input) {
         // Do not repeat a recent error: it usually affects all logs of a host.
-        if (clock.now() - (told.get(problem.message) ?? 0) < sameProblemMs) return;
-        told.set(problem.message, clock.now());
+        if (clock.now() - (reportedAt.get(problem.message) ?? 0) < sameProblemMs) return;
+        reportedAt.set(problem.message, clock.now());
         output.flush();
         io.stderr(problemText(nameOf(input), problem));
       },
@@ -266,13 +266,13 @@ async function clockOffset(host: HostConnection, now: () => number): Promise<num
 /** Resolves when the host is connected, or the first attempt has failed. */
 function firstAnswer(host: HostConnection): Promise<void> {
   return new Promise(resolve => {
-    const look = () => {
+    const check = () => {
       if (host.link() === undefined) return;
       unsubscribe();
       resolve();
     };
-    const unsubscribe = host.subscribe(look);
-    look();
+    const unsubscribe = host.subscribe(check);
+    check();
   });
 }
 

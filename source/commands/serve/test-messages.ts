@@ -36,14 +36,17 @@ export async function testMessages(flags: Flags, io: CommandIo): Promise<number>
     io.stdout(`${safeLine(failure === undefined ? `ok      ${success}` : `FAILED  ${failure.why}`)}\n`);
     return failure === undefined;
   };
-  const beat = (address: Address) => report(callHeartbeat(address, process.env), 'the heartbeat has answered');
+  const testHeartbeat = (address: Address) => report(callHeartbeat(address, process.env), 'the heartbeat has answered');
   const attempts = [...Map.groupBy(all, ({receiver}) => JSON.stringify(receiver)).values()].flatMap(group =>
     group.slice(0, 1).map(({name, receiver}) => {
       const message = messageOf(testDraft(group.map(each => each.name)), name, Date.now());
       return report(send(receiver, message, process.env), `${receiverName(receiver)} has accepted the message`);
     }),
   );
-  const results = await withinMs(Promise.all([...attempts, ...(heartbeat ? [beat(heartbeat)] : [])]), longestMs);
+  const results = await withinMs(
+    Promise.all([...attempts, ...(heartbeat ? [testHeartbeat(heartbeat)] : [])]),
+    longestMs,
+  );
   return results?.every(isAccepted => isAccepted) === true ? 0 : 1;
 }
 

@@ -14,7 +14,7 @@ import {exitStatus, unreachableStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {withPresentContainers} from '../target/load-cluster.ts';
 
-type Looked = ListedCluster & {snapshot: Snapshot; at: number};
+type ClusterReading = ListedCluster & {snapshot: Snapshot; at: number};
 
 const resolvedAtOnce = 8;
 
@@ -26,8 +26,8 @@ export async function statusOfAll(
 ): Promise<number> {
   const environment = {now: Date.now, random: Math.random, ask: io.ask, turns: connectionSlots()};
   const resolving = new Slots(resolvedAtOnce);
-  const looked = await Promise.all(
-    clusters.map(async (configured): Promise<Looked> => {
+  const readings = await Promise.all(
+    clusters.map(async (configured): Promise<ClusterReading> => {
       const {configuration, withHosts} = withPresentContainers(configured, io.ask);
       const cluster = await resolving.run(() => withHosts('all'));
       const now = Date.now();
@@ -43,24 +43,24 @@ export async function statusOfAll(
   );
   if (io.signal.aborted) return exitStatus('unknown');
   const now = Date.now();
-  const order = worstFirst(looked, now, isProduction);
-  const sorted = looked.toSorted((one, other) => order.indexOf(one) - order.indexOf(other));
+  const order = worstFirst(readings, now, isProduction);
+  const sorted = readings.toSorted((one, other) => order.indexOf(one) - order.indexOf(other));
   io.stdout(json ? `${JSON.stringify(documentOf(sorted, now), null, 2)}\n` : `${textOf(sorted, now)}\n`);
-  const isReachable = looked.some(({snapshot}) => snapshot.hosts.some(({link}) => current(link) !== undefined));
+  const isReachable = readings.some(({snapshot}) => snapshot.hosts.some(({link}) => current(link) !== undefined));
   const [worst] = sorted;
   return worst?.sample === undefined || !isReachable
     ? unreachableStatus
     : exitStatus(worst.sample.assessment.verdict.level);
 }
 
-function documentOf(clusters: readonly Looked[], now: number) {
+function documentOf(clusters: readonly ClusterReading[], now: number) {
   return clustersDocument(
     clusters.map(({snapshot, at}) => ({snapshot, assessment: assess(snapshot, at), now: at})),
     now,
   );
 }
 
-function textOf(clusters: readonly Looked[], now: number): string {
+function textOf(clusters: readonly ClusterReading[], now: number): string {
   const rows = clusters.map(cluster => clusterRow(cluster, now));
   const longest = widestOf(['WORST FINDING', ...rows.map(({trouble}) => trouble)]);
   const columns = clusterColumns(clusters, Number.POSITIVE_INFINITY).map(column =>

@@ -24,7 +24,7 @@ export async function status(
   const watches = options.watch || options.changes;
   const adapters = {now: Date.now, random: Math.random, ask: io.ask};
   const collector = collect(cluster, {...adapters, readOnly: options.readOnly, once: !watches});
-  let told = '';
+  let lastCondition = '';
   const hook =
     cluster.onChange === undefined || !watches
       ? () => undefined
@@ -35,8 +35,8 @@ export async function status(
     const assessment = assess(snapshot, now);
     hook({snapshot, assessment, now});
     const condition = conditionOf(assessment);
-    const isNews = condition !== told;
-    told = condition;
+    const isNews = condition !== lastCondition;
+    lastCondition = condition;
     if (options.changes && !isNews) return exitStatus(assessment.verdict.level);
     if (options.changes && !options.json) io.stdout(`${changeText(assessment, now)}\n`);
     else if (options.json)

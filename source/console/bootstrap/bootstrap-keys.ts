@@ -45,10 +45,10 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
   const adapters: BootstrapSurroundings = {
     ...collector,
     now,
-    lock: tell => collector.lock(operatorName(environment.operator), tell),
+    lock: onTaken => collector.lock(operatorName(environment.operator), onTaken),
   };
   const stop = new AbortController();
-  let stopLooking = new AbortController();
+  let stopInspection = new AbortController();
   let isShownWhole: (page: BootstrapPage) => boolean = () => false;
   let opened: OpenedBootstrap | undefined;
   /** Set when the confirmation has ignored early keys. A following `n` may then be a letter of the name, not a "no". */
@@ -57,17 +57,17 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
   const change = (bootstrap: BootstrapState | undefined) => set({bootstrap}, true);
 
   async function open(): Promise<void> {
-    const look = environment.bootstrap;
-    if (look === undefined) return;
+    const inspect = environment.bootstrap;
+    if (inspect === undefined) return;
     context.show({name: 'bootstrap'});
     // Show a bootstrap that is running, or that ended while its screen was closed, instead of a new plan.
     if (store.getState().bootstrap !== undefined) return;
-    const looking: BootstrapState = {phase: 'looking', hosts: cluster.hosts.map(({name}) => name)};
-    change(looking);
-    stopLooking = new AbortController();
-    const outcome = await look(cluster, adapters, stopLooking.signal).catch(mistakeOfPgaf);
+    const inspecting: BootstrapState = {phase: 'looking', hosts: cluster.hosts.map(({name}) => name)};
+    change(inspecting);
+    stopInspection = new AbortController();
+    const outcome = await inspect(cluster, adapters, stopInspection.signal).catch(mistakeOfPgaf);
     // The user has left the bootstrap screen while the hosts were inspected.
-    if (store.getState().bootstrap !== looking) return;
+    if (store.getState().bootstrap !== inspecting) return;
     if (!outcome.ok) {
       leave();
       context.answered(outcome);
@@ -83,7 +83,7 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
   }
 
   function leave(): void {
-    stopLooking.abort();
+    stopInspection.abort();
     if (store.getState().bootstrap?.phase !== 'running') change(undefined);
     context.back();
   }
@@ -159,7 +159,7 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
       isShownWhole = predicate;
     },
     close() {
-      stopLooking.abort();
+      stopInspection.abort();
       stop.abort();
       return running;
     },

@@ -52,9 +52,9 @@ export async function openBootstrap(
   const adapters: WorkAdapters = {...program, host, snapshot, subscribe, now};
   const fresh = makeSecrets(program.random);
   const work: BootstrapWork = {cluster: desired.value, configuration, fresh, choices: noChoices, adapters};
-  const looked = await lookAt(work, {say: () => undefined, signal});
-  if (!looked.ok) return looked;
-  const found = looked.value;
+  const inspected = await inspectWithProgress(work, {say: () => undefined, signal});
+  if (!inspected.ok) return inspected;
+  const found = inspected.value;
   if (found.misfit !== undefined) return {ok: false, problem: found.misfit};
   return good({page: bootstrapPage(found), run: follower => runConfirmed(work, found, surroundings, follower)});
 }
@@ -76,7 +76,7 @@ function watchedBy({formation, hosts}: ClusterConfiguration): string {
   ]);
 }
 
-function lookAt(work: BootstrapWork, follower: BootstrapFollower): Promise<Outcome<Inspection>> {
+function inspectWithProgress(work: BootstrapWork, follower: BootstrapFollower): Promise<Outcome<Inspection>> {
   const {adapters} = work;
   return followSurvey(host => inspectHosts({...work, adapters: {...adapters, host}}), adapters.host, follower);
 }
@@ -100,9 +100,9 @@ async function runConfirmed(
   const held = await lock(by => warn(`another console is acting on this formation too: ${by}`));
   return whileLocked(held, false, refuse, async () => {
     say('checking the hosts again');
-    const looked = await lookAt(work, {say, signal});
-    if (!looked.ok) return refuse(looked.problem.message);
-    const found = looked.value;
+    const inspected = await inspectWithProgress(work, {say, signal});
+    if (!inspected.ok) return refuse(inspected.problem.message);
+    const found = inspected.value;
     const failed = found.checks.find(({result}) => result === 'fail');
     if (failed !== undefined) return refuse(`${failed.host}: ${checkSentence(failed)}`);
     if (bootstrapPage(found).refusal !== undefined || stepsOf(found.plan) !== stepsOf(confirmed.plan))

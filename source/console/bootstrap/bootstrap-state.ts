@@ -39,7 +39,7 @@ export type BootstrapState = {phase: 'looking'; hosts: readonly string[]} | Boot
 export type BootstrapSurroundings = Pick<Collector, 'host' | 'snapshot' | 'subscribe' | 'refresh'> & {
   now(): number;
   /** Takes the formation's lock. Calls `onTaken` if another console takes the lock while the monitor is unreachable. */
-  lock(tell: (by: string) => void): ReturnType<Collector['lock']>;
+  lock(onTaken: (by: string) => void): ReturnType<Collector['lock']>;
 };
 
 export type OpenedBootstrap = {

@@ -15,7 +15,7 @@ const deadlineMs = 240_000;
  * signal or after four minutes, its commands on the hosts are ended.
  */
 export async function followSurvey<T>(
-  look: (host: HostByName) => Promise<T>,
+  inspect: (host: HostByName) => Promise<T>,
   host: HostByName,
   {say, signal}: BootstrapFollower,
 ): Promise<Outcome<T>> {
@@ -52,7 +52,7 @@ export async function followSurvey<T>(
   signal.addEventListener('abort', interrupt);
   if (signal.aborted) interrupt();
   try {
-    return await Promise.race([givenUp, look(followed).then(found => good(found))]);
+    return await Promise.race([givenUp, inspect(followed).then(found => good(found))]);
   } finally {
     clearInterval(saying);
     clearTimeout(timer);

@@ -35,8 +35,8 @@ export function incidentKeys(
   const unsubscribe = store.subscribe(state => times.see(state));
   const findings = findingScreenKeys(context, start, finding => {
     past.tell();
-    const {snapshot, past: told} = store.getState();
-    return times.beganAt(finding, told.story, clusterClock(snapshot, clock.now()));
+    const {snapshot, past: pastState} = store.getState();
+    return times.beganAt(finding, pastState.story, clusterClock(snapshot, clock.now()));
   });
   const screen = () => store.getState().screens.at(-1);
   const showTriage = () => {

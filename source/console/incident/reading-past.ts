@@ -45,7 +45,7 @@ type Heard = Omit<PastPiece, 'logs'> & {
   reach?: readonly Reach[];
 };
 
-const tellsSeconds = 24 * 3600;
+const storySeconds = 24 * 3600;
 const deadlineMs = 6000;
 /** The deadline of the login test between nodes. A login may take 3 s, and a busy machine starts it late. */
 const loginMs = 15_000;
@@ -91,7 +91,7 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
         // Leave out observations that are later than the shown time, because the user can rewind a recording.
         facts: [...seen().filter(({at}) => at <= known.now), ...answers.flatMap(({facts = []}) => facts)],
       },
-      known.now - tellsSeconds * 1000,
+      known.now - storySeconds * 1000,
     );
     const reached = [...provenReach({snapshot, assessment}), ...answers.flatMap(({reach = []}) => reach)];
     const past: PastState = {
@@ -111,11 +111,11 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
     askedAt = clock.now();
     logins = undefined;
     askedOf = newsOf(snapshot);
-    const options = {snapshot, assessment, docker, host, clock, seconds: tellsSeconds, deadlineMs};
+    const options = {snapshot, assessment, docker, host, clock, seconds: storySeconds, deadlineMs};
     const questions: ReadonlyArray<readonly [what: string, answer: Promise<Heard>]> = [
       ...(audit === undefined
         ? []
-        : [['audit', audit(askedAt - tellsSeconds * 1000).then(answer => auditPiece(answer, snapshot))] as const]),
+        : [['audit', audit(askedAt - storySeconds * 1000).then(answer => auditPiece(answer, snapshot))] as const]),
       ...readPieces(options).map(
         ({what, piece}) => [what, piece.then(({logs = [], ...rest}) => ({...rest, facts: logStory(logs)}))] as const,
       ),

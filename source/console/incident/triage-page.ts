@@ -33,7 +33,7 @@ export function reportCommand(context: TriageContext): PromptCommand {
       const {host, recorded} = context;
       const situation = context.situation();
       const [past, files] = await Promise.all([
-        lookBack(context, situation),
+        readReportPeriod(context, situation),
         isFull ? readFiles({...situation, host, deadlineMs}) : undefined,
       ]);
       const witnesses = witnessesOf(situation.snapshot, situation.assessment, past.keepers);
@@ -46,7 +46,7 @@ export function reportCommand(context: TriageContext): PromptCommand {
   };
 }
 
-function lookBack({host, audit, recorded, clock}: TriageContext, {snapshot, assessment, docker}: Situation) {
+function readReportPeriod({host, audit, recorded, clock}: TriageContext, {snapshot, assessment, docker}: Situation) {
   return readPast({
     ...{snapshot, assessment, docker, host, clock, deadlineMs, seconds: reportsSeconds},
     audit: audit ?? (() => Promise.resolve(good([]))),

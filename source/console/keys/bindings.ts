@@ -216,9 +216,9 @@ const known = new WeakMap<readonly ActionKind[], readonly Binding[]>([
 export function bindingsOf(kinds: readonly ActionKind[]): readonly Binding[] {
   const before = known.get(kinds);
   if (before !== undefined) return before;
-  const made = bindingsWith(kinds);
-  known.set(kinds, made);
-  return made;
+  const created = bindingsWith(kinds);
+  known.set(kinds, created);
+  return created;
 }
 
 export function bindingAmong(among: readonly Binding[], key: string, screen: ScreenName): Binding | undefined {

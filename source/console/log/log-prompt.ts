@@ -120,17 +120,17 @@ export function logCommands(surroundings: LogPromptSurroundings): readonly Promp
 async function saveLog(
   path: string,
   pieces: Iterable<LogPiece>,
-  tell: (percent: number) => void = () => undefined,
+  onProgress: (percent: number) => void = () => undefined,
 ): Promise<PromptAnswer> {
   try {
     const file = await open(path.replace(/^~(?=\/)/, homedir()), 'wx', 0o600);
-    let told = 0;
+    let lastPercent = 0;
     try {
       for (const {text, done} of pieces) {
         await file.appendFile(text);
         const percent = Math.floor(done * 10) * 10;
-        if (percent > told && percent < 100) tell(percent);
-        told = percent;
+        if (percent > lastPercent && percent < 100) onProgress(percent);
+        lastPercent = percent;
       }
     } finally {
       await file.close();

@@ -11,7 +11,7 @@ export class LogScan {
   #next: NodeJS.Immediate | undefined;
 
   /** Starts the background filtering. Calls `onSlice` after every time slice. */
-  begin(view: LogView, looked: () => void, entries = width.first): void {
+  begin(view: LogView, onSlice: () => void, entries = width.first): void {
     this.stop();
     if (!view.hasOlder && !view.hasNewer) return;
     this.#next = setImmediate(() => {
@@ -20,8 +20,8 @@ export class LogScan {
       else view.scanBack(entries);
       // Adapt the number of entries to the time taken, because some expressions are a hundred times slower than others.
       const share = Math.max(0.25, Math.min(2, turnMs / (performance.now() - startedAt)));
-      this.begin(view, looked, Math.round(Math.max(width.least, Math.min(width.most, entries * share))));
-      looked();
+      this.begin(view, onSlice, Math.round(Math.max(width.least, Math.min(width.most, entries * share))));
+      onSlice();
     });
   }
 

@@ -25,8 +25,8 @@ export function pressOnLog(pane: LogPane, event: KeyEvent, context: LogScreenCon
 function run(pane: LogPane, command: string, key: string, {notify, showPage, copy, page}: LogScreenContext): void {
   const entry = pane.current();
   const seek = (step: 1 | -1) => {
-    const tell = tellSeek(pane, step, notify);
-    tell(pane.search.next(step, tell));
+    const report = seekReporter(pane, step, notify);
+    report(pane.search.next(step, report));
   };
   switch (command) {
     case 'log:entry':
@@ -95,7 +95,7 @@ function run(pane: LogPane, command: string, key: string, {notify, showPage, cop
 type Notify = LogScreenContext['notify'];
 
 /** Returns a callback that shows a notice when the search for the next or previous match finds nothing. */
-function tellSeek(
+function seekReporter(
   pane: LogPane,
   step: 1 | -1,
   notify: Notify,
@@ -117,9 +117,9 @@ function typeText(pane: LogPane, event: KeyEvent, {notify}: LogScreenContext): v
   const {draft, search} = pane.state();
   const key = keyOf(event);
   if (draft === undefined) {
-    const tell = tellSeek(pane, 1, notify);
+    const report = seekReporter(pane, 1, notify);
     if (key === 'escape') pane.search.leave();
-    else if (key === 'enter') tell(pane.search.accept(tell));
+    else if (key === 'enter') report(pane.search.accept(report));
     else pane.search.type(typeInto(search, event));
     return;
   }

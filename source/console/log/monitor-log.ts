@@ -13,7 +13,7 @@ export function monitorLog(store: Pick<ConsoleStore, 'getState' | 'subscribe'>):
     start(listener) {
       let seen: Pick<Snapshot, 'events' | 'monitorMessages'> = {events: [], monitorMessages: []};
       let lastId = 0;
-      const look = () => {
+      const emitNew = () => {
         const {snapshot} = store.getState();
         const {events, monitorMessages} = snapshot;
         if (events !== seen.events) {
@@ -30,8 +30,8 @@ export function monitorLog(store: Pick<ConsoleStore, 'getState' | 'subscribe'>):
         }
         seen = {events, monitorMessages};
       };
-      const unsubscribe = store.subscribe(look);
-      look();
+      const unsubscribe = store.subscribe(emitNew);
+      emitNew();
       const nothing = () => undefined;
       return {settle: nothing, pause: nothing, resume: nothing, close: unsubscribe};
     },

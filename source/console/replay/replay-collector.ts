@@ -13,11 +13,11 @@ const tickMs = 200;
 /** A collector that plays a recording. It connects to no host, and nothing can be changed. */
 export function replayCollector(player: Player, machineNow: () => number): Collector {
   const listeners = new Set<(urgent: boolean) => void>();
-  const tell = () => {
+  const notify = () => {
     for (const listener of listeners) listener(true);
   };
   const timer = setInterval(() => player.tick(machineNow()), tickMs);
-  const unsubscribe = player.subscribe(tell);
+  const unsubscribe = player.subscribe(notify);
   return {
     snapshot() {
       const {snapshot} = player.observation;
@@ -31,7 +31,7 @@ export function replayCollector(player: Player, machineNow: () => number): Colle
     settled: () => Promise.resolve(),
     identified: () => Promise.resolve(),
     retryNow: () => undefined,
-    refresh: tell,
+    refresh: notify,
     timeline: () => player.timeline,
     setReadOnly: () => undefined,
     lock: () => Promise.resolve({kind: 'unknown', release: () => undefined}),

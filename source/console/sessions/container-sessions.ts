@@ -81,24 +81,24 @@ export function containerSessions(context: ConsoleContext): ContainerSessions {
       endText(program, place, end),
       ...(unwritten === undefined ? [] : [`the audit log could not be written: ${unwritten.message}`]),
     ];
-    let isCalm = unwritten === undefined && end.kind !== 'lost';
-    const tell = () => {
+    let isRoutine = unwritten === undefined && end.kind !== 'lost';
+    const reportEnd = () => {
       const happened = verdict.meanwhile();
       const text = [...words, ...(happened === undefined ? [] : [happened])].join('; ');
-      notify(text, isCalm && happened === undefined ? 'info' : 'warning');
+      notify(text, isRoutine && happened === undefined ? 'info' : 'warning');
     };
-    tell();
+    reportEnd();
     if (end.kind === 'exited' && end.status >= 126) {
       const runs = await containerRuns(connection, place.docker, place.container);
       if (runs.ok && !runs.value) {
         words.push(`${place.container} does not run any more`);
-        isCalm = false;
-        tell();
+        isRoutine = false;
+        reportEnd();
       }
     }
     // The program may have changed the cluster in its last moments. Only the next reading shows that.
     if (verdict.meanwhile() === undefined && (await isReadAgain(store, endedAt)) && verdict.meanwhile() !== undefined)
-      tell();
+      reportEnd();
     verdict.unwatch();
   }
 
@@ -237,13 +237,13 @@ function watchVerdict(store: ConsoleStore): {meanwhile(): string | undefined; un
 function isReadAgain(store: ConsoleStore, after: number): Promise<boolean> {
   const {notice} = store.getState();
   return new Promise(resolve => {
-    const look = (state: ConsoleState) => {
+    const check = (state: ConsoleState) => {
       const isRead = (state.snapshot.monitor?.at ?? 0) > after;
       if (!isRead && state.notice === notice) return;
       unsubscribe();
       resolve(isRead && state.notice === notice);
     };
-    const unsubscribe = store.subscribe(look);
-    look(store.getState());
+    const unsubscribe = store.subscribe(check);
+    check(store.getState());
   });
 }

@@ -38,9 +38,9 @@ export class FindingTimes {
   beganAt({code, node}: Finding, {lines}: Story, now: number): number {
     const seenAt = this.#times.get(`${code} ${node ?? ''}`) ?? now;
     if (seenAt - (this.#openedAt ?? seenAt) > openingMs) return seenAt;
-    const told = lines.findLast(
+    const storyLine = lines.findLast(
       ({tone, about, at}) => tone === 'bad' && at <= seenAt && (node === null || about === node),
     );
-    return told?.at ?? seenAt;
+    return storyLine?.at ?? seenAt;
   }
 }

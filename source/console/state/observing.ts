@@ -26,7 +26,7 @@ export function observing({
   ConsoleContext,
   'observe' | 'stop'
 > {
-  const looks = assessing(
+  const assessor = assessing(
     () => ({now: now(), snapshot: withProbe(collector.snapshot(), store.getState().probe)}),
     show,
   );
@@ -52,7 +52,7 @@ export function observing({
   const nextTick = () => setTimeout(tick, Math.max(shortestTickMs, 1000 - (now() % 1000) + pastSecondMs));
   let clock = nextTick();
   function tick(): void {
-    void looks.betweenKeys(true);
+    void assessor.betweenKeys(true);
     const state = store.getState();
     set({lagHistory: addLag(state.lagHistory, state.assessment.nodes, state.now), ...expired(state, state.now)}, true);
     clock = nextTick();
@@ -62,7 +62,7 @@ export function observing({
     () => {
       const urgent = isUrgent;
       isUrgent = false;
-      return looks.betweenKeys(urgent);
+      return assessor.betweenKeys(urgent);
     },
     {intervalMs: 0, rest: 3},
   );
@@ -75,11 +75,11 @@ export function observing({
     if (urgent || inAction || !isSettled(snapshot)) promptly.request();
   });
   return {
-    observe: looks.atOnce,
+    observe: assessor.atOnce,
     stop() {
       clearTimeout(clock);
       unsubscribe();
-      looks.stop();
+      assessor.stop();
       promptly.stop();
     },
   };

@@ -97,10 +97,10 @@ export class EntryRing {
       const part = this.#parts[at];
       if (part === undefined || part.first >= end) break;
       const [from, to] = [Math.max(begin, part.first), Math.min(end, part.first + part.count)];
-      const look = {part, from, to, test, found, originalOf: this.#originals(from, to)};
+      const search = {part, from, to, test, found, originalOf: this.#originals(from, to)};
       const before = found.length;
-      if (hint === undefined || !part.isPlain || isDense) lookAtEach(this.#blockToSearch(part), look);
-      else lookInto(this.#blockToSearch(part), look, hint);
+      if (hint === undefined || !part.isPlain || isDense) testEach(this.#blockToSearch(part), search);
+      else searchByHint(this.#blockToSearch(part), search, hint);
       isDense = found.length - before > part.count / 4;
     }
     const originalOf = this.#originals(this.#openFirst, this.end);
@@ -184,7 +184,7 @@ export class EntryRing {
 }
 
 type OriginalOf = (sequence: number) => KeptEntry | undefined;
-type Look = {
+type BlockSearch = {
   part: Part;
   from: number;
   to: number;
@@ -193,7 +193,7 @@ type Look = {
   originalOf: OriginalOf | undefined;
 };
 
-function lookAtEach(block: EntryBlock, {part, from, to, test, found, originalOf}: Look): void {
+function testEach(block: EntryBlock, {part, from, to, test, found, originalOf}: BlockSearch): void {
   for (let sequence = from; sequence < to; sequence++) {
     const entry = entryOf(block, sequence - part.first);
     if (entry !== undefined && test(entry, originalOf?.(sequence))) found.push(sequence);
@@ -201,9 +201,9 @@ function lookAtEach(block: EntryBlock, {part, from, to, test, found, originalOf}
 }
 
 /** Searches the text of a whole block for the hint's pattern. A match may span two entries, and then the test has to decide. */
-function lookInto(
+function searchByHint(
   block: EntryBlock,
-  {part, from, to, test, found, originalOf}: Look,
+  {part, from, to, test, found, originalOf}: BlockSearch,
   {pattern, decides}: EntryHint,
 ): void {
   let index = from - part.first;

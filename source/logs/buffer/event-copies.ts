@@ -33,7 +33,7 @@ export class EventCopies {
       ...{order: entry.order, sequence, said: entry.message},
       ...{states: statesOfEvent(entry), copiedBy: new Set()},
     };
-    for (const said of new Set([event.said, event.states])) this.#remember(said, event);
+    for (const text of new Set([event.said, event.states])) this.#remember(text, event);
     const found = this.#lines.filter(line => {
       const isCopy = isSame(event, line);
       if (isCopy) event.copiedBy.add(line.writer);
@@ -59,11 +59,11 @@ export class EventCopies {
     return undefined;
   }
 
-  #remember(said: string, event: Event): void {
-    const before = this.#events.get(said) ?? [];
+  #remember(text: string, event: Event): void {
+    const before = this.#events.get(text) ?? [];
     // Delete and set again, so that the map stays ordered from oldest to newest.
-    this.#events.delete(said);
-    this.#events.set(said, [...before.slice(-mostAlike), event]);
+    this.#events.delete(text);
+    this.#events.set(text, [...before.slice(-mostAlike), event]);
     const [oldest] = this.#events.keys();
     if (this.#events.size > mostEvents && oldest !== undefined) this.#events.delete(oldest);
   }

@@ -44,13 +44,13 @@ function lettersOf(name: string): string {
 }
 
 /** Returns a function that tells the user which encoding pgaf has guessed. A certain guess is reported only if it corrects an earlier one. */
-export function encodingNotes(tell: ((note: Problem) => void) | undefined): (guess: EncodingGuess) => void {
+export function encodingNotes(onNote: ((note: Problem) => void) | undefined): (guess: EncodingGuess) => void {
   let hasNote = false;
   return guess => {
     // After an earlier note, even a certain guess is reported, because that note is now wrong.
     if (guess.isCertain && !hasNote) return;
     hasNote = true;
-    tell?.(notUtf8(guess));
+    onNote?.(notUtf8(guess));
   };
 }
 

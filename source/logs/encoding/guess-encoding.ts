@@ -16,10 +16,10 @@ export type EncodingGuess = {
  * PostgreSQL's translated severity words take precedence over the price, if the text has any.
  */
 export function guessEncoding(text: Uint8Array): EncodingGuess {
-  const telling = tellingBytes(text);
+  const sample = sampleBytes(text);
   const prices = [
-    ...codePages.map((page, index) => ({...page, price: priceInPage(telling, page) + unusual(index)})),
-    ...doubleBytes.map(page => ({...page, script: 'East Asian', price: priceInPairs(telling, page) + unusual(1)})),
+    ...codePages.map((page, index) => ({...page, price: priceInPage(sample, page) + unusual(index)})),
+    ...doubleBytes.map(page => ({...page, script: 'East Asian', price: priceInPairs(sample, page) + unusual(1)})),
   ].sort((one, other) => one.price - other.price);
   const decoded = (encoding: string) => new TextDecoder(encoding).decode(text);
   const [first, ...others] = prices
@@ -43,7 +43,7 @@ const likely = 6;
 const clear = 10;
 
 /** The first non-ASCII bytes of a text with their neighbours, which are enough for a guess. */
-function tellingBytes(text: Uint8Array): Uint8Array {
+function sampleBytes(text: Uint8Array): Uint8Array {
   const isHigh = (index: number) => (text[index] ?? 0) > 127;
   return text.filter((_, index) => isHigh(index) || isHigh(index - 1) || isHigh(index + 1)).subarray(0, 1500);
 }

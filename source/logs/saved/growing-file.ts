@@ -2,7 +2,7 @@ import {type FileHandle, open, stat} from 'node:fs/promises';
 import {Readable} from 'node:stream';
 import {setTimeout as delay} from 'node:timers/promises';
 
-const lookAgainMs = 300;
+const pollMs = 300;
 
 type GrowingFileListener = {
   /** Called when the existing content of the file has been read. */
@@ -37,7 +37,7 @@ async function* growingBytes(
       }
       if (isNew) listener.caughtUp();
       isNew = false;
-      await delay(lookAgainMs, undefined, {ref: false});
+      await delay(pollMs, undefined, {ref: false});
       if (!(await isReplaced(path, file, position)) || isDestroyed()) continue;
       await file.close();
       file = await open(path);

@@ -40,13 +40,13 @@ export function dockerEventsInput({host, docker, containers, since, follow, cloc
     start(listener) {
       let newest: number | undefined;
       /** The last lines that were emitted. They arrive again after a lost connection, and are then skipped. */
-      let told: readonly string[] = [];
+      let emitted: readonly string[] = [];
       const decoder = new LineDecoder(lines => {
         for (const line of lines) {
-          const entry = told.includes(line) ? undefined : readDockerEvent(line);
+          const entry = emitted.includes(line) ? undefined : readDockerEvent(line);
           if (entry === undefined) continue;
           newest = entry.order;
-          told = [...told.slice(-100), line];
+          emitted = [...emitted.slice(-100), line];
           listener.entry(entry);
         }
       });
@@ -83,8 +83,8 @@ export function readDockerEvent(line: string): LogEntry | undefined {
   const event = parseContainerEvent(line);
   if (event === undefined) return undefined;
   const {at, container} = event;
-  const [level, said] = meaningOf(event);
-  const message = safeLine(said);
+  const [level, description] = meaningOf(event);
+  const message = safeLine(description);
   return {
     ...{at, order: at, severity: null, level, pid: null, component: 'docker'},
     ...{message, text: message, lines: noLines, origin: safeLine(container)},

@@ -12,8 +12,8 @@ export function entryOfEvent({at, description, nodeName, reportedState, assigned
 }
 
 /** Turns a message of the monitor into a log entry of one line. */
-export function monitorEntry(at: number, said: string): LogEntry {
-  const message = safeLine(said.replaceAll('\n', ' '));
+export function monitorEntry(at: number, description: string): LogEntry {
+  const message = safeLine(description.replaceAll('\n', ' '));
   return {
     ...{at, order: at, severity: null, level: levelOfAutoctlInfo(message), pid: null, component: 'monitor'},
     ...{message, text: message, lines: noLines},
@@ -28,6 +28,6 @@ const separator = ': ';
 
 /** The states in a monitor event's entry: `pg_node2 report_lsn → prepare_promotion` or `pg_node2 is primary`. Empty for other entries. */
 export function statesOfEvent({text, message}: Pick<LogEntry, 'text' | 'message'>): string {
-  const said = `${separator}${message}`;
-  return text.endsWith(said) ? text.slice(0, -said.length) : '';
+  const ending = `${separator}${message}`;
+  return text.endsWith(ending) ? text.slice(0, -ending.length) : '';
 }

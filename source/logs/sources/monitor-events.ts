@@ -57,6 +57,6 @@ export function withoutEvents(
   messages: readonly MonitorMessage[],
   events: readonly ClusterEvent[],
 ): readonly MonitorMessage[] {
-  const told = new Set(events.slice(-newestEvents).map(({description}) => description));
-  return messages.filter(({text}) => !told.has(text));
+  const descriptions = new Set(events.slice(-newestEvents).map(({description}) => description));
+  return messages.filter(({text}) => !descriptions.has(text));
 }

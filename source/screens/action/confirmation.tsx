@@ -79,14 +79,14 @@ function Command({host, first, note, rest, indent}: CommandLayout): ReactNode {
   );
 }
 
-const checkLooks: Readonly<Record<Check['result'], {mark: string; word: string; tone: Tones}>> = {
+const checkStyles: Readonly<Record<Check['result'], {mark: string; word: string; tone: Tones}>> = {
   fail: {mark: '✖', word: 'failed', tone: ['danger', 'bold']},
   warn: {mark: '!', word: 'warning', tone: ['warning', 'bold']},
   pass: {mark: '✔', word: 'passed', tone: []},
 };
 
 function CheckItem({result, isCount, lines, evidence, remedy}: CheckLayout): ReactNode {
-  const {mark, word, tone} = checkLooks[result];
+  const {mark, word, tone} = checkStyles[result];
   return (
     <Box flexDirection="column" aria-role="listitem" aria-label={`${word}: ${[...lines, ...remedy].join(' ')}`}>
       <Hanging lead={mark} leadTone={tone} width={2}>

@@ -34,8 +34,8 @@ export function EventList({
   return events.map(event => {
     const {at} = event;
     const time = isDated ? `${day(at)} ${timeOfDay(at)}` : now - at < dayMs ? timeOfDay(at) : day(at);
-    const look = {time, nodeWidth, isRecent: now - at < recentMs, isMarked: event === marked};
-    return <EventRow key={event.id} event={event} {...look} />;
+    const rowProps = {time, nodeWidth, isRecent: now - at < recentMs, isMarked: event === marked};
+    return <EventRow key={event.id} event={event} {...rowProps} />;
   });
 }
 

@@ -38,9 +38,9 @@ export async function openProxy(
   lifeline?.on('error', () => undefined);
   const stream = new ChildStream(child, () => lifeline?.destroy());
   const fail = (kind: 'unreachable' | 'timeout', how: string) => {
-    const said = safeMessage(words.lastLine());
+    const lastError = safeMessage(words.lastLine());
     resolve(
-      bad(kind, `the ProxyCommand of ${settings.name} ${how}${said === '' ? '' : `: ${said}`}`, {
+      bad(kind, `the ProxyCommand of ${settings.name} ${how}${lastError === '' ? '' : `: ${lastError}`}`, {
         remedy: `try \`${commandOf(settings)}\`; ssh_config has the command`,
         detail: [`ProxyCommand ${command.value}`, safeMessageLines(words.all())].join('\n').trim(),
       }),
