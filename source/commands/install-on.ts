@@ -123,7 +123,7 @@ async function sendConfiguration(
   const lines = brought.value.isWritten
     ? [
         `the configuration of ${clusters.map(({name}) => name).join(', ')} is in ${brought.value.file} there, without your keys and onChange`,
-        'pgaf there needs an SSH key for the hosts: `ssh -A` lends it those of your agent',
+        'pgaf there needs an SSH key for the hosts: log in with `ssh -A` to use the keys of your agent',
       ]
     : [`${brought.value.file} was written or changed there, and stays as it is`];
   io.stdout(`${lines.map(safeLine).join('\n')}\n`);

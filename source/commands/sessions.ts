@@ -54,7 +54,9 @@ function textOf(servers: readonly Server[], width: number): string {
   const counts = servers.flatMap(({name, reading}) => {
     if (reading === undefined) return [];
     const of =
-      reading.source === 'server' ? `of ${reading.maxConnections}` : 'by its list of processes, and none is free';
+      reading.source === 'server'
+        ? `of ${reading.maxConnections}`
+        : 'according to its list of processes; no connection is free';
     return [safeLine(`${name}: ${connectionsOf(reading).length} connections ${of}`)];
   });
   const rows = sessionRows(servers, {order: 0});

@@ -30,7 +30,7 @@ export async function lockFormation(options: MonitorOptions, operator: string): 
   const release = () => void connected.value.close();
   try {
     if (await tryLock(connected.value, options.formation)) return {kind: 'held', lost: connected.value.lost, release};
-    const by = (await holderOf(connected.value, options.formation))?.words ?? 'one that has just ended: try again';
+    const by = (await holderOf(connected.value, options.formation))?.words ?? 'its action has just ended, so try again';
     release();
     return {kind: 'taken', by};
   } catch {

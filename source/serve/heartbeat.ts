@@ -21,7 +21,7 @@ export function startHeartbeat(address: Address, {flaw, variables, log}: Heartbe
   async function sendHeartbeat(): Promise<void> {
     const reason = flaw();
     const why =
-      reason === undefined ? (await callHeartbeat(address, variables))?.why : `the heartbeat is left out: ${reason}`;
+      reason === undefined ? (await callHeartbeat(address, variables))?.why : `the heartbeat is not sent: ${reason}`;
     if (isOver) return;
     if (why !== lastLogged) log(why ?? 'the heartbeat works again');
     lastLogged = why;

@@ -75,7 +75,7 @@ export function startService(given: ServiceEnvironment): Service {
   async function claim({name}: ClusterConfiguration): Promise<Outcome<void>> {
     const found = claims.has(name) ? undefined : await claimCluster(environment.stateFolder, name);
     if (found?.kind === 'held') claims.set(name, found.release);
-    if (found?.kind === 'unknown') environment.log(`${name}: a second pgaf serve would not be noticed: ${found.why}`);
+    if (found?.kind === 'unknown') environment.log(`${name}: pgaf cannot check for a second pgaf serve: ${found.why}`);
     if (found?.kind !== 'taken') return good(undefined);
     return bad('cancelled', `another pgaf serve (process ${found.by}) already watches ${name}`, {
       remedy: 'stop that one first: two would send every message twice',
@@ -144,7 +144,7 @@ function serveCluster(configuration: ClusterConfiguration, environment: ServiceE
       if (present === undefined || environment.elapsed() - seenAt > staleMs) return `pgaf has no verdict on ${name}`;
       const isUnseen = stageOf(present) === 'unseen' && present.assessment.verdict.level === 'unknown';
       if (isUnseen && present.assessment.verdict.isCreated !== false) return `pgaf cannot see ${name}`;
-      if (messenger.undeliveredSeconds() > undeliveredSeconds) return `no receiver takes the messages about ${name}`;
+      if (messenger.undeliveredSeconds() > undeliveredSeconds) return `no receiver accepts the messages about ${name}`;
       return undefined;
     },
     async close() {

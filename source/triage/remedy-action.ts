@@ -31,7 +31,7 @@ export function remedyOffer(
   const isOne = findings.length === 1;
   if (findings.some(({moves = []}) => moves.some(({use}) => use === 'case'))) {
     const says = isOne ? 'the finding says' : 'the findings say';
-    return {reason: `! starts nothing here: ${says} what to type, and in which case`};
+    return {reason: `the key ! cannot choose for you: ${says} what to type in which case`};
   }
   return {reason: isOne ? 'this finding names no action of pgaf; it says what to do' : 'no finding names an action'};
 }

@@ -199,7 +199,9 @@ async function endAsSaid(operator: Operator, row: readonly Ending[]): Promise<vo
 /** After a restart of the monitor the lock of the action before may be held for a moment longer. */
 async function actWhenFree(operator: Operator, id: string, request: Request): Promise<ActionRun> {
   const run = await operator.act(kindOf(id), request);
-  return outcomeOf(run).said.includes('one that has just ended: try again') ? actWhenFree(operator, id, request) : run;
+  return outcomeOf(run).said.includes('its action has just ended, so try again')
+    ? actWhenFree(operator, id, request)
+    : run;
 }
 
 function kindOf(id: string) {

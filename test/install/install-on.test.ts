@@ -114,7 +114,7 @@ describe.skipIf(!ready)('install-on, for a user without root', () => {
         `${prefix()}/bin is not in the PATH there.`,
         `start it: ssh -t vm2 ${prefix()}/bin/pgaf`,
         `the configuration of orders is in ${brought()} there, without your keys and onChange`,
-        'pgaf there needs an SSH key for the hosts: `ssh -A` lends it those of your agent',
+        'pgaf there needs an SSH key for the hosts: log in with `ssh -A` to use the keys of your agent',
         '',
       ],
     });

@@ -81,7 +81,7 @@ test('psql refuses to write, and is left by the escape; any container can be nam
   robot.type('create table x (a int);\r');
   await robot.waitFor('cannot execute CREATE TABLE in a read-only transaction');
   robot.press('enter', '~', '.');
-  await robot.waitFor('psql in pg_node1 was left, and got a hangup');
+  await robot.waitFor('you left psql in pg_node1; the program got SIGHUP');
   await typeLine(robot, 'shell pg_monitor');
   await robot.waitFor(/\[pg_monitor monitor\]/);
   robot.type('exit\r');

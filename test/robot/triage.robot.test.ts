@@ -56,7 +56,7 @@ test('a finding is opened from the first screen, leads to its logs and events an
   await confirm(robot, 'y');
   await robot.waitFor(/done after/);
   robot.press('esc');
-  await robot.waitFor('and no longer so');
+  await robot.waitFor('over now');
 });
 
 test("the story of a failover is summed up, and the monitor's events are behind it", async () => {

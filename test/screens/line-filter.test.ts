@@ -31,7 +31,7 @@ describe('the events', () => {
     const of = (text: string) => shown({name: 'events', scroll: 0, filter: {text, editing: false}}, {past: eventful});
     expect(of('docker')).toMatch(/1 of 6 fit docker, esc shows all[\s\S]*the container of pg_node2 is killed/);
     expect(of('/no writes|pgaf/')).toMatch(/2 of 6 [\s\S]*no writes for 52 s[\s\S]*pgaf does not reach vm3/);
-    expect(of('catchingup')).toContain('nothing here fits; v shows 5 events of the monitor that do');
+    expect(of('catchingup')).toContain('no line matches here; v shows 5 matching events of the monitor');
   });
 
   test('show what is typed, and the keys for it', () => {

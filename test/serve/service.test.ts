@@ -47,7 +47,7 @@ test('a state folder that cannot be written does not stop the watch', async () =
   const {service, log} = blindService('/dev/null/pgaf');
   expect(await service.use([orders])).toMatchObject({ok: true});
   await vi.waitFor(() => expect(service.clusters()[0]?.present()).toBeDefined(), {timeout: 60_000});
-  expect(log[0]).toContain('a second pgaf serve would not be noticed');
+  expect(log[0]).toContain('pgaf cannot check for a second pgaf serve');
 });
 
 test('the heartbeat stops while the watch does not work', async () => {
@@ -58,7 +58,7 @@ test('the heartbeat stops while the watch does not work', async () => {
   let flaw: string | undefined = 'pgaf cannot see orders';
   onTestFinished(startHeartbeat(heartbeat.url, {flaw: () => flaw, variables: {}, log: line => log.push(line)}));
   await vi.advanceTimersByTimeAsync(600_000);
-  expect(log).toEqual(['the heartbeat is left out: pgaf cannot see orders']);
+  expect(log).toEqual(['the heartbeat is not sent: pgaf cannot see orders']);
   flaw = undefined;
   await vi.advanceTimersByTimeAsync(5000);
   await heartbeat.has(1);

@@ -76,7 +76,7 @@ const finding = (remedy: Remedy): Finding => ({
 test('! does not start what is right in one case only, and says that a person can type it', () => {
   const remedy = advice`If its machine is gone for good: ${inCase(actionMove('drop', 'pg_node2', {options: ['lost']}))}`;
   expect(remedyOffer(clusterNow(), actionKinds, [finding(remedy)])).toEqual({
-    reason: '! starts nothing here: the finding says what to type, and in which case',
+    reason: 'the key ! cannot choose for you: the finding says what to type in which case',
   });
   const sure = advice`${remedy}. Until then: ${actionMove('maintenance-on', 'pg_node2')}`;
   expect(remedyOffer(clusterNow(), actionKinds, [finding(sure)]).action?.kind.id).toBe('maintenance-on');

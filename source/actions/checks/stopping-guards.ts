@@ -108,10 +108,10 @@ function writesGoOn(
     `writes go on without ${node.name}`,
     !counts
       ? `${node.name} acknowledges nothing now`
-      : `${needed} ${needed === 1 ? 'standby has' : 'standbys have'} to acknowledge a commit; left and healthy: ${names}`,
+      : `${needed} ${needed === 1 ? 'standby has' : 'standbys have'} to acknowledge a commit; healthy standbys that remain: ${names}`,
     {
       fault: `every commit would wait until ${node.name} is back (R58)`,
-      remedy: `each commit needs ${counted(needed, 'healthy standby')}; left without ${node.name}: ${names}`,
+      remedy: `each commit needs ${counted(needed, 'healthy standby')}; without ${node.name} these remain: ${names}`,
     },
   );
 }
@@ -249,7 +249,7 @@ function standbyStreams(
             'machine',
             false,
             'a standby streams from another machine than the monitor’s',
-            `only ${sameMachine.name} does, on the same machine`,
+            `only ${sameMachine.name} streams, and it shares the machine of the monitor`,
             {
               fault: `only ${sameMachine.name} streams from the primary, and it runs on the machine of the monitor`,
               remedy: `if that machine goes down, the primary may stop PostgreSQL ${fencingWords(situation.snapshot)} (R19)`,

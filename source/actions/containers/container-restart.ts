@@ -59,7 +59,7 @@ function plan(situation: Situation, {node: name}: Request): Plan {
         ? [`${what} stops and starts again; clients see about 10 s without a writable primary`]
         : isPrimary
           ? [
-              `${what} stops and starts again; the monitor takes that for a failure and starts a failover`,
+              `${what} stops and starts again; the monitor treats that as a failure and starts a failover`,
               'clients see about 10 s without a writable primary; any standby may become the primary',
             ]
           : [`${what} stops and starts again; it catches up, and is secondary again after 5 to 10 s`],

@@ -87,7 +87,7 @@ function plan(situation: Situation, {node: name}: Request): Plan {
       ? [`${what} stops; writes continue`, 'there is no failover until it is started again']
       : isPrimary
         ? [
-            `${what} stops; the monitor takes that for a failure, and promotes a standby after ${failoverTimeWords(settings)}`,
+            `${what} stops; the monitor treats that as a failure, and promotes a standby after ${failoverTimeWords(settings)}`,
             `clients see ${failoverTimeWords(settings)} without a writable primary; with a switchover first, about 3 s`,
           ]
         : isLast

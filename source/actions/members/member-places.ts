@@ -38,10 +38,16 @@ export function monitorServesOnlyThis(situation: Situation): readonly Check[] {
   if (places.length > 0 && knowsNone)
     return [
       {
-        ...check('monitor-of-another', false, 'the monitor belongs to this cluster', 'it knows none of its nodes', {
-          fault: `${monitor.container} knows no node of the configuration in formation ${reading.formation.name}: it may be the monitor of another cluster`,
-          remedy: 'correct the `monitor` or the `formation` in the configuration',
-        }),
+        ...check(
+          'monitor-of-another',
+          false,
+          'the monitor belongs to this cluster',
+          'the monitor knows no node of this cluster',
+          {
+            fault: `${monitor.container} knows no node of the configuration in formation ${reading.formation.name}: it may be the monitor of another cluster`,
+            remedy: 'correct the `monitor` or the `formation` in the configuration',
+          },
+        ),
         absolute: true,
       },
     ];

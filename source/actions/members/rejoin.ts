@@ -74,10 +74,16 @@ function guards(situation: Situation, place: Place): readonly Check[] {
   return [
     monitorIsFresh(situation),
     ...joiningGuards(situation, place),
-    warning('data', false, 'its data is a part of the history of the primary', 'that shows when it starts', {
-      fault: 'its data may have diverged from the primary: that shows only when it starts',
-      remedy: `if it does not follow, copy the data again: :reclone ${nameWithoutRow(situation, place)} (R28)`,
-    }),
+    warning(
+      'data',
+      false,
+      'its data is a part of the history of the primary',
+      'pgaf can tell only when the node starts',
+      {
+        fault: 'its data may have diverged from the primary: that shows only when it starts',
+        remedy: `if it does not follow, copy the data again: :reclone ${nameWithoutRow(situation, place)} (R28)`,
+      },
+    ),
   ];
 }
 

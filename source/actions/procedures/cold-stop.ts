@@ -123,10 +123,16 @@ function hasAllData(situation: Situation, reading: MonitorReading, primary: Moni
 
 function staysInMaintenance(reading: MonitorReading): readonly Check[] {
   return reading.nodes.filter(isInMaintenance).map(({name}) =>
-    warning(`maintenance-${name}`, false, `${name} is in maintenance`, 'it stays so after the next start', {
-      fault: `${name} is in maintenance: its PostgreSQL stays stopped after the next start`,
-      remedy: `:maintenance off ${name} starts it then`,
-    }),
+    warning(
+      `maintenance-${name}`,
+      false,
+      `${name} is in maintenance`,
+      'it is still in maintenance after the next start',
+      {
+        fault: `${name} is in maintenance: its PostgreSQL stays stopped after the next start`,
+        remedy: `:maintenance off ${name} starts it then`,
+      },
+    ),
   );
 }
 

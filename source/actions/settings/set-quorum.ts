@@ -83,7 +83,7 @@ function guards(situation: Situation, reading: MonitorReading, node: MonitorNode
             'the loss of one more standby leaves writes possible',
             healthy.length === 0
               ? 'no healthy standby is left in the quorum'
-              : `${healthy.map(each => each.name).join(', ')} left in the quorum and healthy`,
+              : `these healthy standbys stay in the quorum: ${healthy.map(each => each.name).join(', ')}`,
             {
               fault:
                 healthy.length === 0

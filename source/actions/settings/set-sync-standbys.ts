@@ -86,7 +86,8 @@ function nobodyIsTakenForAlive(situation: Situation, reading: MonitorReading): r
   const primary = primaryOf(reading, 0);
   const away = countedButAway(situation, primary, standbysOf(reading, primary));
   const title = 'no standby is counted that is dead or cut off';
-  if (away.length === 0) return [check('counted', true, title, 'every quorum secondary streams, or is given up')];
+  if (away.length === 0)
+    return [check('counted', true, title, 'every secondary that the monitor counts in the quorum streams')];
   const silence = reading.settings.nodeConsideredUnhealthyTimeout / 1000;
   return away.map(node =>
     check(

@@ -21,6 +21,6 @@ export function backupCheck(
     'backup',
     'the cluster is new',
     `${name} has existed before, and this plan creates it empty`,
-    `to get its data of ${duration((now - at) / 1000)} ago back, type instead: pgaf bootstrap --restore ${basename(place)}`,
+    `to restore its data from ${duration((now - at) / 1000)} ago, type instead: pgaf bootstrap --restore ${basename(place)}`,
   );
 }

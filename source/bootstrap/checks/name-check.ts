@@ -13,7 +13,7 @@ export function nameCheck(cluster: DesiredCluster, surveys: readonly HostSurvey[
     ({containers, volumes}) =>
       [...containers.values()].some(each => isOwn(cluster, each)) || [...volumes.values()].some(each => each.hasData),
   );
-  if (exists && accepted !== '') return [passed(monitor.host, 'name', title, `it calls it ${accepted}`)];
+  if (exists && accepted !== '') return [passed(monitor.host, 'name', title, `Compose calls the project ${accepted}`)];
   return [
     failedCheck(
       monitor.host,

@@ -92,7 +92,7 @@ type CertificateMistake =
   | 'other-key'
   | 'other-address';
 
-const notPem = 'save it as text in UTF-8 without a mark; its first line begins with -----BEGIN';
+const notPem = 'save it as text in UTF-8 without a byte-order mark; its first line begins with -----BEGIN';
 
 /** The message and the remedy for each mistake in the certificates. */
 export const certificateMistakes: Readonly<Record<CertificateMistake, readonly [evidence: string, remedy: string]>> = {

@@ -110,7 +110,7 @@ export function markMistake(hba: string): {evidence: string; remedy: string} | u
   if (changed !== undefined) {
     const right = /begin/i.test(changed.text) ? begin : end;
     return {
-      evidence: `line ${changed.line} is a changed mark of pgaf: ${JSON.stringify(changed.text)}`,
+      evidence: `line ${changed.line} is a mark of pgaf that was edited: ${JSON.stringify(changed.text)}`,
       remedy: `make line ${changed.line} exactly \`${right}\`, without blanks or a carriage return at its end`,
     };
   }

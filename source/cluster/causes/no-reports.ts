@@ -40,7 +40,7 @@ export function noReportFindings(evidence: Evidence): readonly Found[] {
       node: witness.name,
       title: `no node has reported to the monitor for ${duration(seconds)}: there is no failover`,
       evidence: ['the monitor runs, and connects to PostgreSQL of every node'],
-      remedy: advice`Restart nothing. Read in the log of ${witness.name} why it does not report: ${readLogRemedy(witness)}`,
+      remedy: advice`Do not restart anything. Read in the log of ${witness.name} why it does not report: ${readLogRemedy(witness)}`,
     },
   ];
 }

@@ -13,7 +13,7 @@ export function unexplainedFindings({level, summary, change}: Verdict, findings:
           : 'pgaf does not see enough yet',
         remedy: isChanging
           ? 'Wait, and do not start another change'
-          : 'Wait a few seconds. If it stays so, see who answers: `pgaf triage`',
+          : 'Wait a few seconds. If nothing changes, see who answers: `pgaf triage`',
       },
     ];
   }

@@ -73,9 +73,9 @@ export const applicationCodes: readonly ExplainedCode[] = [
     code: 'application-fails',
     name: 'a login with the address of the application fails',
     meaning:
-      'With the key application in the configuration, pgaf logs in from this machine as the application does. That has failed, or the session may not write, although the primary accepts writes.',
+      'With the key `application` in the configuration, pgaf logs in from this machine as the application does. That has failed, or the session may not write, although the primary accepts writes.',
     effect:
-      'The application probably cannot write. If it has sessions and only the way from this machine fails, the verdict stays as it is.',
+      'The application probably cannot write. If it has sessions and only the login from this machine fails, the verdict stays as it is.',
     whatToDo: [
       'Correct what the error in the finding names',
       'Compare the address with that of the cluster: `pgaf connect`',

@@ -50,9 +50,9 @@ export const hostCodes: readonly ExplainedCode[] = [
     code: 'host-unreachable',
     name: 'pgaf cannot reach a host',
     meaning:
-      'SSH to this host fails. If PostgreSQL and pg_autoctl fell silent at the same moment, the machine is gone: its power or its network. Otherwise only the way to it fails, and the finding shows who still hears from it.',
+      'SSH to this host fails. If PostgreSQL and pg_autoctl fell silent at the same moment, the machine is gone: its power or its network. Otherwise only the connection from pgaf fails, and the finding shows who still hears from it.',
     effect:
-      'If the machine with the primary is gone, nobody can write for about 55 s (20 s with `failover: quick`). If only the way to it fails, writes continue.',
+      'If the machine with the primary is gone, nobody can write for about 55 s (20 s with `failover: quick`). If only the connection from pgaf fails, writes continue.',
     whatToDo: [
       'If it ran the primary: wait. The monitor replaces a lost primary automatically',
       'Follow the reason in the finding',

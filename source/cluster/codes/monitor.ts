@@ -14,7 +14,7 @@ export const monitorCodes: readonly ExplainedCode[] = [
     code: 'R19',
     name: 'the primary may stop without monitor and standby',
     meaning:
-      'A primary that has reached neither the monitor nor a standby for network_partition_timeout (20 s by default, 2 s with `failover: quick`) may stop PostgreSQL, so that there are never two primaries. pg_autoctl 2.0 does so only if the node has seen a standby while the monitor was away, now or at an earlier time. Where the monitor shares its machine with a node, losing this machine is half the way there.',
+      'A primary that has reached neither the monitor nor a standby for network_partition_timeout (20 s by default, 2 s with `failover: quick`) may stop PostgreSQL, so that there are never two primaries. pg_autoctl 2.0 does so only if the node has seen a standby while the monitor was away, now or at an earlier time. If the monitor shares its machine with a standby, the primary loses both of them with that machine.',
     effect:
       'If PostgreSQL stops, nobody can write until the monitor is back. If it continues, commits wait for a standby. No acknowledged commit is lost.',
     whatToDo: [
@@ -34,7 +34,7 @@ export const monitorCodes: readonly ExplainedCode[] = [
       'Check `formation` in the configuration',
       'If the monitor has lost its data: `pgaf bootstrap --rebuild-monitor` registers the nodes again, the primary first',
     ],
-    avoid: ['Do not register a standby first: the monitor would take it for the primary'],
+    avoid: ['Do not register a standby first: the monitor would make it the primary'],
   },
   {
     code: 'R42',
@@ -90,16 +90,18 @@ export const monitorCodes: readonly ExplainedCode[] = [
     code: 'monitor-unseen',
     name: 'pgaf cannot see the monitor',
     meaning:
-      'Only the way from pgaf to the monitor fails. The nodes may still report to it, and it may fail over as usual.',
+      'Only the connection from pgaf to the monitor fails. The nodes may still report to it, and it may fail over as usual.',
     effect: 'Writes continue. A failover is possible, and pgaf would not see it.',
-    whatToDo: ['Repair the way to the monitor, as the finding says: SSH, the tunnel, or the password for its database'],
+    whatToDo: [
+      'Repair the connection to the monitor, as the finding says: SSH, the tunnel, or the password for its database',
+    ],
     avoid: ['Do not change the cluster until pgaf sees the monitor again'],
   },
   {
     code: 'configuration',
     name: 'the configuration does not fit the cluster',
     meaning:
-      'The monitor has no formation of the name that the configuration gives, or its pattern for a container fits containers of several Compose projects or Swarm services.',
+      'The configuration names a formation that the monitor does not have. Or it has a pattern that matches containers of several Compose projects or Swarm services.',
     effect: 'The cluster works as before. Only pgaf does not see it, or does not see that node.',
     whatToDo: ['Correct `formation` or `container` in the configuration, then: `pgaf config check`'],
   },

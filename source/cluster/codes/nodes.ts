@@ -127,7 +127,7 @@ export const nodeCodes: readonly ExplainedCode[] = [
     code: 'R36',
     name: 'an old pidfile keeps pg_autoctl from starting',
     meaning:
-      'After a power cut the pidfile of pg_autoctl is still there, if /tmp of the container is on a disk. The new process takes it for a second pg_autoctl that runs, and ends. A restart does not help.',
+      'After a power cut the pidfile of pg_autoctl is still there, if /tmp of the container is on a disk. The new process concludes that another pg_autoctl runs, and ends. A restart does not help.',
     effect: 'The node stays down until the pidfile is gone. If it is the primary, another node takes over.',
     whatToDo: [
       'Type the command that the finding shows. It fits the way in which the container was created',

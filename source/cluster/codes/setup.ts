@@ -8,7 +8,7 @@ export const setupCodes: readonly ExplainedCode[] = [
     meaning:
       'PostgreSQL keeps running with files that it would refuse at its next start: a wrong line in its configuration or in pg_hba.conf, a missing library, key or folder, a key that others may read. A standby also does not start with less max_connections, max_worker_processes, max_wal_senders, max_prepared_transactions or max_locks_per_transaction than its primary.',
     effect:
-      'Writes work until the next restart. A failover restarts every node, so this one does not count as a reserve. Actions that would restart it are refused.',
+      'Writes work until the next restart. A failover restarts every node, so this one could not take over. Actions that would restart it are refused.',
     whatToDo: [
       'Correct what the finding names. It gives the command',
       'To raise one of the five parameters: set it on every node, then: `:rolling-restart`',
@@ -31,11 +31,11 @@ export const setupCodes: readonly ExplainedCode[] = [
   },
   {
     code: 'differs-from-primary',
-    name: 'a standby is set up otherwise than the primary',
+    name: 'a standby is set up differently from the primary',
     meaning:
       'Replication copies the data, but not pg_hba.conf, the parameters, the libraries or the certificate. Here they differ in a way that clients or the other nodes would notice. Parameters that only tune a machine, such as work_mem, may differ.',
     effect:
-      'Writes work until this node becomes the primary, except through a URL that names it first if it refuses the login. It does not count as a reserve, and a switchover that could promote it is refused.',
+      'Writes work until this node becomes the primary, except through a URL that names it first if it refuses the login. pgaf does not count on it to take over, and a switchover that could promote it is refused.',
     whatToDo: [
       'Make the same change on every node. The finding gives the command',
       'If this node should never be the primary: `:set NODE priority 0`',

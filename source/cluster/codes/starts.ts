@@ -18,7 +18,7 @@ export const startCodes: readonly ExplainedCode[] = [
     code: 'R31',
     name: 'the data of a node belongs to another cluster',
     meaning:
-      'Each database has a number of its own, and that of this node differs from the one of its cluster. Usually another volume is mounted, or somebody ran initdb.',
+      'All nodes of a cluster have the same system identifier, and this node has another one. Usually another volume is mounted, or somebody ran initdb.',
     effect: 'Writes continue on the other nodes. This node cannot join.',
     whatToDo: [
       'See which volume its container uses, on its host: `docker inspect CONTAINER`',

@@ -41,7 +41,7 @@ function messageOf(end: SessionEnd): string | null {
     case 'exited':
       return null;
     case 'left':
-      return 'it was left, and got a hangup';
+      return 'the user left the session, and the program got SIGHUP';
     case 'lost':
       return `it was lost: ${end.problem.message}`;
   }

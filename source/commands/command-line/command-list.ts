@@ -39,7 +39,7 @@ export const commands = {
     usage: '',
     help: 'open the console (needs a terminal)',
     options: {},
-    examples: [['pgaf'], ['pgaf --cluster orders', 'that cluster, where the configuration has several']],
+    examples: [['pgaf'], ['pgaf --cluster orders', 'open one of several configured clusters']],
     exits: exitMeanings.console,
   },
   help: {
@@ -210,7 +210,7 @@ export const commands = {
   },
   'backup try': {
     usage: 'backup try [BACKUP] [--rate RATE] [--json]',
-    help: 'start PostgreSQL on a copy of a backup, in a temporary container, and ask it',
+    help: 'start PostgreSQL on a copy of a backup, in a temporary container, and query it',
     options: {rate: text('RATE', 'copy at most this much per second, such as 50M or 800k'), json},
     examples: [
       ['pgaf backup try', 'the newest backup'],

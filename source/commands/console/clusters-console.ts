@@ -209,7 +209,7 @@ class ClustersSession {
     const names = forgottenRuns(states, here);
     return names.length === 0
       ? undefined
-      : `an action still runs in ${names.join(', ')}. q again quits; its remaining steps will not run`;
+      : `an action still runs in ${names.join(', ')}. Press q again to quit; its remaining steps will not run`;
   }
 
   /** Shows an SSH prompt, or dismisses it when the list is hidden. Prompts are queued, so a hidden one would block the visible console's. */
@@ -225,7 +225,7 @@ class ClustersSession {
   #suspend(): void {
     const running = this.#running();
     if (running === undefined) this.#shared.terminal.stop();
-    else this.#overview.notify('not suspended: an action is running, and it would stand still', 'warning');
+    else this.#overview.notify('pgaf cannot be suspended while an action is running', 'warning');
   }
 
   /** When an action ends in a hidden console, reports its outcome on the visible screen. */

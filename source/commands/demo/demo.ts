@@ -42,7 +42,7 @@ export async function demo(options: DemoOptions, program: URL): Promise<Outcome<
 /** The hint at the bottom of the first screen of a demo. */
 function firstWords({step}: DemoOptions, {story, begin}: Scenario, {command}: DemoAccess): string {
   if (story !== undefined) return `${story}   (:config: a second terminal)`;
-  if (step) return 'time stands still: type :step for one second, :pause to let it run';
+  if (step) return 'the clock is stopped: type :step for one second, :pause to let it run';
   const first = begin === 'empty' ? 'bootstrap' : 'status';
   return `in a second terminal: ${command} ${first}   (more: :config)`;
 }

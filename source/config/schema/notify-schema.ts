@@ -60,6 +60,8 @@ export function messagesSchema() {
     notify: notifySchema().describe('Where `pgaf serve` sends its messages about all clusters.'),
     heartbeat: address()
       .optional()
-      .describe('`pgaf serve` calls this address once a minute while its watch works. Let its silence raise an alarm.'),
+      .describe(
+        '`pgaf serve` calls this address once a minute while its watch works. The service there should raise an alarm when the calls stop.',
+      ),
   };
 }

@@ -12,12 +12,18 @@ export const sessionsBindings: readonly Binding[] = [
     short: 'sessions',
     screens: ['cluster', 'node', 'finding', 'triage'],
   },
-  {...here, id: 'sessions:view', keys: ['tab'], title: 'go from Now to Connections and Statements', short: 'view'},
+  {
+    ...here,
+    id: 'sessions:view',
+    keys: ['tab'],
+    title: 'switch between the views Now, Connections and Statements',
+    short: 'view',
+  },
   {
     ...here,
     id: 'sessions:open',
     keys: ['enter'],
-    title: 'show all of the session or statement; of a client: its sessions',
+    title: 'show the details of a session or statement, or the sessions of a client',
     short: 'details',
   },
   {

@@ -40,7 +40,7 @@ export function commandHandlers(context: ConsoleContext, parts: ConsoleParts, pr
     },
     suspend() {
       if (whatRuns(store.getState()) === undefined) environment.suspend?.();
-      else context.notify('not suspended: an action is running, and it would stand still', 'warning');
+      else context.notify('pgaf cannot be suspended while an action is running', 'warning');
     },
     retry() {
       context.collector.retryNow(true);

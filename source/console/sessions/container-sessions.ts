@@ -211,7 +211,7 @@ function endText(program: SessionProgram, {container}: SessionContainer, end: Se
     case 'exited':
       return end.status === 0 ? `${name} has ended` : `${name} ended with exit status ${end.status}`;
     case 'left':
-      return `${name} was left, and got a hangup`;
+      return `you left ${name}; the program got SIGHUP`;
     case 'lost':
       return `${name} is lost: ${end.problem.message}`;
   }
@@ -227,7 +227,9 @@ function watchVerdict(store: ConsoleStore): {meanwhile(): string | undefined; un
   return {
     meanwhile() {
       const {level, summary} = store.getState().assessment.verdict;
-      return levels.length < 2 ? undefined : `since then ${levels.slice(-4).join(' > ')}, now ${level}: ${summary}`;
+      return levels.length < 2
+        ? undefined
+        : `since then the cluster went ${levels.slice(-4).join(' > ')}, and is now ${level}: ${summary}`;
     },
     unwatch,
   };

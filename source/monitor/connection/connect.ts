@@ -74,7 +74,7 @@ async function quicker(
     memory.way = other.value.way;
     return {ok: true, value: other.value.connection};
   }
-  const {problem} = direct ?? bad('internal', 'the monitor was not tried');
+  const {problem} = direct ?? bad('internal', 'pgaf did not try to connect to the monitor');
   return {ok: false, problem: other?.answers === undefined ? problem : {...problem, answers: other.answers}};
 }
 

@@ -67,8 +67,8 @@ function nothingWords(past: PastState): string {
 }
 
 function nothingFits(events: number): string {
-  if (events === 0) return 'nothing here fits';
-  return `nothing here fits; v shows ${counted(events, 'event')} of the monitor that ${events === 1 ? 'does' : 'do'}`;
+  if (events === 0) return 'no line matches';
+  return `no line matches here; v shows ${counted(events, 'matching event')} of the monitor`;
 }
 
 type ChronicleProps<Item> = Props & {

@@ -29,7 +29,7 @@ export function FindingScreen({screen}: {screen: ScreenNamed<'finding'>}): React
         <Paragraph tone={['bold', tone]}>{finding.title}</Paragraph>
         <Line>
           <Label tone="dim">{`${finding.code}, since ${timeOfDay(screen.beganAt)}`}</Label>
-          <Label tone={isOver ? 'bold' : 'dim'}>{isOver ? ', and no longer so' : `, for ${duration(seconds)}`}</Label>
+          <Label tone={isOver ? 'bold' : 'dim'}>{isOver ? ', over now' : `, for ${duration(seconds)}`}</Label>
         </Line>
       </Hanging>
       {finding.evidence.length > 0 && (

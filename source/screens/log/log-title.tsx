@@ -39,7 +39,7 @@ function remarks(pane: LogPaneState, columns: number): readonly Span[] {
   // The logs of several hosts are merged, so an unreachable host delays the first lines of the others.
   const isDelayed = pane.seen === 0 && pane.host === '' && pane.isSaved !== true;
   const dim = [
-    ...(pane.hidesAll ? [`no line fits your choice${waysBack(pane)}`] : []),
+    ...(pane.hidesAll ? [`all lines are hidden${waysBack(pane)}`] : []),
     ...(isDelayed ? ['no lines yet: a host that does not answer delays them by up to 5 s'] : []),
   ];
   return [

@@ -79,7 +79,7 @@ export function postgresSource(host: HostSnapshot | undefined, now: number): Sou
 
 function postgresFacts(reading: PostgresReading): readonly Fact[] {
   const common: readonly Fact[] = [
-    {label: 'recovery', value: reading.inRecovery ? 'yes: a standby' : 'no: it can be written to'},
+    {label: 'recovery', value: reading.inRecovery ? 'yes: a standby' : 'no: it is not a standby'},
     ...(reading.readOnly
       ? [{label: 'read-only', value: 'default_transaction_read_only is on', tones: ['warning'] as const}]
       : []),
@@ -123,7 +123,7 @@ function postgresFacts(reading: PostgresReading): readonly Fact[] {
     ...(reading.replayPaused ? [{label: 'replay', value: 'PAUSED', tones: ['warning'] as const}] : []),
     {
       label: 'last replayed',
-      value: `a commit of ${secondsCell(reading.replayAgeSeconds ?? null).trim()} ago; grows while nothing is written`,
+      value: `a commit from ${secondsCell(reading.replayAgeSeconds ?? null).trim()} ago; this age grows while nobody writes`,
     },
     running,
     system,

@@ -82,7 +82,7 @@ export function TriageScreen({screen}: {screen: ScreenNamed<'triage'>}): ReactNo
       )}
       <Actions title="DO NOT DO THIS NOW" actions={actions} state="refused" />
       <Actions title="POSSIBLE NOW, BUT READ THIS FIRST" actions={actions} state="warned" />
-      <Sentences title="WHAT DOES NOT FIT" texts={conflicts} tone="danger" />
+      <Sentences title="WHERE THE SOURCES DISAGREE" texts={conflicts} tone="danger" />
       <Section title="WHAT HAS HAPPENED IN THE LAST HOUR" top={1}>
         {story.length === 0 && (
           <Line left={1} tone="dim">
@@ -100,7 +100,7 @@ export function TriageScreen({screen}: {screen: ScreenNamed<'triage'>}): ReactNo
 
 function progressWords({asked}: PastState): string | undefined {
   if (asked === undefined || asked.answered >= asked.of) return undefined;
-  return `asking the hosts: ${asked.of - asked.answered} of ${asked.of} answers to come`;
+  return `asking the hosts: ${asked.of - asked.answered} of ${asked.of} answers missing`;
 }
 
 function Answer({verdict}: {verdict: Verdict}): ReactNode {

@@ -177,7 +177,7 @@ export class Reconnecting {
 
   #notYet(): Problem {
     return bad('not-connected', `the connection to ${hostLabel(this.#settings)} is not up yet`, {
-      remedy: 'it is being tried; wait, or answer the open question',
+      remedy: 'pgaf is still connecting: wait, or answer the open question',
     }).problem;
   }
 

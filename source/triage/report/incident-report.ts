@@ -109,7 +109,7 @@ function failoverRow(failover: Failover) {
 function phaseLines({from, phases}: Failover): readonly string[] {
   if (phases.length < 2) return [];
   const parts = phases.map(({name, seconds}) => `${name} ${exactDuration(seconds)}`).join(', ');
-  return [plain(`The time after ${from} in parts: ${parts}.`)];
+  return [plain(`The phases of the change from ${from} to the next primary: ${parts}.`)];
 }
 
 /** The report has the log entries from this long before a failover until this long after it. */

@@ -40,6 +40,6 @@ function isOrderly(exitCode: number | undefined): boolean {
 function endWords(exitCode: number | undefined): string {
   if (isOrderly(exitCode)) return 'stops';
   // Docker records the status 255 when it starts again and finds that the container has ended.
-  if (exitCode === 255) return 'had ended with its machine or with Docker';
+  if (exitCode === 255) return 'was stopped when its machine or Docker went down';
   return exitCode === 137 ? 'is killed' : `ends with exit status ${exitCode}`;
 }

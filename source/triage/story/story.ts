@@ -56,7 +56,7 @@ export function storyOf(sources: StorySources, since = Number.NEGATIVE_INFINITY)
 function openedAgain(failover: SummedUp): readonly StoryFact[] {
   const {to, endedAt, secondsWithoutWrites} = failover;
   if (to === null || endedAt === null || secondsWithoutWrites === null) return [];
-  const text = `${to} accepts writes, after ${gapLength(secondsWithoutWrites, failover)} without`;
+  const text = `${to} accepts writes, after ${gapLength(secondsWithoutWrites, failover)} without writes`;
   return [{at: endedAt, source: 'monitor', about: to, text, tone: 'good', isTurn: true}];
 }
 

@@ -271,11 +271,15 @@ describe('writing pg_hba.conf', () => {
     [
       'the line ends of Windows',
       [`${begin}\r`, `${line}\r`, `${end}\r`],
-      /^line 1 is a changed mark of pgaf: ".*\\r"$/,
+      /^line 1 is a mark of pgaf that was edited: ".*\\r"$/,
     ],
-    ['blanks behind the end mark', [begin, line, `${end}  `, rest], /^line 3 is a changed mark/],
-    ['a mark that is indented', [` ${begin}`, line, end, rest], /^line 1 is a changed mark/],
-    ['a mark in other words', [begin, line, '# END written by pgaf bootstrap', rest], /^line 3 is a changed mark/],
+    ['blanks behind the end mark', [begin, line, `${end}  `, rest], /^line 3 is a mark of pgaf that was edited/],
+    ['a mark that is indented', [` ${begin}`, line, end, rest], /^line 1 is a mark of pgaf that was edited/],
+    [
+      'a mark in other words',
+      [begin, line, '# END written by pgaf bootstrap', rest],
+      /^line 3 is a mark of pgaf that was edited/,
+    ],
   ])('changes nothing in a file with %s, and says which line is wrong', (_, lines, evidence) => {
     const text = `${lines.join('\n')}\n`;
     writeFileSync(hba(), text);

@@ -6,7 +6,7 @@ import {bareHost, hosts, orders} from '../fixtures.ts';
 describe('the preflight of a bootstrap', () => {
   const has = (...architectures: readonly string[]): RegistryAnswer => ({kind: 'has-it', architectures});
   const refused: RegistryAnswer = {kind: 'refused', reason: 'lookup registry: no such host', remedy: 'mend the name'};
-  const unclear: RegistryAnswer = {kind: 'unclear', reason: 'docker 20.10.24 there cannot always tell'};
+  const unclear: RegistryAnswer = {kind: 'unclear', reason: 'docker 20.10.24 on that host cannot check every image'};
   const taken = 'it is copied from vm3, which pulls it';
   test.each<[string, readonly RegistryAnswer[], readonly (readonly [string, string])[], string?]>([
     ['each host can pull', [has('amd64'), has(), has('amd64', 'arm64')], hosts.map(() => ['pass', 'it can be pulled'])],

@@ -69,7 +69,7 @@ describe('whether an image can be pulled', () => {
       'an old client cannot see',
       {manifest: unknown, version: '20.10.24+dfsg1'},
       'citusdata/pg_auto_failover:15',
-      {kind: 'unclear', reason: `docker 20.10.24+dfsg1 there cannot always tell: ${unknown}`},
+      {kind: 'unclear', reason: `docker 20.10.24+dfsg1 on that host cannot check every image: ${unknown}`},
     ],
     [
       'an old client may not see',

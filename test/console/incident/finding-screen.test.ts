@@ -86,7 +86,7 @@ describe('the screen of a finding', () => {
     const {press, see, state} = consoleOnSnapshots({snapshot: stopped});
     press('tab', 'enter');
     see(snapshot());
-    expect(frameText(state(), {columns: 80, rows: 24})).toContain('and no longer so');
+    expect(frameText(state(), {columns: 80, rows: 24})).toContain('over now');
   });
 
   test('says so when pgaf has no action for the finding', () => {

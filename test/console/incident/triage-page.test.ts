@@ -29,7 +29,7 @@ test('t shows the answer, the advice and who says what at once, before any host 
   expect(text).toMatch(/The application can write: degraded/);
   expect(text).toMatch(/POSSIBLE NOW, BUT READ THIS FIRST +\|\n\| {3}:switchover /);
   expect(text).toMatch(/pg_node3 +.*host not reachable/);
-  expect(text).toMatch(/asking the hosts: \d+ of \d+ answers to come/);
+  expect(text).toMatch(/asking the hosts: \d+ of \d+ answers missing/);
 });
 
 test('t opens it, unless an action of the cluster has that key', () => {

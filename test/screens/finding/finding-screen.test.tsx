@@ -13,5 +13,5 @@ test('a finding scrolls, and stays on the screen when it is over', async () => {
   await window.hides('EVIDENCE');
   press('g');
   see(snapshot());
-  await window.shows('and no longer so');
+  await window.shows('over now');
 });

@@ -49,13 +49,13 @@ test('where nothing shows, the log says which keys bring the lines back', () => 
   pane.add(anEntry(1), 0, false);
   expect(remark()).not.toContain('no line fits');
   pane.toggleSource(0);
-  expect(remark()).toBe(' no line fits your choice: 0 shows all sources');
+  expect(remark()).toBe(' all lines are hidden: 0 shows all sources');
   pane.choose(filters => {
     filters.hidden.clear();
     filters.level = 'error';
     filters.add(true, 'x');
   });
-  expect(remark()).toBe(' no line fits your choice: v changes the level, esc switches the filters off');
+  expect(remark()).toBe(' all lines are hidden: v changes the level, esc switches the filters off');
 });
 
 test('l follows the log of a node, k scrolls back, and & leaves the lines that fit', async () => {

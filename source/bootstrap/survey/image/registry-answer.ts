@@ -44,9 +44,9 @@ export function refusedAnswer(words: string, {image, host, clientVersion, hasOwn
     (cause === 'unknown' && version < firstThat.seesEveryImage) ||
     (cause === 'denied' && version < firstThat.asksOnlyToRead)
   )
-    return {kind: 'unclear', reason: `docker ${clientVersion} there cannot always tell: ${reason}`};
+    return {kind: 'unclear', reason: `docker ${clientVersion} on that host cannot check every image: ${reason}`};
   if (hasOwnWay && cause === 'unreachable')
-    return {kind: 'unclear', reason: `its daemon goes through a proxy or mirror; without that: ${reason}`};
+    return {kind: 'unclear', reason: `Docker there uses a proxy or a mirror, and a direct request failed: ${reason}`};
   return {kind: 'refused', reason, remedy};
 }
 
