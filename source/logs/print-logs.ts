@@ -53,7 +53,7 @@ export function printLogs(inputs: readonly LogInput[], options: PrintOptions): P
       heardAt: options.now(),
       hasSpoken: false,
       isAwaited: input.hasPast === true,
-      told: '',
+      lastProblem: '',
       newest: new Newest(input.newest),
     };
   });
@@ -97,8 +97,8 @@ export function printLogs(inputs: readonly LogInput[], options: PrintOptions): P
   };
   const report = (run: (typeof runs)[number], problem: Problem) => {
     run.hasSpoken = true;
-    if (run.told === problem.message) return;
-    run.told = problem.message;
+    if (run.lastProblem === problem.message) return;
+    run.lastProblem = problem.message;
     options.problem(problem, run.input);
   };
 
@@ -111,7 +111,7 @@ export function printLogs(inputs: readonly LogInput[], options: PrintOptions): P
       entry(entry) {
         run.heardAt = options.now();
         run.hasSpoken = true;
-        run.told = '';
+        run.lastProblem = '';
         if (run.newest.keep(entry)) return;
         merge.push(run.source, entry, run.heardAt);
         if (merge.waiting(run.source) % 1000 === 0) release();

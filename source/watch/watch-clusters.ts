@@ -25,9 +25,9 @@ export type ClustersWatch = {
   clusters(): readonly ListedCluster[];
   /** Calls the listener with a cluster's name when something other than ages and countdowns has changed in that cluster. */
   subscribe(listener: (name: string) => void): () => void;
-  /** Stops watching a cluster because a console has opened on it. That console reports what it sees through `tell`. */
+  /** Stops watching a cluster because a console has opened on it. That console reports what it sees through `report`. */
   leaveTo(name: string): void;
-  tell(name: string, sample: ClusterSample): void;
+  report(name: string, sample: ClusterSample): void;
   /** Resumes watching a cluster after its console was closed. `snapshot` is the last one that the console saw. */
   takeBack(name: string, snapshot: Snapshot): void;
   retryNow(): void;
@@ -145,7 +145,7 @@ export function watchClusters(
       polls.delete(name);
       void poll?.close();
     },
-    tell: note,
+    report: note,
     takeBack(name, snapshot) {
       const cluster = configured.find(({configuration}) => configuration.name === name);
       if (cluster === undefined || polls.has(name) || over.signal.aborted) return;

@@ -18,7 +18,7 @@ function* looks(name: string, seconds: number): Generator<Assessment & {second: 
   playScenario(world, scenario, () => undefined);
   for (let second = 1; second <= seconds; second += 1) {
     world.advance(1000);
-    yield {...assess(observer.look(), world.now()), second};
+    yield {...assess(observer.snapshot(), world.now()), second};
   }
   observer.close();
 }

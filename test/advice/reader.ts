@@ -45,7 +45,7 @@ export function openReader(
   const situation = (): Situation => {
     const now = world.now();
     if (last?.now === now) return last;
-    const snapshot = seen(observer.look());
+    const snapshot = seen(observer.snapshot());
     last = {snapshot, assessment: assess(snapshot, now), now, docker};
     return last;
   };

@@ -17,8 +17,8 @@ export function overSsh(observer: Observer): Observer {
   const last = new Map<string, HostSnapshot>();
   return {
     close: observer.close,
-    look(): Snapshot {
-      const snapshot = observer.look();
+    snapshot(): Snapshot {
+      const snapshot = observer.snapshot();
       return {
         ...snapshot,
         hosts: snapshot.hosts.map(host => {

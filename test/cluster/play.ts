@@ -26,7 +26,7 @@ export function play(
   }
   return Array.from({length: seconds}, (_, index) => {
     world.advance(1000);
-    const [snapshot, now] = [observer.look(), world.now()];
+    const [snapshot, now] = [observer.snapshot(), world.now()];
     return {...assess(snapshot, now), second: index + 1, writesPossible: truth(world).writesPossible, snapshot, now};
   });
 }

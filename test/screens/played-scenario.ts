@@ -20,7 +20,7 @@ export function* playedScenario(scenario: Scenario, seconds: number): Generator<
     for (let second = 0; second < seconds; second += 1) {
       world.advance(1000);
       const now = world.now();
-      const looked = observer.look();
+      const looked = observer.snapshot();
       const snapshot = {...looked, cluster: {...looked.cluster, name: 'demo', environment: 'simulated'}};
       const assessment = assess(snapshot, now);
       const changes =

@@ -56,7 +56,7 @@ describe('the console finds the cause', () => {
     const codes = new Set<string>();
     for (let second = 0; second < 150; second += 1) {
       world.advance(1000);
-      for (const finding of assess(observer.look(), world.now()).findings) codes.add(finding.code);
+      for (const finding of assess(observer.snapshot(), world.now()).findings) codes.add(finding.code);
     }
     expect([...codes]).toContain(scenario.answer?.findings[0]);
   });

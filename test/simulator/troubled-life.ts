@@ -41,7 +41,7 @@ export function* troubledLife(
     while (world.now() < hours * 3_600_000) {
       trouble.next();
       world.advance(1000);
-      const snapshot = observer.look();
+      const snapshot = observer.snapshot();
       const assessment = assess(snapshot, world.now());
       yield {at: world.now(), world, snapshot, assessment, truth: truth(world), lately};
     }

@@ -17,7 +17,7 @@ export function watchWorld(world: World): {
   });
   return {
     sources: () => ({
-      events: observer.look().events,
+      events: observer.snapshot().events,
       containers,
       logs: world.hosts().flatMap(({name: host}) =>
         world.containers(host).flatMap(({name}) => {

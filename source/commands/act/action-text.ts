@@ -48,16 +48,16 @@ const patienceMs = 3000;
  * is for. Called with the same state twice, it describes only the wait.
  */
 export function progressLines(now: () => number): (before: ActionRun, after: ActionRun) => readonly string[] {
-  let waiting: {for: string; since: number; said: boolean} | undefined;
+  let waiting: {for: string; since: number; isPrinted: boolean} | undefined;
   return (before, after) => {
     if (after.startedAt === undefined || after.phase !== 'running') return [];
     const elapsed = `${Math.max(0, (now() - after.startedAt) / 1000).toFixed(1)} s`.padStart(8);
     const moved = before.phase === 'running' ? after.transitions.slice(before.transitions.length) : [];
     if (after.waitingFor !== waiting?.for) {
-      waiting = after.waitingFor === undefined ? undefined : {for: after.waitingFor, since: now(), said: false};
+      waiting = after.waitingFor === undefined ? undefined : {for: after.waitingFor, since: now(), isPrinted: false};
     }
-    const late = waiting !== undefined && !waiting.said && now() - waiting.since >= patienceMs;
-    if (waiting !== undefined && late) waiting.said = true;
+    const late = waiting !== undefined && !waiting.isPrinted && now() - waiting.since >= patienceMs;
+    if (waiting !== undefined && late) waiting.isPrinted = true;
     const unknown = after.outcome?.kind === 'unknown' && before.outcome === undefined ? [after.outcome.message] : [];
     return [
       ...after.steps.flatMap((step, index) => stepLines(before.steps[index], step, after.steps.length > 1)),

@@ -191,7 +191,7 @@ class ClustersSession {
       if (action?.outcome !== undefined && action.outcome !== before.action?.outcome) this.#ended(name, action);
       // Update the list of clusters only after every host has answered. Before that, missing data is not a problem.
       if (assessment !== before.assessment && isSettled(snapshot) && this.#open.get(name) === opened)
-        this.#watch.tell(name, {assessment, at: now});
+        this.#watch.report(name, {assessment, at: now});
     });
     return opened;
   }

@@ -34,7 +34,7 @@ export function incidentKeys(
   times.see(store.getState());
   const unsubscribe = store.subscribe(state => times.see(state));
   const findings = findingScreenKeys(context, start, finding => {
-    past.tell();
+    past.rebuild();
     const {snapshot, past: pastState} = store.getState();
     return times.beganAt(finding, pastState.story, clusterClock(snapshot, clock.now()));
   });

@@ -30,7 +30,7 @@ type PastContext = Pick<ConsoleContext, 'store' | 'set' | 'situation' | 'host' |
 
 export type ReadingPast = {
   /** Rebuilds the cluster's event history from what is already known, without querying the hosts. */
-  tell(): void;
+  rebuild(): void;
   /** Shows the past events that are already known, and queries the hosts for more. */
   open(): void;
   /** Tests a PostgreSQL login from each node to every other node. */
@@ -160,7 +160,7 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
   });
 
   return {
-    tell: update,
+    rebuild: update,
     open() {
       if (clock.now() - askedAt > freshMs) ask();
       update();

@@ -16,7 +16,7 @@ import {type LogPiece, type LogSubject, LogTexts} from './log-texts.ts';
 export class LogPane {
   readonly texts: LogTexts;
   readonly search: LogSearch;
-  readonly #look = new LogStyle();
+  readonly #style = new LogStyle();
   /** Called when the user scrolls past the oldest entry that was read. */
   onBegin: () => void = () => undefined;
   readonly #subject: LogSubject;
@@ -126,15 +126,15 @@ export class LogPane {
   }
 
   get time(): LogTime {
-    return this.#look.time;
+    return this.#style.time;
   }
 
   get wrap(): boolean {
-    return this.#look.wrap;
+    return this.#style.wrap;
   }
 
   get column(): number {
-    return this.#look.column;
+    return this.#style.column;
   }
 
   state(): LogPaneState {
@@ -151,8 +151,8 @@ export class LogPane {
       sources: sources.map((name, index) => ({name, isShown: !this.#filters.hidden.has(index)})),
       following: place.isFollowing,
       paused: place.isPaused,
-      wrap: this.#look.wrap,
-      time: this.#look.time,
+      wrap: this.#style.wrap,
+      time: this.#style.time,
       errors: errors.counts,
       lines: end - first - repeated,
       matching: view.count,
@@ -189,7 +189,7 @@ export class LogPane {
     content.place.takeOver(before.place, held);
     before.close();
     this.search.replace();
-    this.#lookFurther();
+    this.#scanFurther();
     this.#changed(true);
   }
 
@@ -233,7 +233,7 @@ export class LogPane {
     this.#move(() => place.follow());
     if (!view.hasNewer) return;
     view.setFilter(this.#filters.test(), {hint: this.#filters.hint(), width: nearby});
-    this.#lookFurther();
+    this.#scanFurther();
   }
 
   togglePause(): void {
@@ -241,17 +241,17 @@ export class LogPane {
   }
 
   toggleWrap(): void {
-    this.#look.toggleWrap();
+    this.#style.toggleWrap();
     this.#changed(true);
   }
 
   shift(columns: number): void {
-    this.#look.shift(columns);
+    this.#style.shift(columns);
     this.#changed(true);
   }
 
   toggleTime(): void {
-    this.#look.toggleTime();
+    this.#style.toggleTime();
     this.#changed(true);
   }
 
@@ -277,7 +277,7 @@ export class LogPane {
     view.setFilter(this.#filters.test(), {hint: this.#filters.hint(), around: place.held, width: nearby});
     place.keepVisible();
     this.search.count();
-    this.#lookFurther();
+    this.#scanFurther();
     this.#changed(true);
     return changed;
   }
@@ -298,7 +298,7 @@ export class LogPane {
     const test = this.#filters.test();
     if (test !== undefined) view.setFilter(test, {hint: this.#filters.hint(), around: sequence, width: nearby});
     this.#move(() => place.goTo(Math.min(view.positionOf(sequence), view.count - 1)));
-    this.#lookFurther();
+    this.#scanFurther();
     return true;
   }
 
@@ -328,7 +328,7 @@ export class LogPane {
     this.#changed(true);
   }
 
-  #lookFurther(): void {
+  #scanFurther(): void {
     const {view, place} = this.#content;
     this.#further.begin(view, () => {
       if (this.#isAtTop) place.goTo(0);

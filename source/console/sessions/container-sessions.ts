@@ -83,7 +83,7 @@ export function containerSessions(context: ConsoleContext): ContainerSessions {
     ];
     let isRoutine = unwritten === undefined && end.kind !== 'lost';
     const reportEnd = () => {
-      const happened = verdict.meanwhile();
+      const happened = verdict.change();
       const text = [...words, ...(happened === undefined ? [] : [happened])].join('; ');
       notify(text, isRoutine && happened === undefined ? 'info' : 'warning');
     };
@@ -97,7 +97,7 @@ export function containerSessions(context: ConsoleContext): ContainerSessions {
       }
     }
     // The program may have changed the cluster in its last moments. Only the next reading shows that.
-    if (verdict.meanwhile() === undefined && (await isReadAgain(store, endedAt)) && verdict.meanwhile() !== undefined)
+    if (verdict.change() === undefined && (await isReadAgain(store, endedAt)) && verdict.change() !== undefined)
       reportEnd();
     verdict.unwatch();
   }
@@ -217,15 +217,15 @@ function endText(program: SessionProgram, {container}: SessionContainer, end: Se
   }
 }
 
-/** Tracks the verdict. `meanwhile` describes how it has changed since the start; undefined when it has not changed. */
-function watchVerdict(store: ConsoleStore): {meanwhile(): string | undefined; unwatch(): void} {
+/** Tracks the verdict. `change` describes how it has changed since the start; undefined when it has not changed. */
+function watchVerdict(store: ConsoleStore): {change(): string | undefined; unwatch(): void} {
   const levels: string[] = [store.getState().assessment.verdict.level];
   const unwatch = store.subscribe(({assessment}) => {
     const {level} = assessment.verdict;
     if (level !== levels.at(-1)) levels.push(level);
   });
   return {
-    meanwhile() {
+    change() {
       const {level, summary} = store.getState().assessment.verdict;
       return levels.length < 2
         ? undefined

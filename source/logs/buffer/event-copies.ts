@@ -5,10 +5,10 @@ import {statesOfEvent} from '../sources/monitor-entry.ts';
 /** The sequence numbers of a log line and of the monitor's event that it repeats. */
 type Copy = {copy: number; original: number};
 
-type Event = {order: number; sequence: number; said: string; states: string; copiedBy: Set<string>};
+type Event = {order: number; sequence: number; message: string; states: string; copiedBy: Set<string>};
 
 /** A log line that may repeat a monitor event. `writer` identifies the log and the program. Each writer repeats an event at most once. */
-type Line = {order: number; sequence: number; said: string; writer: string};
+type Line = {order: number; sequence: number; message: string; writer: string};
 
 /** How far apart an event and its copy can be. An event has the start time of its transaction, which may have waited for a lock. */
 const mostApartMs = 5000;
@@ -30,10 +30,10 @@ export class EventCopies {
   /** Records an event, and returns the earlier lines that repeat it. */
   event(entry: LogEntry, sequence: number): readonly Copy[] {
     const event: Event = {
-      ...{order: entry.order, sequence, said: entry.message},
+      ...{order: entry.order, sequence, message: entry.message},
       ...{states: statesOfEvent(entry), copiedBy: new Set()},
     };
-    for (const text of new Set([event.said, event.states])) this.#remember(text, event);
+    for (const text of new Set([event.message, event.states])) this.#remember(text, event);
     const found = this.#lines.filter(line => {
       const isCopy = isSame(event, line);
       if (isCopy) event.copiedBy.add(line.writer);
@@ -47,9 +47,9 @@ export class EventCopies {
   line({order, message, component}: LogEntry, sequence: number, log: number): Copy | undefined {
     const states = stateChange(message);
     const writer = `${log} ${component}${states === undefined ? '' : ' states'}`;
-    const line: Line = {order, sequence, said: states ?? message, writer};
+    const line: Line = {order, sequence, message: states ?? message, writer};
     let original: Event | undefined;
-    for (const event of this.#events.get(line.said) ?? [])
+    for (const event of this.#events.get(line.message) ?? [])
       if (isSame(event, line) && (original === undefined || apart(event, line) < apart(original, line)))
         original = event;
     original?.copiedBy.add(writer);
@@ -72,7 +72,7 @@ export class EventCopies {
 function isSame(event: Event, line: Line): boolean {
   return (
     apart(event, line) <= mostApartMs &&
-    line.said === (line.writer.endsWith(' states') ? event.states : event.said) &&
+    line.message === (line.writer.endsWith(' states') ? event.states : event.message) &&
     !event.copiedBy.has(line.writer)
   );
 }

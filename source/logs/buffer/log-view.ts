@@ -15,9 +15,9 @@ export class LogView {
   #hint: EntryHint | undefined;
   /** The sequence numbers of the entries that pass the filter, oldest first. */
   #shown = new NumberRow();
-  /** The entries from `#begin` up to `#looked` have been tested. */
+  /** The entries from `#begin` up to `#testedUntil` have been tested. */
   #begin = 0;
-  #looked = 0;
+  #testedUntil = 0;
   #hasNewer: boolean = false;
 
   constructor(ring: EntryRing) {
@@ -37,7 +37,7 @@ export class LogView {
     this.#hint = hint;
     this.#shown = new NumberRow();
     this.#begin = Math.max(first, Math.min(end, (around ?? end) + width / 2) - width);
-    this.#looked = this.#begin;
+    this.#testedUntil = this.#begin;
     this.#hasNewer = test !== undefined && end - this.#begin > width;
     if (this.#hasNewer) this.scanForward(width);
   }
@@ -62,7 +62,7 @@ export class LogView {
 
   /** Tests the next batch of newer entries. */
   scanForward(width = atOnce): void {
-    const end = Math.min(this.#ring.end, this.#looked + width);
+    const end = Math.min(this.#ring.end, this.#testedUntil + width);
     this.#take(end);
     this.#hasNewer = end < this.#ring.end;
   }
@@ -76,7 +76,7 @@ export class LogView {
   get count(): number {
     const {first, end, copies} = this.#ring;
     if (this.#test === undefined) return end - first - copies.size;
-    this.#look();
+    this.#testNew();
     return this.#shown.length;
   }
 
@@ -94,7 +94,7 @@ export class LogView {
       const {first, copies} = this.#ring;
       return Math.max(0, Math.min(this.count, sequence - first - copies.countBefore(sequence)));
     }
-    this.#look();
+    this.#testNew();
     return this.#shown.firstAtLeast(sequence);
   }
 
@@ -151,15 +151,15 @@ export class LogView {
   }
 
   /** Tests the entries that have arrived, and forgets those that the ring has dropped. */
-  #look(): void {
+  #testNew(): void {
     const {first, end} = this.#ring;
     if (!this.#hasNewer) this.#take(end);
     if ((this.#shown.at(0) ?? first) < first) this.#shown.drop(this.#shown.firstAtLeast(first));
   }
 
   #take(end: number): void {
-    this.#shown.append(this.#passing(Math.max(this.#ring.first, this.#looked), end));
-    this.#looked = end;
+    this.#shown.append(this.#passing(Math.max(this.#ring.first, this.#testedUntil), end));
+    this.#testedUntil = end;
   }
 
   #passing(begin: number, end: number): readonly number[] {

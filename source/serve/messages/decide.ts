@@ -24,7 +24,7 @@ export function decide(before: Memory, assessed: Assessed, at: number): Decision
   const conditions = [...conditionsOf(assessed, stage), ...(isStarting ? ['starting'] : [])];
   const since = Object.fromEntries(conditions.map(each => [each, before.since[each] ?? at]));
   const moment: Moment = {
-    ...{look: assessed, at, stage},
+    ...{assessed, at, stage},
     lasted: (condition, seconds) => at - (since[condition] ?? Number.POSITIVE_INFINITY) >= seconds * 1000,
   };
   let memory: Memory = {
@@ -49,19 +49,19 @@ function hasIncident({incident}: Memory): boolean {
 }
 
 /** Reports a new primary that no other message explains, as after a failover while pgaf did not run. */
-function primaryRule(memory: Memory, {look, lasted}: Moment): RuleResult | undefined {
-  const primary = primariesOf(look);
+function primaryRule(memory: Memory, {assessed, lasted}: Moment): RuleResult | undefined {
+  const primary = primariesOf(assessed);
   if (primary === null || primary === memory.primary || !lasted('writes', 0)) return undefined;
   const {incident, planned} = memory;
   const isExplained = planned !== undefined || incident?.stage === 'outage' || incident?.stage === 'unseen';
   if (memory.primary === null || isExplained) return {memory: {...memory, primary}};
-  const last = lastOutageOf(look);
+  const last = lastOutageOf(assessed);
   const draft: Draft = {
-    ...{thread: `primary-${new Date(look.now).toISOString()}`, kind: 'missed', urgency: 'normal', isOpen: false},
+    ...{thread: `primary-${new Date(assessed.now).toISOString()}`, kind: 'missed', urgency: 'normal', isOpen: false},
     title: 'the primary has changed while pgaf was not watching',
     lines: [
-      verdictLine(look),
-      ...primaryLines(memory.primary, look),
+      verdictLine(assessed),
+      ...primaryLines(memory.primary, assessed),
       ...(last === undefined
         ? []
         : [`Writes resumed ${duration(last.secondsAgo)} ago, after at least ${duration(last.seconds)}.`]),
@@ -75,24 +75,24 @@ const warningMs = 30_000;
 const warningTimes = 3;
 
 /** Reports new findings in a cluster whose nodes all work. The message names all warnings, because it replaces the previous message. */
-function warningRule(memory: Memory, {look, at, stage}: Moment): RuleResult | undefined {
+function warningRule(memory: Memory, {assessed, at, stage}: Moment): RuleResult | undefined {
   const {troubles, hasWarned} = memory;
   if (stage !== 'well' || hasIncident(memory) || isExcused(memory, at)) return undefined;
   const added = unreported(
     troubles,
-    look.assessment,
+    assessed.assessment,
     ({since, times}) => at - since >= warningMs || times >= warningTimes,
   );
   const [first] = added;
   if (first !== undefined) {
-    const lines = [verdictLine(look), ...causeLines([...new Set([...added, ...troublesIn(look.assessment)])])];
+    const lines = [verdictLine(assessed), ...causeLines([...new Set([...added, ...troublesIn(assessed.assessment)])])];
     return {
       memory: {...memory, hasWarned: true, troubles: asReported(troubles, 'warning')},
       draft: {thread: 'warnings', kind: 'warning', urgency: 'normal', isOpen: true, title: first.title, lines},
     };
   }
   if (!hasWarned || Object.values(troubles).some(({told}) => told === 'warning')) return undefined;
-  const [title, lines] = ['the warnings are gone', [verdictLine(look)]];
+  const [title, lines] = ['the warnings are gone', [verdictLine(assessed)]];
   return {
     memory: {...memory, hasWarned: false},
     draft: {thread: 'warnings', kind: 'cleared', urgency: 'quiet', isOpen: false, title, lines},

@@ -65,23 +65,23 @@ function isRecovering(incident: Incident | undefined, stage: Stage): boolean {
 }
 
 /** New findings during an incident. One about a node that is already in trouble is mostly a passing consequence, so it has to last longer. */
-function addedTroubles({troubles}: Memory, {isPlanned}: Incident, {look, at}: Moment): readonly Finding[] {
+function addedTroubles({troubles}: Memory, {isPlanned}: Incident, {assessed, at}: Moment): readonly Finding[] {
   const known = Object.values(troubles).flatMap(({told, node}) => (told === 'incident' ? (node ?? []) : []));
   // A node in maintenance may be stopped, and nobody needs a message about that.
   const consequenceMs = isPlanned ? Number.POSITIVE_INFINITY : 300_000;
   const waitMs = ({node, severity}: Finding) =>
     node === null || !known.includes(node) ? 10_000 : severity === 'critical' ? 30_000 : consequenceMs;
-  return unreported(troubles, look.assessment, ({since}, finding) => at - since >= waitMs(finding));
+  return unreported(troubles, assessed.assessment, ({since}, finding) => at - since >= waitMs(finding));
 }
 
 function whileDown(memory: Memory, incident: Incident, moment: Moment): RuleResult | undefined {
   if (!incident.isStuck && moment.lasted('stuck', usual.stuck)) return worsened(memory, 'outage', moment);
   // A split brain is reported without waiting for the next reminder, because two primaries lose data every second.
-  const split = unreported(memory.troubles, moment.look.assessment, (_, {code}) => code === 'R29');
+  const split = unreported(memory.troubles, moment.assessed.assessment, (_, {code}) => code === 'R29');
   if (split.length > 0 && moment.stage === 'outage') return worsened(memory, 'outage', moment, split);
   const minutes = incident.stage === 'unseen' ? 60 : incident.reminders === 0 ? 5 : 15;
   if (moment.at - incident.toldAt < minutes * 60_000) return undefined;
-  const draft = troubleDraft(memory, incident, 'reminder', moment, troublesIn(moment.look.assessment));
+  const draft = troubleDraft(memory, incident, 'reminder', moment, troublesIn(moment.assessed.assessment));
   return withReport(memory, {...incident, reminders: incident.reminders + 1}, draft, moment);
 }
 
@@ -101,7 +101,7 @@ function worsened(
     ...{stage, reminders: 0, isStuck: moment.lasted('stuck', 0), isPlanned: false},
     ...(isBack ? {isUnsteady: isRelapse} : {}),
   };
-  const findings = [...new Set([...added, ...troublesIn(moment.look.assessment)])];
+  const findings = [...new Set([...added, ...troublesIn(moment.assessed.assessment)])];
   const draft = troubleDraft(memory, incident, known === undefined ? 'begin' : 'worse', moment, findings);
   const planned = memory.planned && {...memory.planned, hasFailed: true};
   return withReport({...memory, planned}, incident, draft, moment);
@@ -111,23 +111,23 @@ function troubleDraft(
   {gap, planned}: Memory,
   {thread, stage, isUnsteady}: Incident,
   kind: Draft['kind'],
-  {look, at}: Moment,
+  {assessed, at}: Moment,
   findings: readonly Finding[],
 ): Draft {
-  const {writable} = look.assessment.verdict;
+  const {writable} = assessed.assessment.verdict;
   const seconds = secondsOf(gap, at);
   const still = kind === 'reminder' ? 'still ' : '';
   const titles = {
     outage: writable === false ? `writes are ${still}down` : `writes are ${still}in danger`,
     unseen: `pgaf ${still}cannot see whether writes work`,
-    degraded: findings[0]?.title ?? look.assessment.verdict.summary,
+    degraded: findings[0]?.title ?? assessed.assessment.verdict.summary,
   };
   const action = planned?.by === null ? 'a switchover or a maintenance' : `an action of ${planned?.by}`;
   return {
     ...{thread, kind, isOpen: true, urgency: stage === 'degraded' ? 'normal' : 'urgent'},
     title: titles[stage === 'over' ? 'degraded' : stage],
     lines: [
-      verdictLine(look),
+      verdictLine(assessed),
       ...causeLines(findings),
       ...(planned === undefined ? [] : [`This began during ${action}.`]),
       ...(kind === 'reminder' && stage === 'outage' ? [`So far ${gapWords(gap, seconds)}.`] : []),
@@ -138,15 +138,15 @@ function troubleDraft(
 }
 
 function better(memory: Memory, incident: Incident, moment: Moment): RuleResult {
-  const {look, at} = moment;
+  const {assessed, at} = moment;
   const {gap} = memory;
   const draft: Draft = {
     ...{thread: incident.thread, kind: 'better', urgency: 'normal', isOpen: true},
     title: gap.seconds > 0 ? `writes work again, after ${gapWords(gap, gap.seconds)}` : 'pgaf sees that writes work',
     lines: [
-      verdictLine(look),
-      ...primaryLines(incident.primary, look),
-      ...causeLines(troublesIn(look.assessment), 'Still wrong'),
+      verdictLine(assessed),
+      ...primaryLines(incident.primary, assessed),
+      ...causeLines(troublesIn(assessed.assessment), 'Still wrong'),
     ],
     secondsWithoutWrites: gap.seconds,
   };
@@ -154,18 +154,18 @@ function better(memory: Memory, incident: Incident, moment: Moment): RuleResult 
 }
 
 function ended(memory: Memory, incident: Incident, moment: Moment): RuleResult {
-  const {look, at} = moment;
+  const {assessed, at} = moment;
   const {gap} = memory;
   const lasted = duration(((memory.since.well ?? at) - incident.beganAt) / 1000);
   const draft: Draft = {
     ...{thread: incident.thread, kind: 'end', urgency: 'quiet', isOpen: false},
     title: `the incident is over${gap.seconds > 0 ? `, after ${gapWords(gap, gap.seconds)}` : ''}`,
     lines: [
-      verdictLine(look),
+      verdictLine(assessed),
       `It lasted ${lasted}, and began with this: ${incident.cause}`,
       ...(gap.seconds > 0 ? [] : ['pgaf saw no time without writes.']),
-      ...primaryLines(incident.primary, look),
-      ...causeLines(troublesIn(look.assessment), 'Still wrong'),
+      ...primaryLines(incident.primary, assessed),
+      ...causeLines(troublesIn(assessed.assessment), 'Still wrong'),
     ],
     secondsWithoutWrites: gap.seconds,
   };

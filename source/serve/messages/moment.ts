@@ -4,9 +4,9 @@ import type {Incident, Memory} from './memory.ts';
 import type {Draft} from './message.ts';
 import {troublesIn} from './troubles.ts';
 
-/** The current state of a cluster, as input for the message rules. `at` is by the monotonic clock, and `look.now` by the machine's clock. */
+/** The current state of a cluster, as input for the message rules. `at` is by the monotonic clock, and `assessed.now` by the machine's clock. */
 export type Moment = {
-  look: Assessed;
+  assessed: Assessed;
   at: number;
   stage: Stage;
   /** Whether a condition holds now, and has held for this many seconds. */
@@ -19,10 +19,10 @@ export type RuleResult = {memory: Memory; draft?: Draft};
 export type Rule = (memory: Memory, moment: Moment) => RuleResult | undefined;
 
 /** Creates an incident that begins now. */
-export function newIncident({primary}: Memory, {look, at}: Moment): Incident {
+export function newIncident({primary}: Memory, {assessed, at}: Moment): Incident {
   return {
-    thread: `incident-${new Date(look.now).toISOString()}`,
-    cause: troublesIn(look.assessment)[0]?.title ?? look.assessment.verdict.summary,
+    thread: `incident-${new Date(assessed.now).toISOString()}`,
+    cause: troublesIn(assessed.assessment)[0]?.title ?? assessed.assessment.verdict.summary,
     ...{beganAt: at, toldAt: at, primary, stage: 'degraded', reminders: 0},
     ...{isStuck: false, isUnsteady: false, isPlanned: false},
   };

@@ -32,31 +32,31 @@ export function isExcused({planned}: Memory, at: number): boolean {
 /** Sends one quiet message after a planned action. If the action has failed, the messages of an incident are sent instead. */
 export function plannedRule(memory: Memory, moment: Moment): RuleResult | undefined {
   const {planned, incident, gap} = memory;
-  const {look, at, stage, lasted} = moment;
+  const {assessed, at, stage, lasted} = moment;
   if (planned?.endedAt === undefined) return undefined;
   const waited = at - planned.endedAt;
   const isSettled = lasted('well', wellSeconds) && waited >= wellSeconds * 1000;
-  if (!isSettled && waited < (current(look.snapshot.monitor) === undefined ? withoutMonitorMs : settleMs))
+  if (!isSettled && waited < (current(assessed.snapshot.monitor) === undefined ? withoutMonitorMs : settleMs))
     return undefined;
   const after = {...memory, planned: undefined};
   if (planned.hasFailed) return {memory: after};
   if (!lasted('writes', 0)) return undefined;
   const open = incident?.stage === 'over' ? undefined : incident;
-  const isIntended = stage === 'well' || isReducedOnPurpose(look);
+  const isIntended = stage === 'well' || isReducedOnPurpose(assessed);
   // Mark the planned action as failed, so that the degraded cluster starts an incident.
   if (!isIntended && open === undefined)
     return {memory: {...memory, planned: {...planned, hasFailed: true, endedAt: at}}};
 
   const seconds = Math.max(0, gap.seconds - planned.secondsBefore);
   const draft: Draft = {
-    ...{thread: `planned-${new Date(look.now).toISOString()}`, kind: 'planned', urgency: 'quiet', isOpen: false},
+    ...{thread: `planned-${new Date(assessed.now).toISOString()}`, kind: 'planned', urgency: 'quiet', isOpen: false},
     title:
       planned.by === null ? 'a switchover or a maintenance was done without pgaf' : `planned action by ${planned.by}`,
     lines: [
-      verdictLine(look),
-      ...primaryLines(planned.primary, look),
+      verdictLine(assessed),
+      ...primaryLines(planned.primary, assessed),
       ...(seconds > 0 ? [asLine(gapWords(gap, seconds))] : []),
-      ...causeLines(troublesIn(look.assessment), 'Note'),
+      ...causeLines(troublesIn(assessed.assessment), 'Note'),
     ],
     secondsWithoutWrites: seconds,
   };

@@ -45,7 +45,7 @@ function play(world: World, scenario: Scenario, pace: 'authored' | 'prompt'): Sc
   while (!over && world.now() < begin + longestMs) {
     world.advance(1000);
     if (diagnosed) continue;
-    const shown = assess(observer.look(), world.now()).findings.find(finding => causes.includes(finding.code));
+    const shown = assess(observer.snapshot(), world.now()).findings.find(finding => causes.includes(finding.code));
     if (shown === undefined) continue;
     diagnosed = true;
     drill.diagnose(shown.code);

@@ -30,7 +30,7 @@ import {setupText} from './setup-text.ts';
 import {type ContainerView, type HostView, outside, type World} from './world.ts';
 
 /** Reads snapshots directly from a world. They match what the real console sees through SSH, Docker, psql and the monitor's database. */
-export type Observer = {look(): Snapshot; close(): void};
+export type Observer = {snapshot(): Snapshot; close(): void};
 
 /** If `jumpHost` is set, the console reaches every other host through that host. */
 export type ObserverOptions = {jumpHost?: string};
@@ -47,12 +47,12 @@ const diskMs = 10_000;
 /** The snapshot that a newly started console would see now. */
 export function readingOf(world: World): Snapshot {
   const observer = createObserver(world);
-  const snapshot = observer.look();
+  const snapshot = observer.snapshot();
   observer.close();
   return snapshot;
 }
 
-/** Starts observing a world. `look` takes a snapshot, which keeps the last known values of unreachable sources. */
+/** Starts observing a world. Each snapshot keeps the last known values of unreachable sources. */
 export function createObserver(world: World, options: ObserverOptions = {}): Observer {
   const messages: MonitorMessage[] = [];
   const last = new Map<string, HostSnapshot>();
@@ -70,7 +70,7 @@ export function createObserver(world: World, options: ObserverOptions = {}): Obs
   };
   return {
     close,
-    look() {
+    snapshot() {
       const hosts = world.hosts().map(host => sampleHost(world, host, last.get(host.name), linkOf(host)));
       for (const host of hosts) last.set(host.name, host);
       const source = `monitor ${world.monitor.host}:${world.monitor.port}`;

@@ -58,7 +58,7 @@ test('the creation of a cluster raises no critical finding once its first node i
   const pass = (seconds: number) => {
     for (let second = 0; second < seconds; second += 1) {
       world.advance(1000);
-      const {findings} = assess(observer.look(), world.now());
+      const {findings} = assess(observer.snapshot(), world.now());
       const critical = findings.filter(({severity}) => severity === 'critical');
       seen.push(...critical.map(({code, title}) => `${world.now() / 1000} s: ${code} ${title}`));
     }
@@ -83,7 +83,7 @@ test('maintenance that ends soon after a switchover is not taken for a part of i
     expect(runCommand(world, command)).toMatchObject({ok: true});
     return Array.from({length: seconds * 20}, () => {
       world.advance(50);
-      return assess(observer.look(), world.now()).verdict.change?.kind;
+      return assess(observer.snapshot(), world.now()).verdict.change?.kind;
     });
   };
   expect(passing('failover', 10)).toContain('switchover');

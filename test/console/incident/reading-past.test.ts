@@ -85,7 +85,7 @@ test('a host that is lost and comes back is part of the story', () => {
   const {past, store, texts} = scene();
   store.setState({snapshot: partlyDown, now: at - 2000});
   store.setState({snapshot: snapshot({hosts: [host(1), host(2), host(3)]}), now: at - 1000});
-  past.tell();
+  past.rebuild();
   expect(texts()).toEqual(expect.arrayContaining(['pgaf does not reach vm3', 'pgaf reaches vm3 again']));
   past.stop();
 });
