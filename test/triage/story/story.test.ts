@@ -27,7 +27,7 @@ describe('the events of a real monitor', () => {
     expect(textsOf(story)).toEqual([
       'switchover: pg_node1 stops accepting writes',
       'pg_node2 is chosen as the new primary',
-      'pg_node2 accepts writes, after 1.9 s without',
+      'pg_node2 accepts writes, after 1.9 s without writes',
       'pg_node1 follows the primary',
       'pg_node3 follows the primary',
       'a standby acknowledges the commits on pg_node2',

@@ -12,7 +12,7 @@ type Asked = {
   host: string;
   /** The version of the host's Docker client. The client asks the registry itself; the daemon, which pulls, has its own routes and rights. */
   clientVersion: string;
-  /** Whether the Docker daemon uses a proxy or a mirror. The Docker client does not use them. */
+  /** Whether the Docker daemon uses a proxy or mirror. The Docker client does not use them. */
   hasOwnWay: boolean;
 };
 
@@ -46,7 +46,7 @@ export function refusedAnswer(words: string, {image, host, clientVersion, hasOwn
   )
     return {kind: 'unclear', reason: `docker ${clientVersion} on that host cannot check every image: ${reason}`};
   if (hasOwnWay && cause === 'unreachable')
-    return {kind: 'unclear', reason: `Docker there uses a proxy or a mirror, and a direct request failed: ${reason}`};
+    return {kind: 'unclear', reason: `Docker there uses a proxy or mirror, and a direct request failed: ${reason}`};
   return {kind: 'refused', reason, remedy};
 }
 
