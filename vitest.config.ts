@@ -3,12 +3,12 @@ import {defineConfig} from 'vitest/config';
 import {BaseSequencer, type TestSpecification} from 'vitest/node';
 import {longLabFiles, shortLabs} from './test/lab/whole-labs.ts';
 
-/** A lab takes most of a core while it rests: with fewer, keepers report late, and the monitor takes healthy nodes for dead. */
+/** An idle lab uses most of a core. With too few cores, keepers report late, and the monitor considers healthy nodes dead. */
 const labsAtOnce = availableParallelism() >= 4 ? 2 : 1;
 
 const standingLabs = process.env.PGAF_TEST_LAB?.split(',').length;
 
-/** The longest first, so that no worker is left with one in the end; a fresh lab is what the contract was recorded on. */
+/** The longest files run first, so that no worker is left with one at the end. The contract needs a fresh lab, as it was recorded on one. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const inLabs = ['contract', 'members', 'interrupted', 'rebuild', 'actions', 'foreign', 'two'];
@@ -24,7 +24,7 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-/** What only ends a test that hangs: long, because it costs nothing where tests pass, and a machine may be slow or busy. */
+/** This timeout only ends a test that hangs. It is long, because it costs nothing when tests pass, and a machine may be slow or busy. */
 const patienceMs = 300_000;
 
 /** Tests that start servers, terminals or shell scripts, and the longest ones: they take most of the time. */
@@ -47,7 +47,10 @@ const raiseOwnLabs = [
   'test/router/{rules,own-router}.lab.test.ts',
 ];
 
-/** unit: what starts no program, which is all of `npm run test:quick`; programs: servers on loopback, shells, terminals; robot: the built console in a PTY; lab: the real cluster, a lab for each worker; own-lab: files that raise a lab of their own. */
+/**
+ * unit: tests that start no program, which is all of `npm run test:quick`; programs: servers on loopback, shells, terminals; robot: the built console in
+ * a PTY; lab: the real cluster, a lab for each worker; own-lab: files that start their own lab.
+ */
 export default defineConfig({
   test: {
     // Prints the failures and a summary. `--reporter=verbose` lists every test with its time.

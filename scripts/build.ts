@@ -28,10 +28,10 @@ const {outputFiles, metafile} = await build({
   format: 'esm',
   target: 'node22',
   jsx: 'automatic',
-  // Names stay, because ssh2 knows one of its classes by name.
+  // Identifiers are not minified, because ssh2 recognizes one of its classes by name.
   minifyWhitespace: true,
   minifySyntax: true,
-  // After a crash, Node prints the whole line that has thrown.
+  // Lines are kept short, because after a crash Node prints the whole line that threw.
   lineLimit: 200,
   legalComments: 'none',
   define: {
@@ -39,13 +39,13 @@ const {outputFiles, metafile} = await build({
     'process.env.DEV': '"false"',
     PGAF_VERSION: JSON.stringify(shownVersion),
   },
-  // It starts 70 ms sooner, and measures a row six times as fast.
+  // With fast-string-width, pgaf starts 70 ms sooner and measures a row six times as fast.
   alias: {'string-width': 'fast-string-width'},
   // ssh2 and pg work without their native accelerators, and Ink without its tools for developers.
   external: ['cpu-features', 'pg-native', '*/devtools.js'],
   loader: {'.node': 'empty'},
   banner: {
-    // For libraries in CommonJS. They get the modules of Node, and none from a folder around dist.
+    // CommonJS libraries need `require`. This one loads Node's own modules, and nothing from a folder around dist.
     js: [
       'const require = name => {',
       '  const found = process.getBuiltinModule(name);',
@@ -69,7 +69,7 @@ const launcher = await transform(await readFile(`${root}source/launcher.ts`, 'ut
   banner: '#!/usr/bin/env node',
 });
 
-// The launcher comes last, so a console that starts meanwhile finds a whole program.
+// The launcher is written last, so a console that starts during the build finds a complete program.
 const files = {
   'program.js': program.contents,
   'simulator.js': simulator.contents,

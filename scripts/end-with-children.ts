@@ -1,9 +1,6 @@
 import {spawnSync} from 'node:child_process';
 
-/**
- * On SIGTERM and SIGHUP, ends this process with all that it has started, as after ctrl-c. The terminal sends ctrl-c to the whole process group; `kill`
- * reaches one process.
- */
+/** On SIGTERM and SIGHUP, ends this process and its children, as ctrl-c does. ctrl-c reaches the whole process group, `kill` only one process. */
 export function endWithChildren(): void {
   for (const [signal, status] of [['SIGTERM', 143] as const, ['SIGHUP', 129] as const])
     process.once(signal, () => {
@@ -12,7 +9,7 @@ export function endWithChildren(): void {
     });
 }
 
-/** With the children of its children. Those with a group of their own do not hear ctrl-c either. */
+/** Returns the descendants in the same process group. Those with a group of their own do not get ctrl-c either. */
 function childrenInGroup(own: number): readonly number[] {
   const {stdout} = spawnSync('ps', ['-A', '-o', 'pid=,ppid=,pgid='], {encoding: 'utf8'});
   const processes = (stdout ?? '').split('\n').map(line => {
@@ -20,7 +17,7 @@ function childrenInGroup(own: number): readonly number[] {
     return {pid, parent, group};
   });
   const family = new Set([own]);
-  // A set also gives out what is added on the way.
+  // Iteration over a Set also visits the members that are added during it.
   for (const member of family) for (const {pid, parent} of processes) if (parent === member) family.add(pid);
   const group = processes.find(({pid}) => pid === own)?.group;
   return processes.flatMap(each =>
@@ -32,6 +29,6 @@ function interrupt(pid: number): void {
   try {
     process.kill(pid, 'SIGINT');
   } catch {
-    // It has ended in this moment.
+    // The process has just exited.
   }
 }

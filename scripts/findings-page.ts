@@ -20,7 +20,7 @@ const title = `<!-- Written by scripts/findings-page.ts from source/cluster/code
 Look up a code with \`pgaf explain R05\`, or find it here by what you see. [The verdict](#the-verdict) is the first line of the
 console. The end of the page says [how soon it is right](#how-soon-the-verdict-is-right).`;
 
-/** What a person notices, with the codes that can be behind it. Every code has a place here: a test fails otherwise. */
+/** Symptoms that a person notices, each with the codes that can cause it. A test fails if a code is missing here. */
 export const symptoms: Readonly<Record<string, readonly string[]>> = {
   'Commits hang': ['R03', 'R30', 'R04', 'R58', 'lock-waits', 'probe-fails'],
   'The primary is gone, and no standby takes over': [
@@ -147,7 +147,7 @@ show the same text as this page, without a configuration file. In \`pgaf status 
 - CONTAINER is the name of the container on its host, and MONITOR that of the monitor, usually \`pg_monitor\`.
 - The replication quorum is the group of standbys that acknowledge commits. An election needs a report from each of them.`;
 
-/** How soon the first line is right, measured in the simulated cluster. */
+/** How soon the verdict is correct after a fault, measured in the simulated cluster. */
 function delays(): string {
   const rows = firstAnswers().map(({fault, seconds, level}) => `| ${fault} | ${seconds} s | ${level} |`);
   return `## How soon the verdict is right
@@ -160,7 +160,7 @@ once a second in the simulated cluster, with the delays of SSH.
 ${rows.join('\n')}`;
 }
 
-/** The same, measured on the lab; nothing where that was never done. */
+/** How soon the verdict is correct after a fault, measured on the lab; empty if it was never measured. */
 function onRealCluster(): readonly string[] {
   const results = readResults();
   return results.length === 0

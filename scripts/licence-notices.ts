@@ -1,7 +1,7 @@
 import {readdirSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
 
-/** The licence notices of all packages that gave a file to the bundle. `inputs` are paths below `root`, as esbuild lists them. */
+/** The licence notices of all packages with a file in the bundle. `inputs` are paths below `root`, as esbuild lists them. */
 export function licenceNotices(root: string, inputs: readonly string[]): string {
   const packages = Map.groupBy(inputs, input => /.*node_modules\/(@[^/]+\/)?[^/]+/.exec(input)?.[0]);
   const notices = [...packages].flatMap(([folder, files]) => {

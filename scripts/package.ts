@@ -40,7 +40,7 @@ for (const processor of wanted.length === 0 ? processors : wanted) {
   }
 }
 
-/** The folder of npm's package with that Node: the installed one where it fits, else fetched. */
+/** Returns the folder of npm's Node package for a processor: the installed package if it fits, otherwise a downloaded one. */
 function nodePackage(processor: string, folder: string): string {
   const name = `node-linux-${processor}`;
   const installed = `${root}node_modules/node/node_modules/${name}`;

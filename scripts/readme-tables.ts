@@ -16,7 +16,7 @@ export const pages: readonly {name: string; tables: Readonly<Record<string, () =
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** The text of a page with its tables as the program has them now. */
+/** Returns the text of a page with its tables regenerated. */
 export function withTables(text: string, {tables}: (typeof pages)[number]): string {
   return Object.entries(tables).reduce((page, [name, table]) => between(page, name, table()), text);
 }

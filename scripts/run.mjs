@@ -59,7 +59,7 @@ if (script === undefined) {
   console.error(`usage: node scripts/run.mjs ${Object.keys(scripts).join(' | ')}`);
   process.exit(64);
 }
-// npm runs this after every installation, also after the one below, whose caller builds anyway.
+// npm runs `prepare` after every installation, including the one that this script starts. This script builds afterwards anyway.
 if (name === 'prepare' && process.env.PGAF_INSTALLING === '1') process.exit(0);
 if (name === 'test' && argv.length === 0) introduceTests();
 if (!isInstalled()) install();
@@ -74,14 +74,14 @@ function introduceTests() {
 `);
 }
 
-/** Whether node_modules has what package-lock.json names. npm lists there what it has installed, once it has finished. */
+/** Whether node_modules matches package-lock.json. After a complete installation, npm lists the installed packages in node_modules. */
 function isInstalled() {
   const installedList = `${root}node_modules/.package-lock.json`;
   if (!existsSync(node) || !existsSync(installedList)) return false;
   const {packages: installed} = JSON.parse(readFileSync(installedList, 'utf8'));
   const {packages: wanted} = JSON.parse(readFileSync(`${root}package-lock.json`, 'utf8'));
   return Object.entries(wanted).every(([place, {version, optional}]) => {
-    // An optional one may be for another system.
+    // An optional package may be meant for another system.
     if (place === '' || (optional && installed[place] === undefined)) return true;
     return installed[place]?.version === version;
   });
@@ -89,7 +89,7 @@ function isInstalled() {
 
 function install() {
   console.error('Installing the npm packages that package-lock.json names: one to three minutes ...');
-  // The last two: npm may have started this while it installs pgaf itself, for everybody and without what builds it.
+  // The last two options are for a global installation of pgaf, where npm starts this script with settings that omit the build tools.
   const options = ['--no-audit', '--no-fund', '--loglevel=error', '--include=dev', '--no-global'];
   run('npm', ['ci', ...options], {PGAF_INSTALLING: '1'});
 }

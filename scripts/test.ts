@@ -10,7 +10,7 @@ import {endWithChildren} from './end-with-children.ts';
 const isQuick = process.argv[2] === '--quick';
 const {filter: filters, options} = parseCLI(['vitest', ...process.argv.slice(isQuick ? 3 : 2)]);
 const labMissing = isQuick ? undefined : reasonWithoutLab();
-/** One after the other: a lab takes half a core while it rests, so none stands beside other tests, and never more than two at a time. */
+/** The rounds run one after the other. An idle lab uses half a core, so no lab runs beside other tests, and at most two labs run at a time. */
 const rounds = isQuick
   ? [['unit']]
   : labMissing === undefined
@@ -23,11 +23,11 @@ if (labMissing !== undefined && process.env.CI === 'true') {
 
 endWithChildren();
 
-// A file that is named runs whole.
+// A file that is named on the command line runs all its tests, not only the short selection.
 if (filters.length === 0) process.env.PGAF_SHORT_LABS = '1';
 
 const counts = {passed: 0, failed: 0, skipped: 0};
-/** Repeated at the end, where a long log is read first. */
+/** Failures are repeated at the end, where people start to read a long log. */
 const failures: string[] = [];
 let failedToRun = false;
 for (const project of rounds) {
@@ -82,7 +82,7 @@ function count(task: Task, path: string): void {
   else counts.skipped += 1;
 }
 
-/** A worker that has ended only says so in the cause of its error. */
+/** When a worker has exited, only the `cause` of the error reports it. */
 function withCauses(error: unknown): string {
   const cause = typeof error === 'object' && error !== null && 'cause' in error ? error.cause : undefined;
   return cause === undefined ? messageOf(error) : `${messageOf(error)}\n  ${withCauses(cause)}`;

@@ -4,7 +4,7 @@ import {fileURLToPath} from 'node:url';
 import {dockerfile} from '../source/bootstrap/files/own-image.ts';
 import {configurationSchemaText} from '../source/config/schema/configuration-schema.ts';
 
-// Run after every change of the schema or of the Dockerfile in source; a test fails while a file is behind.
+// Run this after every change of the schema or of the Dockerfile in source. A test fails while a generated file is out of date.
 writeFileSync(new URL('../config/Dockerfile', import.meta.url), dockerfile);
 const file = fileURLToPath(new URL('../config/cluster.schema.json', import.meta.url));
 writeFileSync(file, configurationSchemaText());

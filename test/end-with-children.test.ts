@@ -20,11 +20,11 @@ test.each([
     try {
       if (run.pid !== undefined) process.kill(-run.pid, 'SIGKILL');
     } catch {
-      // Nothing of it is left.
+      // No process is left to kill.
     }
   });
   await once(run.stdout, 'data');
   run.kill(signal);
-  // Its output is closed when the last process that has it has ended.
+  // The output closes only when the last process that holds it has exited.
   expect(await once(run, 'close')).toEqual([status, null]);
 });

@@ -36,7 +36,7 @@ import {type Operator, openOperator} from './operator.ts';
 
 // One cluster, one writer and one console for the whole file: each test begins with a healthy cluster, whichever node is the primary.
 const lab = await sharedLab();
-/** Sees what a console sees, and does nothing. */
+/** Watches the cluster as a console does, and runs no action. */
 let observer: Pick<Operator, 'situation' | 'sees' | 'close'>;
 let hands: Hands;
 
@@ -90,14 +90,14 @@ async function healthy(primary?: string): Promise<void> {
   await observer.sees('a healthy cluster', isHealthy, 120_000);
 }
 
-/** Nodes that tests have stopped several times within minutes are rightly called unsteady for a while. */
+/** Tests stop nodes several times within minutes, so pgaf correctly reports them as unsteady for a while. */
 function isTrouble({severity, code}: Finding): boolean {
   return severity !== 'info' && code !== 'unsteady';
 }
 
 /**
- * A primary stops itself only when it has lost the monitor before, with a standby at its side: pg_autoctl notes the time of its last standby in no
- * other moment, and without that time it sees no network partition (keeper.c).
+ * A primary stops itself only if it has lost the monitor once before while a standby was connected. pg_autoctl records the time of its last standby
+ * contact only then, and without that time it detects no network partition (keeper.c).
  */
 async function loseMonitorOnce(primary: string): Promise<void> {
   const host = lab.nodes.find(({name}) => name === primary)?.host ?? '';
@@ -116,7 +116,7 @@ async function writesGoOn(): Promise<void> {
   await waitUntil('rows are acknowledged', 60_000, () => (lab.loadProgress()?.acknowledged ?? 0) > before + 5);
 }
 
-/** After so much silence, and no answer, the monitor takes a node for dead; its own choice is 20 s. */
+/** Sets how long a node has to be silent and unreachable before the monitor considers it dead. The default is 20 s. */
 async function considerUnhealthyAfter(seconds: number): Promise<void> {
   await onMonitor(`alter system set pgautofailover.node_considered_unhealthy_timeout = ${seconds * 1000}`);
   await onMonitor('select pg_reload_conf()');
@@ -127,7 +127,7 @@ const outcomeOnScreen = /✔ done after|✖ failed/;
 const startOfPostgres = (node: string) => postgresOf(observer.situation(), node)?.startedAt;
 const startOfContainer = (name: string) => placeOf(observer.situation(), name)?.inspected?.startedAt;
 
-/** Who the primary is now, and the two others. */
+/** Returns the current primary and the two other nodes. */
 function roles(): {primary: string; standby: string; other: string} {
   const nodes = monitorOf(observer.situation())?.nodes ?? [];
   const [standby, other] = nodes.filter(node => node.reportedState === 'secondary');
@@ -240,7 +240,7 @@ describe('what is refused, and what would have been', () => {
         'an election without end, and no writes',
         now => nodeNamed(now, standby)?.reportedState === 'report_lsn' && now.assessment.verdict.writable !== true,
       );
-      // What the finding proposes.
+      // This is the command that the finding proposes.
       expect(
         observer
           .situation()
@@ -266,7 +266,7 @@ describe('what is refused, and what would have been', () => {
       await keys.done(maintenanceOff, {node: other});
       await command.done(maintenanceOn, {node: other});
       await keys.forced(maintenanceOn, {node: standby});
-      // Their Postgres runs on in maintenance, and acknowledges as long as nobody stops it.
+      // The standbys' PostgreSQL keeps running in maintenance, and acknowledges commits until somebody stops it.
       await keys.robot.waitFor(/✔ done after[\s\S]*writes were possible all the time/, 60_000);
       await observer.sees('that none may fail', now => now.assessment.verdict.toleratesFailures === 0);
       await command.done(maintenanceOff, {node: standby});
@@ -289,7 +289,7 @@ describe('what is refused, and what would have been', () => {
     async () => {
       const {keys, command} = hands;
       const {primary, standby, other} = roles();
-      // Time enough to be too early.
+      // The long timeout leaves the test time to act before the monitor considers the node dead.
       await considerUnhealthyAfter(120);
       await Promise.all([lab.fault('kill', standby), lab.fault('kill', other)]);
       await observer.sees('no standby streams', now => postgresOf(now, primary)?.replication.length === 0);
@@ -378,7 +378,7 @@ describe('what is refused, and what would have been', () => {
         await keys.refused(containerRestart, {node: standby}, 'R59');
         const before = startOfContainer(standby);
         await keys.forced(containerRestart, {node: standby});
-        // docker starts it again and again.
+        // Docker keeps restarting the container.
         await observer.sees('it ends by itself', now => {
           const inspected = placeOf(now, standby)?.inspected;
           return inspected !== undefined && inspected.startedAt !== before && inspected.restarts > 1;
@@ -392,7 +392,7 @@ describe('what is refused, and what would have been', () => {
     },
   );
 
-  // Most of the time it elects, and mostly the same one again; when that one is the last to report pg_auto_failover lets it wait for itself.
+  // The monitor usually holds an election, and usually the same node wins. If that node reports last, pg_auto_failover lets it wait for itself.
   it.each(shortLabs ? [containerRestart] : [restart, containerRestart])(
     'R56: the $id of the primary comes to its end; where an election of it does not (R09), what the console proposes ends it',
     async kind => {
@@ -411,7 +411,7 @@ describe('what is refused, and what would have been', () => {
         await onMonitor(/update pgautofailover.*$/.exec(remedy)?.[0] ?? '');
         await observer.sees('a primary', now => monitorOf(now)?.nodes.some(isPrimaryLike) === true, 60_000);
         keys.robot.press('w');
-        // The node that fetched from itself has gone its own way.
+        // The node that fetched WAL from itself has diverged.
         await lab.restore();
         await lab.fault('load', 20);
       }
@@ -424,7 +424,7 @@ describe('what is refused, and what would have been', () => {
   }, async () => {
     await lab.fault('load', 0);
     await healthy();
-    // A node is called unsteady for at most one and a half times five minutes.
+    // A node counts as unsteady for at most 1.5 times five minutes.
     await observer.sees('a healthy verdict', now => now.assessment.verdict.level === 'healthy', 460_000);
     await hands.keys.sees(showsHealthy);
     for (const [host, node] of [

@@ -4,14 +4,11 @@ import {settledWorld} from '../simulator/settled-world.ts';
 import {closeAfterTest} from '../ssh/hosts.ts';
 import {type Operator, openOperator} from './operator.ts';
 
-/** Simulated seconds a second: too quick for the eye to see each state of a second or less on a busy machine; a test that looks for one is slower. */
+/** Simulated seconds per real second. At this speed a busy machine misses states of a second or less, so a test that needs one runs slower. */
 const quick = 12;
 const readMs = 200;
 
-/**
- * A settled embedded cluster in this process, and an operator at it, until the end of the test. Where nothing but time has to pass, a test
- * lets it pass at once (`world.advance`).
- */
+/** Starts a settled embedded cluster in this process, with an operator, until the end of the test. Use `world.advance` to skip waiting time. */
 export async function clusterWithOperator(
   more: Partial<WorldOptions> = {},
   speed = quick,

@@ -1,4 +1,4 @@
-// Every action is done once from the keyboard and once by command on the lab, by its id. Each list is named after its lab test.
+// The IDs of the actions that run on the lab, each once from the keyboard and once as a command. Each list is named after its lab test.
 
 export const doneInActionsTest = [
   ...['switchover', 'promote', 'failover', 'maintenance-on', 'maintenance-off', 'set-priority', 'set-quorum'],

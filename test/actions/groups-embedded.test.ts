@@ -14,7 +14,7 @@ it('in a formation of several groups, an election sees only its own group', asyn
   const primaries = () => [0, 1].map(group => primaryOf(monitorOf(operator.situation()) ?? never(), group)?.name);
   expect(primaries()).toEqual(['pg_node1', 'pg_node3']);
 
-  // What rests in one group does not concern the other.
+  // Maintenance in one group does not affect the other group.
   expect(outcomeOf(await operator.act(maintenanceOn, {node: 'pg_node2'}))).toMatchObject({kind: 'done'});
   expect(outcomeOf(await operator.act(promotion, {node: 'pg_node4'}))).toMatchObject({
     kind: 'done',

@@ -11,51 +11,51 @@ import {openConsole} from '../robot/driver/console-program.ts';
 import {typeLine} from '../robot/driver/open-demo.ts';
 import type {Robot, Target} from '../robot/driver/robot.ts';
 
-/** One way to act on the cluster, as people do. */
+/** One way in which people run an action: with the console's keys, or as a command. */
 type Way = {
   /**
-   * Starts it, confirms it and sees it done; again while it is refused, as a person does who has read why: on a busy machine keepers are late.
-   * Gives what the outcome says: the screen, or the message of the document.
+   * Starts and confirms an action, and waits until it is done. Retries after a refusal, because keepers report late on a busy machine. Returns the text
+   * of the outcome: the screen, or the message of the JSON document.
    */
   done(kind: ActionKind, request: Request): Promise<string>;
-  /** Refused for this reason: nothing left to confirm, or exit status 4; and nothing has changed on the monitor. */
+  /** Expects a refusal with this reason (nothing to confirm, or exit status 4), and no change on the monitor. */
   refused(kind: ActionKind, request: Request, reason: string): Promise<void>;
 };
 
-/** A console that stays open, and its keys. */
+/** Runs actions with the keys of a console that stays open. */
 type Keys = Way & {
   robot: Robot;
-  /** Leaves what is open, and resolves when the first screen is as wanted. */
+  /** Closes whatever is open, and resolves when the first screen matches the target. */
   sees(target: Target): Promise<void>;
-  /** Takes back what was done last, with its key. */
+  /** Undoes the last action with the key for that. */
   takenBack(kind: ActionKind): Promise<string>;
-  /** Goes past failed checks; resolves when it runs. */
+  /** Starts an action and overrides its failed checks; resolves when it runs. */
   forced(kind: ActionKind, request: Request): Promise<void>;
-  /** What was started ends as failed, for this reason. */
+  /** Expects the running action to fail with this reason. */
   failed(reason: string): Promise<void>;
-  /** Leaves what does not end to itself: its outcome is not known then, and another can be started. */
+  /** Stops watching an action that does not end. Its outcome is then unknown, and another action can start. */
   leftToItself(): Promise<void>;
   /** Stops a procedure before its next step, and resolves when it has ended. */
   stopped(): Promise<string>;
-  /** Starts it and confirms it. */
+  /** Starts and confirms an action. */
   started(kind: ActionKind, request: Request): Promise<void>;
 };
 
 export type Hands = {
   keys: Keys;
   command: Way;
-  /** Ids of the kinds that were done in both ways. */
+  /** The IDs of the action kinds that ran both from the keyboard and as a command. */
   doneBothWays(): readonly string[];
   close(): Promise<void>;
 };
 
 const patience = 120_000;
-/** How long it may be refused before that is not for a moment any more. */
+/** How long a refused action is retried, in milliseconds. */
 const refusedFor = 30_000;
-/** What is not known yet may still come. */
+/** An unknown outcome is not matched, because a final one may still follow. */
 const outcome = /^ .*(✔ done after|✖ failed|✖ refused)/m;
 
-/** Opens a console of the lab at 120x35, once every node is healthy there, and what runs commands beside it. */
+/** Opens a 120x35 console on the lab and waits until every node is healthy. Also returns a runner for commands. */
 export async function openHands(lab: Lab): Promise<Hands> {
   const home = mkdtempSync(join(tmpdir(), 'pgaf-hands-'));
   const robot = openConsole({configuration: lab.configFile, home, columns: 120, rows: 35});
@@ -175,7 +175,10 @@ function commandsOf(home: string, lab: Lab, note: (kind: string) => void): Way {
   };
 }
 
-/** What would tell of a change; what the monitor does by itself about a node that it misses is none. Without a monitor there is nothing. */
+/**
+ * Checks that a refused action changes nothing on the monitor. The monitor's own reaction to a missing node does not count. Without a monitor there is
+ * nothing to compare.
+ */
 async function untouched(lab: Lab, refused: () => Promise<void>): Promise<void> {
   const [before] = await lab.monitorQuery('select max(eventid) as id from pgautofailover.event').catch(() => []);
   await refused();
@@ -185,7 +188,7 @@ async function untouched(lab: Lab, refused: () => Promise<void>): Promise<void> 
   expect(await lab.monitorQuery(sql)).toEqual([]);
 }
 
-/** What is typed for it, behind `pgaf` and behind `:` alike. */
+/** The words that start an action, which are the same after `pgaf` and after `:`. */
 function wordsOf(kind: ActionKind, {node = '', value = '', since, options = []}: Request): readonly string[] {
   const words = readUsage(kind.usage).parts.map(part => {
     if (part.part === 'word') return part.word;
@@ -195,8 +198,8 @@ function wordsOf(kind: ActionKind, {node = '', value = '', since, options = []}:
 }
 
 /**
- * Answers the question of an action as soon as that takes keys: one that comes too early is not there, and is pressed again. What shows
- * belatedly of those is taken away before the answer.
+ * Answers an action's confirmation as soon as it accepts keys. A key that comes too early is ignored, so it is pressed again. Extra keys that show up
+ * late are deleted before the answer.
  */
 async function answer(robot: Robot): Promise<void> {
   const question = /Type (\S+) and press enter to start it: +(\S+)?/;
@@ -230,7 +233,7 @@ function isTable(screen: string): boolean {
   return screen.includes('ROLE → ASSIGNED');
 }
 
-/** Its rows as one text: a sentence may go over several. */
+/** Joins the rows of a screen, because a sentence may span several rows. */
 function flat(screen: string): string {
   return screen.replaceAll(/\s+/g, ' ');
 }

@@ -10,7 +10,7 @@ import {consoleState} from '../screens/fixtures/states.ts';
 import {at, host, monitorNode, snapshot, withNodes} from '../snapshots/snapshot.ts';
 import {requestOf} from './request-of.ts';
 
-/** Names as nobody should give them, but as they can come from a monitor. */
+/** Names that nobody should choose, but that a monitor can return. */
 const names = fc
   .oneof(
     fc.string({minLength: 1, maxLength: 30}),
@@ -30,7 +30,7 @@ const names = fc
   )
   .filter(name => name.trim() !== '' && !/^pg_node[123]$/.test(name));
 
-/** Node 2 has the name; the configuration does not know it by that. */
+/** Node 2 has this name on the monitor, and another one in the configuration. */
 function situation(name: string, formation: string): Situation {
   const seen = {
     ...withNodes([monitorNode(1), monitorNode(2, {name}), monitorNode(3)]),
@@ -46,7 +46,7 @@ describe.each(actionKinds.map(kind => [kind.id, kind] as const))('%s', (_, kind)
       fc.property(names, names, (name, formation) => {
         const plain = kind.of(requestOf(kind, 'NAMEOFNODE')).plan(situation('NAMEOFNODE', 'NAMEOFFORMATION')).steps;
         const steps = kind.of(requestOf(kind, name)).plan(situation(name, formation)).steps;
-        // Exactly what stands there for a harmless name, in exactly as many words.
+        // The commands are exactly those for a harmless name, with the same number of arguments.
         expect(steps.map(step => step.argv)).toEqual(
           plain.map(step =>
             step.argv.map(word =>
@@ -85,7 +85,7 @@ test('a literal of SQL reads back as the text that it was made of', () => {
       const escaped = sql.startsWith('E');
       const inside = sql.slice(escaped ? 2 : 1, -1).replaceAll("''", "'");
       expect(escaped ? inside.replaceAll('\\\\', '\\') : inside).toBe(text);
-      // No quote inside ends it.
+      // No quote inside the literal ends it early.
       expect(sql.slice(escaped ? 2 : 1, -1).replaceAll("''", '')).not.toContain("'");
     }),
   );

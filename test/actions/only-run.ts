@@ -1,8 +1,8 @@
 import type {Lab} from '../lab/lab.ts';
 
 /**
- * While `work` lasts, the container of a node is one that only runs it, as people write it by hand: on the same data, but without the gate, and
- * without creating the node when it is not registered.
+ * During `work`, replaces a node's container with one as people write it by hand. It only runs the node on the same data: it has no gate script, and
+ * does not create an unregistered node.
  */
 export async function whileItOnlyRuns(lab: Lab, node: string, work: () => Promise<void>): Promise<void> {
   const host = node.replace('pg_node', 'vm');

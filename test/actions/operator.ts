@@ -10,24 +10,24 @@ import {collect} from '../../source/watch/collect.ts';
 import {executeAction} from '../../source/watch/execute-step.ts';
 import {currentSituation} from '../../source/watch/situation.ts';
 
-/** Someone at a console of a cluster, without its screens: sees what it sees, and acts through the same SSH. */
+/** A console without its screens: it reads the same data, and runs actions over the same SSH connections. */
 export type Operator = {
   situation(): Situation;
-  /** Opens an action, confirms it and resolves when it has ended; after so long it is left as it is then. */
+  /** Opens and confirms an action, and resolves when it has ended. After a timeout, it returns the run in its current state. */
   act(kind: ActionKind, request: Request, options?: {force?: boolean; leaveAfterMs?: number}): Promise<ActionRun>;
-  /** Resolves when the console sees it; fails after the deadline. */
+  /** Resolves when the condition is true; fails after the deadline. */
   sees(what: string, isSo: (situation: Situation) => boolean, deadlineMs?: number): Promise<void>;
   /** Resolves when the files of the servers have been read again. */
   readSetup(): Promise<unknown>;
   close(): Promise<void>;
 };
 
-/** The time at which what is only older is looked at again. */
+/** How often a condition is checked again without a new reading, because readings age. */
 const lookMs = 250;
 
 /**
- * Connects and resolves when every source has been read once. `readMs`: while something is waited for, the operator asks for new readings so
- * often. The watchers' own second is long where a cluster's time is quick.
+ * Connects, and resolves when every source has been read once. `readMs` is the interval of extra readings during a wait: the watchers' interval of one
+ * second is too long for a sped-up cluster.
  */
 export async function openOperator(
   configuration: ClusterConfiguration,
@@ -74,7 +74,7 @@ export async function openOperator(
     sees,
     readSetup,
     async act(kind, request, {force = false, leaveAfterMs = 100_000} = {}) {
-      // A busy machine may have read nothing for longer than an action accepts.
+      // On a busy machine, the last reading may be older than an action accepts.
       await sees('a new reading of the monitor', isCurrent);
       if (kind.readsSessions === true) {
         collector.sessions?.want('nodes');
@@ -96,7 +96,7 @@ function isCurrent({snapshot, now}: Situation): boolean {
   return sample === undefined || 'error' in sample || now - sample.at < 3000;
 }
 
-/** Three nodes are where the monitor wants them, and healthy: a primary and two standbys. */
+/** Whether a primary and two standbys are healthy and in their assigned states. */
 export function isHealthy(situation: Situation): boolean {
   const nodes = monitorOf(situation)?.nodes ?? [];
   return (
@@ -106,7 +106,7 @@ export function isHealthy(situation: Situation): boolean {
   );
 }
 
-/** The nodes as the monitor has them, for a message. */
+/** The node states according to the monitor, for a failure message. */
 export function statesOf({snapshot}: Situation): string {
   const sample = snapshot.monitor;
   if (sample === undefined || 'error' in sample) return `the monitor does not answer: ${sample?.error.message}`;
@@ -115,7 +115,7 @@ export function statesOf({snapshot}: Situation): string {
     .join(', ');
 }
 
-/** How a run ended, with what its steps printed: for a message when it is not as wanted. */
+/** The outcome of a run and the output of its steps, for a failure message. */
 export function outcomeOf({outcome, checks, steps}: ActionRun): {kind: string; said: string} {
   const failed = checks.filter(check => check.result === 'fail').map(checkWithRemedy);
   const printed = steps.flatMap(step => [`${step.argv.join(' ')} (${step.state} ${step.exitCode})`, ...step.output]);

@@ -3,7 +3,7 @@ import {readUsage} from '../../source/actions/usage.ts';
 
 const isNumber = (placeholder: string) => ['N', 'PID', 'MINUTES'].includes(placeholder);
 
-/** What a person asks for who names this node, and takes the first of each choice. */
+/** Returns a request for this node, with the first option of each choice. */
 export function requestOf(kind: ActionKind, node: string) {
   const {parts} = readUsage(kind.usage);
   const choice = parts.find(part => part.part === 'choice');

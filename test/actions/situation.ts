@@ -20,7 +20,7 @@ export function situationOf(of: Snapshot, now = at): Situation {
 
 export type Changes = {
   nodes?: {[id: number]: Partial<MonitorNode>};
-  /** Nodes that stream from pg_node1, as it says itself; 2 and 3 unless given, null: it cannot be asked. */
+  /** The nodes that pg_node1 reports as streaming from it. Default: 2 and 3. null: pg_node1 does not answer. */
   streaming?: readonly number[] | null;
   numberSyncStandbys?: number;
   hosts?: {[id: number]: Partial<HostSnapshot>};
@@ -42,7 +42,7 @@ export function cluster({nodes = {}, streaming = [2, 3], numberSyncStandbys = 1,
   });
 }
 
-/** A standby whose machine has lost its power so many seconds ago, as the monitor sees it. */
+/** The monitor's row for a standby whose machine lost power `secondsAgo` seconds ago. */
 export function dead(secondsAgo: number): Partial<MonitorNode> {
   return {
     reportAgeSeconds: secondsAgo,
@@ -51,19 +51,19 @@ export function dead(secondsAgo: number): Partial<MonitorNode> {
   };
 }
 
-/** The same while the monitor does not answer. */
+/** Returns the snapshot with a monitor that does not answer. */
 export function withoutMonitor(of: Snapshot): Snapshot {
   const {problem} = bad('timeout', 'the monitor does not answer');
   return {...of, monitor: {error: problem, at, source: 'monitor'}};
 }
 
-/** The checks that an action fails, or warns of. */
+/** Returns the checks of an action that fail or warn. */
 export function checksOf(kind: ActionKind, request: Request, of: Snapshot): {failed: string[]; warned: string[]} {
   const checks = kind.of(request).preflight(situationOf(of));
   return {failed: idsOf(checks, 'fail'), warned: idsOf(checks, 'warn')};
 }
 
-/** What a person reads of a check. */
+/** Returns the text that a check shows to the user. */
 export function sentenceOf(kind: ActionKind, request: Request, of: Snapshot, id: string): string {
   const checks = kind.of(request).preflight(situationOf(of));
   const found = checks.find(check => check.id === id);

@@ -45,7 +45,7 @@ test('CONTAINER@HOST is the one on that host, also where another host is called 
   const situation = situationOf(snapshot({hosts}));
   expect(target(situation, 'db@prod')).toBe('pg_node2');
   expect(placeOf(situation, 'db@prod')?.host.name).toBe('prod');
-  // Without such a host it is the second node of the machine.
+  // Without a host called `prod`, `db@prod` means the host `prod-db`.
   const one = situationOf(snapshot({hosts: [{...named(1, 'db'), name: 'prod-db'}, host(2), host(3)]}));
   expect(target(one, 'db@prod')).toBe('pg_node1');
 });

@@ -15,14 +15,14 @@ import {accepted} from '../simulator/settled-world.ts';
 import {clusterWithOperator} from './cluster-with-operator.ts';
 import {type Operator, outcomeOf} from './operator.ts';
 
-/** How an action ends: its outcome, and a part of what is said about it. */
+/** How an action ends: its outcome, and a part of its message. */
 type Ending = [kind: string, request: Request, outcome: 'done' | 'refused', words: string];
 
 const primary = {node: 'pg_node1'};
 const standby = {node: 'pg_node2'};
 const monitor = {node: 'pg_monitor'};
 
-/** Each row is done on a cluster of its own, one action after the other. */
+/** Each row runs on its own cluster, one action after the other. */
 const endings: readonly (readonly Ending[])[] = [
   [
     ['switchover', {}, 'done', 'pg_node2 is the primary'],
@@ -76,7 +76,7 @@ const endings: readonly (readonly Ending[])[] = [
 
 const forgotten = {...primary, value: '4711'};
 
-/** Each is tried on a forgotten transaction. */
+/** Each of these actions is tried on a forgotten transaction. */
 const signals: readonly Ending[] = [
   ['cancel', forgotten, 'refused', 'terminate'],
   ['terminate', forgotten, 'done', 'session 4711 is gone'],
@@ -84,7 +84,7 @@ const signals: readonly Ending[] = [
   ['terminate-idle', {...primary, value: '0'}, 'done', 'the sessions are gone'],
 ];
 
-/** These follow a cluster in real time, on machines that may be busy. */
+/** These tests follow a cluster in real time, on machines that may be busy. */
 const patience = {timeout: 150_000};
 
 describe('with two data nodes', patience, () => {
@@ -196,7 +196,7 @@ async function endAsSaid(operator: Operator, row: readonly Ending[]): Promise<vo
   }
 }
 
-/** After a restart of the monitor the lock of the action before may be held for a moment longer. */
+/** After a restart of the monitor, the lock of the previous action may be held a moment longer. */
 async function actWhenFree(operator: Operator, id: string, request: Request): Promise<ActionRun> {
   const run = await operator.act(kindOf(id), request);
   return outcomeOf(run).said.includes('its action has just ended, so try again')
@@ -210,7 +210,7 @@ function kindOf(id: string) {
   return kind;
 }
 
-/** The monitor takes 50 s to replace a primary that was stopped: that time passes at once. */
+/** The monitor takes 50 s to replace a stopped primary. The simulation skips that time. */
 async function stopPrimary(world: World, operator: Operator): Promise<ActionRun> {
   const running = operator.act(kindOf('container-stop'), primary);
   await operator.sees('it is down', now => placeOf(now, 'pg_node1')?.inspected?.state === 'exited');
@@ -222,7 +222,7 @@ function syncStandbysOf(situation: Situation): number | undefined {
   return monitorOf(situation)?.formation.numberSyncStandbys;
 }
 
-/** Every node is where the monitor wants it, healthy and heard, and standbys stream as the primary was last seen; a cluster that was stopped is at rest too. */
+/** Whether every node is healthy, reports and is in its assigned state, and the standbys stream. A stopped cluster also counts. */
 function isAtRest(situation: Situation): boolean {
   const reading = monitorOf(situation);
   if (reading === undefined) return placeOf(situation, 'pg_monitor')?.inspected?.state === 'exited';

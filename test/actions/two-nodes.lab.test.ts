@@ -6,7 +6,7 @@ import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {shortLabs} from '../lab/whole-labs.ts';
 
-// With two data nodes the monitor has other rules than with three. A lab of three is made one of two for the time of this file.
+// The monitor has other rules for two data nodes than for three. This file reduces the lab from three nodes to two while it runs.
 const lab = await sharedLab();
 const home = mkdtempSync(join(tmpdir(), 'pgaf-two-nodes-'));
 const third = 'pg_node3';
@@ -60,7 +60,7 @@ async function nodeIn(state: string): Promise<string> {
   return nodes.find(row => row.current_group_state === state)?.nodename ?? '';
 }
 
-/** Exit status 0 and the message; started again while a busy machine makes a keeper report late, but never because a lock was left. */
+/** Expects exit status 0 and returns the message. Retries while a keeper reports late on a busy machine, but never for a leftover lock. */
 async function done(...words: readonly string[]): Promise<string> {
   const giveUpAt = performance.now() + 60_000;
   let run = await pgaf(words);

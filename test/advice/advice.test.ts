@@ -15,7 +15,7 @@ describe('the remedy of a finding, followed to the letter when it is first shown
       if (!applies || moves.length === 0) continue;
       const followed = await playOn(code, staged, index);
       expect(harmOf(followed, idle, text), text).toEqual([]);
-      // Where pgaf is mistaken about a cluster that is well, it cannot see that a command has done its work.
+      // If pgaf is mistaken about a healthy cluster, it cannot see that a command has worked.
       if (staged.seen === undefined) expect(followed.refused, text).toEqual([]);
     }
   });

@@ -1,15 +1,15 @@
 import type {Finding} from '../../source/cluster/assessment.ts';
 
-/** One thing that a remedy tells to do. `words` are those of the remedy. */
+/** One step that a remedy asks for. `words` quotes the remedy. */
 export type Move =
   | {kind: 'action'; words: string}
   | {kind: 'command'; host: string; line: string}
   | {kind: 'repair'; fault: string; words: string};
 
-/** One way that a remedy offers: everything up to the next "Or", in its order. `condition`: it is only for that case. */
+/** One alternative of a remedy: its steps up to the next "Or", in order. With a `condition`, it applies only in that case. */
 export type Way = {text: string; condition: string | undefined; moves: readonly Move[]};
 
-/** What is done outside of pgaf, and the simulator's word for it. */
+/** Repairs that happen outside pgaf, each with the matching simulator command. */
 const repairs: ReadonlyArray<{pattern: RegExp; fault: (match: readonly string[]) => string}> = [
   {pattern: /bring the machine (\w+) back/i, fault: ([, host]) => `poweron ${host}|heal ${host}|thaw ${host}`},
   {pattern: /repair Docker on (\w+)/i, fault: ([, host]) => `thaw ${host}`},
@@ -18,7 +18,7 @@ const repairs: ReadonlyArray<{pattern: RegExp; fault: (match: readonly string[])
   {pattern: /start the monitor(?! first:| by)/i, fault: () => 'start pg_monitor'},
 ];
 
-/** What a remedy tells somebody who follows it to the letter. A sentence with "If" or "Only" in front is for the case that it names. */
+/** Parses a remedy into its alternatives, taken literally. A sentence that starts with "If" or "Only" applies only to the case it names. */
 export function waysOf(
   {remedy, node}: Pick<Finding, 'remedy' | 'node'>,
   hostOf: (name: string) => string,
@@ -38,7 +38,7 @@ export function waysOf(
 function movesIn(text: string, node: string | null, hostOf: (name: string) => string): readonly Move[] {
   const found: {at: number; move: Move}[] = [];
   for (const match of text.matchAll(/(?<![\w`]):([a-z][\w-]*(?: (?:--)?[\w@-]+(?:\.\w+)*)*)/g)) {
-    // An explanation is read; it changes nothing.
+    // `explain` only shows text and changes nothing.
     if (match[1]?.startsWith('explain ')) continue;
     found.push({at: match.index, move: {kind: 'action', words: match[1] ?? ''}});
   }

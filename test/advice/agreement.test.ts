@@ -6,10 +6,10 @@ import {playScenario} from '../../source/simulator/scenarios/play-scenario.ts';
 import {scenarioNamed, scenarios} from '../../source/simulator/scenarios/scenarios.ts';
 import {settledWorld} from '../simulator/settled-world.ts';
 
-/** Findings that say of a primary that nobody will replace it. */
+/** Findings which report that no node will replace the primary. */
 const noFailover = ['R05', 'R06', 'R07', 'R11', 'R27', 'next-failover-blocks'];
 
-/** What a console says in each second of a scenario. */
+/** Yields the console's assessment for each second of a scenario. */
 function* looks(name: string, seconds: number): Generator<Assessment & {second: number}> {
   const scenario = scenarioNamed(name);
   if (scenario === undefined) throw new Error(`there is no scenario ${name}`);

@@ -8,18 +8,21 @@ import {type Move, type Way, waysOf} from './advice.ts';
 import {openReader, type Reader} from './reader.ts';
 import type {Staged} from './staged.ts';
 
-/** What became of a situation in which the advice was followed, or nothing was done. */
+/** The result of a situation after the advice was followed, or after nothing was done. */
 export type Ending = {finding: Finding; ways: readonly Way[]; truth: GroupTruth; refused: readonly string[]};
 
-/** A machine that loses its power, so many seconds after somebody has begun to follow the advice. */
+/** A machine that loses power `after` seconds after somebody has begun to follow the advice. */
 export type Death = {host: string; after: number};
 
-/** A finding that has not come after this time does not come. Simulated seconds, as all here. */
+/** How long to wait for a finding. All times in this file are simulated seconds. */
 const patience = 240;
-/** From the finding on; longer than a failover and the return of its old primary take. */
+/** How long the simulation continues after the finding: longer than a failover and the return of the old primary. */
 const horizon = 240;
 
-/** Plays the situation until the finding is first shown, then goes one of the ways of its remedy (by its number), another one, or none; and looks at what has come of it. */
+/**
+ * Plays the situation until the finding first appears. Then follows one alternative of its remedy (by number), a given other one, or none, and returns
+ * the result.
+ */
 export async function playOn(
   code: FindingCode,
   staged: Staged,
@@ -65,7 +68,7 @@ async function firstShown(reader: Reader, code: FindingCode): Promise<Finding> {
   throw new Error(`${code} was not shown within ${patience} s, but ${shown.join(', ') || 'nothing'}`);
 }
 
-/** The reason when it was refused. */
+/** Carries out one step. Returns the reason if it was refused. */
 async function make(move: Move, reader: Reader, world: World): Promise<string | undefined> {
   if (move.kind === 'repair') {
     for (const fault of move.fault.split('|')) runCommand(world, fault);

@@ -11,7 +11,7 @@ afterEach(() => {
   for (const reader of readers.splice(0)) reader.close();
 });
 
-/** A cluster in which these commands were given, each so many seconds after the one before. */
+/** Returns a cluster after these commands, each run the given seconds after the previous one. */
 async function cluster(...steps: readonly (readonly [command: string, seconds: number])[]) {
   const world = settledWorld(4);
   const reader = openReader(world, {});

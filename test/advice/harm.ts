@@ -1,12 +1,12 @@
 import type {Ending} from './follow.ts';
 
-/** A restart of a standby may cost a commit a moment. Seconds. */
+/** The delay of a commit that is tolerated, in seconds, because the restart of a standby may cause one. */
 const tolerated = 5;
 
-/** A way that says so gives up redundancy to have writes again. */
+/** A remedy with these words deliberately gives up redundancy to restore writes. */
 const givesUpStandbys = /accept commits without a standby/;
 
-/** What is worse than after doing nothing. */
+/** Lists what is worse after following the advice than after doing nothing. */
 export function harmOf(followed: Ending, idle: Ending, text = ''): readonly string[] {
   const [one, other] = [followed.truth, idle.truth];
   return [

@@ -8,7 +8,7 @@ import type {Staged} from './staged.ts';
 /** Seconds after which the command of a remedy has begun, and has not had its effect yet. */
 const halfWay = 1;
 
-/** The remedies that start, restart or copy something on a machine, and one for each of them. */
+/** One finding for each remedy that starts, restarts or copies something on a machine. */
 const withThree: readonly FindingCode[] = [
   'R03',
   'R05',
@@ -42,7 +42,7 @@ test.each([
   },
 );
 
-/** The first machine on which something is to be typed, or whose node is. */
+/** Returns the first machine that a remedy involves, directly or through its node. */
 function deathIn(moves: Awaited<ReturnType<typeof playOn>>['ways'][number]['moves']): Death {
   for (const move of moves) {
     if (move.kind === 'command') return {host: move.host, after: halfWay};

@@ -17,21 +17,21 @@ import type {Staged} from './staged.ts';
 // Simulated time does not wait for a module that is loaded when it is first needed.
 import '../../source/simulator/container-programs/bootstrap-scripts.ts';
 
-/** Somebody who reads the findings and types what they say. All of it happens in simulated time, without a wire. */
+/** A simulated user who reads the findings and types their remedies. Everything runs in simulated time, without a network. */
 export type Reader = {
   situation(): Situation;
-  /** Lets time pass, a look a second. */
+  /** Advances the time, with one reading per second. */
   wait(seconds: number): Promise<void>;
-  /** What `:words` does, confirmed at once; the outcome in words. */
+  /** Runs `:words`, confirms at once, and returns the outcome as text. */
   act(words: string): Promise<{kind: string; said: string}>;
-  /** A command line on a host. */
+  /** Runs a command line on a host. */
   type(host: string, line: string): Promise<Outcome<{exitCode: number}>>;
   close(): void;
 };
 
-/** Simulated milliseconds between two looks while something runs. */
+/** Simulated milliseconds between two readings while something runs. */
 const stepMs = 250;
-/** Longest that an action is watched. */
+/** The longest time that an action is watched. */
 const patienceMs = 150_000;
 
 export function openReader(
@@ -55,7 +55,7 @@ export function openReader(
     for (let turn = 0; turn < 4; turn += 1) await setImmediate();
     for (const listener of [...listeners]) listener();
   };
-  /** Lets time pass until it is over. */
+  /** Advances the time until the promise settles or the limit is reached. */
   const during = async <T>(running: Promise<T>, limitMs: number, giveUp: () => void): Promise<T> => {
     let over = false;
     void running.finally(() => {
@@ -85,7 +85,7 @@ export function openReader(
     const process = {argv: [], environment: {}, stdin, stdout, stderr, signal: AbortSignal.timeout(60_000)};
     const simulated = createHost({world, host, programs: containerProgram});
     const exitCode = await simulated.run('operator', {kind: 'exec', command: line}, process);
-    // Of a machine that is gone, no exit status comes back.
+    // A machine that is down returns no exit status.
     return world.path(outside, host).state === 'open'
       ? good({exitCode})
       : bad('closed', `${host} closed the connection`);
@@ -96,7 +96,7 @@ export function openReader(
     async wait(seconds) {
       for (let second = 0; second < seconds; second += 1) {
         await pass(1000);
-        // A console that looks away does not see how long commits have waited.
+        // Without regular readings, the console would not see how long commits have waited.
         situation();
       }
     },

@@ -19,7 +19,7 @@ import type {Staged} from './staged.ts';
 const refused =
   'could not connect to the primary server: connection to server at "10.0.0.11", port 5432 failed: FATAL:  ';
 
-/** For every finding there is one: a new code without a situation is an error of types. */
+/** A situation for every finding. A new code without a situation is a type error. */
 export const situations: Readonly<Record<FindingCode, Staged>> = {
   'router-down': {steps: [], seen: withRouters({vm2: 'exited'})},
   'router-disagrees': {
@@ -238,7 +238,7 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
   },
 };
 
-/** Findings whose remedy is another one in other circumstances. */
+/** Findings that have a different remedy in other circumstances. */
 export const circumstances: ReadonlyArray<readonly [what: string, code: FindingCode, staged: Staged]> = [
   ['before the power cut that would need it', 'R36', {steps: ['1 no-tmpfs pg_node2']}],
   ['the monitor and a node share a machine', 'R19', {steps: []}],
@@ -277,7 +277,7 @@ export const circumstances: ReadonlyArray<readonly [what: string, code: FindingC
   ['a node is down, and nobody sees the monitor', 'R37', {steps: ['5 freeze vm3 sshd', '8 stop pg_node2']}],
 ];
 
-/** The monitor's row of a node reads otherwise. */
+/** Changes the monitor's row of a node. */
 function withRow(name: string, more: Partial<MonitorNode>): (snapshot: Snapshot) => Snapshot {
   return snapshot => {
     const {monitor} = snapshot;
@@ -301,7 +301,7 @@ function withMonitor(change: (reading: MonitorReading) => MonitorReading): (snap
   };
 }
 
-/** What the last look into the container of a node has shown. */
+/** Changes the last disk reading from a node's container. */
 function withDisk(name: string, more: Partial<DiskReading>): (snapshot: Snapshot) => Snapshot {
   return withHost(name, host => {
     const reading = current(host.nodeDisk);
@@ -310,7 +310,7 @@ function withDisk(name: string, more: Partial<DiskReading>): (snapshot: Snapshot
   });
 }
 
-/** The simulator's servers have no files of their own. */
+/** Changes a server's setup in the snapshot, because simulated servers have no files. */
 function withSetup(name: string, changes: SetupChanges): (snapshot: Snapshot) => Snapshot {
   return withHost(name, host => {
     const {postgres} = host;
@@ -319,14 +319,14 @@ function withSetup(name: string, changes: SetupChanges): (snapshot: Snapshot) =>
   });
 }
 
-/** PostgreSQL of the primary is busy with something. */
+/** Sets the activity of the primary's PostgreSQL. */
 function withActivity(more: Partial<NonNullable<PostgresReading['activity']>>): (snapshot: Snapshot) => Snapshot {
   return withPostgres('pg_node1', reading => ({
     value: {...reading, activity: {oldestTransactionSeconds: undefined, baseBackups: 0, ...more}},
   }));
 }
 
-/** The simulator's PostgreSQL has no log of its own. */
+/** Adds a server error to the snapshot, because the simulated PostgreSQL has no log. */
 function withServerErrors(name: string, line: string): (snapshot: Snapshot) => Snapshot {
   return withHost(name, host => {
     const at = host.link?.at ?? 0;
@@ -334,7 +334,7 @@ function withServerErrors(name: string, line: string): (snapshot: Snapshot) => S
   });
 }
 
-/** Docker's list of containers has not been joined with their logs yet. */
+/** Returns the snapshot as it is before the containers' last log lines have been read. */
 function withoutLastWords(snapshot: Snapshot): Snapshot {
   const hosts = snapshot.hosts.map(host => {
     const containers = current(host.containers);
@@ -344,7 +344,7 @@ function withoutLastWords(snapshot: Snapshot): Snapshot {
   return {...snapshot, hosts};
 }
 
-/** The primary has let go of the WAL for pg_node2. */
+/** The primary has removed the WAL that pg_node2 needs. */
 function withLostSlot(snapshot: Snapshot): Snapshot {
   return withPostgres('pg_node1', reading => ({
     value: {
@@ -360,14 +360,14 @@ const anotherDatabase: NonNullable<HostSnapshot['identity']> = {
   source: 'the test',
 };
 
-/** The monitor looks for pg_node2 where nobody answers. */
+/** The monitor has an address for pg_node2 at which nothing answers. */
 function withOldAddress(snapshot: Snapshot): Snapshot {
   const seen = withRow('pg_node2', {host: '10.9.9.9', health: 'bad', stateAgeSeconds: 60})(snapshot);
   const text = 'connection to server at "10.9.9.9", port 5432 failed: timeout expired';
   return {...seen, refusals: [{nodeId: 2, at: snapshot.monitor?.at ?? 0, text}]};
 }
 
-/** The configuration calls the container of the primary otherwise than Docker does. */
+/** The configuration and Docker have different names for the primary's container. */
 function withAnotherContainerName(snapshot: Snapshot): Snapshot {
   const hosts = snapshot.hosts.map(host =>
     host.name === 'vm1' ? {...host, node: {container: 'postgres', port: 5432}} : host,

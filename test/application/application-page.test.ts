@@ -17,7 +17,7 @@ const database = {name: 'shop', user: 'shopper', from: []};
 const password = 'secretSecretSecret';
 const programs = serverPrograms();
 
-/** The only example of the page in a language. */
+/** Returns the page's only example in a language. */
 function example(language: string): string {
   const found = [...page.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'gms'))].map(([, text]) => text);
   const [text] = found;
@@ -25,12 +25,12 @@ function example(language: string): string {
   return text;
 }
 
-/** How an example is run here, or why it cannot be. `folder` is its own, and empty. */
+/** Returns how to run an example here, or why it cannot run. `folder` is an empty folder for the example. */
 type Runner = (text: string, folder: string) => {argv: readonly string[]; stdin?: string} | {missing: string};
 
 const runners: Readonly<Record<string, Runner>> = {
   sh: text => (succeeds('psql', '--version') ? {argv: ['sh', '-c', text]} : {missing: 'psql is not installed'}),
-  // What it imports is found from the folder in which it runs.
+  // Node resolves the example's imports from the working directory.
   js: text => ({argv: [process.execPath, '--input-type=module', '-'], stdin: text}),
   java(text, folder) {
     const driver = jdbcDriver();
@@ -118,7 +118,7 @@ async function count(client: Awaited<ReturnType<Server['client']>>): Promise<num
   return rows[0].count;
 }
 
-/** Stands for a router that is too early: it leads to the standby as soon as the primary is gone. */
+/** Imitates a router that switches too early: it forwards to the standby as soon as the primary is gone. */
 async function oneAddress(primary: Server, standby: Server): Promise<{port: number}> {
   const server = createServer(client => {
     const join = (socket: Socket) => pipeline(client, socket, client, () => undefined);
@@ -132,7 +132,7 @@ async function oneAddress(primary: Server, standby: Server): Promise<{port: numb
   return {port};
 }
 
-/** Starts an example with what a bootstrap writes for the application of a cluster of these servers. */
+/** Starts an example with the connection settings that a bootstrap would write for these servers. */
 function start({argv, stdin = ''}: {argv: readonly string[]; stdin?: string}, servers: readonly {port: number}[]) {
   const nodes = orders.nodes.slice(0, servers.length).map((node, index) => {
     return {...node, address: '127.0.0.1', port: servers[index]?.port ?? 0};
@@ -150,7 +150,7 @@ function start({argv, stdin = ''}: {argv: readonly string[]; stdin?: string}, se
   for (const stream of [child.stdout, child.stderr]) stream?.on('data', text => (output += String(text)));
   return {
     child,
-    /** Waits for something that the example leads to; fails when it gives up before. */
+    /** Waits for an effect of the example; fails if the example exits first. */
     until: (what: string, holds: () => boolean | Promise<boolean>) =>
       vi.waitUntil(
         async () => {
@@ -173,7 +173,7 @@ function succeeds(command: string, ...argv: readonly string[]): boolean {
   }
 }
 
-/** Of Debian, or the newest that Maven has fetched. */
+/** Returns Debian's JDBC driver, or the newest one that Maven has downloaded. */
 function jdbcDriver(): string | undefined {
   const debian = '/usr/share/java/postgresql.jar';
   if (existsSync(debian)) return debian;

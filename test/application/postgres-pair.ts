@@ -9,7 +9,7 @@ import {freePort} from '../ssh/sshd.ts';
 
 const run = promisify(execFile);
 
-/** Where this machine has the programs of a PostgreSQL server; undefined: nowhere. */
+/** Returns the folder of the PostgreSQL server programs; undefined if they are not installed. */
 export function serverPrograms(): string | undefined {
   const debian = '/usr/lib/postgresql';
   const versions = existsSync(debian) ? readdirSync(debian).toSorted((a, b) => Number(b) - Number(a)) : [];
@@ -19,12 +19,12 @@ export function serverPrograms(): string | undefined {
 
 export type Server = {
   port: number;
-  /** Everything that it has logged. */
+  /** Returns the server's whole log. */
   log(): string;
-  /** Without a word to its clients, as when its VM loses power. */
+  /** Kills the server without notice to its clients, as when its VM loses power. */
   kill(): Promise<void>;
   promote(): Promise<void>;
-  /** A new server that follows this one. */
+  /** Starts a standby of this server. */
   standby(): Promise<Server>;
   /** Runs a query as a superuser; `end` closes its session. */
   client(): Promise<pg.Client>;

@@ -175,7 +175,7 @@ test('an operator is told by the one who became root', () => {
 describe('the end of an audit log', () => {
   test('is read without what is before it, however long that is', async () => {
     const file = join(temporaryFolder(), 'audit.jsonl');
-    // A hole of 3 GB, which takes no room on the disk.
+    // A sparse file of 3 GB, which uses no disk space.
     writeFileSync(file, '');
     truncateSync(file, 3e9);
     const record = log(file);

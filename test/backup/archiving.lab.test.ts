@@ -14,7 +14,7 @@ const name = `archive-${process.pid}`;
 const minutes = 60_000;
 const page = readFileSync(fileURLToPath(new URL('../../docs/archiving.md', import.meta.url)), 'utf8');
 let lab: Lab;
-/** Where the person works: the configuration, and the commands `pgaf` and `ssh`. */
+/** The user's working folder, with the configuration and the commands `pgaf` and `ssh`. */
 let place = '';
 
 closeRobotsAfterEach();
@@ -43,7 +43,7 @@ beforeAll(async () => {
   );
   writeFileSync(join(place, 'ssh_config'), entries.join(''));
   command('ssh', `exec /usr/bin/ssh -F '${place}/ssh_config' "$@"`);
-  // Nobody is there to confirm anything.
+  // The test cannot answer confirmations.
   const confirmed = 'case $1 in bootstrap | switchover) set -- --yes "$@" ;; esac';
   command('pgaf', `${confirmed}\nexec '${consoleProgram.node}' '${consoleProgram.bundle}' "$@"`);
   // Instead of the NFS server of the page: a folder that all machines of the lab see. Nothing is written into /mnt of this machine.
@@ -73,7 +73,7 @@ function examples(section: string, language: string): readonly string[] {
   return found.map(([, example = '']) => example);
 }
 
-/** Types the commands in the folder of the person, and gives what they print. */
+/** Runs the commands in the user's folder, and returns their output. */
 async function type(commands: string): Promise<string> {
   const findPrimary = examples('Turn archiving on', 'sh').find(each => each.startsWith('primary()')) ?? '';
   const env = {...plainEnvironment, HOME: place, PATH: `${place}/bin:${searchPath}`};

@@ -9,7 +9,7 @@ import {removeLab} from '../lab/machines/remove.ts';
 import {waitUntil} from '../lab/wait.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
 
-// A lab of its own: its cluster is taken away and made again.
+// This file has its own lab, because it deletes and recreates the cluster.
 const name = `backup-${process.pid}`;
 const minutes = 60_000;
 let lab: Lab;
@@ -28,7 +28,7 @@ async function ask(host: string, container: string, query: string): Promise<stri
   return stdout.trim();
 }
 
-/** Runs pgaf, and notes meanwhile which rows the application got acknowledged by when. */
+/** Runs pgaf, and records which of the application's rows were acknowledged at which time. */
 async function whileWriting(
   run: () => Promise<Ended>,
 ): Promise<{result: Ended; rows: readonly [Date, LoadProgress][]}> {
@@ -46,7 +46,7 @@ async function whileWriting(
   return {result, rows};
 }
 
-/** What backups have left on the nodes: slots, and programs that still read. */
+/** Lists what backups have left on the nodes: slots, and programs that are still reading. */
 async function remains(): Promise<readonly string[]> {
   const slots = "select slot_name from pg_replication_slots where slot_name like 'pg_basebackup%'";
   const readers = "select application_name from pg_stat_activity where application_name like 'pgaf backup%'";

@@ -2,7 +2,7 @@ import {PassThrough, Readable} from 'node:stream';
 import {bad, good, type Outcome, type Problem} from '../../source/cluster/problem.ts';
 import type {CommandResult, HostConnection, ProcessEnd, Session} from '../../source/ssh/host-connection.ts';
 
-/** What a command prints, and how it ends. `after`: the connection is lost once this has been read. */
+/** The output and exit of a command. With `lost`, the connection is lost after the output has been read. */
 export type Answer = {stdout: Buffer | string; exitCode?: number; stderr?: string; lost?: Problem};
 
 /** A host whose commands are answered by a function; psql gets a line for each statement that it reads. */
@@ -10,9 +10,9 @@ type MockHost = {
   connection: HostConnection;
   /** The command lines of all commands, in their order. */
   commands: readonly string[];
-  /** Sessions that have not ended. */
+  /** The number of sessions that have not ended. */
   open(): number;
-  /** What the last command with input has read. */
+  /** The standard input of the last command that had any. */
   received(): Buffer;
 };
 

@@ -44,7 +44,7 @@ function configure(backup: object, webhook?: string): void {
 const start = (...argv: readonly string[]) => startPgafAt(temporaryFolder(), '--config', config, ...argv);
 const stored = async () => (await listBackups(folder)).backups;
 
-/** The newest backup. It takes one if no earlier test has left one. */
+/** Returns the newest backup. Takes one if no earlier test has left one. */
 async function newest(): Promise<StoredBackup> {
   configure({});
   if ((await stored()).length === 0) expect(await ended(start('backup'))).toMatchObject({exitCode: 0});

@@ -50,7 +50,7 @@ describe('a backup', () => {
   });
 
   test('that cannot be read is reported with the reason, and not as missing', async () => {
-    // As root every file can be read, so a folder stands in the file's place.
+    // root can read every file, so a folder takes the place of the unreadable file.
     mkdirSync(join(folder, 'closed/backup.json'), {recursive: true});
     expect(await listBackups(folder)).toMatchObject({backups: [], unread: [expect.stringMatching(/closed: EISDIR/)]});
     expect(await findBackup('closed', folder, 'orders')).toMatchObject({

@@ -49,7 +49,7 @@ These run only when --only names them:
 
 const linesPerSecond = 10_000;
 const idleSeconds = 10;
-/** Long enough for what the console does only twice a minute, or once. */
+/** Long enough to include work that the console does only once or twice a minute. */
 const idleCpuSeconds = 60;
 const stallSeconds = 10;
 const onCluster = {start, notification, idle, keys, logs, flow, backfill};
@@ -109,7 +109,7 @@ console.log(
     : `${markdown(judged)}\n\n${machine}`,
 );
 
-/** Both programs, and the cluster that they look at. */
+/** The console, `pg_autoctl watch`, and the cluster that both watch. */
 type Stage = {
   cluster: ClusterUnderTest;
   consoleProgram: ReturnType<typeof consoleSubject>;
@@ -147,7 +147,7 @@ async function measureOnCluster(): Promise<Measure[]> {
   }
 }
 
-/** A part that fails costs its rows, not the table. */
+/** A section that fails loses only its own rows of the table. */
 async function begin(name: string, section: () => Promise<Measure[]>): Promise<Measure[]> {
   process.stderr.write(`${name} ...\n`);
   try {
@@ -280,7 +280,7 @@ function keysOf(
 ): Promise<{median: number; worst: number}> {
   return whileOpen(subject, 120, 35, async robot => {
     await robot.waitFor(showsWholeTable(nodeNames), 20_000);
-    // Away from the first row, where going up is nothing, and from watch's start, where nothing is selected.
+    // Moves off the first row, where the up key does nothing. watch also starts without a selection.
     await measureKeys(robot, ['j'], selectionMark, 2);
     return measureKeys(robot, ['k', 'j'], selectionMark, presses);
   });
@@ -306,7 +306,7 @@ function logs({cluster, consoleProgram, nodeNames}: Stage): Promise<Measure[]> {
   });
 }
 
-/** Docker alone would use both cores here. The console of a person has a machine of its own, so it goes first. */
+/** Docker alone would use both cores here. A real console has its own machine, so the console gets priority. */
 async function flow({cluster, nodeNames}: Stage): Promise<Measure[]> {
   const before = getPriority();
   setPriority(constants.priority.PRIORITY_HIGHEST);
@@ -352,7 +352,7 @@ async function whileLogsFlow(consoleProgram: Subject, robot: Robot, after: numbe
   ];
 }
 
-/** A lab that goes with this process, however that ends. */
+/** Starts a lab that is removed when this process ends, however it ends. */
 function raiseOwnLab(): Promise<Lab> {
   const owner = values.keep === true ? {} : {owner: process.pid};
   return raiseLab({name: 'bench', say: line => process.stderr.write(`${line}\n`), ...owner});

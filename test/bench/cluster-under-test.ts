@@ -9,19 +9,19 @@ import {loadConfiguredCluster} from '../../source/config/load-cluster.ts';
 import {waitUntil} from '../lab/wait.ts';
 import {commandLine, openSshArguments, runOverSsh} from '../robot/driver/open-ssh.ts';
 
-/** The cluster that both programs look at, seen by the bench through OpenSSH and a connection of its own to the monitor. */
+/** The cluster that both programs watch. The benchmark reaches it through OpenSSH and its own connection to the monitor. */
 export type ClusterUnderTest = {
   configurationFile: string;
   monitorHost: HostConfiguration & {monitor: MonitorConfiguration};
   hosts: readonly HostConfiguration[];
-  /** Runs one statement on the monitor and gives its rows. */
+  /** Runs one statement on the monitor and returns its rows. */
   query(sql: string, parameters?: readonly unknown[]): Promise<Record<string, unknown>[]>;
-  /** Calls back at every notification on the monitor's `state` and `log` channels, at the time it arrives here. Gives the unsubscriber. */
+  /** Calls the listener when a notification arrives on the monitor's `state` or `log` channel. Returns a function that unsubscribes. */
   onNotification(listener: () => void): () => void;
   close(): Promise<void>;
 };
 
-/** Opens it. Rejects with a sentence when the configuration or the monitor cannot be used. */
+/** Connects to the cluster. Rejects with a message if the configuration or the monitor cannot be used. */
 export async function openClusterUnderTest(configurationFile: string): Promise<ClusterUnderTest> {
   const loaded = await loadConfiguredCluster({config: configurationFile});
   if (!loaded.ok) throw new Error(loaded.problem.message);
@@ -52,7 +52,7 @@ export async function openClusterUnderTest(configurationFile: string): Promise<C
   }
 }
 
-/** Resolves when every node is where the monitor wants it; rejects after half a minute. */
+/** Resolves when every node is in its assigned state; rejects after half a minute. */
 export async function atRest(cluster: ClusterUnderTest): Promise<void> {
   const moving = 'select 1 from pgautofailover.node where reportedstate <> goalstate';
   await waitUntil('the cluster comes to rest', 30_000, async () => (await cluster.query(moving)).length === 0, 100);
@@ -69,7 +69,7 @@ export function changedConfiguration(
   const hosts = document.getIn(['clusters', 0, 'hosts']);
   if (!(hosts instanceof YAMLSeq)) throw new Error(`${file} has no list of hosts`);
   for (const host of hosts.items) if (host instanceof YAMLMap && host.get('name') === hostName) change(host);
-  // Beside the original, because its paths are relative to where it stands.
+  // The copy is stored beside the original, because its paths are relative to its folder.
   const copy = `${file}.${purpose}.yaml`;
   writeFileSync(copy, document.toString());
   return copy;

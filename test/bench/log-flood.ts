@@ -1,11 +1,11 @@
 import type {HostConfiguration} from '../../source/config/configuration.ts';
 import {commandLine, runOverSsh} from '../robot/driver/open-ssh.ts';
 
-/** A writer of numbered log lines inside a container, on the standard output that docker keeps; it ends by itself. */
+/** A process in a container that writes numbered lines into Docker's log, and then exits. */
 type LogFlood = {
-  /** Its lines have higher numbers than this, and those of every flood before it lower ones. */
+  /** The lines of this flood have higher numbers than this; those of earlier floods have lower ones. */
   after: number;
-  /** What it has written when it ends. Rejects when it could not be started. */
+  /** Resolves with the totals when the flood ends. Rejects if it could not start. */
   written: Promise<{lines: number; seconds: number}>;
   stop(): Promise<void>;
 };
@@ -13,7 +13,7 @@ type LogFlood = {
 type FloodSize = {
   lines: number;
   perSecond: number;
-  /** Where Docker takes them more slowly, it gives up after this time. */
+  /** If Docker accepts the lines too slowly, the flood stops after this time. */
   longestSeconds: number;
 };
 

@@ -1,6 +1,6 @@
 import {cpus, loadavg} from 'node:os';
 
-/** One sentence about where and under which load the numbers were taken; a busy machine makes them void. */
+/** Describes the machine and its load in one sentence. Measurements on a busy machine are not valid. */
 export function describeMachine(loadBefore: number): string {
   const processors = cpus();
   const model = processors[0]?.model.trim() ?? 'processor unknown';
@@ -8,7 +8,7 @@ export function describeMachine(loadBefore: number): string {
   return `${processors.length} x ${model}, Node ${process.versions.node}, load average before ${load.join(', after ')}`;
 }
 
-/** Of the last minute. */
+/** The load average of the last minute. */
 export function loadAverage(): number {
   return loadavg()[0] ?? Number.NaN;
 }

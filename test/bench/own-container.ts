@@ -3,7 +3,7 @@ import type {HostConfiguration} from '../../source/config/configuration.ts';
 import {commandLine, runOverSsh} from '../robot/driver/open-ssh.ts';
 import {type ClusterUnderTest, changedConfiguration} from './cluster-under-test.ts';
 
-/** A container of the bench in the place of a data node's, in a configuration of its own. Its log keeps every line: those of a cluster rotate. */
+/** A benchmark container that replaces a data node's in a separate configuration. Its log keeps every line, while a cluster's logs rotate. */
 export type OwnContainer = {
   host: HostConfiguration;
   name: string;
@@ -35,14 +35,14 @@ export async function whileContainerRuns<T>(
   }
 }
 
-/** What Docker prints on that host. Rejects with its error. */
+/** Runs docker on a host and returns its output. Rejects with Docker's error. */
 export async function dockerOn(host: HostConfiguration, argv: readonly string[]): Promise<string> {
   const {code, stdout, stderr} = await runOverSsh(host.ssh, commandLine([...host.docker, ...argv]), 180_000);
   if (code !== 0) throw new Error(`docker ${argv[0]} on ${host.name}: ${stderr}`);
   return stdout;
 }
 
-/** Older versions of Docker call it an error when there is none. */
+/** Older versions of Docker report an error if the container does not exist. */
 async function remove(host: HostConfiguration, name: string): Promise<void> {
   await runOverSsh(host.ssh, commandLine([...host.docker, 'rm', '--force', name]), 60_000);
 }

@@ -1,6 +1,6 @@
 import {readProcessFile} from '../robot/driver/local-processes.ts';
 
-/** Clock ticks a second of /proc: 100 on every Linux that is met (USER_HZ). */
+/** Clock ticks per second in /proc (USER_HZ): 100 on every common Linux. */
 const ticksPerSecond = 100;
 
 /** Seconds of CPU that one process has used, from the text of /proc/PID/stat. */
@@ -20,12 +20,12 @@ export function localCpuSeconds(pids: readonly number[]): number {
   return sum(pids.map(pid => cpuSeconds(readProcessFile(`/proc/${pid}/stat`) ?? '() S 0 0 0 0 0 0 0 0 0 0 0 0')));
 }
 
-/** Seconds of CPU of the thread that a local process began with: what it draws and answers keys with. */
+/** CPU seconds of the main thread of a local process, which draws and handles keys. */
 export function mainThreadCpuSeconds(pid: number): number {
   return cpuSeconds(readProcessFile(`/proc/${pid}/task/${pid}/stat`) ?? '() S 0 0 0 0 0 0 0 0 0 0 0 0 0');
 }
 
-/** Bytes that a local process has read so far, from whatever: files, sockets, terminal. */
+/** Bytes that a local process has read so far from files, sockets and the terminal. */
 export function localBytesRead(pid: number): number {
   return Number(/^rchar: (\d+)$/m.exec(readProcessFile(`/proc/${pid}/io`) ?? '')?.[1] ?? Number.NaN);
 }

@@ -1,18 +1,18 @@
-/** One line of the table. Undefined: not measured, or there is no such thing. */
+/** One row of the table. An undefined value was not measured, or does not apply. */
 export type Measure = {
   what: string;
   unit: 'ms' | '%' | 'B/s' | 'MB' | '/s' | '';
-  /** The most that design allows, in the same unit. */
+  /** The upper limit that the design allows, in the unit of the value. */
   budget?: number;
-  /** The median time of a key. Its budget follows from the key of watch. */
+  /** Marks the median response time of a key. Its budget derives from the response time of `pg_autoctl watch`. */
   isKey?: true;
   console?: number | undefined;
   watch?: number | undefined;
-  /** Few words: what exactly, or why a value is missing. */
+  /** A short note on what exactly was measured, or why a value is missing. */
   note?: string;
 };
 
-/** Gives every key its budget: a part of the time that watch takes for a key at rest. Without that time, they have none. */
+/** Sets the budget of every key to a fraction of the idle response time of `pg_autoctl watch`. Without that time, keys have no budget. */
 export function withKeyBudgets(measures: readonly Measure[]): readonly Measure[] {
   const watch = measures.find(measure => measure.isKey && measure.watch !== undefined)?.watch;
   return measures.map(measure =>

@@ -34,7 +34,7 @@ export function logTitleWords(robot: Robot): string {
   return title.replaceAll(/[\d.,]+/g, '').replaceAll(/ +/g, ' ');
 }
 
-/** The highest number of the log flood's lines that shows; 0 without one. */
+/** The highest flood line number on the screen; 0 if there is none. */
 export function newestFloodLine(screen: string): number {
   return Math.max(0, ...[...screen.matchAll(/flood line (\d{9})/g)].map(([, number]) => Number(number)));
 }

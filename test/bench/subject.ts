@@ -14,7 +14,7 @@ import {cpuSeconds, localCpuSeconds, localMemory, memoryBytes} from './process-u
 export type Subject = {
   name: 'console' | 'watch';
   open(columns: number, rows: number): Robot;
-  /** What a person presses to leave it from anywhere. */
+  /** The keys that quit the program from any screen. */
   quitKeys: readonly string[];
   /** Seconds of CPU used so far by the program, not by the terminal or the connection it is shown through. */
   cpuSeconds(robot: Robot): Promise<number>;
@@ -22,8 +22,8 @@ export type Subject = {
 };
 
 /**
- * Opens a program, works with it, and leaves it the way a person does, also after a failure: watch goes on running in its container for
- * ever when only its connection is cut.
+ * Opens a program, works with it, and quits it by its keys, also after a failure. `pg_autoctl watch` keeps running in its container forever if only its
+ * connection is cut.
  */
 export async function whileOpen<T>(
   subject: Subject,

@@ -1,9 +1,9 @@
 import type {Lab} from '../lab/lab.ts';
 
-/** Every command line that was seen on a host's processes since it began. */
+/** Collects every command line that appears among the processes of the hosts. */
 type ArgvWatch = {seen(): Promise<string>};
 
-/** Keeps the command lines of all processes of all hosts, some times a second, until they are asked for. */
+/** Samples the command lines of all processes on all hosts several times a second, until `seen` is called. */
 export async function watchArgv(lab: Lab): Promise<ArgvWatch> {
   const hosts = lab.hosts().map(host => host.name);
   const loop = 'while :; do cat /proc/[0-9]*/cmdline; echo; sleep 0.3; done 2>/dev/null >> /run/argv';

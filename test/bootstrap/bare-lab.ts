@@ -10,14 +10,14 @@ import {type Lab, openLab, raiseLab} from '../lab/lab.ts';
 import {removeLab} from '../lab/machines/remove.ts';
 import {waitUntil} from '../lab/wait.ts';
 
-/** Three machines with Docker and the image, on which a cluster is made. */
+/** Three machines with Docker and the image, on which a test creates a cluster. */
 export type BareLab = {
   lab: Lab;
-  /** The configuration with that `bootstrap:` section. */
+  /** The configuration file, with the test's `bootstrap:` section. */
   configFile: string;
-  /** Starts `pgaf bootstrap`; who starts it waits for its end. */
+  /** Starts `pgaf bootstrap`. The caller has to wait for it to exit. */
   start(...more: readonly string[]): ChildProcess;
-  /** The same with other users on some hosts. */
+  /** Like `start`, with other SSH users on some hosts. */
   startAs(users: Readonly<Record<string, string>>, ...more: readonly string[]): ChildProcess;
   /** Runs another command of pgaf to its end. */
   run(...argv: readonly string[]): Promise<Ended>;
@@ -25,9 +25,9 @@ export type BareLab = {
   said(): string;
   /** The files that pgaf has written on this machine: its log and its audit log. */
   keptFiles(): readonly string[];
-  /** The monitor's states once every node has reported from now on what it should be. */
+  /** Waits until every node has reported its expected state after this call, and returns the monitor's states. */
   settled(): Promise<NodeState[]>;
-  /** Takes away what a bootstrap has made. */
+  /** Removes everything that a bootstrap has created. */
   strip(): Promise<void>;
   down(): Promise<void>;
 };
@@ -37,7 +37,7 @@ const configurationDocument = z.object({
   clusters: z.array(z.looseObject({hosts: z.array(z.looseObject({name: z.string()}))})),
 });
 
-/** A lab of its own, for a cluster with such a `bootstrap:` section; with PGAF_TEST_BARE_LAB=NAME one that stands already and is left standing, stripped first. */
+/** Starts a lab for a cluster with this `bootstrap:` section. With PGAF_TEST_BARE_LAB=NAME, it strips and reuses a running lab, and leaves it running. */
 export async function bareLab(bootstrap: object, otherKeys: object = {}): Promise<BareLab> {
   const standing = process.env.PGAF_TEST_BARE_LAB;
   const own = standing === undefined || standing === '';
@@ -105,20 +105,20 @@ export function says(program: ChildProcess, text: string): Promise<void> {
   });
 }
 
-/** Ends the program as no program can notice. */
+/** Kills the program with a signal that it cannot catch. */
 export async function killed(program: ChildProcess): Promise<void> {
   const closed = new Promise(resolve => program.once('exit', resolve));
   program.kill('SIGKILL');
   await closed;
 }
 
-/** The monitor's states once every node has reported from now on what it should be. */
+/** Waits until every node has reported its expected state after this call, and returns the monitor's states. */
 export async function settledStates(lab: Lab): Promise<NodeState[]> {
   // The machines of a lab have this machine's clock.
   const now = Date.now() / 1000;
   await waitUntil('the cluster is at rest', 3 * minutes, async () => {
     try {
-      // What the monitor remembers of the time before a power cut looks the same, and that may have been a moment ago.
+      // Only new reports count: the monitor's rows from just before a power cut look the same.
       const fresh = `reportedpgisrunning and reporttime > to_timestamp(${now})`;
       const [row] = await lab.monitorQuery(`select count(*) from pgautofailover.node where ${fresh}`);
       return row?.count === 3 && isSettled(await lab.showState());

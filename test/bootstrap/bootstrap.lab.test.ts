@@ -12,7 +12,7 @@ import {temporaryFolder} from '../robot/driver/console-program.ts';
 import {says, settledStates} from './bare-lab.ts';
 import {startRegistry} from './image-registry.ts';
 
-// Three bare machines of its own: a cluster is made on them here, changed, and taken away. What interrupts it is in interrupted.lab.test.ts.
+// Creates, changes and removes a cluster on three bare machines. Interruptions are tested in interrupted.lab.test.ts.
 const name = `boot-${process.pid}`;
 const minutes = 60_000;
 let lab: Lab;
@@ -25,7 +25,7 @@ beforeAll(async () => {
   const bootstrap = {
     database: {name: 'shop', user: 'shopper'},
     parameters: {work_mem: '8MB', max_connections: 120},
-    // The second one lets the lab's writer in.
+    // The second rule admits the lab's writer.
     hba: ['hostssl all all 192.168.0.0/16 scram-sha-256', 'hostssl all all 10.77.0.0/16 scram-sha-256'],
   };
   configFile = path.join(lab.directory, 'bootstrap.yaml');
@@ -69,7 +69,7 @@ describe('three bare machines', () => {
         ended(spawnPgaf(temporaryFolder(), '--config', file, 'bootstrap', '--yes', ...more));
       try {
         const {exitCode, stderr} = await run();
-        // There is no program in it.
+        // The image contains no program.
         expect([exitCode, stderr]).toEqual([1, expect.stringContaining(`sh cannot be started in the image ${image}`)]);
         const ids = lab.hosts().map(({name: host}) => lab.exec(host, ['docker', 'image', 'ls', '--quiet', image]));
         expect((await Promise.all(ids)).map(({stdout}) => stdout)).toEqual([expect.stringMatching(/^\w+\n$/), '', '']);
@@ -90,7 +90,7 @@ describe('three bare machines', () => {
       const first = spawnPgaf(home, '--config', configFile, 'bootstrap', '--yes');
       const making = ended(first);
       await says(first, ' s  vm2: start pg_node2');
-      // It holds its lock, and cannot be done before the other one asks for it.
+      // The first bootstrap holds its lock, and cannot finish before the second one asks for it.
       first.kill('SIGSTOP');
       const beside = await ended(start('--yes')).finally(() => first.kill('SIGCONT'));
       expect([beside.exitCode, beside.stderr]).toEqual([

@@ -75,21 +75,21 @@ export function bareHost(host: string, more: Partial<HostSurvey> = {}): HostSurv
   };
 }
 
-/** A volume with data of which it is not known whose it is. */
+/** A volume with data of an unknown cluster. */
 export const withData = {exists: true, hasData: true, systemIdentifier: undefined, isOwn: true, isEmpty: false};
 
-/** A server of which a bootstrap has to say nothing. */
+/** A server on which a bootstrap finds nothing to report. */
 export const bareServer: ServerSurvey = {
   ...{hba: '', parameters: new Map(), noted: new Map(), required: new Map(), waiting: []},
   ...{databases: new Map(), roles: [], bytes: 0},
 };
 
-/** The same after a bootstrap. */
+/** A host after a bootstrap of the `orders` cluster. */
 export function madeHost(host: string): HostSurvey {
   return madeHostOf(orders, host);
 }
 
-/** The same after a bootstrap of another cluster. */
+/** A host after a bootstrap of the given cluster. */
 export function madeHostOf(cluster: DesiredCluster, host: string): HostSurvey {
   const here = [cluster.monitor, ...cluster.nodes].filter(each => each.host === host);
   return bareHost(host, {
@@ -110,7 +110,7 @@ export function madeHostOf(cluster: DesiredCluster, host: string): HostSurvey {
   });
 }
 
-/** What a container says that encrypts in that way. */
+/** The encryption settings that a container reports for this `ssl` mode. */
 export function encrypting(ssl: BootstrapSettings['ssl'], more: Partial<Encryption> = {}): Encryption {
   const hasCertificates = ssl === 'verify-ca' || ssl === 'verify-full';
   return {
@@ -122,7 +122,7 @@ export function encrypting(ssl: BootstrapSettings['ssl'], more: Partial<Encrypti
   };
 }
 
-/** The hosts after a bootstrap, with what each container says of its encryption. */
+/** The hosts after a bootstrap, with the encryption settings that each container reports. */
 export function encryptingHosts(
   now: (container: string) => Encryption,
   settings: Partial<BootstrapSettings> = {},
@@ -155,7 +155,7 @@ export function withSettings(more: Partial<BootstrapSettings>): DesiredCluster {
   return whole.value;
 }
 
-/** The configuration that `orders` comes out of, with settings of its own; the third host may keep its data elsewhere. */
+/** The configuration behind `orders`, with changed settings. The third host may keep its data elsewhere. */
 export function clusterOf(
   settings: Partial<BootstrapSettings>,
   storage: {node?: Storage; monitor?: Storage} = {},

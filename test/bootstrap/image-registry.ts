@@ -10,8 +10,8 @@ const configuration = [
 ].join('\n');
 
 /**
- * A registry on a machine, which no other reaches, with an image that has nothing in it but a few megabytes: no program, so that nothing is
- * made of it. `stop` ends it and forgets what it keeps.
+ * Starts a registry that only its own machine can reach. Its image has a few megabytes of data and no program, so no container can run from it. `stop`
+ * ends the registry and deletes its data.
  */
 export async function startRegistry(lab: Lab, host: string): Promise<{image: string; stop(): Promise<void>}> {
   const image = '127.0.0.1:5000/nothing:1';

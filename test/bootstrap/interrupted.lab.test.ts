@@ -84,8 +84,8 @@ describe('three bare machines', () => {
 });
 
 /**
- * Three nodes, each made once: none was registered twice (numbers may be left out, as PostgreSQL loses some of a sequence with the power), nobody was
- * promoted, and a further run has nothing to do.
+ * Expects three nodes, each registered once, no promotion, and nothing to do for a further run. Node IDs may have gaps, because PostgreSQL skips
+ * sequence values after a power cut.
  */
 async function expectMadeOnce() {
   const nodes = await bare.settled();
@@ -132,7 +132,7 @@ describe('an interrupted bootstrap', () => {
           const [host = '', what = ''] = title.split(': ');
           if (before.includes(title) || !machines.some(name => name === host)) return undefined;
           if (!cutAtEvery && !what.startsWith('start ')) return undefined;
-          // A start takes long; of everything else the next step would begin before the power is cut.
+          // A start is slow. After any other step, the next one would begin before the power is cut, so the program is paused.
           if (!what.startsWith('start ')) program.kill('SIGSTOP');
           const written = writes(['vm1'], rows);
           if (what === 'start pg_node3') {
@@ -161,7 +161,7 @@ describe('an interrupted bootstrap', () => {
       );
       await expectMadeOnce();
       expect(rows).toBeGreaterThan(0);
-      // The last of them may be there although the power was cut before that was said.
+      // The last row may be committed although the power was cut before its acknowledgement.
       if (await writes(['vm1'], rows)) rows += 1;
       for (const host of machines) expect([host, await rowsOn(host)]).toEqual([host, rows]);
     },
@@ -204,7 +204,7 @@ describe('an interrupted bootstrap', () => {
           return title;
         },
       );
-      // A setting that is already as it should be when the nodes are there is no step any more.
+      // A setting that is already correct once the nodes exist needs no step.
       const certain = steps.filter(({kind}) => kind !== 'setting');
       expect(interrupted.length).toBeGreaterThanOrEqual(
         wholeLabs ? certain.length : new Set(certain.map(({kind}) => kind)).size,

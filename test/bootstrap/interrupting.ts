@@ -5,10 +5,10 @@ import type {BareLab} from './bare-lab.ts';
 
 type Program = ReturnType<BareLab['start']>;
 
-/** Interrupts a run at a step that has begun, unless that was done before; gives what to call it. */
+/** Interrupts a run at a step that has begun, unless it was interrupted there before. Returns a name for the interruption. */
 type Interrupt = (title: string, program: Program, before: readonly string[]) => Promise<string | undefined>;
 
-/** Starts a bootstrap again and again, until nothing interrupts it any more and it succeeds. Gives where it was interrupted. */
+/** Restarts a bootstrap until it succeeds without an interruption. Returns the steps at which it was interrupted. */
 export async function interruptEach(start: () => Program, interrupt: Interrupt): Promise<readonly string[]> {
   const interrupted: string[] = [];
   for (;;) {
@@ -21,20 +21,20 @@ export async function interruptEach(start: () => Program, interrupt: Interrupt):
       interrupted.push(name);
       break;
     }
-    // What reads line by line stops the stream when it is left.
+    // Leaving the readline loop pauses the stream.
     program.stderr?.resume();
     const {exitCode, stderr} = await end;
     if (name !== undefined) continue;
-    // Where only the end was cut off, the next run finds everything done.
+    // If only the end was cut off, the next run finds everything done.
     expect([exitCode, stderr]).toEqual([0, expect.stringMatching(/3 nodes and their monitor are up|Nothing to do/)]);
     return interrupted;
   }
 }
 
-/** What a run says of its steps, one after the other: `vm1: start pg_node1`. */
+/** Yields the titles of the steps as a run prints them: `vm1: start pg_node1`. */
 async function* titlesOf(program: Program): AsyncGenerator<string> {
   if (program.stderr === null) throw new Error('it says nothing');
-  // The plan comes first; what is done has a time before it.
+  // The plan is printed first. The lines of executed steps begin with a time.
   for await (const line of createInterface(program.stderr)) {
     const title = /^ *\d+\.\d s {2}(\S.*)$/.exec(line)?.[1];
     if (title !== undefined && !title.startsWith('done:')) yield title;

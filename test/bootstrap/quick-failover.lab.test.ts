@@ -235,7 +235,7 @@ function outlastsItsMonitor(lab: () => Lab): void {
   });
 }
 
-/** Loses the primary, and gives the seconds at which the nodes acknowledged commits. */
+/** Makes the primary fail, and returns the seconds at which the nodes acknowledged commits. */
 async function failover(lab: Lab, lose: (lab: Lab, primary: LabServer) => Promise<void>) {
   const old = await primaryOf(lab);
   const watch = watchAcknowledgements(lab);
@@ -313,7 +313,7 @@ async function expectTimeouts(lab: Lab, preset: 'quick' | 'standard'): Promise<v
   }
 }
 
-/** Runs the built pgaf on the lab, and gives what it says to a person. */
+/** Runs the built pgaf on the lab, and returns its messages. */
 async function pgaf(lab: Lab, ...words: readonly string[]): Promise<string> {
   const argv = [process.execPath, await builtProgram(() => undefined), ...words, '--config', lab.configFile];
   const {exitCode, stderr} = await run(argv, {env: {...plainEnvironment, HOME: lab.directory}, timeout: 5 * minutes});

@@ -41,21 +41,21 @@ function pgaf(configuration: string, ...words: readonly string[]) {
   return ended(spawnPgaf(temporaryFolder(), '--config', configuration, ...words));
 }
 
-/** One primary, and so many others its healthy secondaries. */
+/** Whether there is one primary, and the expected number of other nodes are healthy secondaries. */
 function isWhole(nodes: readonly NodeState[], count: number): boolean {
   const states = nodes.map(node => node.current_group_state);
   const atRest = nodes.every(node => node.health === 1 && node.current_group_state === node.assigned_group_state);
   return atRest && nodes.length === count && states.filter(state => state === 'secondary').length === count - 1;
 }
 
-/** Statements of the writer that failed, or waited so long that it gave them up. */
+/** The number of the writer's statements that failed or timed out. */
 function broken(): number {
   const progress = lab.loadProgress();
   if (progress === undefined) throw new Error('nobody writes');
   return progress.doubtful.length;
 }
 
-/** A bootstrap that ended well: four nodes are at rest, and no statement was broken since. */
+/** Expects a successful bootstrap: four nodes are settled, and no further statement of the writer has failed. */
 async function expectFour({exitCode, stderr}: Ended, before: number): Promise<void> {
   expect([exitCode, stderr]).toEqual([0, expect.stringContaining('4 nodes and their monitor are up')]);
   expect(isWhole(await lab.showState(), 4)).toBe(true);
@@ -63,7 +63,7 @@ async function expectFour({exitCode, stderr}: Ended, before: number): Promise<vo
   expect(broken()).toBe(before);
 }
 
-/** The containers of all machines, as Docker numbers them. */
+/** The IDs of the containers on all machines. */
 function containers(): Promise<readonly string[]> {
   const ids = ['docker', 'ps', '--no-trunc', '--quiet'];
   return Promise.all(lab.hosts().map(async host => (await lab.exec(host.name, ids)).stdout));
@@ -186,7 +186,7 @@ describe('a cluster that is written to all the time', () => {
       expect((await lab.showState()).find(isPrimary)).toMatchObject({nodename, nodehost: after, reported_tli});
       const psql = (sql: string) =>
         lab.dockerExec(host, nodename, ['psql', '-XAtqd', 'postgres', '-c', sql], {timeout: minutes});
-      // It waits for a standby.
+      // The commit waits for a standby.
       expect(await psql('create table moved (); insert into moved default values')).toMatchObject({exitCode: 0});
       expect((await psql('select count(*) from pg_stat_replication')).stdout.trim()).toBe('3');
       expect((await pgaf(moved, 'bootstrap', '--plan')).stdout).not.toContain('follows');

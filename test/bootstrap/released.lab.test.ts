@@ -62,7 +62,7 @@ const byLoopback = () =>
     'select 1',
   ]);
 
-/** What the application gets for a statement. It runs in a container of its own, which no bootstrap recreates. */
+/** Runs a statement as the application, in a separate container that no bootstrap recreates. */
 function query(sql: string) {
   const psql = ['psql', '-XqAt', '-c', sql];
   return bare.lab.exec('vm1', [

@@ -33,7 +33,7 @@ async function output(host: string, command: string): Promise<string> {
   return stdout.trim();
 }
 
-/** What an application on the laptop gets for a statement. */
+/** Runs a statement as an application on the laptop, and returns the output. */
 async function query(url: string, sql: string): Promise<string> {
   const psql = ['docker', 'run', '--rm', '--network', 'host', lab.image, 'psql', url, '-XqAt', '-c', sql];
   const {stdout, stderr} = await lab.exec('laptop', psql);

@@ -25,7 +25,7 @@ const patienceMs = 150_000;
 const lab = await sharedLab();
 const loaded = await loadConfiguredCluster({config: lab.configFile});
 if (!loaded.ok) throw new Error(loaded.problem.message);
-// The application of the lab is another one.
+// The lab's own application is not the one under test, so its database is left out.
 const {database: _other, ...bootstrap} = loaded.value.bootstrap;
 const cluster: ClusterConfiguration = {...loaded.value, bootstrap};
 const edges = {now: Date.now, random: Math.random, ask: askNobody, readOnly: true};
@@ -49,7 +49,7 @@ afterEach(async () => {
   await shop.remove();
 });
 
-/** Waits until the watching pgaf says it. `meanwhile` runs before each look. */
+/** Waits until the assessment of the running watchers meets the condition. The callback runs before each check. */
 async function said(what: string, holds: (now: Assessment) => boolean, meanwhile?: () => unknown): Promise<Assessment> {
   const now = () => assess(watching.snapshot(), Date.now());
   const look = async () => {
@@ -92,7 +92,7 @@ async function play(trouble: ClientTrouble): Promise<void> {
     if (trouble.needsWatching !== true) expect(await oneLook()).toSatisfy(isNamed);
 
     await trouble.byHand?.(shop);
-    // A command that fails can bring another remedy to light.
+    // A command that fails can reveal another remedy.
     const followed = new Set<string>();
     const follow = async (first = assess(watching.snapshot(), Date.now()).findings[0]) => {
       hurry();

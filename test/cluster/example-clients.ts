@@ -5,7 +5,7 @@ export function message(kind: LoggedMessage['kind'], text: string, more: Partial
   return {kind, text, agoSeconds: 2, lastMinute: 1, isOfSuperuser: false, isBeforeReload: false, ...more};
 }
 
-/** The pool of an application, which has been connected for long. */
+/** The connection pool of an application that has been connected for a long time. */
 export function sessions(more: Partial<Sessions> = {}): Sessions {
   return {role: 'shop', database: 'shop', address: '10.0.1.5', count: 10, newestSeconds: 900, ...more};
 }

@@ -3,15 +3,15 @@ import {failed, problemOf, type Sample} from '../../source/cluster/sample.ts';
 import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import type {Observer} from '../../source/simulator/model/observer.ts';
 
-/** psql has this long for an answer, and an SSH connection is given up after this long without a byte. Milliseconds. */
+/** The timeout of psql, and the silence after which an SSH connection is dropped, in milliseconds. */
 const psqlMs = 4000;
 const keepaliveMs = 15_000;
 
 const silentPsql: Problem = {kind: 'timeout', message: 'PostgreSQL does not answer'};
 
 /**
- * The same looks as a console has them over SSH: where the simulator's observer knows at once that a machine does not answer, a console still
- * holds the last answers, and each of its connections notices in its own time.
+ * Adds the delays of SSH to an observer. The simulator's observer knows at once that a machine does not answer. A console keeps the last answers until
+ * each of its connections times out.
  */
 export function overSsh(observer: Observer): Observer {
   const last = new Map<string, HostSnapshot>();

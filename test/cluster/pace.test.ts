@@ -25,11 +25,11 @@ test('every finding says what shows it, and what to do', () => {
   expect(all.filter(({evidence, remedy}) => evidence.length === 0 || remedy === '')).toEqual([]);
 });
 
-/** The quickest of several runs: what else this machine does is no part of it. Milliseconds. */
+/** The fastest of several runs in milliseconds, which excludes other load on this machine. */
 function quickest({snapshot, now}: Second): number {
   const times = Array.from({length: 5}, () => {
     const begin = performance.now();
-    // A copy, as no look may profit from the one before.
+    // The events are copied, so that no run profits from the cache of the previous one.
     assess({...snapshot, events: [...snapshot.events]}, now);
     return performance.now() - begin;
   });

@@ -2,7 +2,7 @@ import {readdirSync, readFileSync} from 'node:fs';
 import {expect, test} from 'vitest';
 import {parseAst} from 'vitest/node';
 
-/** The folders of the source: their messages keep to the list. */
+/** The source folders whose messages must follow the word list. */
 const folders = readdirSync(new URL('../../source', import.meta.url), {withFileTypes: true})
   .filter(entry => entry.isDirectory())
   .map(entry => `source/${entry.name}`);
@@ -26,7 +26,7 @@ const promised: readonly string[] = [
   'keeper dead N',
 ];
 
-/** Words that have to be read twice, with the plain ones. */
+/** Hard-to-read words, each with its plain replacement. */
 const replacements: ReadonlyArray<readonly [found: RegExp, plain: string]> = [
   [/\banew\b/i, 'again, recreate'],
   [/\bmend(s|ed|ing)?\b/i, 'fix, repair'],

@@ -5,10 +5,10 @@ import {runCommand} from '../../source/simulator/model/command.ts';
 import {createObserver, type Observer} from '../../source/simulator/model/observer.ts';
 import {settledWorld, truth} from '../simulator/settled-world.ts';
 
-/** What a console says in one second, and whether an application could write then. */
+/** The console's assessment in one second, and whether an application could write then. */
 export type Second = Assessment & {second: number; writesPossible: boolean; snapshot: Snapshot; now: number};
 
-/** Plays commands of the simulator, `5 poweroff vm1` in the fifth second, and looks once a second with the eyes of an observer. */
+/** Plays simulator commands (`5 poweroff vm1` runs in the fifth second), and assesses the cluster once a second through an observer. */
 export function play(
   steps: readonly string[],
   seconds: number,

@@ -26,7 +26,7 @@ const age = fc.oneof(fc.double({min: 0, max: 120, noNaN: true}), fc.constantFrom
 const lsn = fc.constantFrom(undefined, parseLsn('0/1'), parseLsn('0/5000060'), parseLsn('FFFFFFFF/FFFFFFFF'));
 const states = fc.constantFrom(...replicationStates);
 
-/** Sound, failed (with or without a last value), or not yet there; some of them old. */
+/** Generates samples that succeeded, failed (with or without a last value) or are still missing. Some of them are old. */
 function samples<T>(value: fc.Arbitrary<T>): fc.Arbitrary<Sample<T> | undefined> {
   const at = fc.integer({min: now - 30_000, max: now + 500});
   const error = fc
@@ -132,7 +132,7 @@ const clients: fc.Arbitrary<ClientsReading> = fc.record({
   ),
 });
 
-/** Chance alone hardly ever makes a cluster that works. Here, one row, one host and the clients of the primary are left to it. */
+/** Random values hardly ever form a working cluster. Here only one row, one host and the clients of the primary are random. */
 const nearlySound: fc.Arbitrary<Snapshot> = fc
   .record({row: fc.option(nodes), other: fc.option(hosts, {freq: 2}), isRowKept: fc.boolean(), clients})
   .map(({row, other, isRowKept, clients: ofPrimary}) =>
@@ -152,7 +152,7 @@ test('a verdict that is not healthy has a finding with a remedy', () => {
       const {verdict, findings} = assess(snapshot, now);
       for (const {title, remedy} of findings) expect(`${title} ${remedy}`).not.toMatch(/undefined|NaN|\s$/);
       if (verdict.level === 'healthy') return;
-      // What is only good to know explains nothing.
+      // A purely informational finding does not explain a verdict.
       const isPassing = ['changing', 'unknown'].includes(verdict.level) && findings[0]?.code === 'wait';
       expect(isPassing || (findings[0]?.severity ?? 'info') !== 'info').toBe(true);
     }),

@@ -19,8 +19,8 @@ export function readTrace(file: string, first = 0, last = Number.POSITIVE_INFINI
 }
 
 /**
- * What the console would have seen after the first `count` events, `later` milliseconds after the last of them: the monitor's rows made
- * of the events. No psql, as when only the monitor can be reached.
+ * The snapshot that the console would have after the first `count` events, `later` milliseconds after the last one. The monitor's rows are derived from
+ * the events. It has no psql readings, as when only the monitor can be reached.
  */
 export function snapshotAt(
   events: readonly ClusterEvent[],
@@ -42,7 +42,7 @@ export function snapshotAt(
     const silence = options.silences?.find(each => each.node === row.name && isWithin(time, each));
     if (silence !== undefined) rows.set(id, {...row, reportAgeSeconds: (time - onDay(time, silence.from)) / 1000});
   }
-  // A row's timeline goes on with every report; the events have it only when a state changes.
+  // A row's timeline is updated with every report, but events record it only when a state changes.
   const timeline = [...rows.values()].find(row => row.assignedState === 'primary')?.timeline;
   const nodes = [...rows.values()]
     .map(row => (isSettledStandby(row) ? {...row, timeline: timeline ?? row.timeline} : row))

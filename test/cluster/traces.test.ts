@@ -7,7 +7,7 @@ import {readTrace, type Silence, snapshotAt} from './trace.ts';
 
 const files = ['events_monitor1.csv', 'events_monitor2.csv', 'events_restarts.csv'];
 
-/** What the console says after each event between two ids. */
+/** The console's assessment after each event between two IDs. */
 function replay(file: string, first: number, last: number, silences: readonly Silence[] = []): readonly Step[] {
   const events = readTrace(file, 0, last);
   return events.flatMap((event, index) => {
@@ -22,7 +22,7 @@ const levels = (steps: readonly Step[]) =>
   steps.map(step => step.verdict.level).filter((level, index, all) => level !== all[index - 1]);
 const at = (steps: readonly Step[], id: number) => steps.find(step => step.id === id);
 
-/** A primary was dropped with --force there, which deletes its row and writes no event. */
+/** In this trace a primary was dropped with --force, which deletes its row and writes no event. */
 const unrecorded = (file: string, id: number) => file === 'events_monitor1.csv' && id >= 130 && id <= 141;
 
 test.each(files)('never are two nodes writable at once (%s)', file => {

@@ -8,10 +8,10 @@ import type {Setup} from '../../source/simulator/embedded/message.ts';
 import type {EmbeddedThread} from '../../source/simulator/simulator.ts';
 import {startEmbedded} from '../simulator/embedded/start-embedded.ts';
 
-/** An embedded cluster, a folder for the one who uses it, and in it a configuration file by which the built program finds it. */
+/** An embedded cluster, and a folder with a configuration file through which the built program finds the cluster. */
 export type ClusterWithFile = {thread: EmbeddedThread; config: string; folder: string};
 
-/** One that is gone after the test. */
+/** Starts a cluster that is removed after the test. */
 export async function clusterWithFile(
   more: Partial<Setup> = {},
   cluster: Readonly<Record<string, unknown>> = {},
@@ -21,7 +21,7 @@ export async function clusterWithFile(
   return opened;
 }
 
-/** One that is gone when it is closed. */
+/** Starts a cluster that the caller has to close. */
 export async function openClusterWithFile(
   more: Partial<Setup> = {},
   cluster: Readonly<Record<string, unknown>> = {},
@@ -39,7 +39,7 @@ export async function openClusterWithFile(
   };
 }
 
-/** As a person would write it down. */
+/** Returns the configuration as a user would write it. */
 function written({name, formation, image, bootstrap, hosts}: ClusterConfiguration) {
   return {
     name,

@@ -8,7 +8,7 @@ const host = z.looseObject({name: z.string(), node: z.looseObject({container: z.
 const file = z.object({clusters: z.tuple([z.looseObject({hosts: z.array(host)})])});
 type Host = z.infer<typeof host>;
 
-/** Writes the lab's configuration with something about its hosts changed into the folder; gives the new file's path. */
+/** Writes a copy of the lab's configuration with changed hosts into the folder, and returns its path. */
 export function changedConfiguration(
   lab: Lab,
   folder: string,

@@ -7,12 +7,12 @@ import {serveWorld} from '../simulator/embedded/serve-world.ts';
 import {settledWorld} from '../simulator/settled-world.ts';
 import {plantedSecrets} from '../triage/planted-secrets.ts';
 
-/** A simulated cluster whose logs, files and environments are full of secrets, each at every place a different one. */
+/** A simulated cluster whose logs, files and environments are full of secrets, with a different secret in each place. */
 export type PlantedCluster = {
   world: World;
   configuration: ClusterConfiguration;
   secrets: readonly string[];
-  /** Calls back when the log of a container on a host is read for the first time from now on. */
+  /** Calls back the next time that a container's log is read on this host. */
   onLogRead(host: string, then: () => void): void;
   close(): Promise<void>;
 };

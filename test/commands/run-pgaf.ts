@@ -4,17 +4,17 @@ import {consoleProgram, temporaryFolder} from '../robot/driver/console-program.t
 
 export type Ended = {exitCode: number | null; stdout: string; stderr: string};
 
-/** Runs the built program to its end, without a terminal, with a HOME of its own that is gone after the test. */
+/** Runs the built program until it exits, without a terminal, and with a temporary HOME that is deleted after the test. */
 export async function runPgaf(...argv: string[]): Promise<Ended> {
   return ended(startPgaf(...argv));
 }
 
-/** Starts the built program; the test's end kills it. */
+/** Starts the built program. It is killed when the test ends. */
 export function startPgaf(...argv: string[]): ChildProcess {
   return startPgafAt(temporaryFolder(), ...argv);
 }
 
-/** The same with a HOME that the test keeps. */
+/** Like `startPgaf`, with a HOME that the test provides. */
 export function startPgafAt(home: string, ...argv: string[]): ChildProcess {
   const child = spawnPgaf(home, ...argv);
   onTestFinished(() => {
@@ -23,13 +23,13 @@ export function startPgafAt(home: string, ...argv: string[]): ChildProcess {
   return child;
 }
 
-/** The same, for one who ends it himself. */
+/** Like `startPgafAt`, but the caller has to end the process. */
 export function spawnPgaf(home: string, ...argv: string[]): ChildProcess {
   const environment = {PATH: process.env.PATH ?? '', HOME: home, LANG: 'C.UTF-8'};
   return spawn(consoleProgram.node, [consoleProgram.bundle, ...argv], {
     env: environment,
     stdio: ['ignore', 'pipe', 'pipe'],
-    // A session of its own: whoever runs the tests in a terminal is not asked anything there.
+    // A separate session has no controlling terminal, so pgaf cannot prompt the person who runs the tests.
     detached: true,
     cwd: home,
   });

@@ -9,7 +9,7 @@ import {sshAliases, sshConfigFileReader} from '../../source/config/ssh-config/ss
 import type {SshOptionsReader} from '../../source/config/ssh-config/ssh-options.ts';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
 
-// OpenSSH takes the home of the password database, not HOME: what the two readers are compared on lies outside of it.
+// OpenSSH takes the home from the password database, not from HOME. So the files on which both readers are compared lie outside of it.
 const home = os.userInfo().homedir;
 const localUser = os.userInfo().username;
 let directory = '';
@@ -117,7 +117,7 @@ function resolve(
   });
 }
 
-/** The settings of a host, the same from both readers. */
+/** Returns the settings of a host, which must be the same from both readers. */
 async function settings(name: string, given: GivenHost = {}, givenOf?: GivenOf): Promise<HostSettings> {
   const outcomes = await Promise.all(Object.values(readers).map(reader => resolve(reader, name, given, givenOf)));
   const [first, ...others] = outcomes;

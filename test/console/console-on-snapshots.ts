@@ -13,7 +13,7 @@ import type {HostConnection, RemoteProcess} from '../../source/ssh/host-connecti
 import type {Collector} from '../../source/watch/collector.ts';
 import {at, snapshot} from '../snapshots/snapshot.ts';
 
-/** A console, closed after the test, on a cluster that the test moves by hand; `executed` has every command that would have run on a host. */
+/** A console on snapshots that the test supplies, closed after the test. `executed` lists every command that would have run on a host. */
 export function consoleOnSnapshots(
   options: {
     environment?: string;
@@ -95,7 +95,7 @@ export function consoleOnSnapshots(
     () => collector,
   );
   running.setVisibilityCheck(() => true);
-  // Not waited for: a bootstrap that a test leaves running does not end.
+  // The promise is not awaited, because a bootstrap that a test leaves running never ends.
   onTestFinished(() => void running.close());
   return {
     running,
@@ -104,9 +104,9 @@ export function consoleOnSnapshots(
     wanted,
     recorded,
     state: () => running.store.getState(),
-    /** Resolves when so many commands have run. */
+    /** Resolves when `count` commands have run. */
     executes: (count: number) => vi.waitFor(() => expect(executed).toHaveLength(count), {interval: 1}),
-    /** A line from the commands that run. */
+    /** Makes the running commands print a line. */
     async says(line: string) {
       for (const output of outputs) output.write(`${line}\n`);
       await new Promise(resolve => setImmediate(resolve));

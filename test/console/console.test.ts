@@ -278,7 +278,7 @@ describe('keys pressed at random', () => {
     {arbitrary: fc.constantFrom(...keys).map(key => [key]), weight: 8},
     {arbitrary: fc.constantFrom(...lines).map(line => [':', ...line, 'enter']), weight: 2},
     {arbitrary: fc.constantFrom(...words).map(word => [...word, 'enter']), weight: 1},
-    // Often enough for some to be confirmed.
+    // A command followed by a confirmation word, so that some actions get confirmed.
     {
       arbitrary: fc
         .tuple(fc.constantFrom(...lines), fc.constantFrom(...words))

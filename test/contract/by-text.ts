@@ -1,4 +1,4 @@
-/** The order of texts that knows no language. */
+/** Compares strings independently of the locale. */
 export function byText(a: string, b: string): number {
   return a < b ? -1 : Number(a > b);
 }

@@ -17,22 +17,22 @@ export type Row = Readonly<Record<string, unknown>>;
 /** Reads and changes a cluster through the console's own adapters. */
 export type ClusterAccess = {
   host(name: string): HostConnection;
-  /** Runs a command on a host, to its end. */
+  /** Runs a command on a host until it exits. */
   run(host: string, argv: readonly string[], stdin?: string): Promise<CommandResult>;
-  /** Runs a command in a container, to its end. */
+  /** Runs a command in a container until it exits. */
   inContainer(container: string, argv: readonly string[], stdin?: string): Promise<CommandResult>;
   connectMonitor(): Promise<MonitorConnection>;
   /** The JSON of the console's reading query; undefined while the monitor does not answer. */
   reading(afterEvent?: number): Promise<Row | undefined>;
   /** The monitor's rows of the nodes, by name; `reported_at` is when each has reported, in milliseconds of the monitor's clock. */
   nodes(): Promise<readonly Row[]>;
-  /** The monitor's clock. */
+  /** Returns the time by the monitor's clock. */
   time(): Promise<number>;
   events(afterEvent: number): Promise<readonly Row[]>;
   lastEvent(): Promise<number>;
-  /** Waits until the monitor has told of the pair of states of a node, since an event. */
+  /** Waits until the monitor records this pair of states for a node, in an event later than `after`. */
   waitForEvent(name: string, pair: string, after: number): Promise<void>;
-  /** Waits until it is so. */
+  /** Waits until the condition is true for the monitor's rows. */
   waitFor(what: string, isSo: (nodes: readonly Row[]) => boolean): Promise<void>;
   close(): Promise<void>;
 };
@@ -124,7 +124,7 @@ export function openAccess(cluster: Cluster): ClusterAccess {
   return access;
 }
 
-/** `pg_node1 primary/primary health 1` */
+/** Formats a row as `pg_node1 primary/primary health 1`. */
 function stateOf(row: Row): string {
   return `${nameOf(row)} ${pairOf(row)} health ${String(row.health)}`;
 }
@@ -138,7 +138,6 @@ export function pairOf(row: Row): string {
   return `${String(row.reportedstate)}/${String(row.goalstate)}`;
 }
 
-/** The host of a container. */
 export function hostOf(container: string): string {
   return container === 'pg_monitor' ? 'vm3' : container.replace('pg_node', 'vm');
 }

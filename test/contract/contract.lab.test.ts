@@ -7,7 +7,7 @@ import {openLabCluster} from './lab-cluster.ts';
 
 contract(openLab, shortLabs);
 
-/** The lab of all tests, unless one of them had to rebuild a node: what is recorded has the numbers of the nodes in it. */
+/** Uses the shared lab, unless a test had to rebuild one of its nodes, because the recordings contain the node IDs. */
 async function openLab(): Promise<Cluster> {
   const shared = await sharedLab();
   if (await hasFirstNumbers(shared)) return openLabCluster(shared);

@@ -23,9 +23,9 @@ import {
 } from './texts.ts';
 
 /**
- * What the console relies on in a cluster, written once for the real one and the embedded one, so that the latter cannot drift. Each
- * test begins and ends at rest, with pg_node1 as the primary. The short form leaves out the longest stories: what was
- * recorded of them changes only with the versions of the lab's programs.
+ * The behaviour that the console relies on, tested on both the real and the embedded cluster so that they cannot drift apart. Each test begins and ends
+ * with a settled cluster whose primary is pg_node1. The short form omits the longest tests, whose recordings change only with the versions of the lab's
+ * programs.
  */
 export function contract(open: () => Promise<Cluster>, isShort = false): void {
   let cluster: Cluster;
@@ -34,7 +34,7 @@ export function contract(open: () => Promise<Cluster>, isShort = false): void {
   beforeAll(async () => {
     cluster = await open();
     access = openAccess(cluster);
-    // Who is further ahead wins an election: without writes nobody is.
+    // The node that is furthest ahead wins an election. Without writes, no node is ahead.
     await cluster.fault('load 0');
     await comeToRest();
   });
@@ -46,7 +46,7 @@ export function contract(open: () => Promise<Cluster>, isShort = false): void {
     await cluster.close();
   });
 
-  /** Mends what is broken, and makes pg_node1 the primary again. What a test did last is told only by the next report of a node. */
+  /** Repairs all faults, and makes pg_node1 the primary again. A test's last change shows only in a node's next report. */
   async function comeToRest(): Promise<void> {
     if (!isAtRest(await access.nodes())) await cluster.mend();
     for (const node of await access.nodes())
@@ -61,7 +61,7 @@ export function contract(open: () => Promise<Cluster>, isShort = false): void {
 
   const argvOf = (command: string) => ['pg_autoctl', ...command.split(' ').filter(word => word !== '')];
 
-  /** Of a table of changes only the rows of `node`: when the others' come in between, and whether before the end, is chance. */
+  /** From a table of state changes, only the rows of `node` are kept, because the position and presence of the other rows is random. */
   async function autoctl(container: string, command: string, node?: string): Promise<string> {
     const {exitCode, stdout, stderr} = await access.inContainer(container, argvOf(command));
     const parts = [
@@ -73,7 +73,7 @@ export function contract(open: () => Promise<Cluster>, isShort = false): void {
     return `${parts.join('')}\n`;
   }
 
-  /** In the containers at the same time, in each of them one after the other. */
+  /** Runs the commands concurrently across containers, and in order within each container. */
   async function allOf(lines: readonly Line[]): Promise<string> {
     const texts = new Map<Line, string>();
     const lanes = Map.groupBy(lines, ([container]) => container);
@@ -85,7 +85,7 @@ export function contract(open: () => Promise<Cluster>, isShort = false): void {
     return lines.map(line => texts.get(line)).join('');
   }
 
-  /** What happens while `run` runs, which gets the last event before; how long it took by the monitor's clock is noted beside the test. */
+  /** Returns what happens during `run`, which receives the last earlier event. The duration by the monitor's clock is attached to the test. */
   async function story({annotate}: TestContext, run: (before: number) => Promise<void>): Promise<string> {
     const before = await access.lastEvent();
     await run(before);
@@ -129,7 +129,7 @@ export function contract(open: () => Promise<Cluster>, isShort = false): void {
     });
 
     test('of the monitor: the synchronous standbys that pgaf works out from them are those of its own function', async () => {
-      // Only at rest may anybody call it: in a group of two without a writable node it crashes the monitor.
+      // Call this only on a settled cluster: in a group of two without a writable node, it crashes the monitor.
       await rest();
       const read = parseReading(await access.reading(), 'default');
       if (!read.ok) throw new Error(read.problem.message);
@@ -279,13 +279,13 @@ export function contract(open: () => Promise<Cluster>, isShort = false): void {
         await rest();
       };
       text = await story(context, drop);
-      // The container may join again before the command looks, which then waits for a minute in vain: another story.
+      // The container may register again before the command checks. The command then waits a minute in vain, which is not the recorded case.
       if (said.includes('Failed to wait until the node has been dropped')) text = await story(context, drop);
-      // Of a node that was restarted just before, a last health check may still be on its way; that is another story.
+      // A last health check of a node that was just restarted may still be under way, which is not the recorded case.
       const late =
         /^.* to catchingup after it became unhealthy\.\n|^ *catchingup\/dropped New state is reported .*\n/gm;
       const dropped = text.replaceAll(late, '');
-      // Whether the command hears of that before it looks itself is a matter of the moment.
+      // Timing decides whether the command gets the notification before it checks for itself.
       const heard = said.replaceAll(/^.*New state for this node .*: \w+ ➜ dropped\n/gm, '');
       expectRecorded(cluster, 'dropped', `${heard}${dropped}`);
     });
@@ -305,7 +305,7 @@ export function contract(open: () => Promise<Cluster>, isShort = false): void {
 
     test.skipIf(isShort)('the container of a standby that is killed, and one that is stopped', async context => {
       const docker = await listenToDocker(access, 'vm2');
-      // That its PostgreSQL does not run yet is the first that a keeper says.
+      // A keeper's first report is that its PostgreSQL is not running yet.
       const told = await story(context, async before => {
         await cluster.fault('kill pg_node2');
         await docker.until(2);
@@ -340,7 +340,7 @@ export function contract(open: () => Promise<Cluster>, isShort = false): void {
       const text = await story(context, async before => {
         await cluster.fault('poweroff vm1');
         await access.waitForEvent('pg_node1', 'primary/demote_timeout', before);
-        // Of the others, who is further depends on the moment.
+        // Timing decides which of the other nodes is further ahead.
         said += (await autoctl('pg_monitor', 'show state')).replaceAll(/^pg_node[23] .*\n/gm, '');
         await access.waitForEvent('pg_node2', 'primary/primary', before);
         await cluster.fault('poweron vm1');
@@ -362,7 +362,7 @@ function parsePs(line: string): object {
   return row;
 }
 
-/** A primary and two secondaries, all healthy and where the monitor wants them. */
+/** Whether a primary and two secondaries are all healthy and in their assigned states. */
 function isAtRest(nodes: readonly Row[]): boolean {
   const states = nodes.map(node => String(node.reportedstate)).toSorted(byText);
   const settled = nodes.every(node => node.health === 1 && node.reportedstate === node.goalstate);
@@ -387,12 +387,12 @@ function messagesOf(node: string | undefined, text: string): string {
     .join('\n');
 }
 
-/** What psql says of a table, without its rows: the statement, its exit status, the names of the columns. */
+/** psql's output for a table without the rows: the statement, its exit status and the column names. */
 function heads(text: string): string {
   return `${text.split('\n').slice(0, 3).join('\n')}\n\n`;
 }
 
-/** How far it got before the time was over is chance. */
+/** Removes the table of state changes, because its length at the timeout is random. */
 function withoutTable(text: string): string {
   return text.replace(/--- standard output.*?(?=--- standard error)/s, '');
 }

@@ -11,7 +11,7 @@ export async function listenToMonitor(access: ClusterAccess) {
   await connection.client.query('listen state; listen log');
   return {
     close: () => connection.close(),
-    /** What was heard, each form once. */
+    /** The notifications received so far, each form once. */
     shapes(): string {
       const lines = heard.map(({channel, payload}) => `${channel} ${formOf(normalise(payload))}`);
       return `${[...new Set(lines)].toSorted(byText).join('\n')}\n`;
@@ -33,7 +33,7 @@ export async function listenToDocker(access: ClusterAccess, host: string) {
       .split('\n')
       .slice(0, -1)
       .map((line): Record<string, unknown> => JSON.parse(line))
-      // Health checks come when they come, where a container has one.
+      // Events of health checks are dropped, because their timing is random.
       .filter(event => !/^(exec_|health_status)/.test(String(event.status)));
   stdout.on('data', chunk => {
     text += String(chunk);
@@ -41,7 +41,7 @@ export async function listenToDocker(access: ClusterAccess, host: string) {
   });
   stderr.resume();
   return {
-    /** Waits for so many events; what they are, and the names in them. */
+    /** Waits for `count` events, and returns their kinds and the names in them. */
     async until(count: number): Promise<string> {
       while (events().length < count) await once(bell, 'more');
       const lines = events().map(event => `docker event ${String(event.status)}: ${Object.keys(event).join(' ')}\n`);

@@ -1,4 +1,4 @@
-/** What differs between two runs of the same cluster, or between two clusters of the same kind, and says nothing. */
+/** Meaningless differences between two runs of the same cluster, or between two clusters of the same kind. */
 const accidents: readonly (readonly [RegExp, string])[] = [
   [/^\d\d:\d\d:\d\d \d+ +(?=[A-Z]+ )/gm, 'HH:MM:SS PID '],
   [/^\d\d:\d\d:\d\d$/gm, 'HH:MM:SS'],
@@ -8,7 +8,7 @@ const accidents: readonly (readonly [RegExp, string])[] = [
   [/\b[0-9A-F]{1,8}\\?\/[0-9A-F]{5,8}\b/g, 'LSN'],
   [/\b\d+(?=: LSN)/g, 'TLI'],
   [/sslmode=\w+/g, 'sslmode=MODE'],
-  // How soon a dead monitor is given up is said by who makes the cluster.
+  // The timeouts for a dead monitor depend on who created the cluster.
   [/&?(keepalives_\w+|tcp_user_timeout)=\d+/g, ''],
   [/\?&/g, '?'],
   [/\bpid \d+/g, 'pid N'],
@@ -22,14 +22,14 @@ const accidents: readonly (readonly [RegExp, string])[] = [
   [/\b\d+(?= healthy)/g, 'N'],
   [/\d+ nodes?(?= reported their LSN)/g, 'N nodes'],
   [/\d+ attempts in \d+ ms/g, 'N attempts in N ms'],
-  // What it asks for by mistake is whatever stands in its memory.
+  // pg_autoctl sends uninitialized memory as the parameters of this query.
   [/(?<=get_nodes\(\$1, \$2\) ORDER BY node_id\n.*SQL params: 'default', )'[^'\n]*'/g, "''"],
-  // 0 as long as there was none.
+  // The time is 0 until the first contact.
   [/(?<=(?:Last Secondary Contact: +|"last_secondary_contact": "))(?:CTIME|0)/g, 'CTIME'],
   [/postgresql:(?=\/\/)/g, 'postgres:'],
   [/(?<=input syntax for type integer: )"[^"\n]*"/g, '""'],
   [/(?<=unnamed portal parameter \$2 = )'[^'\n]*'/g, "''"],
-  // Whether it has said so itself by then depends on which of them reports first; so does what the next one is about.
+  // Whether the node has reported this by then depends on which node reports first. So does the next pattern.
   [
     /(?<=to prepare_promotion)( after node \d "\w+" \([^)]*\) became unhealthy)?(?= and N nodes reported)/g,
     ' [after … became unhealthy]',
@@ -37,7 +37,7 @@ const accidents: readonly (readonly [RegExp, string])[] = [
   [/converged to (wait_)?primary\b/g, 'converged to [wait_]primary'],
 ];
 
-/** The text without them. Tables are made independent of how long an address is. */
+/** Removes the meaningless differences from a text. Tables become independent of the length of an address. */
 export function normalise(text: string): string {
   const sorted = text.replaceAll(/(?<=postgres:(?:\/\/|\\\/\\\/))[\d.:,]+(?=\\?\/)/g, hosts =>
     hosts.split(',').toSorted().join(','),
@@ -46,10 +46,7 @@ export function normalise(text: string): string {
   return withoutWidths(sorted, plain);
 }
 
-/**
- * Tables as pg_autoctl prints them, with the rule that each column's width follows in place of the blanks: `=` as wide as its longest
- * text, else a number.
- */
+/** Replaces the padding in pg_autoctl's tables with the rule for each column's width: `=` if it is as wide as its longest text, otherwise a number. */
 function withoutWidths(text: string, plain: (line: string) => string): string {
   const result: string[] = [];
   let other: string[] = [];

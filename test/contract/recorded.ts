@@ -3,8 +3,8 @@ import {expect} from 'vitest';
 import type {Cluster} from './cluster.ts';
 
 /**
- * What is said has to be what a real cluster said when it was recorded: recorded/NAME.txt. With PGAF_CONTRACT=record the lab's tests
- * write these files; then look at what changed.
+ * Expects the text to match recorded/NAME.txt, the output of a real cluster. With PGAF_CONTRACT=record, the lab tests rewrite these files; review the
+ * diff afterwards.
  */
 export function expectRecorded(cluster: Cluster, name: string, text: string): void {
   const file = new URL(`recorded/${name}.txt`, import.meta.url);

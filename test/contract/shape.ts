@@ -4,7 +4,7 @@ import {byText} from './by-text.ts';
 function shapeOf(value: unknown, key = ''): unknown {
   if (sometimes.test(key) && (value === null || value === undefined || typeof value === 'number'))
     return 'number or none';
-  // Of a container there is one where it was made with a check.
+  // A container has a health status only if it was created with a health check.
   if (key === 'health' && (value === undefined || typeof value === 'string')) return 'word or none';
   if (Array.isArray(value)) {
     const shapes = value.map(each => JSON.stringify(shapeOf(each)));
@@ -17,15 +17,15 @@ function shapeOf(value: unknown, key = ''): unknown {
         .map(([name, each]) => [name, shapeOf(each, name)]),
     );
   }
-  // A standby that once was the primary keeps them.
+  // A standby that once was the primary keeps its synchronous_standby_names.
   if (key === 'synchronous_standby_names') return 'text';
-  // Beside its volume a container has the files that it was made with.
+  // Besides its volume, a container mounts the files that it was created with.
   if (key === 'Mounts') return 'text';
   if (typeof value === 'string') return kindOf(value);
   return value === null ? null : typeof value;
 }
 
-/** What there is only after something was written, or stopped. */
+/** Fields that exist only after something was written or stopped. */
 const sometimes = /_(seconds|age|lag)$|^finishedAt$/;
 
 const kinds: readonly (readonly [RegExp, string])[] = [

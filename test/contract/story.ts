@@ -2,10 +2,7 @@ import {byText} from './by-text.ts';
 import {nameOf, pairOf, type Row} from './cluster-access.ts';
 import {normalise} from './normalise.ts';
 
-/**
- * What the monitor's events tell of each node, oldest first: the pair of its states and the words. Health checks come when they come, and
- * are left out.
- */
+/** The monitor's events for each node, oldest first: the pair of states and the description. Health checks are omitted, as their timing is random. */
 export function storyOf(events: readonly Row[]): string {
   const told = events.filter(event => !/ is marked as /.test(String(event.description)));
   const names = [...new Set(told.map(nameOf))].toSorted(byText);

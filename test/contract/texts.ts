@@ -4,7 +4,7 @@ export type Line = readonly [container: string, command: string];
 const monitor = (...commands: string[]): Line[] => commands.map(command => ['pg_monitor', command]);
 const node = (...commands: string[]): Line[] => commands.map(command => ['pg_node1', command]);
 
-/** What is asked of a cluster at rest. */
+/** Read-only commands for a settled cluster. */
 export const looks: readonly Line[] = [
   ...monitor(
     'version',
@@ -58,7 +58,7 @@ export const looks: readonly Line[] = [
   ['pg_node2', 'status'],
 ];
 
-/** What is refused, with a cluster at rest whose primary is pg_node1. */
+/** Commands that are refused in a settled cluster whose primary is pg_node1. */
 export const refusals: readonly Line[] = [
   ...monitor(
     'perform promotion --name pg_node1',
@@ -94,7 +94,7 @@ export const refusals: readonly Line[] = [
   ['pg_node2', 'disable maintenance'],
 ];
 
-/** What is not understood: only the first line of the answer, the usage after it is long. */
+/** Commands that pg_autoctl does not understand. Only the first line of the answer is compared, because the usage after it is long. */
 export const mistakes: readonly Line[] = [
   ...node(
     '',
@@ -109,7 +109,7 @@ export const mistakes: readonly Line[] = [
   ),
 ];
 
-/** Calls of the monitor's functions that change nothing in a cluster at rest whose primary is pg_node1: its own words. */
+/** Calls of the monitor's functions that change nothing in a settled cluster whose primary is pg_node1. They show the monitor's own messages. */
 export const calls: readonly string[] = [
   "set_formation_number_sync_standbys('default', 5)",
   "set_formation_number_sync_standbys('default', -1)",
@@ -128,7 +128,7 @@ export const calls: readonly string[] = [
   "synchronous_standby_names('default', 0)",
 ];
 
-/** Where the console's queries and people's find rows. */
+/** The tables that the console and its users query. */
 export const tables: readonly string[] = [
   'pgautofailover.node',
   'pgautofailover.event',
@@ -140,13 +140,13 @@ export const tables: readonly string[] = [
   "pgautofailover.get_primary('default', 0)",
 ];
 
-/** What is asked while pg_node1, once the primary, is in maintenance: its PostgreSQL is down. */
+/** Commands that run while pg_node1, the former primary, is in maintenance and its PostgreSQL is down. */
 export const duringMaintenance: readonly Line[] = [
   ...node('status', 'status --json', 'show state --local', 'show state --local --json', 'enable maintenance'),
   ...monitor('perform promotion --name pg_node1', 'show standby-names'),
 ];
 
-/** What is asked and refused while no node is the primary. */
+/** Commands that run, or are refused, while no node is the primary. */
 export const withoutPrimary: readonly Line[] = [
   ...monitor('show standby-names', 'perform failover', 'perform promotion --name pg_node2', 'show settings'),
   ...node(
@@ -156,7 +156,7 @@ export const withoutPrimary: readonly Line[] = [
   ),
 ];
 
-/** What is changed and changed back, on pg_node1. */
+/** Commands that change a setting on pg_node1 and change it back. */
 export const settings: readonly string[] = [
   'set formation number-sync-standbys 0',
   'set node replication-quorum false --name pg_node2',

@@ -3,7 +3,7 @@ import {isChanging, presentName} from '../../source/docker/changing-name.ts';
 import {type FakeDocker, fakeDocker} from './fake-docker.ts';
 import {type LocalHost, openLocalHost} from './local-host.ts';
 
-/** A service of Swarm after an update, the newest first, and one with a longer name. */
+/** The containers of a Swarm service after an update, newest first, and a container with a longer name. */
 const script = `
 if [ -e "$folder/others" ]; then cat "$folder/others"; exit; fi
 case "$*" in

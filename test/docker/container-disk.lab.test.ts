@@ -31,7 +31,7 @@ test.each(['pg_node3', 'pg_monitor'])('the disk of %s is that of its volume on t
   const {filesystems, walBytes = 0, leftovers} = reading.value;
   expect(filesystems).toHaveLength(1);
   expect(filesystems[0]).toMatchObject({holds: 'data', totalBytes: Number(total)});
-  // Others write to the same disk meanwhile.
+  // Other programs write to the same disk at the same time.
   expect(Math.abs((filesystems[0]?.usedBytes ?? 0) - Number(used))).toBeLessThan(2 * 1024 ** 3);
   expect(walBytes).toBeGreaterThan(16 * 1024 ** 2 - 1);
   expect(leftovers).toEqual([]);

@@ -5,7 +5,7 @@ import {type DiskWatch, parseDisk, watchDisk} from '../../source/docker/containe
 import {type FakeDocker, fakeDocker} from './fake-docker.ts';
 import {type LocalHost, openLocalHost} from './local-host.ts';
 
-/** As a container of the lab printed it. */
+/** Real output from a container of the lab. */
 const real = `Filesystem     1024-blocks     Used Available Capacity Mounted on
 /dev/vda         264212084 24930816  81460096      24% /var/lib/postgres
 /dev/vda         264212084 24930816  81460096      24% /var/lib/postgres

@@ -11,7 +11,7 @@ type Case = {
   remedy: RegExp;
 };
 
-/** As docker 20.10, a newer docker CLI, sudo and podman print it. */
+/** Error messages as docker 20.10, a newer docker CLI, sudo and podman print them. */
 const cases: Case[] = [
   {
     name: 'no permission on the socket',

@@ -97,7 +97,7 @@ describe('the watch', () => {
     const samples: Sample<readonly Container[]>[] = [];
     const watch = watchContainers(host, fake.docker, sample => samples.push(sample), clock);
     await vi.waitFor(() => expect(current(samples.at(-1))?.[0]?.state).toBe('running'), soon);
-    // The read at the start, and the one for what happened before the events were listened to. The next would come in 30 s.
+    // One read at the start, and one for changes before `docker events` was listening. The next read would come in 30 s.
     await vi.waitFor(() => expect(samples).toHaveLength(2), soon);
 
     fake.write('inspect', inspected('pg_node1', 'exited'));

@@ -19,7 +19,7 @@ test('the shell says how much room there is below PGDATA and below its WAL', () 
       .slice(1, 4)
       .map(kilobytes => Number(kilobytes) * 1024) ?? [];
   expect(data?.totalBytes).toBe(total);
-  // Other programs write meanwhile.
+  // Other programs write to the disk at the same time.
   expect((data?.usedBytes ?? 0) / used).toBeCloseTo(1, 1);
   expect((data?.freeBytes ?? 0) / free).toBeCloseTo(1, 1);
 });

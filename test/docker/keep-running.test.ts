@@ -35,7 +35,7 @@ beforeEach(() => {
   ends = [];
   starts = 0;
   lives = 0;
-  // Back-off never ends by itself here: what starts again was started by what the test did.
+  // With fake timers the back-off never expires, so every restart is caused by the test.
   vi.useFakeTimers({toFake: ['setTimeout', 'clearTimeout']});
 });
 
@@ -45,7 +45,7 @@ afterEach(async () => {
   await host.close();
 });
 
-/** vi.waitFor moves fake timers on; this does not. */
+/** vi.waitFor advances fake timers; this function does not. */
 async function until(condition: () => boolean): Promise<void> {
   const deadline = Date.now() + soon.timeout;
   while (!condition()) {

@@ -4,7 +4,7 @@ import type {HostConnection} from '../../source/ssh/host-connection.ts';
 import {openHost} from '../../source/ssh/keep-connected.ts';
 import type {Lab} from '../lab/lab.ts';
 
-/** Opens a host of the lab over SSH, as the person on call or as another of its users, without anybody to ask. */
+/** Opens a host of the lab over SSH without prompts, as `oncall` or as another user. */
 export function openLabHost(lab: Lab, name: string, user = 'oncall'): HostConnection {
   const machine = lab.hosts().find(host => host.name === name);
   if (machine === undefined) throw new Error(`the lab has no host ${name}`);

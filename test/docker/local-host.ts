@@ -7,15 +7,15 @@ import type {HostLink} from '../../source/cluster/snapshot.ts';
 import type {HostConnection, RemoteProcess} from '../../source/ssh/host-connection.ts';
 
 /**
- * A HostConnection to this machine: runs argv here, has sessions without a terminal, forwards to loopback, and can be cut and mended. Ends what
- * it started.
+ * A HostConnection to this machine. It runs argv locally, has sessions without a terminal, forwards to loopback, and can be cut and restored. It ends
+ * the processes that it started.
  */
 export type LocalHost = HostConnection & {
   /** Every argv that was run or streamed. */
   ran: (readonly string[])[];
   /** Processes that still run. */
   alive(): number;
-  /** Breaks the connection: what runs ends as the loss of SSH would end it, and nothing starts until mend(). */
+  /** Breaks the connection: running commands end as they would when SSH is lost, and nothing starts until mend(). */
   cut(problem: Problem): void;
   mend(): void;
 };
@@ -47,7 +47,7 @@ export function openLocalHost(name = 'vm1', environment: NodeJS.ProcessEnv = pro
       try {
         if (child.pid !== undefined && child.exitCode === null) process.kill(-child.pid, 'SIGKILL');
       } catch {
-        // It ended by itself in this moment.
+        // The process has just exited.
       }
       if (problem !== undefined) ended.resolve({exitCode: null, signal: null, problem});
     };

@@ -5,7 +5,7 @@ import {expect, test} from 'vitest';
 import {canCopyScript, deleteDataScript, moveAsideScript} from '../../source/docker/move-aside.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
 
-/** Runs the script on folders with these files; tells what they hold after it. */
+/** Runs the script on folders with these files, and returns their contents afterwards. */
 function moveAside(files: {data: object; aside?: object}) {
   const folder = temporaryFolder();
   for (const [name, content] of Object.entries(files)) {

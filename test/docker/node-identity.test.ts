@@ -44,7 +44,7 @@ function postgresProcess(): number | undefined {
   return child.pid;
 }
 
-/** `does`: DBState of pg_control.h. `pid`: of the postmaster, when there is one. */
+/** `does` is the DBState of pg_control.h. `pid` is the postmaster's, if one runs. */
 function postgresFiles(does: number, pid?: number) {
   const control = Buffer.alloc(8192);
   control.writeBigUInt64LE(system, 0);

@@ -15,7 +15,7 @@ function machineWith(script: string): {docker: FakeDocker; own: OwnDocker} {
   return {docker, own: ownDocker({PATH: `${docker.path('')}:/usr/bin:/bin`})};
 }
 
-/** What comes of handing its image on to a host, and what that has then. */
+/** Copies this machine's image to a host. Returns the outcome and what the host received. */
 async function handedOn(own: OwnDocker, signal: AbortSignal) {
   const target = fakeDocker('cat > "$folder/got"');
   const host = openLocalHost('vm1');

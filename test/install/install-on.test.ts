@@ -54,7 +54,7 @@ describe.skipIf(!ready)('install-on, for a user without root', () => {
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'pgaf-install-'));
-    // The tests may run as root, who would install for everybody.
+    // The tests may run as root, and root would install for all users.
     writeFileSync(join(folder, 'id'), '#!/bin/sh\necho 1000\n');
     chmodSync(join(folder, 'id'), 0o755);
     sshd = await startSshd([`ForceCommand PATH=${folder}:/usr/bin:/bin exec sh -c "$SSH_ORIGINAL_COMMAND"`]);

@@ -22,7 +22,7 @@ async function demoRuns(command: string, searchPath: string): Promise<void> {
 /** An unpacked pgaf has the notices of its libraries, and every file that its README links to. */
 function expectComplete(folder: string): void {
   const notices = readFileSync(join(folder, 'dist/THIRD-PARTY-NOTICES.txt'), 'utf8');
-  // The bundle has fast-string-width in its place.
+  // The bundle has fast-string-width instead of string-width.
   const bundled = Object.entries(dependencies).filter(([name]) => name !== 'string-width');
   expect(bundled.filter(([name, wanted]) => !notices.includes(`\n== ${name} ${wanted} (`))).toEqual([]);
   expect(
@@ -71,7 +71,7 @@ describe('the built program', () => {
     const archive = await programArchive({packageFolder: root, node, name: 'pgaf'});
     execFileSync('tar', ['-xzf', '-', '-C', folder], {input: archive});
     expectComplete(join(folder, 'pgaf'));
-    // Through a link in the PATH, whose other commands are those of any machine.
+    // pgaf starts through a symlink in a PATH that otherwise has only standard commands.
     const searchPath = join(folder, 'bin');
     mkdirSync(searchPath);
     symlinkSync('../pgaf/pgaf', join(searchPath, 'pgaf'));
@@ -98,7 +98,7 @@ describe('the built program', () => {
       cpSync(join(root, name), join(clone, name), {recursive: true});
     git('add', '.');
     git('-c', 'user.name=test', '-c', 'user.email=test@localhost', 'commit', '--quiet', '-m', 'a state');
-    // In the place of what npm installs there first.
+    // The symlink replaces the dependencies that npm would install first.
     symlinkSync(join(root, 'node_modules'), join(clone, 'node_modules'));
     const packed = spawnSync('npm', ['pack', '--offline', '--json'], {cwd: clone, encoding: 'utf8'});
     expect(packed.stdout).toContain('dist/program.js');

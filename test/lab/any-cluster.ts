@@ -11,10 +11,10 @@ import type {Lab, LabServer} from './lab.ts';
 import {shortLabs, wholeLabs} from './whole-labs.ts';
 
 const minutes = 60_000;
-/** A restore may have to make a node again. */
+/** A restore may have to recreate a node. */
 const patience = 15 * minutes;
 
-/** What holds on a lab of any shape without pgaf. */
+/** The tests that a lab of any shape must pass without pgaf. */
 export function behavesAsLab(lab: () => Lab): void {
   it.skipIf(shortLabs)(
     'loses no row in a switchover, for which docker touches no container',
@@ -37,7 +37,7 @@ export function behavesAsLab(lab: () => Lab): void {
     async () => {
       const {host: dark} = await primaryOf(lab());
       await lab().fault('poweroff', dark);
-      // Where the monitor has lost its power too, nobody notices.
+      // If the monitor has lost power too, nothing notices the failure.
       if (lab().monitor.host !== dark)
         await lab().waitFor(
           rows => rows.some(row => lab().nodeOf(row)?.host === dark && row.health === 0),
@@ -67,8 +67,8 @@ export function isKnownToPgaf(lab: () => Lab): void {
 }
 
 /**
- * Every action and the advice of every common fault, while an application writes: no acknowledged row is lost, and docker's own events tell that
- * no container was touched but that of the node that was named.
+ * Runs every action, and follows the advice for every common fault, while an application writes. No acknowledged row may be lost, and Docker's events
+ * must show that only the named node's container was touched.
  */
 export function isSafeWithPgaf(lab: () => Lab): void {
   const home = mkdtempSync(join(tmpdir(), 'pgaf-any-cluster-'));
@@ -113,7 +113,7 @@ export function isSafeWithPgaf(lab: () => Lab): void {
         await done('container', 'stop', at(standby));
         await done('container', 'start', at(standby));
         if (isOnly) await done('maintenance', 'off', at(standby));
-        // Without the only standby nothing can take over: pgaf takes it away only when that is forced.
+        // Without the only standby nothing can take over, so pgaf stops it only with --force.
         const force = isOnly ? ['--force'] : [];
         await done('drop', at(standby), ...force);
         await done('rejoin', at(standby));
@@ -162,7 +162,7 @@ export function isSafeWithPgaf(lab: () => Lab): void {
     patience,
   );
 
-  /** The first one is the one that no other test has: a node that comes back, and is not the primary any more. */
+  /** The first fault is one that no other test covers: a node that comes back and is no longer the primary. */
   const faults: readonly [string, () => Promise<unknown>][] = [
     ['a killed primary', () => lab().fault('kill', primary.name)],
     ['a killed standby', () => lab().fault('kill', standby.name)],
@@ -188,7 +188,7 @@ export function isSafeWithPgaf(lab: () => Lab): void {
     return `${host}/${container}`;
   }
 
-  /** A node as it can be typed whatever the monitor calls it, also while it is dropped. */
+  /** A name for a node that works whatever the monitor calls it, also while the node is dropped. */
   function at({host, container}: LabServer): string {
     return `${container}@${host}`;
   }
@@ -214,7 +214,7 @@ export function isSafeWithPgaf(lab: () => Lab): void {
     return node;
   }
 
-  /** Started again while a busy machine makes a keeper report late: a refusal has changed nothing. */
+  /** Retries while a keeper reports late on a busy machine. A refused action has changed nothing. */
   async function done(...words: readonly string[]): Promise<void> {
     const giveUpAt = performance.now() + 90_000;
     let run = await pgaf([...words, '--yes', '--json']);

@@ -9,8 +9,8 @@ import {isSettled} from './cluster.ts';
 import {initConfiguration} from './program/config-init.ts';
 import {labOfShape} from './shared-lab.ts';
 
-// One machine with two clusters, each in a network of Docker's: nodes of the same names, published ports that differ from those inside, and the port
-// at which one monitor would be expected leads to the other one.
+// One machine with two clusters, each in a Docker network. The nodes have the same names, the published ports differ from the internal ones, and the
+// expected port of one monitor leads to the other monitor.
 const lab = labOfShape('bridge');
 
 closeRobotsAfterEach();

@@ -80,7 +80,7 @@ try {
 }
 
 async function up(): Promise<void> {
-  // Interrupted half way, nothing is left. A lab that stood before is left standing.
+  // If the start of a new lab is interrupted, the lab is removed. A lab that existed before stays.
   if (readPlan(name) === undefined)
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, abandon);
   const {fast, bare, machines} = values;
@@ -105,7 +105,7 @@ function say(line: string): void {
 function abandon(): void {
   console.error('interrupted: removing what was begun');
   releaseLocks();
-  // Another process does it while this one stands still, so that nothing more is made meanwhile.
+  // Another process removes the lab while this one is blocked, so nothing more is created during the removal.
   spawnSync(process.execPath, [fileURLToPath(import.meta.url), 'down', '--name', name], {stdio: 'inherit'});
   process.exit(130);
 }

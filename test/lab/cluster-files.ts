@@ -8,7 +8,7 @@ import {machinesOf, type Plan} from './plan.ts';
 import {accessTo, foreignPasswords, hostName, type Server, shapeOf} from './shape.ts';
 import {imageOf} from './suite.ts';
 
-/** Writes the configuration, by which the cluster is made and the console finds it, and that of ssh. */
+/** Writes the ssh configuration, and the pgaf configuration with which the cluster is created and found. */
 export function writeClusterFiles(plan: Plan): void {
   const directory = labDirectory(plan.name);
   const texts = {
@@ -44,13 +44,13 @@ function configuration(plan: Plan): string {
     ...Object.fromEntries(nodes.filter(({machine}) => machine === index).map(node => ['node', place(node)])),
     ...(index === monitor.machine ? {monitor: place(monitor)} : {}),
   }));
-  // Somebody who bootstraps a bare lab says how.
+  // For a bare lab, the test that bootstraps it supplies its own settings.
   const bootstrap = {numberSyncStandbys: Math.min(1, nodes.length - 2)};
   const cluster = {name: plan.name, environment: 'lab', formation: 'default', image: imageOf(plan.suite), hosts};
   return stringify({clusters: [plan.bare ? cluster : {...cluster, bootstrap}]});
 }
 
-/** Written by hand, as the person who is on call for that cluster would do it: by the names that ssh knows, without a bootstrap. */
+/** A configuration as the person on call would write it by hand: with the host names of ssh_config, and without a bootstrap section. */
 function foreignConfiguration(plan: Plan): string {
   const directory = labDirectory(plan.name);
   const host = ({machine}: Server) => hostLines(plan, machine).join('\n');
@@ -71,7 +71,7 @@ function foreignConfiguration(plan: Plan): string {
   ].join('\n');
 }
 
-/** As `pgaf config init` writes it. */
+/** A configuration as `pgaf config init` writes it. */
 function bridgeConfiguration(plan: Plan): string {
   const {nodes, monitor} = shapeOf(plan);
   return [
@@ -87,7 +87,7 @@ function bridgeConfiguration(plan: Plan): string {
   ].join('\n');
 }
 
-/** A host, and how ssh gets there. */
+/** The configuration lines for a host and its SSH access. */
 function hostLines(plan: Plan, machine: number): readonly string[] {
   const directory = labDirectory(plan.name);
   const {user, port, jump, docker} = accessTo(plan, machine);

@@ -22,7 +22,7 @@ const nodeState = z.object({
 /** A row of `pg_autoctl show state --json`. `health` is 1 good, 0 bad, -1 unknown. */
 export type NodeState = z.infer<typeof nodeState>;
 
-/** What the monitor says of a node; undefined where it knows none there. */
+/** The monitor's row for a node; undefined if the monitor knows no node at that place. */
 export function rowOf(plan: Plan, server: Server, rows: readonly NodeState[]): NodeState | undefined {
   const {domain} = shapeOf(plan);
   const {machine, container, address} = server;
@@ -30,7 +30,7 @@ export function rowOf(plan: Plan, server: Server, rows: readonly NodeState[]): N
   return rows.find(({nodename, nodehost}) => (known === undefined ? nodename === container : nodehost === known));
 }
 
-/** Takes a node away, with its data, so that it can be made again with an empty disk. Not for the primary. */
+/** Removes a node and its data, so that it can be recreated on an empty disk. Do not use it on the primary. */
 export async function forgetNode(plan: Plan, node: Server): Promise<void> {
   const {monitor} = shapeOf(plan);
   const name = rowOf(plan, node, (await showState(plan)) ?? [])?.nodename;
@@ -41,7 +41,7 @@ export async function forgetNode(plan: Plan, node: Server): Promise<void> {
   await runInside(plan.name, monitor.machine, drop, {timeout: 90_000});
 }
 
-/** Whether a cluster of that many nodes is at rest: a primary and its secondaries, all healthy and where the monitor wants them. */
+/** Whether a cluster of `size` nodes has a primary and its secondaries, all healthy and in their assigned states. */
 export function isSettled(nodes: readonly NodeState[], size = 3): boolean {
   const states = nodes.map(node => node.current_group_state).sort();
   const atRest = nodes.every(node => node.health === 1 && node.current_group_state === node.assigned_group_state);
@@ -49,7 +49,7 @@ export function isSettled(nodes: readonly NodeState[], size = 3): boolean {
   return atRest && states.join(' ') === wanted.join(' ');
 }
 
-/** Whether a node takes writes, as the monitor knows. An old primary that went silent is one still by what it said last. */
+/** Whether a node accepts writes, according to the monitor. The assigned state counts too: a silent old primary is still reported as `primary`. */
 export function isWritable({current_group_state: state, assigned_group_state: assigned}: NodeState): boolean {
   return /^(single|primary|wait_primary)$/.test(state) && !/^(draining|demote_timeout|demoted)$/.test(assigned);
 }
@@ -96,7 +96,7 @@ export async function lowerTimeouts(plan: Plan): Promise<void> {
   await monitorPsql(plan, 'select pg_reload_conf()');
 }
 
-/** Lets no base backup wait for its checkpoint: Postgres spreads one over minutes, to spare a disk that applications use. */
+/** Keeps base backups from waiting for their checkpoint, which PostgreSQL otherwise spreads over minutes. */
 export async function hastenCheckpoints(plan: Plan): Promise<void> {
   await Promise.all(
     shapeOf(plan).nodes.map(async node => {

@@ -6,8 +6,8 @@ import {signalProcess} from './machines/processes.ts';
 export type CommandResult = {exitCode: number | null; stdout: string; stderr: string};
 
 /**
- * `timeout` in ms (a minute unless told); `input` is written to standard input; `env` replaces the whole environment; `hear` gets each line of
- * standard error as it comes.
+ * `timeout` is in ms (default: a minute). `input` goes to standard input. `env` replaces the whole environment. `hear` receives each line of standard
+ * error as it arrives.
  */
 export type CommandOptions = {
   timeout?: number;
@@ -26,12 +26,12 @@ export const plainEnvironment: Readonly<Record<string, string>> = {
   LANG: 'C.UTF-8',
 };
 
-/** Runs argv to its end. Rejects only when it cannot be started; an exit status is the caller's to judge. */
+/** Runs argv until it exits. Rejects only if it cannot be started; the caller checks the exit status. */
 export function run(argv: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
   const [command, ...args] = argv;
   if (command === undefined) return Promise.reject(new Error('an empty command'));
   return new Promise((resolve, reject) => {
-    // A group of its own: at the deadline the command's children die with it, also the one that nsenter puts into a machine.
+    // With its own process group, the command's children die with it at the deadline, including the one that nsenter starts in a machine.
     const child = spawn(command, args, {
       env: {...(options.env ?? plainEnvironment)},
       cwd: '/',
@@ -48,7 +48,7 @@ export function run(argv: readonly string[], options: CommandOptions = {}): Prom
       stderr += text;
     });
     if (options.hear !== undefined) createInterface(child.stderr).on('line', options.hear);
-    // A command that ends without reading its input is no failure of ours.
+    // A command may exit without reading its input. That is not an error.
     child.stdin.on('error', () => undefined);
     child.on('error', error => {
       clearTimeout(deadline);
@@ -62,7 +62,7 @@ export function run(argv: readonly string[], options: CommandOptions = {}): Prom
   });
 }
 
-/** Runs argv and gives its standard output; an exit status other than 0 becomes an error that carries what it printed. */
+/** Runs argv and returns its standard output. An exit status other than 0 throws an error with the command's output. */
 export async function must(argv: readonly string[], options: CommandOptions = {}): Promise<string> {
   const {exitCode, stdout, stderr} = await run(argv, options);
   if (exitCode === 0) return stdout;

@@ -6,10 +6,7 @@ import {imageOf} from './suite.ts';
 
 const minutes = 60_000;
 
-/**
- * Writes a Compose file of this folder to /opt/PROJECT on a machine, with the image that the lab has, and starts what it says. `more` are further
- * options of `up`.
- */
+/** Copies a Compose file of this folder to /opt/PROJECT on a machine, with the lab's image, and starts its services. `more` are further options of `up`. */
 export async function composeUp(
   plan: Plan,
   machine: number,
@@ -18,7 +15,7 @@ export async function composeUp(
   ...more: readonly string[]
 ): Promise<void> {
   const text = readFileSync(new URL(file, import.meta.url), 'utf8').replaceAll(/(?<=image: ).*/g, imageOf(plan.suite));
-  // Version 2 names containers orders_pg_1, as version 1 does, only when it is told to.
+  // Compose 2 needs an option to name containers orders_pg_1, as Compose 1 does.
   const script = [
     `mkdir -p /opt/${project} && cd /opt/${project} && cat > docker-compose.yml`,
     'if docker compose version > /dev/null 2>&1; then docker compose --compatibility up -d "$@"; else docker-compose up -d "$@"; fi',

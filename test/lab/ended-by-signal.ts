@@ -1,7 +1,7 @@
 import {expect} from 'vitest';
 import type {Lab} from './lab.ts';
 
-/** The lines of the monitor's PostgreSQL log that tell of a backend that crashed: nothing else does. */
+/** The lines of the monitor's PostgreSQL log that report a crashed backend. A crash shows nowhere else. */
 export async function endedBySignal(lab: Lab): Promise<readonly string[]> {
   const {host, container} = lab.monitor;
   const {exitCode, stdout, stderr} = await lab.dockerExec(host, container, ['sh', '-c', 'cat "$PGDATA"/log/*.log']);

@@ -8,7 +8,7 @@ import {initConfiguration} from './program/config-init.ts';
 import {labOfShape} from './shared-lab.ts';
 import {shortLabs} from './whole-labs.ts';
 
-// A cluster that pgaf did not make: container names repeat, one is that of another node, and the nodes are registered under names that only the
+// A cluster that pgaf did not create: container names repeat, one is the name of another node, and the nodes are registered under names that only the
 // machines know.
 const lab = labOfShape('foreign');
 
@@ -63,7 +63,7 @@ it.skipIf(shortLabs)('psql, a program and the logs reach the container that was 
   for (const {host, container} of lab().nodes) {
     const name = `${container}@${host}`;
     expect((await pgaf('exec', name, '--', 'hostname')).stdout).toBe(`${host}\n`);
-    // The role of pg_autoctl: that of the owner of PGDATA is not on every server.
+    // psql uses pg_autoctl's role, because the role of PGDATA's owner does not exist on every server.
     expect((await pgaf('psql', name, '--', '-Atc', 'select usesuper from pg_user where usename = user')).stdout).toBe(
       't\n',
     );

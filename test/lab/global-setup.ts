@@ -3,8 +3,8 @@ import {type Lab, openLab, raiseLab} from './lab.ts';
 import {leaseOf, removeLock} from './lock.ts';
 
 /**
- * Raises the labs that the lab tests of this run share, one for each worker, and takes them away again; a watchdog does so if this process is
- * killed. With PGAF_TEST_LAB=NAME[,NAME] the tests use labs that stand already, and leave them standing: quicker while a test is being written.
+ * Starts the labs that this run's lab tests share, one for each worker, and removes them afterwards. A watchdog removes them if this process is killed.
+ * With PGAF_TEST_LAB=NAME[,NAME] the tests use running labs and leave them running, which is quicker while a test is being written.
  */
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
   const standing = process.env.PGAF_TEST_LAB;

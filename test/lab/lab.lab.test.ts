@@ -15,7 +15,7 @@ import {labDirectory, stateDirectory} from './places.ts';
 import {status} from './status.ts';
 import {waitUntil} from './wait.ts';
 
-// A lab of its own, since this is about raising and removing it.
+// This file has its own lab, because it tests starting and removing one.
 const name = `self-${process.pid}`;
 const half = 30_000;
 let lab: Lab;
@@ -222,7 +222,7 @@ async function isRunning(host: string, container: string): Promise<string> {
   return (await lab.exec(host, ['docker', 'inspect', '--format', '{{.State.Running}}', container])).stdout.trim();
 }
 
-// What a client finds there: something answers, something refuses, or there is nothing (silence, or no such neighbour).
+// Whether a connection is accepted, is refused, or finds nothing (a timeout, or an unreachable host).
 function reach(host: string, port: number, patience = 1500): Promise<'answers' | 'refused' | 'nothing'> {
   return new Promise(resolve => {
     const socket = connect({host: hostNamed(host).address, port});

@@ -52,7 +52,7 @@ export type Lab = {
   directory: string;
   /** The console's configuration for it. */
   configFile: string;
-  /** The data nodes, in the order in which they were made. */
+  /** The data nodes, in the order in which they were created. */
   nodes: readonly LabServer[];
   monitor: LabServer;
   application: Application;
@@ -61,7 +61,7 @@ export type Lab = {
   hosts(): LabHost[];
   /** Runs argv in a machine as root, without ssh or the network. */
   exec(host: string, argv: readonly string[], options?: CommandOptions): Promise<CommandResult>;
-  /** Argv that runs argv in a machine as root, for who spawns it himself; undefined while the machine is off. */
+  /** The argv that runs a command in a machine as root, for callers that spawn it themselves; undefined while the machine is off. */
   argvInside(host: string, argv: readonly string[]): string[] | undefined;
   dockerExec(
     host: string,
@@ -77,19 +77,19 @@ export type Lab = {
   nodeOf(row: NodeState): LabServer | undefined;
   /** Injects a fault by its name, see faults.ts. */
   fault(name: string, ...args: (string | number)[]): Promise<void>;
-  /** How far the load is; undefined when there never was one. */
+  /** The progress of the load; undefined if no load was ever started. */
   loadProgress(): LoadProgress | undefined;
-  /** Waits until the monitor's states are as wanted, `deadline` in ms, and gives them. */
+  /** Waits until the monitor's states match the predicate, and returns them. `deadline` is in ms. */
   waitFor(predicate: (nodes: NodeState[]) => boolean, deadline: number): Promise<NodeState[]>;
-  /** Takes all faults back and waits until the cluster is at rest: a primary and healthy secondaries. */
+  /** Undoes all faults and waits until the cluster has a primary and healthy secondaries. */
   restore(): Promise<NodeState[]>;
-  /** Removes the lab and all it made. */
+  /** Removes the lab and everything that it created. */
   down(): Promise<void>;
 };
 
 /**
- * `fast` lowers the monitor's timeouts, so that failovers take seconds. `bare`: machines with Docker and the image, no cluster; only then there
- * may be four of them. `owner` is a process: the lab is removed when that dies, even by kill -9. `say` gets a line a step.
+ * `fast` lowers the monitor's timeouts, so that failovers take seconds. `bare`: machines with Docker and the image, but no cluster; only a bare lab may
+ * have four. `owner` is a process: the lab is removed when it dies, even by kill -9. `say` receives one line per step.
  */
 type RaiseOptions = {
   name: string;
@@ -102,7 +102,7 @@ type RaiseOptions = {
   say?: (line: string) => void;
 };
 
-/** Raises a lab, or completes what is missing of one. Machines and containers that a fault took down stay down. */
+/** Starts a lab, or creates its missing parts. Machines and containers that a fault took down stay down. */
 export async function raiseLab(options: RaiseOptions): Promise<Lab> {
   const name = checkedName(options.name);
   const say = options.say ?? (() => undefined);
@@ -126,7 +126,7 @@ export async function raiseLab(options: RaiseOptions): Promise<Lab> {
   return openLab(name);
 }
 
-/** The lab of that name, which somebody raised. */
+/** Opens a running lab by its name. */
 export function openLab(name: string): Lab {
   const plan = planOf(name);
   const exec: Lab['exec'] = (host, argv, options) => runInside(name, machineNamed(plan, host), argv, options);
@@ -172,14 +172,14 @@ export function openLab(name: string): Lab {
   return lab;
 }
 
-/** The plan of a lab that somebody raised. */
+/** Returns the plan of an existing lab. */
 export function planOf(name: string): Plan {
   const plan = readPlan(checkedName(name));
   if (plan === undefined) throw new Error(`there is no lab "${name}" here: raise it with "up"`);
   return plan;
 }
 
-/** How many machines a lab has, unless it is a bare one that is told so. */
+/** The number of machines for each shape. A bare lab can ask for another number. */
 const usualMachines: Readonly<Record<ShapeName, number>> = {three: 3, two: 3, foreign: 4, bridge: 1, ubuntu: 4};
 
 async function planFor(

@@ -23,7 +23,7 @@ export function takeLock(name: string): boolean {
   return take(join(stateRoot, `.lock-${name}`));
 }
 
-/** The name of the lock that the test file which uses a lab of its run has. */
+/** The name of the lock that a test file holds while it uses a shared lab. */
 export function leaseOf(lab: string): string {
   return `lease-${lab}`;
 }
@@ -33,13 +33,13 @@ export function removeLock(name: string): void {
   release(join(stateRoot, `.lock-${name}`));
 }
 
-/** Gives up every lock of this process, for one that ends in the middle of its work. */
+/** Releases every lock of this process, for a process that exits in the middle of its work. */
 export function releaseLocks(): void {
   for (const file of held) release(file);
 }
 
 const held = new Set<string>();
-/** Nothing that is done under a lock takes longer: the slowest makes the image, from packages that may have to be fetched. */
+/** No work under a lock takes longer. The slowest is building the image, whose packages may have to be downloaded. */
 const longestWorkMs = 40 * 60_000;
 
 function release(file: string): void {

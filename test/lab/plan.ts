@@ -17,20 +17,19 @@ const schema = z.object({
   shape: z.enum(shapeNames).default('three'),
   /** Machines with Docker and the image, and no cluster on them. */
   bare: z.boolean().default(false),
-  /** How many machines. */
   machines: z.number().int().min(1).max(4).default(3),
   suite: z.enum(suiteNames).default('bookworm'),
   image: z.object({data: z.string(), storageDriver: z.enum(['overlay2', 'vfs'])}),
   /** The root file system of its machines, where that is not this machine's own. */
   root: z.string().optional(),
-  /** The program of Compose 2, where the machines get it beside their own Compose. */
+  /** The path of Compose 2, if the machines get it in addition to their own Compose. */
   compose: z.string().optional(),
 });
 
 export type ShapeName = (typeof shapeNames)[number];
 export type SuiteName = (typeof suiteNames)[number];
 
-/** What was decided when a lab was raised. Kept in its folder, because its machines are booted again later from the same. */
+/** The settings that a lab was started with. They are stored in its folder, because its machines boot from them again later. */
 export type Plan = z.infer<typeof schema>;
 
 /** The numbers of a lab's machines. */
@@ -38,13 +37,13 @@ export function machinesOf({machines}: Pick<Plan, 'machines'>): readonly number[
   return Array.from({length: machines}, (_, index) => index + 1);
 }
 
-/** The plan of a lab that was raised, undefined when there is none. */
+/** Returns the plan of a lab; undefined if the lab does not exist. */
 export function readPlan(name: string): Plan | undefined {
   const file = planFile(name);
   return existsSync(file) ? schema.parse(JSON.parse(readFileSync(file, 'utf8'))) : undefined;
 }
 
-/** Keeps the plan in the lab's folder. */
+/** Stores the plan in the lab's folder. */
 export function writePlan(plan: Plan): void {
   mkdirSync(labDirectory(plan.name), {recursive: true});
   writeFileSync(planFile(plan.name), `${JSON.stringify(plan, undefined, 2)}\n`);

@@ -1,7 +1,7 @@
 import {machinesOf, type Plan} from './plan.ts';
 
 /**
- * A container that pg_autoctl runs in, the number of its machine, the port of its Postgres, and the volume of its data. In a network of Docker's
+ * A container that pg_autoctl runs in, the number of its machine, the port of its PostgreSQL, and the volume of its data. In a network of Docker's
  * it has an `address` of its own, and its machine may have another port that leads to it. `execOptions` are those that `docker exec` needs where
  * the container's own user and environment are not those of pg_autoctl.
  */
@@ -15,19 +15,19 @@ export type Server = {
   execOptions?: readonly string[];
 };
 
-/** How people get into a machine: as whom, to which port, by way of which other machine, and what they type for `docker`. */
+/** How users log in to a machine: the user, the port, a jump host, and what they type for `docker`. */
 type Access = {user: string; port: number; loginShell: string; jump?: number; docker: readonly string[]};
 
-/** How the application gets in. */
+/** The application's login. */
 export type Application = {user: string; password: string; database: string};
 
 /** What a lab's machines are called and what runs on them. */
 type Shape = {
-  /** The name of each machine: ssh, the console and the lab's commands know it by this. */
+  /** The name of each machine, as ssh, the console and the lab's commands use it. */
   hosts: readonly string[];
-  /** Follows on these names where the servers of the cluster name each other; undefined where they go by addresses. */
+  /** The domain that the cluster's servers append to the host names; undefined if they use addresses. */
   domain: string | undefined;
-  /** The data nodes, in the order in which they are made. */
+  /** The data nodes, in the order in which they are created. */
   nodes: readonly Server[];
   monitor: Server;
   application: Application;
@@ -42,9 +42,9 @@ export const foreignPasswords = {
 };
 
 /**
- * The shape of a lab. `three`: a data node on each machine, and the monitor beside the third one. `two`: the third machine has the monitor
- * alone. `foreign`: as people make a cluster by hand, see foreign-cluster.ts. `bridge`: all of it on one machine, see bridge-cluster.ts.
- * `ubuntu`: three VMs as people get them, without an image, and the machine at which the person sits.
+ * The shape of a lab. `three`: a data node on each machine, and the monitor beside the third one. `two`: the third machine has only the monitor.
+ * `foreign`: a cluster created by hand, see foreign-cluster.ts. `bridge`: everything on one machine, see bridge-cluster.ts. `ubuntu`: three fresh VMs
+ * without an image, and the user's own machine.
  */
 export function shapeOf(plan: Plan): Shape {
   if (plan.shape === 'foreign') return foreign;
@@ -72,12 +72,11 @@ export function shapeOf(plan: Plan): Shape {
 export const personsMachine = 4;
 export const distantMachine = 2;
 
-/** The name of a machine. */
 export function hostName(plan: Plan, machine: number): string {
   return shapeOf(plan).hosts[machine - 1] ?? `vm${machine}`;
 }
 
-/** How people get into a machine. Only the bare labs and the shape bridge use root, whose cluster has its files in /opt. */
+/** How users log in to a machine. Only the bare labs and the shape bridge use root, whose cluster has its files in /opt. */
 export function accessTo(plan: Plan, machine: number): Access {
   const user = plan.shape === 'bridge' || (plan.bare && plan.shape !== 'ubuntu') ? 'root' : 'oncall';
   return shapeOf(plan).access?.[machine - 1] ?? {user, port: 22, loginShell: '/bin/bash', docker: ['docker']};
@@ -88,7 +87,7 @@ export function containerArgv({container, execOptions = []}: Server, argv: reado
   return ['docker', 'exec', ...execOptions, container, ...argv];
 }
 
-/** The container by which a person means this server: with its host where another host has one of that name. */
+/** The name for a server: its container, with the host if another host has a container of the same name. */
 export function serverName(plan: Plan, {machine, container}: Server): string {
   const {nodes, monitor} = shapeOf(plan);
   const namesakes = [monitor, ...nodes].filter(server => server.container === container);

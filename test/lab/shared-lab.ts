@@ -6,8 +6,8 @@ import type {ShapeName} from './plan.ts';
 import {waitUntil} from './wait.ts';
 
 /**
- * One of the labs that global-setup.ts has raised, for this test file alone: it has a process of its own, and one that ended may still be on its way out.
- * (The number that vitest gives its workers is not always theirs alone.) Each test leaves the lab at rest: `await lab.restore()`.
+ * Reserves one of the labs from global-setup.ts for this test file. Each file has its own process, and the previous one may still be exiting. (vitest's
+ * worker numbers are not always unique.) Each test must leave the lab settled: `await lab.restore()`.
  */
 export function sharedLab(): Promise<Lab> {
   leased ??= waitUntil(
@@ -20,8 +20,8 @@ export function sharedLab(): Promise<Lab> {
 }
 
 /**
- * A lab of another shape for this test file alone, or for a `describe` in it: raised before its tests, removed after them, and by a watchdog when this
- * process ends earlier, as after ctrl-C. Where PGAF_TEST_LAB names a lab of that shape, that one is used and left standing. Failovers take seconds.
+ * A lab of another shape for one test file or `describe`. It starts before the tests and is removed after them, or by a watchdog if this process ends
+ * early, as after ctrl-C. If PGAF_TEST_LAB names a lab of that shape, that lab is used and left running. Failovers take seconds.
  */
 export function labOfShape(shape: ShapeName): () => Lab {
   let lab: Lab | undefined;

@@ -1,7 +1,7 @@
 import type {TestProject} from 'vitest/node';
 import {openLab} from './lab.ts';
 
-/** For test files that raise a lab of their own: the labs of PGAF_TEST_LAB, which they use in its place where the shape fits. */
+/** Provides the labs of PGAF_TEST_LAB to test files that would start their own lab. They use one of these instead if the shape fits. */
 export default function setup(project: TestProject): void {
   const standing = (process.env.PGAF_TEST_LAB ?? '').split(',').filter(name => name !== '');
   project.provide(

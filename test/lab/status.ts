@@ -4,7 +4,7 @@ import {portOf} from './machines/network.ts';
 import {machinesOf, type Plan} from './plan.ts';
 import {containerArgv, hostName, shapeOf} from './shape.ts';
 
-/** The lab for people: a table of its machines, the faults in place, and what `pg_autoctl show state` prints. */
+/** Describes the lab: a table of its machines, the active faults, and the output of `pg_autoctl show state`. */
 export async function status(plan: Plan): Promise<string> {
   const rows = await Promise.all(machinesOf(plan).map(index => row(plan, index)));
   const table = [['machine', 'power', 'address', 'sshd', 'dockerd', 'containers'], ...rows];

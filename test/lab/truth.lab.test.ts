@@ -39,7 +39,7 @@ describe('on a real cluster, beside an application that writes', () => {
       const story = result.story.join('\n');
       expect(result.shownAfter, story).not.toBeNull();
       expect(result.shownAfter, story).toBeLessThanOrEqual(trouble.known ?? 10);
-      // No console knows of a fault before its next looks.
+      // A console cannot know of a fault before its next readings.
       expect(result.longestWrong, story).toBeLessThanOrEqual(3);
       expect(result.clearedAfter, story).not.toBeNull();
     },

@@ -1,8 +1,8 @@
 import {setTimeout as sleep} from 'node:timers/promises';
 
 /**
- * Asks again and again until the condition gives something other than false or undefined, and gives that. `deadline` in ms; after it, an error
- * that says what was waited for.
+ * Polls until the condition returns something other than false or undefined, and returns that. After `deadline` ms, throws an error that names what it
+ * waited for.
  */
 export async function waitUntil<T>(
   what: string,

@@ -1,4 +1,4 @@
-/** Whether every test of the labs runs, by PGAF_WHOLE_LABS=1: also what repeats the same on another host or shape of cluster. */
+/** Whether all lab tests run (PGAF_WHOLE_LABS=1), including those that repeat a test on another host or shape of cluster. */
 export const wholeLabs = process.env.PGAF_WHOLE_LABS !== undefined;
 
 /**

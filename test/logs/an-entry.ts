@@ -1,6 +1,6 @@
 import type {LogEntry} from '../../source/logs/log-entry.ts';
 
-/** An entry that says its own time, unless told otherwise. */
+/** A log entry whose text is its own time by default. */
 export function anEntry(order: number, more: Partial<LogEntry> = {}): LogEntry {
   const message = more.message ?? `at ${order}`;
   return {

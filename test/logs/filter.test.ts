@@ -17,7 +17,7 @@ describe('a filter as a person types it', () => {
     ['a.b', 'A.B', true],
     ['/err(or)?:/', 'Error: x', true],
     ['/Err(or)?:/', 'error: x', false],
-    // \S has a capital and is none of the person's.
+    // The capital in \S is regex syntax, so it does not make the search case-sensitive.
     ['/node\\S/', 'NODE1', true],
     ['/unfinished', 'this is UNFINISHED', true],
     ['!debug', 'DEBUG x', false],

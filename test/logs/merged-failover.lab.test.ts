@@ -12,7 +12,7 @@ afterEach(async () => {
 
 type Told = {source: string; host: string; message: string};
 
-/** What every log of the cluster says since a moment, as `pgaf logs` merges it. */
+/** The entries of all logs of the cluster since a moment, as `pgaf logs` merges them. */
 async function logsSince(at: number): Promise<readonly Told[]> {
   const since = new Date(at).toISOString();
   const {stdout} = await runPgaf('logs', '--json', '--since', since, '--config', lab.configFile);
@@ -22,7 +22,7 @@ async function logsSince(at: number): Promise<readonly Told[]> {
 
 type Step = readonly [what: string, source: string, message: RegExp];
 
-/** The steps that come one after the other in the logs, each behind the one before it. */
+/** Returns the steps that appear in the logs in the given order. */
 function stepsInOrder(entries: readonly Told[], steps: readonly Step[]): readonly string[] {
   const found: string[] = [];
   let from = 0;
@@ -66,7 +66,7 @@ describe('the merged logs of a real cluster', () => {
     );
     const promoted =
       nodes.find(each => each.nodename !== 'pg_node1' && isNew(each.current_group_state))?.nodename ?? '';
-    // Its container is down, and `docker logs` still has what it wrote.
+    // The node's container is down, but `docker logs` still has its output.
     const before = await logsSince(begin - 600_000);
     expect(before.some(({source}) => source === 'pg_node1')).toBe(true);
     const steps: readonly Step[] = [

@@ -6,7 +6,7 @@ import {anEntry} from './an-entry.ts';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-/** A log that says what its listener is told to hear. */
+/** A log input that passes its listener to `started`, so the test can feed it. */
 function inputOf(name: string, started: (listener: LogInputListener) => void): LogInput {
   const nothing = () => undefined;
   return {

@@ -29,14 +29,14 @@ test('every event once, also one whose transaction took its id early and committ
         .map(({taken, lasts}, index) => ({id: (index + 1) * 3, visible: taken + lasts}));
       const cursor = new EventCursor();
       const got: number[] = [];
-      // The first look comes before everything; a look that a full page announces comes at once.
+      // The first read comes before all events. After a full page, the next read follows at once.
       for (const now of [-1, ...times.sort((left, right) => left - right), 30_000]) {
         let full = true;
         while (full) {
           const from = cursor.from;
           const rows = table.filter(row => row.id > from && row.visible <= now).slice(0, page);
           full = rows.length === page && table.filter(row => row.id > from && row.visible <= now).length > page;
-          // With a small page a latecomer may stand before the page's end: not what is looked at here.
+          // With a small page, a late commit may lie before the page's end. This test does not cover that case.
           fc.pre(!full || table.every(row => row.visible <= now || row.id > (rows.at(-1)?.id ?? 0)));
           got.push(
             ...cursor

@@ -4,8 +4,8 @@ import {type AddressInfo, createServer, type Socket} from 'node:net';
 type Welcome = 'trust' | 'password' | 'silent' | {code: string; message: string};
 
 /**
- * A server that speaks as much of PostgreSQL's protocol as the monitor's watcher uses: refuses TLS, lets in or not, answers `listen` and
- * the reading with one JSON column, and notifies. The rest of the truth is in the lab's tests, against the real thing.
+ * A server with as much of PostgreSQL's protocol as the monitor's watcher uses. It refuses TLS, accepts or rejects logins, answers `listen` and the
+ * reading (one JSON column), and sends notifications. The lab tests cover the rest against a real monitor.
  */
 export type FakeMonitor = {
   port: number;

@@ -2,7 +2,7 @@ import {expect, test} from 'vitest';
 import type {FormationLock} from '../../source/monitor/formation-lock.ts';
 import {keepLock} from '../../source/monitor/kept-lock.ts';
 
-/** A lock that a test takes away and gives, and what is made of it. */
+/** Keeps a lock that the test can revoke and grant, and records the reactions. */
 function stage(...answers: readonly ('held' | 'taken' | 'unknown')[]) {
   const left = [...answers];
   const connections: PromiseWithResolvers<unknown>[] = [];
@@ -42,7 +42,7 @@ function stage(...answers: readonly ('held' | 'taken' | 'unknown')[]) {
   };
 }
 
-/** What is pending in this turn has happened. */
+/** Resolves after the pending work of this event loop turn. */
 function turn(): Promise<void> {
   return new Promise(resolve => setImmediate(resolve));
 }

@@ -110,7 +110,7 @@ describe('the reading', () => {
     const all = Array.from({length: 1203}, (_, index) => ({eventid: index + 1, at: index}));
     let first = true;
     server.reading = ([, after]: (string | null)[]) => {
-      // The last 200 at first, as the real query does; then all the rest at once.
+      // Returns the last 200 events first, as the real query does, and then all the rest at once.
       const from = Math.max(0, Number(after));
       const table = first ? all.slice(0, 3) : all;
       first = false;
@@ -309,7 +309,7 @@ describe('says what is wrong', () => {
       () => expect(problem()).toMatchObject({kind: 'postgres-down', message: expect.stringContaining('starting up')}),
       soon,
     );
-    // One server answered: no other way is tried, and the container is not asked.
+    // One server has answered, so no other route is tried, and nothing runs in the container.
     expect(ranInContainer()).toEqual([]);
     server.welcome = 'trust';
     await vi.waitFor(() => expect(current(last()?.reading)).toBeDefined(), soon);

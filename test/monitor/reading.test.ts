@@ -46,7 +46,7 @@ describe('a reading of the monitor', () => {
       timeline: 1,
       postgresRunning: true,
     });
-    // More than 53 bits.
+    // The system identifier needs more than 53 bits.
     expect(primary?.systemIdentifier).toBe('7711745610405113879');
     expect(primary?.reportAgeSeconds).toBeLessThan(3);
     expect(events).toHaveLength(21);

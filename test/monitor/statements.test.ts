@@ -21,7 +21,7 @@ const functions = [
   ...['set_node_candidate_priority', 'set_node_replication_quorum', 'set_node_system_identifier'],
   ...['start_maintenance', 'stop_maintenance', 'synchronous_standby_names', 'update_node_metadata'],
 ];
-/** With its schema, whatever its name; or a known one without. */
+/** Matches any function with the extension's schema, or a known function without it. */
 const extensionCall = new RegExp(
   `pgautofailover\\.(\\w+|\\$\\{[^}]*\\})\\s*\\(|\\b(${functions.join('|')})\\s*\\(`,
   'i',
@@ -62,7 +62,7 @@ const cheapFunctions = [
   ...['pg_walfile_name', 'pg_control_checkpoint', 'pg_control_system'],
 ];
 
-/** Words of SQL in front of a bracket. */
+/** SQL keywords that precede a parenthesis but are not functions. */
 const notFunctions = [
   'select',
   'then',
@@ -78,7 +78,7 @@ const notFunctions = [
   'else',
 ];
 
-/** Programs of a shell that change something, where a command begins. */
+/** Matches shell commands that change something, at the start of a command. */
 const changingProgram =
   /(?:^|[;|&(`]|\b(?:do|then|else)\b)\s*(?:rm|mv|cp|ln|tee|touch|mkdir|rmdir|chmod|chown|kill|dd|truncate|install|psql|pg_ctl|pg_autoctl|postgres|docker|sed -i\S*)\s/m;
 
@@ -103,7 +103,7 @@ describe('what pgaf sends by itself', () => {
   );
 
   test('to PostgreSQL of a node reads only what costs nothing, whatever is in the database', () => {
-    // The settings are looked at only while the session is read-only. Patterns have brackets of their own.
+    // The settings are read only while the session is read-only. Patterns contain parentheses of their own.
     const sql = prepareStatement
       .replace(readOnlyOfServer.replaceAll(/\s+/g, ' '), '')
       .replaceAll(/~\* '[^']*'/g, '')
@@ -112,7 +112,7 @@ describe('what pgaf sends by itself', () => {
     const relations = [...sql.matchAll(/\b(?:from|join) ([a-z_.]+)/g)].map(([, name = '']) => name);
     const calls = [...sql.matchAll(/\b([a-z_]+)\s*\(/g)].map(([, name = '']) => name);
     expect(relations.length).toBeGreaterThan(5);
-    // What stands behind `from` with a bracket is a function.
+    // A name after `from` that has a parenthesis is a function.
     expect(relations.filter(name => !cheapViews.includes(name) && !cheapFunctions.includes(name))).toEqual([]);
     expect(calls.filter(name => !notFunctions.includes(name) && !cheapFunctions.includes(name))).toEqual([]);
   });

@@ -10,14 +10,14 @@ import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
 import {openConsole, temporaryFolder} from '../robot/driver/console-program.ts';
 import {until} from '../ssh/until.ts';
 
-// A group of two is where the monitor is easiest to crash: nobody but its own PostgreSQL log tells whether a backend ended by a signal.
+// The monitor is easiest to crash with a group of two. Only its PostgreSQL log shows whether a signal ended a backend.
 
 const lab = await sharedLab();
 const patience = 200_000;
 
 closeRobotsAfterEach();
 
-/** In a lab of three data nodes the third is dropped, which comes to the same. `restore` brings it back. */
+/** In a lab of three data nodes, the third is dropped to get a group of two. `restore` brings it back. */
 beforeAll(async () => {
   await lab.restore();
   if ((await lab.showState()).length === 2) return;
@@ -92,7 +92,7 @@ function hostOf(node: string): string {
   return node.replace('pg_node', 'vm');
 }
 
-/** pg_autoctl gives up waiting after a minute, and the change goes on: the monitor tells how far it is. */
+/** pg_autoctl stops waiting after a minute while the change continues, so the progress is read from the monitor. */
 async function begin(host: string, container: string, argv: readonly string[]): Promise<void> {
   await lab.dockerExec(host, container, argv, {timeout: patience});
 }

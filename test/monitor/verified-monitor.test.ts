@@ -20,12 +20,12 @@ function hasOpenssl(): boolean {
   try {
     return execFileSync('openssl', ['version']).length > 0;
   } catch {
-    // The exit status says that there is none.
+    // The exit status means that the program is not installed.
     return false;
   }
 }
 
-/** An authority, and a certificate that it has signed for the name of the monitor. */
+/** Creates a certificate authority, and a certificate that it signs for the monitor's name. */
 function makeCertificates(): void {
   const run = (...words: string[]) => execFileSync('openssl', words, {cwd: folder, stdio: 'ignore'});
   const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes'];
@@ -37,7 +37,7 @@ function makeCertificates(): void {
   run('x509', '-req', '-in', 'server.csr', ...signing, '-out', 'server.crt');
 }
 
-/** Speaks TLS for a server that does not. */
+/** Starts a TLS proxy in front of a server without TLS. */
 async function startTls(port: number) {
   const [key, cert] = [readFileSync(file('server.key')), readFileSync(file('server.crt'))];
   const server = createServer(socket => {

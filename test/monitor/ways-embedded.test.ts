@@ -18,7 +18,7 @@ test('a monitor whose host does not answer ssh is read through another host', as
   world.faults.freeze('vm3', 'sshd');
   await operator.sees('the other way', ({snapshot}) => / through vm[12]$/.test(snapshot.monitor?.source ?? ''), 40_000);
   await operator.sees('the monitor again', situation => monitorOf(situation) !== undefined);
-  // A node asks the monitor for it.
+  // A node asks the monitor for the switchover.
   expect(outcomeOf(await operator.act(switchover, {}, {force: true}))).toMatchObject({kind: 'done'});
   expect(outcomeOf(await operator.act(setSyncStandbys, {value: '0'}, {force: true}))).toMatchObject({
     kind: 'refused',

@@ -50,20 +50,20 @@ export function drawSvg({columns, rows, cell, title}: Picture): string {
   ].join('\n');
 }
 
-/** The words of a picture, for telling whether two show the same screen at different moments. */
+/** The words of a picture, used to decide whether two pictures show the same screen at different moments. */
 export function wordsOfSvg(svg: string): ReadonlySet<string> {
   const texts = [...svg.matchAll(/<text[^>]*>([^<]*)<\/text>/g)].map(([, text = '']) => text);
   return new Set(texts.join(' ').match(/[A-Za-z_]{3,}/g) ?? []);
 }
 
-/** How much of two sets is in both, 0 to 1. */
+/** The overlap of two sets, from 0 to 1. */
 export function likeness(one: ReadonlySet<string>, other: ReadonlySet<string>): number {
   const both = [...one].filter(word => other.has(word)).length;
   const all = new Set([...one, ...other]).size;
   return all === 0 ? 1 : both / all;
 }
 
-/** Neighbours that look the same, in one piece; blanks without a background are left out. */
+/** Groups neighbouring cells of the same style. Blanks without a background are left out. */
 function runsOf(cells: readonly Cell[]): {x: number; cells: Cell[]}[] {
   const runs: {x: number; cells: Cell[]}[] = [];
   let look = '';

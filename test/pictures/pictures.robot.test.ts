@@ -8,7 +8,7 @@ test('the pictures of the README show the console as it is (npm run pictures mak
   expect(now.size).toBe(6);
   for (const [name, content] of now) {
     const kept = await readFile(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
-    // Recordings differ in every number; that one is there and plays the same program is enough.
+    // Recordings differ in every number, so it is enough that the file exists and plays the same program.
     if (!name.endsWith('.svg')) expect(kept.split('\n')[0]).toBe(content.split('\n')[0]);
     else expect(likeness(wordsOfSvg(kept), wordsOfSvg(content)), name).toBeGreaterThan(0.8);
   }

@@ -12,8 +12,8 @@ const columns = 110;
 const rows = 30;
 
 /**
- * The pictures of the README, by file name, and a recording (asciicast v2): the built console on the embedded cluster, driven by keys.
- * `speed`: simulated seconds a second for what is no incident.
+ * The pictures of the README, by file name, and a recording (asciicast v2): the built console on the embedded cluster, driven by keys. `speed` is in
+ * simulated seconds per real second, and does not apply to incidents.
  */
 export async function takePictures(speed = 1): Promise<ReadonlyMap<string, string>> {
   const files = new Map<string, string>();
@@ -23,7 +23,7 @@ export async function takePictures(speed = 1): Promise<ReadonlyMap<string, strin
     begin ??= at;
     frames.push(JSON.stringify([Number(((at - begin) / 1000).toFixed(3)), 'o', bytes.toString('utf8')]));
   });
-  // What is known of an incident when it shows depends on how fast it goes.
+  // What pgaf knows about an incident when it appears depends on the speed of the simulation.
   await Promise.all([
     playing,
     inDemo(['--seed', '7', '--scenario', 'power-cut'], playPowerCut, files),
@@ -63,7 +63,7 @@ async function inDemo(
 
 const healthy = (screen: string) => /HEALTHY/.test(screen) && /pg_node3 +secondary .* ok/.test(screen);
 
-/** Leaves the first screen and returns, which ends the words on a second terminal: they name a folder of this moment. */
+/** Leaves the first screen and returns to it. This removes the hint about a second terminal, which names a temporary folder. */
 async function endFirstWords(robot: Robot): Promise<void> {
   await robot.waitFor('in a second terminal');
   robot.press('?');
@@ -87,7 +87,7 @@ async function play(robot: Robot, take: Take): Promise<void> {
   await robot.waitFor(/5 events/);
   robot.press('&');
   await robot.waitFor('keep the filter');
-  // Decisions have a reason behind the states.
+  // The line of a decision has a reason after the states.
   robot.type('/→ \\w+(?= \\w)|Transition complete/');
   robot.press('enter');
   await robot.waitUntilGone('keep the filter');

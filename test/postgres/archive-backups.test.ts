@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
 import {parseArchiveBackups} from '../../source/postgres/archive-backups.ts';
 
-// What pgBackRest 2.45 has printed, without the sizes and the WAL files.
+// Real output of pgBackRest 2.45, without the sizes and the WAL files.
 const identifier = '7723568496971535863';
 const database = `{"id":1,"repo-key":1,"system-id":${identifier},"version":"15"}`;
 const backup =

@@ -12,7 +12,7 @@ const answer = readFileSync(new URL('../fixtures/postgres/primary.txt', import.m
   .trim()
   .replace(/^pgaf_answer 1 /, '');
 
-/** psql that reads its questions and answers with a file; `error` makes it end, `silent` makes it say nothing. */
+/** A fake psql that answers each query with a file. `error` makes it exit, and `silent` makes it print nothing. */
 const script = `
 [ -s "$folder/error" ] && { cat "$folder/error" >&2; exit 2; }
 [ -s "$folder/role" ] && case "$*" in *"-u 999"*) ;; *) cat "$folder/role"; exit 0 ;; esac
@@ -63,7 +63,7 @@ describe('a data node', () => {
     expect(samples.map(sample => current(sample)?.replication.length)).toEqual(samples.map(() => 2));
     expect(last()).toMatchObject({source: 'psql pg_node1@vm1'});
     expect(starts()).toBe(1);
-    // Its questions end soon, whatever they meet.
+    // A statement timeout ends the queries soon, whatever blocks them.
     expect(host.ran[0]).toContain('PGOPTIONS=-c statement_timeout=2000 -c lock_timeout=1000');
     watch?.refresh();
     const before = samples.length;

@@ -9,7 +9,7 @@ import {temporaryFolder} from '../robot/driver/console-program.ts';
 
 const answer = readFileSync(new URL('../fixtures/postgres/primary.txt', import.meta.url), 'utf8').trim();
 
-/** Runs in this machine what it is to run in a container. */
+/** A fake docker that runs the container's command on this machine. */
 const docker = `#!/bin/sh
 [ -e "$PGDATA/../gone" ] && { echo 'Error: No such container: pg_node1' >&2; exit 1; }
 while [ "$1" != sh ]; do
@@ -18,7 +18,7 @@ while [ "$1" != sh ]; do
 done
 exec "$@"
 `;
-/** Answers each question, until it is told to end. */
+/** A fake psql that answers each query until it is asked to quit. */
 const psql = `#!/bin/sh
 while read -r word rest; do
   case "$word" in
@@ -50,7 +50,7 @@ function write(name: string, text: string): void {
   writeFileSync(join(folder, name), text);
 }
 
-/** All that one look tells. */
+/** Returns everything from one reading of the node. */
 async function look() {
   const identities: NodeIdentity[] = [];
   const postgres: Sample<PostgresReading>[] = [];

@@ -29,7 +29,7 @@ function watch() {
   );
 }
 
-/** A look every second. */
+/** Advances the time, with one poll per second. */
 async function pass(watching: ReturnType<typeof watch>, seconds: number, sample: Sample<PostgresReading>) {
   for (let second = 0; second < seconds; second += 1) {
     now += 1000;

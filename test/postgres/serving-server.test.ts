@@ -12,7 +12,10 @@ import {temporaryFolder} from '../robot/driver/console-program.ts';
 const pidFile = (process: number | string, socket: string, address: string, status = 'ready') =>
   `${process}\n/data\n1766272147\n5432\n${socket}\n${address}\n  1 2\n${status}\n`;
 
-/** Runs a script on a PGDATA with this pid file; its argument is for psql, or names it. psql only says where it would connect, if `psql` lets it. */
+/**
+ * Runs a script on a PGDATA with this pid file. The script's argument is for psql, or names it. The fake psql only prints where it would connect, if the
+ * option `psql` allows it.
+ */
 function run(script: string, content: string | undefined, {psql = '', username = ''} = {}) {
   const folder = temporaryFolder();
   mkdirSync(join(folder, 'data'));
@@ -38,7 +41,7 @@ test('psql connects as pg_autoctl does where the owner of PGDATA has no role', (
   for (const script of [psqlScript, psqlSessionScript, connectScript]) {
     expect(run(script, content, {username: 'orders', psql: connectsOnly('orders')}).stdout).toContain('at /run/orders');
     expect(run(script, content, {username: 'orders'}).stdout).toContain('at /run/\n');
-    // Neither gets in: psql says why.
+    // Neither user can log in, and psql prints why.
     expect(run(script, content, {username: 'orders', psql: connectsOnly('nobody')})).toMatchObject({status: 2});
   }
 });

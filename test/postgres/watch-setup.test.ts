@@ -12,7 +12,7 @@ afterEach(() => void vi.useRealTimers());
 
 const minutes = 60_000;
 
-/** Watches a server with many databases, to which a visit takes this long. */
+/** Watches a server with many databases. Reading one database takes `visitMs`. */
 function watchMany(visitMs: number) {
   const seen: {visits: number; sample?: Sample<SetupReading>} = {visits: 0};
   const answer = (...lines: readonly string[]) =>

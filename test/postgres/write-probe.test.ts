@@ -33,7 +33,7 @@ describe('what a try of the write probe says', () => {
 });
 
 describe('the write probe keeps out of the way of pg_autoctl', () => {
-  /** Asks for one commit, where PostgreSQL has left this in its pid file. */
+  /** Runs the write probe once, with this content in PostgreSQL's pid file. */
   function probeBeside(pidFile: string) {
     const data = mkdtempSync(join(tmpdir(), 'pgaf-probe-'));
     writeFileSync(join(data, 'PG_VERSION'), '15\n');
@@ -46,7 +46,7 @@ describe('the write probe keeps out of the way of pg_autoctl', () => {
   }
 
   test('it does not stay where it could be taken for a killed PostgreSQL', () => {
-    // A number that no process has: the highest that there can be.
+    // The highest possible pid, which no process has.
     const {status, stdout, stderr} = probeBeside(readFileSync('/proc/sys/kernel/pid_max', 'utf8'));
     expect({status, stdout}).toEqual({status: 2, stdout: ''});
     expect(postgresProblem({...end, exitCode: status, stderr}).message).toContain('does not run');

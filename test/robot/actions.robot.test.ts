@@ -6,7 +6,7 @@ import {confirm, demoEachTest, typeLine} from './driver/open-demo.ts';
 closeRobotsAfterEach();
 const openDemo = demoEachTest();
 const deadline = 60_000;
-/** Quick, and slow enough for every state on the way to be seen. */
+/** This speed is quick, but slow enough to show every intermediate state. */
 const quick = ['--speed', '5'] as const;
 
 test('maintenance of a standby: asked for, done on the monitor, and taken back with u', async () => {

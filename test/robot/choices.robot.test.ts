@@ -11,7 +11,7 @@ import {
 import {typeLine} from './driver/open-demo.ts';
 import {openRobot, type Robot} from './driver/robot.ts';
 
-// What a person chooses for the console, and what the terminal can do beside keys. None of it needs a cluster.
+// Tests the user's preferences for the console, and terminal features other than keys. None of this needs a cluster.
 
 closeRobotsAfterEach();
 

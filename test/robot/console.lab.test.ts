@@ -15,7 +15,7 @@ const lab = await sharedLab();
 const patience = 120_000;
 
 closeRobotsAfterEach();
-// A primary on vm3 would go down together with the monitor, and nobody would be left to tell of a failover.
+// A primary on vm3 would go down together with the monitor, and nothing would be left to report a failover.
 beforeAll(() => movePrimary(lab, 'pg_node1'));
 
 test('the table, a switchover from the keyboard, and the promotion in the log of the new primary', async () => {
@@ -81,7 +81,7 @@ async function openOnTheTable(): Promise<Robot> {
   return robot;
 }
 
-/** Waits for the monitor's tool and the table to say the same, as they do whenever nothing has moved between the two looks. */
+/** Waits until pg_autoctl and the console's table agree, as they do whenever nothing changes between the two readings. */
 async function untilItAgrees(robot: Robot): Promise<void> {
   const both = async () => ({table: tableIn(robot.screen()), monitor: statesOf(await lab.showState())});
   await expect.poll(both, {timeout: 20_000}).toSatisfy(({table, monitor}) => isDeepStrictEqual(table, monitor));

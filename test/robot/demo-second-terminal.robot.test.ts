@@ -10,7 +10,7 @@ import type {Robot} from './driver/robot.ts';
 closeRobotsAfterEach();
 const openDemo = demoEachTest();
 
-/** The command that the first screen of a demo gives for a second terminal. */
+/** The command that the first screen of a demo shows for a second terminal. */
 async function commandOf(robot: Robot): Promise<string> {
   await robot.waitFor(/in a second terminal: \S+ status/);
   const [, command = ''] = /in a second terminal: (\S+) status/.exec(robot.screen()) ?? [];

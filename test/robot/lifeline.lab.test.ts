@@ -7,8 +7,7 @@ import {openConsole, temporaryFolder} from './driver/console-program.ts';
 import {remoteProcesses, untilNoRemoteProcess} from './driver/remote-processes.ts';
 import type {Robot} from './driver/robot.ts';
 
-// Closing an SSH channel does not end what runs behind it: whatever the console starts on a host has to go by other means, also when the
-// console has no chance to say good-bye.
+// Closing an SSH channel does not end its command. Whatever the console starts on a host has to end by other means, even if the console cannot clean up.
 
 closeRobotsAfterEach();
 

@@ -23,7 +23,7 @@ test('the logs of all containers tell a switchover in order: the monitor decides
   await robot.waitFor(healthy);
   robot.press('L');
   await robot.waitFor(/5 events/);
-  // Of all that is said, the decisions and what the nodes make of them.
+  // Filters the log down to the monitor's decisions and the nodes' reactions.
   robot.press('&');
   await robot.waitFor('keep the filter');
   robot.type('/(→ draining|→ prepare_promotion|now "wait_primary")/');
@@ -41,7 +41,7 @@ test('the logs of all containers tell a switchover in order: the monitor decides
   const places = steps.map(step => screen.search(step));
   expect(places, screen).not.toContain(-1);
   expect(places, screen).toEqual(places.toSorted((one, other) => one - other));
-  // The monitor's own log says the same as its events, and shows without them.
+  // The monitor's own log repeats its events, so it shows only when the events are hidden.
   expect(screen).not.toMatch(/pg_monitor +INFO/);
   robot.press('5');
   await robot.waitFor(/pg_monitor +INFO +pg_node1 → draining after/);

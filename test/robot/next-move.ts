@@ -1,18 +1,18 @@
 import {hostCommandIn, withoutConditions} from './driver/read-remedy.ts';
 
-/** What a person does who follows a finding to the letter and knows nothing else. */
+/** The next step of a person who follows a finding literally and knows nothing else. */
 export type NextMove =
-  /** Types it after a colon. */
+  /** Types these words after a colon. */
   | {kind: 'type'; words: string}
   /** Presses `!`, which runs this command on a host after a confirmation. */
   | {kind: 'run'; host: string; line: string}
-  /** Logs in to a host and types it there: it is right in one case only, so `!` does not start it. */
+  /** Logs in to a host and types the command there. It is only right under a condition, so `!` does not start it. */
   | {kind: 'log in'; host: string; line: string}
-  /** Somebody at the machines does it: `:fault` in a simulated cluster. */
+  /** A repair at the machines, which is `:fault` in a simulated cluster. */
   | {kind: 'repair'; faults: readonly string[]}
   | {kind: 'wait'};
 
-/** What only somebody at the machines can do, and how the simulated cluster calls it. */
+/** Repairs that only somebody at the machines can do, each with the matching simulator faults. */
 const repairs: ReadonlyArray<readonly [pattern: RegExp, faults: (name: string) => readonly string[]]> = [
   [/bring the machine ([\w-]+) back/i, host => [`poweron ${host}`, `heal ${host}`, `thaw ${host}`]],
   [/check that ([\w-]+) is up and that ssh reaches it/i, host => [`poweron ${host}`, `heal ${host}`, `thaw ${host}`]],
@@ -21,7 +21,7 @@ const repairs: ReadonlyArray<readonly [pattern: RegExp, faults: (name: string) =
   [/make the disk of ([\w-]+) larger/i, host => [`disk ${host} 40`]],
 ];
 
-/** The first thing that a finding tells to do. `node` is the one that it is about. */
+/** The first step of a finding's remedy. `node` is the node that the finding is about. */
 export function nextMove(remedy: string, node: string | null): NextMove {
   if (/^(?:wait|do nothing)\b/i.test(remedy)) return {kind: 'wait'};
   const words = /(?<![\w`:]):((?!explain )[a-z][\w-]*(?: (?:--)?[\w@-]+)*)/.exec(remedy)?.[1];

@@ -43,8 +43,8 @@ async function shellIn(robot: Robot, node: string): Promise<void> {
 }
 
 /**
- * Resolves when a program on a host waits in the foreground of its terminal. less shows its screen and then begins to wait: a new window that it
- * hears of in between is followed at the next key only. The shell tells what it brings to the foreground before it does so.
+ * Resolves when a program on a host waits in the foreground of its terminal. less draws its screen before it begins to wait, and handles a resize in
+ * between only at the next key. The shell prints a job's name before it brings the job to the foreground.
  */
 async function untilIdle(host: string, program: RegExp): Promise<void> {
   const ssh = await sshOf(host);
@@ -55,12 +55,12 @@ async function untilIdle(host: string, program: RegExp): Promise<void> {
   await expect.poll(states, {timeout: 20_000}).toMatch(/^S\S*\+\n$/);
 }
 
-/** Of a program that touches nothing of the person who runs the tests. */
+/** An environment in which pgaf touches no files of the person who runs the tests. */
 function environment(home = temporaryFolder()) {
   return {PATH: process.env.PATH ?? '', ...consoleEnvironment(home)};
 }
 
-/** What the audit log in a home tells of sessions: what ran, and the exit status that it ended with. */
+/** The sessions in a home's audit log: what ran, and its exit status. */
 function auditedSessions(home: string) {
   const [file = ''] = readdirSync(join(home, 'state/pgaf')).filter(name => name.startsWith('audit-'));
   const lines = readFileSync(join(home, 'state/pgaf', file), 'utf8')
@@ -131,7 +131,7 @@ test('a full-screen program, job control, a large paste, and the exit status', a
   robot.press('ctrl-d');
   await robot.waitFor(new RegExp(`^${(Buffer.byteLength(line) + 1) * lines}$`, 'm'), 20_000);
 
-  // Modes that a program forgets to take back are not the console's.
+  // Modes that a program forgets to reset must not stay on in the console.
   robot.type("printf '\\033[?1002h\\033[?1004h\\033(0'; exit 9\r");
   await robot.waitFor('the shell in pg_node2 ended with exit status 9');
   expect(robot.modes.mouse()).toBe('buttons');
@@ -282,7 +282,7 @@ test('kill -9 leaves nothing behind, on the host or in the container: of a shell
   await untilNoRemoteProcess(ssh, /yes 5565/, 20_000);
 });
 
-/** The cluster is at rest again after the test. */
+/** Restores the cluster after the test. */
 function restoreAfterwards(): void {
   onTestFinished(async () => {
     await lab.restore();

@@ -9,7 +9,7 @@ import {isHealthy} from './driver/cluster-table.ts';
 import {consoleEnvironment, consoleProgram, openConsole, unreachableConfiguration} from './driver/console-program.ts';
 import {openRobot, type Robot} from './driver/robot.ts';
 
-// The terminal handed to programs in containers, as a person has it: the built console on the embedded cluster.
+// Tests how the built console hands the terminal to programs in containers, on the embedded cluster.
 
 closeRobotsAfterEach();
 
@@ -36,13 +36,13 @@ async function openDemo(...args: string[]): Promise<Robot> {
 
 test('a shell: what was typed in one breath with its key arrives, the window is followed, and the screen comes back', async () => {
   const robot = await openDemo();
-  // All of it in one read: the key, and what it opens gets the rest.
+  // All bytes arrive in one read. The first is a key, and the shell that it opens gets the rest.
   robot.type('secho first word\r');
   await robot.waitFor(/^first word$/m);
   expect(robot.row(0)).toBe('pg_node1 on vm1, SIMULATED demo, primary, shell, read-write; enter ~ . leaves');
   expect(robot.modes.leftOver()).toEqual([]);
   robot.resize(100, 30);
-  // What is typed may overtake the news of the size; not what is typed after an answer.
+  // Typed input may overtake the resize message, but not once the shell has answered.
   robot.type('echo resized\r');
   await robot.waitFor(/^resized$/m);
   robot.type('stty size\r');
@@ -98,7 +98,7 @@ test('psql refuses to write, and is left by the escape; any container can be nam
   await robot.waitFor('nosuch in pg_node1 ended with exit status 126');
 });
 
-/** The console on an embedded cluster to which the test does what it wants, at the moment it wants. */
+/** Opens the console on an embedded cluster that the test controls directly. */
 async function openOnCluster() {
   const {thread, config, folder} = await clusterWithFile();
   const robot = openConsole({configuration: config, home: folder});

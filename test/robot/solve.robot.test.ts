@@ -8,7 +8,7 @@ import {score, solve, window} from './solve.ts';
 
 closeRobotsAfterEach();
 
-/** All of them take a quarter of an hour; the same is tested for each without a terminal in test/triage. */
+/** All scenarios together take a quarter of an hour. test/triage tests each of them without a terminal. */
 const isWhole = process.env.PGAF_WHOLE_ROBOTS === '1';
 const broken = scenarios.filter(({steps}) => steps.length > 0).map(({name}) => name);
 
@@ -17,7 +17,7 @@ const firstSight = /pg_node1 +primary|the monitor is down/;
 
 function openSimulated(...args: string[]): Robot {
   const home = temporaryFolder();
-  // A node that comes and goes is back before a finding is read, if the time runs fast.
+  // At high speed, a flapping node is back before its finding can be read.
   const speed = args.includes('flapping-node') ? '1' : '8';
   return openRobot({
     command: consoleProgram.node,

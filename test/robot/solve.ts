@@ -8,7 +8,7 @@ type ShownFinding = {title: string; code: string; remedy: string; isInfo: boolea
 /** Wide and high enough for a finding in full. */
 export const window = {columns: 200, rows: 50};
 
-/** undefined: none is on the screen. */
+/** Returns the first finding on the screen; undefined if there is none. */
 function firstFinding(screen: string): ShownFinding | undefined {
   const rows = screen.split('\n');
   const isFinding = (row: string) => /^ (?:!!|! |· ) \S/.test(row);
@@ -59,14 +59,14 @@ export async function solve(robot: Robot, see: (finding: ShownFinding) => Promis
   throw new Error(`not healthy after ${mostMoves} looks:\n${done.join('\n')}\n${robot.picture()}`);
 }
 
-/** What a command on a host does, as the simulated cluster calls it. */
+/** The simulator fault that has the same effect as a command on a host. */
 function faultFor(line: string, node: string | null): string {
   const slot = /pg_drop_replication_slot\('(\w+)'\)/.exec(line)?.[1];
   if (slot === undefined) throw new Error(`the robot cannot log in to a host and type ${line}`);
   return `slot ${node} ${slot} off`;
 }
 
-/** Waits until the clock of the screen has moved so often: by then it shows what is so now, and not what was before a jump of the time. */
+/** Waits until the screen's clock has ticked `count` times. By then the screen shows the present, not the state before a time jump. */
 async function seconds(robot: Robot, count: number): Promise<void> {
   const clock = () => /\d\d:\d\d:\d\d/.exec(robot.row(0))?.[0];
   for (let passed = 0; passed < count; passed += 1) {
@@ -77,11 +77,11 @@ async function seconds(robot: Robot, count: number): Promise<void> {
 
 const asked = /Type (\S+) and press enter/;
 
-/** Starts an action and answers its dialog with what it asks for. Nothing happens where it is refused: the next look says more. */
+/** Starts an action and answers its dialog with what it asks for. If the action is refused, nothing happens, and the next finding says more. */
 async function confirmed(robot: Robot, start: () => Promise<void>): Promise<void> {
   await start();
   await seconds(robot, 1);
-  // No dialog opened: what was to be done has happened by now.
+  // No dialog opened, because the action is no longer needed.
   if (/^ +NODE |Your score/m.test(robot.screen())) return;
   await robot.waitFor(/anything else cancels|Refused: /);
   const words = asked.exec(robot.screen())?.[1];

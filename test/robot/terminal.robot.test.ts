@@ -13,7 +13,7 @@ import {
 } from './driver/console-program.ts';
 import {openRobot, type Robot, type RobotOptions} from './driver/robot.ts';
 
-// What the console does to a terminal, and gives back. None of it needs a cluster: every host refuses the connection.
+// Tests how the console changes and restores a terminal. None of this needs a cluster: every host refuses the connection.
 
 closeRobotsAfterEach();
 
@@ -29,7 +29,7 @@ async function openUnreachable(more: Partial<RobotOptions> = {}): Promise<Robot>
   return robot;
 }
 
-/** The console under a shell that tells whether the terminal's line settings are as before; without the console as session leader. */
+/** Runs the console under a shell that reports whether the terminal's line settings were restored. The console is not the session leader. */
 async function openUnderShell(more: {node?: string; columns?: number; rows?: number} = {}): Promise<Robot> {
   const home = temporaryFolder();
   const script = [

@@ -4,8 +4,8 @@ import type {Robot} from './driver/robot.ts';
 type Connection = {writes: string; reads: string};
 
 /**
- * What a person does on bare machines, in a console that has just been started: Enter until it is there, B, what the plan asks for, and c. Resolves
- * with what the last page says. `hosts` are typed where no ssh_config proposes them.
+ * Does what a new user does on bare machines: Enter until the console opens, B, the plan's confirmation, and c. Resolves with the connection on the last
+ * page. `hosts` are typed if no ssh_config proposes them.
  */
 export async function createAndConnect(robot: Robot, hosts: readonly string[] = []): Promise<Connection> {
   await answerQuestions(robot, hosts, isConsole);
@@ -21,11 +21,11 @@ export async function createCluster(robot: Robot): Promise<void> {
   await robot.waitFor(/^ (✔ done|✖ failed) after/m, 1_200_000);
 }
 
-/** B, and what the plan asks for. */
+/** Presses B, and types the confirmation that the plan asks for. */
 export async function startBootstrap(robot: Robot): Promise<void> {
   robot.press('B');
   await robot.waitFor('and press enter to start it:');
-  // What is typed before it could be read does not count.
+  // The dialog ignores input that is typed before it could be read.
   await robot.waitUntilGone('(read it first)');
   const [, word = ''] = /^ Type (\S+) and press enter/m.exec(robot.screen()) ?? [];
   robot.type(word);
@@ -59,7 +59,7 @@ function isQuestion(robot: Robot): boolean {
   return x > 0 && /(\]|:)$/.test(robot.row(y).trimEnd());
 }
 
-/** A value of the page, whose lines stand under each other where it is longer than the window is wide. */
+/** Reads a value from the page, and joins its lines if it is wider than the window. */
 function shownValue(robot: Robot, name: string): string {
   const [, value = ''] = new RegExp(`^ ${name} +(\\S+ *(?:\\n {6,}\\S+ *(?=\\n))*)`, 'm').exec(robot.screen()) ?? [];
   return value.replaceAll(/\s/g, '');

@@ -78,7 +78,7 @@ export async function playOutage(lab: Lab, routed: RoutedLab, fault: Fault): Pro
     }
   });
   const acknowledgements = watchAcknowledgements(lab);
-  /** The nodes that have acknowledged commits, each time that another one begins. */
+  /** The nodes that acknowledged commits, in order, with one entry for each change of node. */
   const turns = () =>
     acknowledgements.all
       .filter(({waited}) => waited)

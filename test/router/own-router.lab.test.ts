@@ -22,7 +22,7 @@ test('connect --router writes a router that follows a cluster of strangers throu
   edit('router.env', text =>
     text.replace('PGUSER=USER', `PGUSER=${user}`).replace('PGPASSWORD=', `PGPASSWORD=${password}`),
   );
-  // The VM cannot build an image, and has the one that this Dockerfile gives.
+  // The VM cannot build an image, but already has the one that this Dockerfile produces.
   edit('docker-compose.yml', text => {
     const document = parseDocument(text);
     document.deleteIn(['services', 'router', 'build']);

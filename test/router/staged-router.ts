@@ -9,7 +9,7 @@ import {routerFiles, routerService} from '../../source/bootstrap/files/router/ro
 import {waitUntil} from '../lab/wait.ts';
 import {freePort} from '../ssh/sshd.ts';
 
-/** Stands for psql: it repeats what the test has written for its node. `hang` prints nothing, and any other text is its last error. */
+/** A fake psql that prints what the test has written for its node. `hang` prints nothing, and any other text is its last error. */
 const psql = `#!/bin/sh
 while read -r line <"$PGAF_STATE/says-$7"; do
   case $line in answer*) echo "$line";; hang) ;; *) echo "psql: error: connection failed: $line"; exit 2;; esac
@@ -66,7 +66,7 @@ export async function stagedRouter(first: Record<string, string>, admits = ['127
     rmSync(folder, {recursive: true});
   });
   const status = () => (existsSync(join(folder, 'status')) ? readFileSync(join(folder, 'status'), 'utf8').trim() : '');
-  /** A session through the router. `ask` gives the name of its node, or `closed`. */
+  /** Opens a session through the router. `ask` returns the name of its node, or `closed`. */
   const open = (kind: 'port' | 'readPort' = 'port', localAddress = '127.0.0.1') => {
     const socket = connect({host: '127.0.0.1', port: router[kind], localAddress}).on('error', () => undefined);
     sockets.push(socket);

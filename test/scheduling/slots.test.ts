@@ -10,7 +10,7 @@ afterEach(() => {
 
 const never = new AbortController().signal;
 
-/** Asks for as many turns as there are names; `begun` has those whose turn came, `turn` has them. */
+/** Requests one turn for each name. `begun` lists the names whose turn has come, and `turn` holds their turns. */
 function ask(turns: Slots, names: readonly string[], signal = never) {
   const begun: string[] = [];
   const taken = new Map<string, Slot>();

@@ -1,7 +1,7 @@
 import {afterEach, beforeEach, expect, it, vi} from 'vitest';
 import {paceDrawing} from '../../source/screens/draw-pace.ts';
 
-/** The real one, whatever is faked. */
+/** Waits for the real next tick, even with fake timers. */
 function nextTick(): Promise<void> {
   return new Promise(resolve => process.nextTick(resolve));
 }
@@ -13,7 +13,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** A pace, and at which millisecond since the start it drew. */
+/** Starts a draw pace, and records the milliseconds since the start at which it draws. */
 function start(situation = {busy: false, flooding: false}) {
   const began = performance.now();
   const drawn: number[] = [];

@@ -6,7 +6,7 @@ import {type FrameSize, frameLines} from './fixtures/frame-text.tsx';
 import {clusterRules, commonRules, type Drawing, type Rule} from './layout-rules.ts';
 import {playedScenario} from './played-scenario.ts';
 
-/** Simulated. */
+/** The length of each scenario, in simulated seconds. */
 const seconds = 150;
 const small: FrameSize = {columns: 80, rows: 24};
 const medium: FrameSize = {columns: 120, rows: 35};

@@ -3,12 +3,12 @@ import type {ConsoleState} from '../../source/console/store.ts';
 /** A frame as rows of text, with what it was drawn from. */
 export type Drawing = {state: ConsoleState; lines: readonly string[]};
 
-/** Says what a person would stumble over in a frame, or between it and the two before it. */
+/** Returns the layout problems in a frame, or between it and the two previous frames. */
 export type Rule = (now: Drawing, before: Drawing | undefined, earlier: Drawing | undefined) => readonly string[];
 
 const levels = /\b(?:HEALTHY|DEGRADED|CHANGING|BLOCKED|DOWN|UNKNOWN|NEW)\b/;
 
-/** Where the level stands in the first row; -1: nowhere. */
+/** The position of the verdict's level in the first row; -1 if it is missing. */
 function levelPlace([first = '']: readonly string[]): number {
   return first.search(levels);
 }
@@ -23,7 +23,7 @@ function cutWords(lines: readonly string[]): readonly string[] {
   return lines.filter(line => /[^\s…]…/.test(line)).map(line => `cut in the middle of a word: ${line}`);
 }
 
-/** The level stands in the first row, the words on it in the two below, whole, and the time at the right edge. */
+/** The verdict's level is in the first row, its complete text in the next two rows, and the time at the right edge. */
 const verdictInPlace: Rule = ({state, lines}, before) => {
   const {summary} = state.assessment.verdict;
   const [first = '', second = '', third = ''] = lines;
@@ -92,7 +92,7 @@ function isRestarting({assessment}: ConsoleState): boolean {
   return assessment.nodes.some(({containerState}) => containerState === 'restarting');
 }
 
-/** What the nodes do, by their names: while that changes, so do their rows. */
+/** The states of the nodes by name. While a state changes, the node's row may change too. */
 function statesIn({assessment}: ConsoleState): ReadonlyMap<string, string> {
   return new Map(assessment.nodes.map(node => [node.name, `${node.reportedState} ${node.assignedState}`]));
 }
@@ -122,10 +122,10 @@ function steady(line: string): string {
     .trim();
 }
 
-/** For every screen. */
+/** The rules for every screen. */
 export const commonRules: readonly Rule[] = [verdictInPlace, wordsAreWhole];
 
-/** For the first screen, once a second. */
+/** The rules for the first screen, checked once a second. */
 export const clusterRules: readonly Rule[] = [
   ...commonRules,
   ...[columnsStay, cellsKeepApart, remedyShows, nothingFlickers],

@@ -111,7 +111,7 @@ it('draws a change when it is told of one, and nothing when no row is different'
   draw(true);
   await shows('after it');
   await look();
-  // One row and the way to it, not a frame.
+  // The output is one row and the cursor movement to it, not a whole frame.
   expect(bytes() - before).toBeLessThan(300);
 });
 

@@ -12,7 +12,7 @@ import {troubledLife} from '../simulator/troubled-life.ts';
 
 type Sent = Draft & {second: number; text: string};
 type Options = {
-  /** What pgaf sees instead. */
+  /** Changes the snapshot that pgaf sees. */
   seen?: (snapshot: Snapshot, second: number, now: number) => Snapshot;
   /** pgaf does not run from the first of these seconds until the second. */
   away?: readonly [number, number];
@@ -169,7 +169,7 @@ test('a node that comes and goes is one incident', () => {
   const steps = (period: number) =>
     [0, 1, 2, 3, 4].flatMap(turn => [`${5 + turn * period} stop pg_node2`, `${20 + turn * period} start pg_node2`]);
   expect(kinds(messagesIn(play(steps(40), 300, overSsh)))).toEqual(['begin', 'end']);
-  // After the first end pgaf has learned, and waits for a quarter of an hour of calm.
+  // When the trouble returns after the first `end`, pgaf waits for a quarter of an hour without trouble before the next `end`.
   const slow = messagesIn(heldUntil(1500, play(steps(120), 540, overSsh)));
   expect(kinds(slow)).toEqual(['begin', 'end', 'worse', 'end']);
   expect(new Set(slow.map(({thread}) => thread)).size).toBe(1);

@@ -15,7 +15,7 @@ import {manyClusters} from '../simulator/many-clusters.ts';
 const hasAnalyze = spawnSync('systemd-analyze', ['--version']).status === 0;
 const secret = 'http://127.0.0.1:1/S3cret?a=$b"c';
 
-/** A machine in a temporary folder whose systemctl and loginctl are played here. The check of the connections passes, unless `check` runs it. */
+/** A machine in a temporary folder, with fake systemctl and loginctl. The check of the connections passes, unless `check` runs it. */
 function machineWith(more: Partial<ServiceMachine> & {check?: RunProgram; mayLinger?: boolean; starts?: boolean} = {}) {
   const home = temporaryFolder();
   const {check = async () => ({isOk: true, output: ''}), mayLinger = true, starts = true} = more;

@@ -52,7 +52,7 @@ export async function liveThroughNight({config, power}: Cluster): Promise<{toldA
   await power('off', 'vm2');
   await Promise.all([all(2), pagerduty.has(1)]);
   const toldAfter = ((webhook.times[1] ?? Number.NaN) - cutAt) / 1000;
-  // A kill between the answer of a receiver and the note of it would repeat the message. That moment cannot be closed.
+  // A kill after a receiver's answer, but before that is stored, would repeat the message. This gap cannot be closed.
   const stateFile = join(home, '.local/state/pgaf/serve', `${webhook.got[0]?.cluster}.json`);
   const stored = () => JSON.parse(readFileSync(stateFile, 'utf8')).outbox.at(-1).deliveredTo;
   await vi.waitFor(() => expect(stored()).toHaveLength(4), {timeout: 60_000});

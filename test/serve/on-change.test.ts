@@ -38,7 +38,7 @@ test('a command that is missing is a problem with its name, not a crash', async 
   });
 });
 
-/** A server of this test alone; its address and what was posted to it. */
+/** Starts a server for this test. Returns its address and what was posted to it. */
 async function receive(answer: (response: ServerResponse, request: IncomingMessage) => void) {
   const posted: {path: string | undefined; type: string | undefined; body: string}[] = [];
   const server = createServer(async (request, response) => {

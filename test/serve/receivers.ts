@@ -43,7 +43,7 @@ const pagerduty = z.union([
   }),
 ]);
 
-/** As docs/serve.md describes it. */
+/** The webhook format, as docs/serve.md describes it. */
 const webhook = z.strictObject({
   ...{id: z.string(), thread: z.string(), kind: z.string(), cluster: z.string(), title: z.string(), text: z.string()},
   urgency: z.enum(['urgent', 'normal', 'quiet']),
@@ -93,7 +93,7 @@ async function openReceiver<Body>(format: z.ZodType<Body>, path: string, status:
     behave(next: Behaviour) {
       behaviour = next;
     },
-    /** Waits until it has accepted at least this many. */
+    /** Waits until the receiver has accepted at least `count` messages. */
     has: (count: number, timeout = 200_000) =>
       vi.waitFor(() => expect(got.length).toBeGreaterThanOrEqual(count), {timeout, interval: 10}),
   };

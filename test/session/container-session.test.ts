@@ -64,7 +64,7 @@ describe('the argv of a session', () => {
     );
     fc.assert(
       fc.property(words, argv => {
-        // The whole way: docker's place is taken by a program that prints its arguments.
+        // An end-to-end check: a program that prints its arguments takes the place of docker.
         const place = {...node, docker: ['printf', '<%s>']};
         const {argv: made} = sessionArgv(place, {kind: 'exec', words: argv}, surroundings);
         const wrapped = withSession(made, false, ['true']);

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {EscapeRecogniser} from '../../source/session/escape.ts';
 
-/** What is sent of these pieces, and whether one of them left. */
+/** Feeds in these pieces. Returns what was sent, and whether one of them ended the session. */
 function feed(...pieces: (string | Uint8Array)[]): {sent: string; left: boolean} {
   const recogniser = new EscapeRecogniser();
   let sent = '';
@@ -66,7 +66,7 @@ describe('the escape', () => {
   });
 });
 
-/** The rule, told by the whole text instead of key by key. */
+/** ssh's escape rule, applied to the whole text instead of key by key. */
 function asSshDoes(typed: readonly string[]): {sent: string; left: boolean} {
   let rest = typed.join('');
   let sent = '';
@@ -79,7 +79,7 @@ function asSshDoes(typed: readonly string[]): {sent: string; left: boolean} {
       lineStart = false;
       continue;
     }
-    // Held for the key that comes next.
+    // A `~` at the start of a line is held back until the next key.
     if (lineStart && rest === '~') break;
     const two = lineStart && rest.startsWith('~');
     const piece = rest.slice(0, two ? 2 : 1);

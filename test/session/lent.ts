@@ -2,13 +2,13 @@ import type {LentTerminal} from '../../source/terminal/lent-terminal.ts';
 
 /** A terminal that a test types on and reads from. */
 type TestTerminal = LentTerminal & {
-  /** Types; with several pieces each arrives by itself. */
+  /** Types the input. Each piece arrives separately. */
   type(...pieces: (string | Uint8Array)[]): void;
   resize(columns: number, rows: number): void;
   /** Everything that was written. */
   written(): string;
   bytes(): Buffer;
-  /** While it is stalled, what is written is taken only when it goes on. */
+  /** While the terminal is stalled, writes complete only when it resumes. */
   stall(stalled: boolean): void;
   held(): boolean;
 };

@@ -17,7 +17,7 @@ const usual: readonly FrameSize[] = [
   {columns: 60, rows: 16},
 ];
 
-/** A console that looks on: `see` every look, `misfits` draws every screen and says which rows do not fit the window. */
+/** A console for a simulated cluster. `see` passes it each reading. `misfits` draws every screen and returns the rows that do not fit the window. */
 export function createDrawer(random: Random) {
   let lagHistory: ReadonlyMap<string, readonly LagPoint[]> = new Map();
   return {

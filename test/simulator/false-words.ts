@@ -5,10 +5,10 @@ import type {Look} from './troubled-life.ts';
 /** A console may be wrong for this long after something has changed. Seconds. */
 const graceSeconds = 3;
 
-/** Seconds in which the verdict contradicted the truth about writes after that, by the kind of the last fault. */
+/** Seconds in which the verdict about writes was wrong after the grace period, by the kind of the last fault. */
 type FalseWords = ReadonlyMap<string, number>;
 
-/** Looks on, and counts. */
+/** Counts the seconds with a wrong verdict. */
 export function createFalseWords(): {see(look: Look): void; counted(): FalseWords} {
   const counts = new Map<string, number>();
   let wrongFor = 0;
@@ -33,7 +33,7 @@ export function contradicts({assessment: {verdict}, truth}: Judged): boolean {
   return truth.writesPossible ? saysNo : saysYes;
 }
 
-/** Commits would wait, and there are none: for as long as the primary shows its cut-off standbys, nobody can know that. */
+/** Commits would wait, but none are sent. While the primary still lists its cut-off standbys, pgaf cannot know that. */
 function nobodyWrites({snapshot, truth}: Look): boolean {
   const open = snapshot.hosts.filter(({node}) => truth.open.includes(node?.container ?? ''));
   return truth.blocked && open.every(({postgres}) => current(postgres)?.waitingForSyncRep === 0);

@@ -8,11 +8,11 @@ import {settledWorld, truth} from './settled-world.ts';
 const steps = (list: readonly Meddling[]) =>
   fc.array(fc.tuple(fc.constantFrom(...list), fc.nat(11), fc.integer({min: 1, max: 60})), {maxLength: 25});
 
-/** What takes nothing away that keeps acknowledged commits safe. */
+/** The faults that remove no safeguard for acknowledged commits. */
 const harmless = meddlings.filter(({kind}) => kind !== 'settings' && kind !== 'drop');
 
-// With a seed: among enough faults pg_auto_failover 2.x itself promotes two nodes at once (a candidate in fast_forward whose health is
-// bad is passed over by the next report), and so does the simulation.
+// The seed is fixed. With enough faults pg_auto_failover 2.x itself promotes two nodes at once (the next report passes over an unhealthy candidate in
+// fast_forward), and so does the simulation.
 describe('whatever happens', () => {
   test('the tables keep what the real ones keep', () => {
     fc.assert(

@@ -3,14 +3,14 @@ import {current} from '../../source/cluster/sample.ts';
 import type {Look} from './troubled-life.ts';
 
 /**
- * For so many looks (seconds) a console may not know better. A report is believed for 10 s; a cut-off standby is shown as streaming by
- * its primary for 30 s, and is given up by the monitor after 20 s of silence and three failed health checks.
+ * For how many readings (seconds) a console may be wrong. A report is trusted for 10 s. A primary lists a cut-off standby as streaming for 30 s, and the
+ * monitor gives it up after 20 s of silence and three failed health checks.
  */
 const blind = {writes: 12, untold: 45, redundancy: 40, knowing: 20, health: 30};
 
 type Claim = {says: string; isWrong: boolean; limit: number};
 
-/** Compares each look with the truth; says what a console has claimed wrongly for longer than it can be blind. */
+/** Compares each reading with the truth. Returns what the console has claimed wrongly for longer than it may. */
 export function createJudge(): (look: Look) => readonly string[] {
   const wrongFor = new Map<string, number>();
   return look =>
@@ -73,7 +73,7 @@ function seesAll({snapshot}: Look): boolean {
   return hosts && current(snapshot.monitor) !== undefined;
 }
 
-/** No node accepts writes that the monitor does not know, or takes out of service: whether these stay nobody can say. */
+/** Whether the monitor knows every node that accepts writes, and is not taking it out of service. Otherwise nobody can say whether writes will last. */
 function isClear({truth, world}: Look): boolean {
   return truth.open.every(name => {
     const row = world.monitor.nodes().find(each => each.nodename === name);
@@ -81,7 +81,7 @@ function isClear({truth, world}: Look): boolean {
   });
 }
 
-/** Three nodes, each in a state to stay in and connected, with nothing left of an election. */
+/** Whether three nodes are connected and in stable states, with nothing left of an election. */
 function isUsual(look: Look): boolean {
   const rows = look.world.monitor.nodes();
   // The monitor does not see that a standby whose WAL is forked (R28) receives nothing.
@@ -93,7 +93,7 @@ function isUsual(look: Look): boolean {
     rows.every(row => row.reportedstate === row.goalstate && ['primary', 'secondary'].includes(row.goalstate)) &&
     rows.every(row => row.candidatepriority > 0 && row.candidatepriority <= 100) &&
     look.truth.open.length === 1 &&
-    // A node that has come and gone without anybody's doing is not trusted at once.
+    // A node that has failed and returned without anybody's action is not trusted at once.
     !look.assessment.findings.some(({code, severity}) => code === 'unsteady' && severity !== 'info')
   );
 }

@@ -10,8 +10,8 @@ import {runCommand} from '../../source/simulator/model/command.ts';
 import {scenarioNamed} from '../../source/simulator/scenarios/scenarios.ts';
 
 /**
- * Simulated clusters in one process: the folder for the configuration and the keys, how many, and what is broken in them, such as `3:poweroff vm1`. Writes
- * `ready` when all can be reached. A line on standard input breaks or repairs something too, and `3:step 60` skips a minute.
+ * Runs simulated clusters in one process. Arguments: the folder for the configuration and the keys, the number of clusters, and faults such as
+ * `3:poweroff vm1`. Prints `ready` when all can be reached. A line on standard input also breaks or repairs something, and `3:step 60` skips a minute.
  */
 const [folder = '', count = '2', ...faults] = process.argv.slice(2);
 const scenario = scenarioNamed('healthy');

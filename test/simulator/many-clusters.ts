@@ -6,21 +6,21 @@ import {onTestFinished} from 'vitest';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
 
 type ManyClusters = {
-  /** A configuration that has them all. */
+  /** The configuration file with all the clusters. */
   config: string;
   /** Breaks or repairs something, such as `2:kill pg_node1`. */
   play(fault: string): void;
   close(): void;
 };
 
-/** Simulated clusters c01, c02 and so on in a process of their own. Gone after the test. */
+/** Starts simulated clusters c01, c02 and so on in a separate process, which ends after the test. */
 export async function manyClusters(count: number, ...faults: string[]): Promise<ManyClusters> {
   const clusters = await openManyClusters(temporaryFolder(), count, ...faults);
   onTestFinished(clusters.close);
   return clusters;
 }
 
-/** The same, gone when it is closed; their keys are in the folder. */
+/** Like `manyClusters`, but the caller has to close them. Their keys are in the folder. */
 export async function openManyClusters(folder: string, count: number, ...faults: string[]): Promise<ManyClusters> {
   const program = fileURLToPath(new URL('many-clusters-program.ts', import.meta.url));
   const words = ['--disable-warning=ExperimentalWarning', program, folder, String(count), ...faults];
@@ -29,7 +29,7 @@ export async function openManyClusters(folder: string, count: number, ...faults:
     throw new Error('the simulated clusters could not be started');
   });
   await Promise.race([once(child.stdout, 'data'), failed]);
-  // From here on, its end is no failure: `close` ends it.
+  // From here on, the exit of the process is not a failure, because `close` ends it.
   failed.catch(() => undefined);
   return {
     config: join(folder, 'pgaf.yaml'),

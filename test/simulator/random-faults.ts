@@ -4,7 +4,7 @@ import type {MonitorCall} from '../../source/simulator/monitor-functions/answer.
 /** Something done to a world; `where` chooses the machine, node or value. Every one is possible at any time. */
 export type Meddling = {
   name: string;
-  /** `settings` and `drop` may take away what keeps acknowledged commits safe; everything else may not. */
+  /** `settings` and `drop` may remove a safeguard for acknowledged commits; the other kinds may not. */
   kind: 'machine' | 'network' | 'call' | 'settings' | 'drop' | 'mend';
   act(world: World, where: number): void;
 };
@@ -133,13 +133,13 @@ export const meddlings: readonly Meddling[] = [
   {name: 'repair', kind: 'mend', act: ({faults}) => faults.repair()},
 ];
 
-/** Does one of them; says which, and to what. */
+/** Applies one fault, and returns its name and target. */
 export function meddle(world: World, {name, act}: Meddling, where: number): string {
   act(world, where);
   return `${name} (${where})`;
 }
 
-/** A container made anew, with nothing of what was on its volume: the node registers and copies the primary. */
+/** Recreates a container with an empty volume, so the node registers and copies the primary. */
 export function cloneNode(world: World, name: string): void {
   const host = `vm${name.at(-1)}`;
   world.docker.remove(host, name, true);

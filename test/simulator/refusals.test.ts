@@ -174,7 +174,7 @@ test('every state notification has its row among the events, in the same order',
   accepted(world, {call: 'perform_promotion', formation: 'default', node: 'pg_node3'});
   world.advance(10_000);
   expect(world.monitor.nodes()[2]?.reportedstate).toBe('primary');
-  // What one transaction says twice is delivered once: a change of priority follows or precedes one of state.
+  // Identical notifications of one transaction are delivered once. This happens when a change of priority follows or precedes one of state.
   const rows = events(world, before).filter((row, index, all) => row !== all[index - 1]);
   expect(rows).toEqual(expect.arrayContaining(notified));
   expect(new Set(notified)).toEqual(new Set(rows));

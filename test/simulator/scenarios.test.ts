@@ -7,7 +7,7 @@ import {parseScenario} from '../../source/simulator/scenarios/scenario.ts';
 import {scenarioNamed, scenarios} from '../../source/simulator/scenarios/scenarios.ts';
 import {settledWorld, states, truth} from './settled-world.ts';
 
-/** What the world has come to a while after a scenario began, seconds. */
+/** The expected state of the world `after` seconds into each scenario. */
 const outcomes: Record<string, {after: number; writes: boolean; states?: string}> = {
   healthy: {after: 60, writes: true, states: 'primary/primary secondary/secondary secondary/secondary'},
   'lagging-standby': {after: 60, writes: true},

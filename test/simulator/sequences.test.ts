@@ -158,7 +158,7 @@ test('what is said of it is worded as the real monitor words it', () => {
   expect([...words(simulated)].filter(text => !words(recorded).has(text))).toEqual([]);
 });
 
-/** By node: the pairs of states in their events, each once; what only concerns health or priority repeats one. */
+/** The pairs of states in each node's events, without repeats. Events about health or priority only repeat a pair. */
 function pairs(events: readonly (EventRow | ClusterEvent)[]): Record<number, readonly string[]> {
   const all: Record<number, string[]> = {};
   for (const event of events) {

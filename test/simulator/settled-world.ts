@@ -11,7 +11,7 @@ export function settledWorld(seed = 1, more: Partial<WorldOptions> = {}): World 
   return world;
 }
 
-/** Lets time pass until it is so; throws with the states when it is not after that many simulated seconds. Returns the seconds it took. */
+/** Advances the time until the condition is true, and returns the simulated seconds it took. Throws with the node states after `seconds`. */
 export function advanceUntil(world: World, isSo: () => boolean, seconds: number): number {
   const begin = world.now();
   while (!isSo()) {
@@ -29,7 +29,7 @@ export function states(world: World): string {
     .join(' ');
 }
 
-/** A primary and standbys, all where they are to be and healthy. */
+/** Whether a primary and its standbys are all healthy and in their assigned states. */
 export function isSettled(world: World): boolean {
   const rows = world.monitor.nodes();
   const kinds = rows.map(row => row.reportedstate);
@@ -53,7 +53,7 @@ export function accepted(world: World, call: MonitorCall): Answer {
   return answer;
 }
 
-/** The events of what `run` leads to. */
+/** Returns the events that `run` causes. */
 export function eventsOf(world: World, run: () => void): readonly EventRow[] {
   const before = world.monitor.lastEventId();
   run();

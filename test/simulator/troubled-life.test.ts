@@ -6,12 +6,12 @@ import {createFalseWords} from './false-words.ts';
 import {createJudge} from './judge-verdict.ts';
 import {type Look, troubledLife} from './troubled-life.ts';
 
-/** More of them: PGAF_SEEDS=100 PGAF_HOURS=24, and from another one on: PGAF_FIRST_SEED=26. */
+/** For longer runs, set PGAF_SEEDS=100 PGAF_HOURS=24. To start at another seed, set PGAF_FIRST_SEED=26. */
 const first = Number(process.env.PGAF_FIRST_SEED ?? 1);
 const seeds = Array.from({length: Number(process.env.PGAF_SEEDS ?? 3)}, (_, index) => first + index);
 const hours = Number(process.env.PGAF_HOURS ?? 2);
 
-/** Every screen is drawn once in so many looks. */
+/** The number of readings between two drawings of all screens. */
 const drawnEvery = 491;
 
 const timeout = 24 * 3_600_000;
@@ -24,7 +24,7 @@ test(
   () => {
     const levels = new Set<string>();
     const falseWords = createFalseWords();
-    // One that contradicts does not keep the others from being looked at.
+    // A failing seed does not keep the other seeds from being checked.
     const wrong = seeds.flatMap(seed => lived(seed, levels, falseWords).map(words => `seed ${seed} says ${words}`));
     expect(wrong).toEqual([]);
     expect(tooLongFalse(falseWords)).toEqual([]);
@@ -49,7 +49,7 @@ function tooLongFalse(falseWords: ReturnType<typeof createFalseWords>): readonly
   return [...falseWords.counted()].filter(([, seconds]) => seconds > most);
 }
 
-/** What is wrong at the first look at which something is; nothing in a life without. */
+/** Returns the problems at the first reading that has any; empty if the whole run has none. */
 function lived(seed: number, levels: Set<string>, falseWords: ReturnType<typeof createFalseWords>): readonly string[] {
   const judge = createJudge();
   const drawer = createDrawer(createRandom(seed));
@@ -67,7 +67,7 @@ function lived(seed: number, levels: Set<string>, falseWords: ReturnType<typeof 
   return [];
 }
 
-/** Whatever is kept is bounded, however long it goes on. */
+/** Everything that pgaf keeps in memory must stay bounded, however long it runs. */
 function piles({snapshot, assessment, world}: Look, lagPoints: number): readonly string[] {
   const containers = world.hosts().flatMap(({name}) => world.containers(name));
   const kept: readonly [what: string, count: number, most: number][] = [

@@ -16,13 +16,13 @@ export type Look = {
   snapshot: Snapshot;
   assessment: Assessment;
   truth: GroupTruth;
-  /** What was done to it lately, newest last. */
+  /** The recent faults and repairs, newest last. */
   lately: readonly string[];
 };
 
 /**
- * A cluster of three under random faults, looked at once a simulated second. Incidents of one to five faults, some at once and some
- * minutes apart, are followed by a repair and a calm time in which what pg_auto_failover cannot mend is mended as a person would.
+ * A cluster of three under random faults, read once per simulated second. An incident has one to five faults, at once or minutes apart. A repair and a
+ * quiet period follow, in which whatever pg_auto_failover cannot fix is fixed as a person would.
  */
 export function* troubledLife(
   seed: number,
@@ -70,7 +70,7 @@ function* makeTrouble(world: World, random: Random, tell: (words: string) => voi
   }
 }
 
-/** What a person does when a cluster has not mended itself: settings, then containers, then copies. */
+/** What a person does when a cluster has not recovered: first settings, then containers, then fresh copies of nodes. */
 function* recover(world: World, tell: (words: string) => void): Generator<undefined, void> {
   world.faults.load(25);
   const names = ['pg_node1', 'pg_node2', 'pg_node3'];

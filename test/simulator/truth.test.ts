@@ -3,7 +3,7 @@ import type {World} from '../../source/simulator/model/world.ts';
 import {cloneNode} from './random-faults.ts';
 import {accepted, advanceUntil, isSettled, settledWorld, states, truth} from './settled-world.ts';
 
-/** Writes go on, or come back within two minutes, after a node is killed. */
+/** Whether writes continue, or resume within two minutes, after a node is killed. */
 function survives(world: World, node: string): boolean {
   world.faults.kill(node);
   world.advance(120_000);

@@ -2,14 +2,14 @@ import type {RouterReading} from '../../source/cluster/readings/router-reading.t
 import {current} from '../../source/cluster/sample.ts';
 import type {Container, Snapshot} from '../../source/cluster/snapshot.ts';
 
-/** What a router says while pg_node1 is the primary of three nodes. */
+/** What a router reports while pg_node1 is the primary of three nodes. */
 export const usualRouting: RouterReading = {
   writes: 'pg_node1',
   reads: ['pg_node2', 'pg_node3'],
   nodes: ['primary', 'standby', 'standby'].map((state, index) => ({name: `pg_node${index + 1}`, state})),
 };
 
-/** Gives every host a router. `others` has the hosts, as vm1 to vm3, whose router says something else, is in another state, or is missing. */
+/** Adds a router to every host. `others` lists the hosts (vm1 to vm3) whose router reports something else, is in another state, or is missing. */
 export function withRouters(others: Readonly<Record<string, RouterReading | Container['state'] | 'missing'>> = {}) {
   return (snapshot: Snapshot): Snapshot => ({
     ...snapshot,

@@ -16,7 +16,7 @@ afterAll(() => rmSync(directory, {recursive: true}));
 
 let written = 0;
 
-/** What ssh_config with this text says of a host, by pgaf's own reader and, where there is one, by ssh. */
+/** The settings of a host from an ssh_config with this text, according to pgaf's own reader and, if it is installed, to ssh. */
 async function bothReaders(text: string, host: string): Promise<{own: SshOptions; ssh: SshOptions | undefined}> {
   const configFile = path.join(directory, `config-${++written}`);
   writeFileSync(configFile, text);
@@ -69,7 +69,7 @@ describe('without an ssh program, ssh_config is read as ssh reads it', () => {
   ])('%s', async (_what, text, expected) => {
     const {own, ssh} = await bothReaders(text, 'vm2');
     expect(own).toMatchObject(expected);
-    // ssh has replaced ~ in it already.
+    // ssh has already expanded ~ in these paths.
     const {userKnownHostsFiles} = own;
     if (ssh !== undefined) expect(own).toEqual({...ssh, userKnownHostsFiles});
   });

@@ -6,13 +6,13 @@ import type {HostConnection} from '../../source/ssh/host-connection.ts';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
 import {openHost} from '../../source/ssh/keep-connected.ts';
 
-/** Closed after the test, last one first, whatever happens. */
+/** Closes the object after the test, whatever happens. Objects are closed in reverse order. */
 export function closeAfterTest<T extends {close(): Promise<unknown>}>(thing: T): T {
   onTestFinished(async () => void (await thing.close()));
   return thing;
 }
 
-/** Opens a host as the console does; closed after the test. Not answered questions stay unanswered. */
+/** Opens a host as the console does, and closes it after the test. Questions that `ask` does not cover stay unanswered. */
 export function open(settings: HostSettings, ask: Partial<Ask> = {}): HostConnection {
   return closeAfterTest(openHost(settings, {ask: {...askNobody, ...ask}, now: Date.now, random: () => 0.5}));
 }
@@ -23,7 +23,7 @@ export async function firstResult(host: HostConnection): Promise<Problem | undef
   return problemOf(host.link());
 }
 
-/** The problem that a host which can not be reached shows; fails when it is connected. */
+/** Returns the problem of an unreachable host; fails if the host connects. */
 export async function problemOfConnecting(settings: HostSettings, ask: Partial<Ask> = {}): Promise<Problem> {
   const problem = await firstResult(open(settings, ask));
   if (problem === undefined) throw new Error('it is connected');

@@ -6,7 +6,7 @@ import {quoteArgv} from '../../source/ssh/quote.ts';
 
 const shells = ['/bin/sh', '/bin/bash', '/bin/dash', '/bin/busybox', '/bin/zsh'].filter(shell => existsSync(shell));
 
-/** What a program really gets when a shell runs the command lines, one after the other: starting a shell for each takes a busy machine long. */
+/** The arguments that a program really receives from each command line. One shell runs them all, because starting one for each is slow. */
 function argumentsSeenBy(shell: string, argvs: readonly (readonly string[])[]): string[] {
   const lines = argvs.map(argv => {
     const line = quoteArgv(['/usr/bin/printf', '%s\\0', ...argv]);

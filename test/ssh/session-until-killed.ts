@@ -3,7 +3,7 @@ import type {SessionOptions} from '../../source/ssh/host-connection.ts';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
 import {openHost} from '../../source/ssh/keep-connected.ts';
 
-/** Opens a session on the host of its argument, says so, and waits to be killed. */
+/** Opens a session on the host in its argument, reports that, and waits to be killed. */
 const {
   settings,
   argv,

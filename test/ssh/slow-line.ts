@@ -3,10 +3,10 @@ import {connect, createServer, type Socket} from 'node:net';
 import {knownHostsName} from '../../source/ssh/host-keys/known-hosts.ts';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
 
-/** A line to a host of loopback that delays every byte. `settings` lead over it. */
+/** A proxy to a host on loopback that delays every byte. `settings` connect through it. */
 type SlowLine = {settings: HostSettings; close(): Promise<void>};
 
-/** Opens a line with this round trip. The host keeps the name by which its key is known. */
+/** Opens a proxy with this round-trip time. The host keeps the name by which its key is known. */
 export async function openSlowLine(settings: HostSettings, roundTripMs: number): Promise<SlowLine> {
   const sockets = new Set<Socket>();
   const later = (work: () => void) => setTimeout(work, roundTripMs / 2);

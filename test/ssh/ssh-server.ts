@@ -7,7 +7,7 @@ import ssh2, {type AuthContext, type Connection} from 'ssh2';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
 import {newKey, publicKey} from './sshd.ts';
 
-/** A server of the ssh2 library, for what a real sshd needs accounts for: passwords, prompts, odd behaviour. */
+/** A server of the ssh2 library, for tests that would need accounts on a real sshd: passwords, prompts, odd behaviour. */
 type FakeServer = {
   settings: HostSettings;
   /** The methods that clients tried, in order, over all connections: `none`, `password:secret`, ... */
@@ -16,7 +16,7 @@ type FakeServer = {
   close(): Promise<void>;
 };
 
-/** `authenticate` decides who comes in; `connected` gets the connections of those who did. */
+/** `authenticate` decides who may log in. `connected` receives the authenticated connections. */
 export async function startServer(
   authenticate: (context: AuthContext) => void,
   connected: (connection: Connection) => void = () => {},

@@ -20,7 +20,7 @@ export type Sshd = {
   directory: string;
   /** The private key that the server knows. */
   userKey: string;
-  /** Settings with which it can be reached; its host key is known. */
+  /** Settings that reach the server, with its host key already known. */
   settings: HostSettings;
   /** Public host keys as lines of known_hosts without the name: `ssh-ed25519 AAAA...`. */
   hostKeys: {ed25519: string; ecdsa: string};
@@ -36,7 +36,7 @@ export type Sshd = {
   remove(): Promise<void>;
 };
 
-/** Installs sshd where it can; without one, says so loudly, and the tests that need it are skipped. */
+/** Installs sshd if possible. Without sshd it prints a warning, and the tests that need it are skipped. */
 export async function haveSshd(): Promise<boolean> {
   if (!existsSync(program) && process.getuid?.() === 0 && existsSync('/etc/debian_version')) {
     await installPackages(line => console.warn(line));
@@ -46,7 +46,7 @@ export async function haveSshd(): Promise<boolean> {
   return false;
 }
 
-/** Prepares and starts one. `extra`: lines of sshd_config. */
+/** Prepares and starts an sshd. `extra` are further lines of sshd_config. */
 export async function startSshd(extra: readonly string[] = []): Promise<Sshd> {
   const directory = await mkdtemp(path.join(tmpdir(), 'pgaf-sshd-'));
   const port = await freePort();
@@ -113,7 +113,7 @@ export async function startSshd(extra: readonly string[] = []): Promise<Sshd> {
       for (const pid of frozen) signalProcess(pid, 'SIGSTOP');
     },
     thaw() {
-      // One of them may have become the shell of a session before it was stopped.
+      // A process of sshd may have become the shell of a session before it was stopped.
       for (const pid of frozen) signalProcess(pid, 'SIGCONT');
       frozen = [];
     },
@@ -136,7 +136,7 @@ export async function startSshd(extra: readonly string[] = []): Promise<Sshd> {
   return sshd;
 }
 
-/** Makes a key pair with ssh-keygen; a passphrase makes it an encrypted one. */
+/** Creates a key pair with ssh-keygen, encrypted if there is a passphrase. */
 export async function newKey(file: string, type: string, passphrase = '', more: readonly string[] = []): Promise<void> {
   await execute('ssh-keygen', ['-q', '-t', type, '-N', passphrase, '-C', `test ${type}`, '-f', file, ...more]);
 }
@@ -146,7 +146,7 @@ export async function publicKey(file: string): Promise<string> {
   return (await readFile(`${file}.pub`, 'utf8')).trim().split(' ').slice(0, 2).join(' ');
 }
 
-/** Lets a further key in. */
+/** Adds a key to the authorized keys. */
 export async function authorize(sshd: Sshd, file: string): Promise<void> {
   await appendFile(path.join(sshd.directory, 'authorized_keys'), await readFile(`${file}.pub`));
 }
@@ -163,7 +163,7 @@ export async function freePort(): Promise<number> {
 
 function configuration(directory: string, port: number, extra: readonly string[]): string {
   return [
-    // The first value given is the one that counts.
+    // sshd uses the first value of each option, so `extra` comes first.
     ...extra,
     `Port ${port}`,
     'ListenAddress 127.0.0.1',
@@ -177,8 +177,7 @@ function configuration(directory: string, port: number, extra: readonly string[]
     'UsePAM no',
     'PidFile none',
     'PrintMotd no',
-    // Sessions can be told from those of other servers by it.
-    // No .bashrc of the person who runs the tests either.
+    // The variable identifies this server's sessions. The changed HOME avoids the .bashrc of the person who runs the tests.
     `SetEnv PGAF_TEST_SSHD=${directory} HOME=${directory}`,
     '',
   ].join('\n');
@@ -192,7 +191,7 @@ async function proc(pid: number, file: string): Promise<string> {
   try {
     return await readFile(`/proc/${pid}/${file}`, 'utf8');
   } catch {
-    // Ended meanwhile, or somebody else's.
+    // The process has exited, or belongs to another user.
     return '';
   }
 }

@@ -1,4 +1,4 @@
-/** Cases that mostly wait, side by side; what fails is told by the name of its case. */
+/** Runs cases that mostly wait concurrently. A failure is reported with the name of its case. */
 export async function together<Case extends readonly [string, ...unknown[]]>(
   cases: readonly Case[],
   run: (each: Case) => Promise<void>,

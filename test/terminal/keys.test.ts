@@ -2,7 +2,7 @@ import {PassThrough} from 'node:stream';
 import {expect, test} from 'vitest';
 import {readKeys} from '../../source/terminal/keys.ts';
 
-/** A timer that runs when the test says so. */
+/** A timer that fires only when the test triggers it. */
 function manualTimer() {
   const waiting: Array<{milliseconds: number; run: () => void}> = [];
   return {

@@ -29,5 +29,5 @@ export const hostileLines: readonly (readonly [name: string, line: string, safe:
   ['very many unfinished sequences', '\x1b]0;\x9b1'.repeat(20_000), ''],
 ];
 
-/** What a terminal obeys, and what turns or hides text. */
+/** Matches terminal control characters, and characters that reverse or hide text. */
 export const harmful = /[\x00-\x1f\x7f-\x9f\u00ad\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff]/;

@@ -9,11 +9,11 @@ import {readMoves} from '../robot/driver/read-remedy.ts';
 import {type NextMove, nextMove} from '../robot/next-move.ts';
 import {settledWorld, truth} from '../simulator/settled-world.ts';
 
-/** From the first finding on. Simulated seconds, as all here. */
+/** The time limit from the first finding on. All times in this file are simulated seconds. */
 const patience = 400;
-/** So long after a move its effect is on the screen. */
+/** The time until the effect of a move is on the screen. */
 const effect = 8;
-/** The cluster has to stay well for so long. */
+/** How long the cluster has to stay healthy. */
 const calm = 30;
 
 const broken = scenarios.filter(({steps}) => steps.length > 0);
@@ -44,7 +44,7 @@ test.each(cases)(
         const move = nextMove(now.remedy, now.node);
         if (move.kind === 'wait') continue;
         moves.push(`${now.code}: ${now.remedy} -> ${await make(move, reader, repair)}`);
-        // Who is told that somebody repairs it stops causing it.
+        // A scenario that repeats its fault stops doing so after the first move.
         if (scenario.steps.some(({every}) => every !== undefined)) endScenario();
         await reader.wait(effect);
       }
@@ -55,7 +55,7 @@ test.each(cases)(
   },
 );
 
-/** What `!` may start of it, as it is typed. */
+/** The moves of a finding that `!` may start, as they would be typed. */
 function startedBy({moves = []}: Finding): readonly string[] {
   return moves.filter(({use}) => use === 'now').map(move => (move.kind === 'command' ? move.line : moveText(move)));
 }

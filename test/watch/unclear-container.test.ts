@@ -38,7 +38,7 @@ test('a node whose pattern fits containers of two projects is shown with them, a
   expect(refusal('pg_node3')).toBeUndefined();
   expect(containerRestart.of({node: 'pg_node2'}).available(operator.situation()).available).toBe(false);
 
-  // As soon as one is left, it is the node.
+  // As soon as only one container is left, it counts as the node.
   world.docker.remove('vm2', 'pg_node2_test', true);
   await operator.sees('pg_node2 answers', now => now.assessment.findings.every(({code}) => code !== 'configuration'));
   expect(refusal('pg_node2')).toBeUndefined();

@@ -41,7 +41,7 @@ test('who wants to hear of a cluster hears of its failover, also when its monito
   await see(() => expect(last('orders')).toBe('degraded pg_node2'));
   expect(new Set(heard.get('billing'))).toEqual(new Set(['healthy pg_node1']));
 
-  // The nodes say that they accept writes; that nobody knows is never said.
+  // The nodes report that they accept writes, so pgaf never reports writes as unknown.
   billing.world.faults.stop('pg_monitor');
   await see(() => expect(last('billing')).toBe('degraded pg_node1'));
   expect(heard.get('billing')?.join()).not.toContain('unknown');

@@ -44,7 +44,7 @@ const alone = {reportedState: 'wait_primary', assignedState: 'wait_primary'} as 
 const electing = {reportedState: 'report_lsn', assignedState: 'report_lsn'} as const;
 const clients = {activity: {oldestTransactionSeconds: 900, baseBackups: 1}};
 
-/** What the usage of an action asks for, with different values. */
+/** Returns requests with different values for the arguments that the action's usage names. */
 function requestsOf(kind: ActionKind, node: string): readonly Request[] {
   const request = requestOf(kind, node);
   if (request.value === undefined) return [request];

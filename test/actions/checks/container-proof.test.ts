@@ -16,7 +16,7 @@ function stepsOf(kind: string, request: Request): readonly Step[] {
   return actionKind(kind)?.of(request).plan(now).steps ?? [];
 }
 
-/** Words of a command that ends, deletes or drops something. `docker rm` and `rm` are alike here. */
+/** Whether a step stops, deletes or drops something. `docker rm` and `rm` both count. */
 const isHarmful = ({argv}: Step) => /(^|\s)(stop|restart|rm|drop|-delete)(\s|$)|\bmv "/.test(argv.join(' '));
 
 describe('what stops, restarts, deletes or drops something', () => {

@@ -23,7 +23,7 @@ describe('restarts on the embedded cluster', () => {
       ];
       const run = await operator.act(restart, {node});
       expect(outcomeOf(run)).toMatchObject({kind: 'done'});
-      // The pid is on the one stream and what is done on the other: which is read first is chance.
+      // The pid and the messages arrive on different streams, so their order is random.
       const output = run.steps[0]?.output ?? [];
       const [, pid] = /INFO {2}Service "postgres" has been restarted with pid (\d+)/.exec(output.join('\n')) ?? [];
       expect(output).toContain(pid);

@@ -42,7 +42,7 @@ function table(kind: ActionKind, cases: readonly Case[]): void {
   });
 }
 
-/** What holds for everything that takes a node away for a while. */
+/** The tests that apply to every action that makes a node unavailable for a while. */
 function nodeAway(kind: ActionKind): void {
   const elects = kind === containerStop ? ['election'] : [];
   table(kind, [
@@ -65,7 +65,7 @@ function nodeAway(kind: ActionKind): void {
       'the only node that writes: nobody elects',
       'pg_node1',
       cluster({numberSyncStandbys: 0, nodes: {1: single, 2: dead(30), 3: dead(30)}, streaming: []}),
-      // A restart brings it back after seconds.
+      // After a restart, the node is back within seconds.
       kind === containerStop ? ['outage'] : [],
       kind === containerStop ? elects : ['outage'],
     ],

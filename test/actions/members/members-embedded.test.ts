@@ -93,7 +93,7 @@ describe('a dead node', () => {
 
 it('says that a node whose data went another way has to be copied anew, and that mends it', async () => {
   const {world, operator} = await clusterWithOperator({nodeCommand: 'create'});
-  // What it writes now reaches nobody.
+  // From now on, the primary's writes reach no standby.
   world.faults.partition('vm1', 'vm2');
   world.faults.partition('vm1', 'vm3');
   await operator.sees('writes wait', now => now.assessment.verdict.writable !== true);
@@ -115,7 +115,7 @@ function containerOf(world: World, host: string) {
   return world.containers(host).find(each => each.role === 'node');
 }
 
-/** Silent for long enough to be called lost, while the others go on. */
+/** Whether a node has been silent long enough to count as lost, while the others keep reporting. */
 function isLost(name: string): (situation: Situation) => boolean {
   return now => (nodeNamed(now, name)?.reportAgeSeconds ?? 0) > 60 && now.assessment.verdict.writable === true;
 }

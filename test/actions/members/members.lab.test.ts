@@ -23,7 +23,7 @@ import {type Operator, openOperator} from '../operator.ts';
 
 // One cluster, one writer and one console for the whole file: each test begins with a healthy cluster, the first with pg_node1 as its primary.
 const lab = await sharedLab();
-/** Sees what a console sees, and does nothing. */
+/** Watches the cluster as a console does, and runs no action. */
 let observer: Pick<Operator, 'situation' | 'sees' | 'close'>;
 let hands: Hands;
 
@@ -97,7 +97,7 @@ it('a container that only runs its node is dropped, registered again on its file
     await command.done(drop, {node: 'pg_node2'});
     await keys.done(rejoin, {node: 'pg_node2'});
     await healthy();
-    // A dialog shows every command in full. These need more than 35 rows, in which the console refuses to ask.
+    // A dialog shows every command in full. These commands need more than 35 rows, and the console refuses to ask if they do not fit.
     keys.robot.resize(120, 50);
     await keys.done(reclone, {node: 'pg_node2'});
     keys.robot.resize(120, 35);
@@ -112,7 +112,7 @@ it('a dead node is dropped, left alone by cold stops and starts (R57), forgotten
   expect(await hands.command.done(drop, {node: 'pg_node2'})).toContain(':drop pg_node2 --lost');
   const timeline = nodeNamed(observer.situation(), 'pg_node1')?.timeline;
 
-  // Two of them take as long as pg_node2 has to be silent before it may be forgotten.
+  // Two rounds take as long as pg_node2 has to be silent before it may be forgotten.
   for (const way of [hands.keys, hands.command]) {
     await observer.sees('the others serve', othersServe);
     await way.done(coldStop, {});

@@ -104,7 +104,7 @@ describe('dropping a node', () => {
   });
 
   it('keeps docker from bringing it back before it is dropped, and stops it afterwards', () => {
-    // The lock keeps a report of the node from undoing it: with two data nodes, it would be promoted beside the primary.
+    // The lock keeps a report of the node from undoing the change. With two data nodes, the node would be promoted beside the primary.
     const call = "SET lock_timeout = '2s'; LOCK TABLE pgautofailover.node; SELECT pgautofailover.remove_node(3)";
     const dropping = `exec -e PGUSER= pg_monitor psql -XAtq -d pg_auto_failover -p 6000 -c ${call}`;
     const commandsOf = (changes: Changes) => planOf(changes).steps.map(step => step.argv.slice(1).join(' '));

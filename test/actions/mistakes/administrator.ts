@@ -7,7 +7,7 @@ import type {Lab, LabServer} from '../../lab/lab.ts';
 import {waitUntil} from '../../lab/wait.ts';
 import {type Operator, outcomeOf} from '../operator.ts';
 
-/** Runs lines of a shell in PGDATA of a node. `sql` runs a statement there. */
+/** Runs a shell script in a node's PGDATA. In the script, `sql` runs a statement on that node. */
 export async function inData(lab: Lab, {host, container, port}: LabServer, shell: string): Promise<string> {
   const start = `set -e; cd "$PGDATA"; sql() { psql -XAtq -p ${port} -d "\${2:-postgres}" -c "$1"; }`;
   const {exitCode, stdout, stderr} = await lab.dockerExec(host, container, ['sh', '-c', `${start}\n${shell}`]);
@@ -15,7 +15,7 @@ export async function inData(lab: Lab, {host, container, port}: LabServer, shell
   return stdout.trim();
 }
 
-/** The role, the database and the rule of an application called orders. Resolves with what removes them. */
+/** Creates the role, the database and the pg_hba.conf rule of an application called orders. Returns a function that removes them. */
 export async function createApplication(lab: Lab): Promise<() => Promise<void>> {
   const everywhere = (shell: string) => Promise.all(lab.nodes.map(node => inData(lab, node, shell)));
   const remove = async () => {
@@ -51,7 +51,7 @@ export function applicationWrites(lab: Lab): Promise<{end(): Promise<void>}> {
   });
 }
 
-/** Types what the first warning says, word for word, until there is none. With `code`, warnings of other codes are waited out. */
+/** Types the remedy of the first warning, word for word, until no warning is left. With `code`, it waits until other warnings disappear. */
 export async function followFindings(lab: Lab, operator: Operator, code?: FindingCode): Promise<void> {
   const first = () => operator.situation().assessment.findings.find(({severity}) => severity !== 'info');
   const followed = new Set<string>();

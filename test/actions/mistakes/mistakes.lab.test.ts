@@ -56,7 +56,7 @@ function firstFinding(cause: RegExp): Promise<void> {
   });
 }
 
-/** Puts the files back at the end of the test. That is right only while no node changes its role. */
+/** Restores the files at the end of the test. This is only correct if no node changes its role. */
 async function keepFiles(undo = async (): Promise<unknown> => undefined): Promise<void> {
   await each(
     lab.nodes,

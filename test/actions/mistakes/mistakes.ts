@@ -3,13 +3,13 @@ export type Mistake = {
   title: string;
   on: 'primary' | 'standby' | 'all';
   shell: string;
-  /** What the first finding and every refusal have to say. Absent: it does no harm, so the actions have to run. */
+  /** The cause that the first finding and every refusal must name. Undefined: the mistake is harmless, so the actions must run. */
   cause?: RegExp;
-  /** The first finding names no command that ends it, or there is only a hint. */
+  /** Set if the first finding names no command that fixes the mistake, or gives only a hint. */
   advice?: 'none' | 'hint';
-  /** Beyond the files of PGDATA, which are put back anyway. */
+  /** A script that undoes changes outside the files of PGDATA, which are restored anyway. */
   undo?: string;
-  /** It also runs in `npm test`. */
+  /** Whether this case also runs in `npm test`. */
   isShort?: true;
 };
 

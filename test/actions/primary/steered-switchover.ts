@@ -20,7 +20,7 @@ import {
 
 export const switchover = switchoverKind.of({});
 
-/** A cluster that a test moves by hand, and the run that watches it. */
+/** A switchover run on a cluster whose snapshots the test supplies one by one. */
 export function steeredSwitchover(first: Snapshot = snapshot()) {
   let now = at;
   let seen = first;
@@ -61,17 +61,17 @@ export function steeredSwitchover(first: Snapshot = snapshot()) {
   };
   return {
     adapters,
-    /** The command prints it; after that it ends. */
+    /** Makes the command print this text and exit. */
     refuse(words: string, exitCode = 1) {
       print(words);
       command.resolve(good({exitCode}));
     },
     executed,
-    /** How often the lock was given back. */
+    /** How often the lock was released. */
     released: () => releases,
     listeners,
     recorded,
-    /** The audit log takes no more. */
+    /** Makes further writes to the audit log fail. */
     breakAudit() {
       audit = bad('internal', 'no space left on device');
     },
@@ -81,11 +81,11 @@ export function steeredSwitchover(first: Snapshot = snapshot()) {
     situation,
     last: () => runs.at(-1),
     command,
-    /** A new snapshot, so much later. */
+    /** Supplies a new snapshot, `laterMs` later. */
     see(next: Snapshot, laterMs: number) {
       return this.seeAsItIs(refreshed(next, now + laterMs), laterMs);
     },
-    /** The same, with observations as old as they say. */
+    /** Like `see`, but the readings keep their own timestamps. */
     async seeAsItIs(next: Snapshot, laterMs: number) {
       now += laterMs;
       seen = next;
@@ -107,12 +107,12 @@ export function steeredSwitchover(first: Snapshot = snapshot()) {
   };
 }
 
-/** What is pending in this turn has happened. */
+/** Resolves after the pending work of this event loop turn. */
 export function settled(): Promise<void> {
   return new Promise(resolve => setImmediate(resolve));
 }
 
-/** The same observations, made just now. */
+/** Returns the snapshot with all its readings dated `now`. */
 function refreshed(of: Snapshot, now: number): Snapshot {
   const monitor = of.monitor !== undefined && 'value' in of.monitor ? {...of.monitor, at: now - 200} : of.monitor;
   const hosts = of.hosts.map(each =>

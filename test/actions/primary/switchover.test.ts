@@ -113,7 +113,7 @@ describe('plan of a switchover', () => {
         host: 'vm3',
         argv: [
           ...'sudo -n docker exec -e PGUSER= pg_monitor psql -XAtq -d pg_auto_failover -p 6000 -c'.split(' '),
-          // The lock keeps a report of the old primary from undoing half of it.
+          // The lock keeps a report of the old primary from undoing half of the change.
           "SET lock_timeout = '2s'; LOCK TABLE pgautofailover.node; SELECT pgautofailover.perform_failover('default', 0)",
         ],
       },

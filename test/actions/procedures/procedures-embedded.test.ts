@@ -59,7 +59,7 @@ describe('a rolling restart (R55)', () => {
     const {world, operator} = await clusterWithOperator();
     const begin = world.now();
     world.docker.restart('vm2', 'pg_node2');
-    // All of it at once: the monitor and the other hosts are not to be seen as they were before they noticed.
+    // Time advances in one step, so the console never sees the monitor and the other hosts before they have noticed the fault.
     world.advance(30_000);
     expect(isSettled(world)).toBe(true);
     await operator.sees('pg_node2 is back', now => (startsOf(now)[1] ?? 0) >= begin && bothStream(now));

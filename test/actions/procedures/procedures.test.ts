@@ -335,7 +335,7 @@ describe('a cold start', () => {
     const back = situationOf(cluster({nodes: allDead, hosts: down}));
     const left = (now = off) =>
       steps.filter(step => step.holds?.(now) !== true).map(step => step.argv.slice(1).join(' '));
-    // Only when the monitor answers it is known which is which, and that none has to wait for it.
+    // The monitor starts first: only it knows the role of each node, and then no node has to wait for it.
     expect(left()[0]).toBe('start pg_monitor');
     expect(left(back)).toEqual(['start pg_node1', 'start pg_node1', 'start pg_node2', 'start pg_node3']);
   });

@@ -6,26 +6,26 @@ import {settledWorld, truth} from '../../simulator/settled-world.ts';
 
 /** An action, and the cluster in which it is started. */
 export type Begun = {
-  /** What is typed behind `:`. */
+  /** The text that is typed after `:`. */
   words: string;
   nodesPerGroup: number;
-  /** A command of the simulator that comes half a minute before. */
+  /** A simulator command that runs half a minute before the action. */
   before?: string;
 };
 
-/** What became of the cluster. Whoever asks for it closes the reader. */
+/** The final state of the cluster. The caller has to close the reader. */
 export type Played = {
-  /** Of the action; undefined: nothing was done. */
+  /** The outcome of the action; undefined if no action ran. */
   ended: {kind: string; said: string} | undefined;
   truth: GroupTruth;
   reader: Reader;
   world: World;
 };
 
-/** From the confirmation on; longer than a failover, and than an action waits for a machine. Simulated seconds. */
+/** Simulated seconds that are played after the confirmation: longer than a failover, and than an action waits for a machine. */
 const horizon = 120;
 
-/** Starts the action, or does nothing, while a machine loses its power so many milliseconds later, and stays off. */
+/** Starts the action, or does nothing. After the given milliseconds, a machine loses power and stays off. */
 export async function playDeath(
   {words, nodesPerGroup, before}: Begun,
   {host, afterMs}: {host: string; afterMs: number},

@@ -278,7 +278,7 @@ describe('an action from its confirmation to its outcome', () => {
     expect(cluster.last()?.outcome?.kind).toBe('unknown');
     expect(cluster.last()?.outcome?.message).toContain('report_lsn');
     await cluster.see(switched, 1000);
-    // The command hangs: its last words are not waited for for ever.
+    // The command hangs. The run does not wait forever for its last output.
     await cluster.see(switched, 3000);
     expect((await ended).outcome?.kind).toBe('done');
   });
@@ -325,10 +325,10 @@ describe('an action from its confirmation to its outcome', () => {
     const before = cluster.situation().snapshot;
     cluster.command.resolve(good({exitCode: 0}));
     await settled();
-    // Only the hosts have been heard since.
+    // Only the hosts have answered since then.
     await cluster.seeAsItIs(before, 6000);
     expect(cluster.last()?.phase).toBe('running');
-    // This look began before the command, and its answer was long on its way.
+    // This reading began before the command, and its answer arrived late.
     const late = before.monitor && {...before.monitor, at: at + 7000, tookMs: 7000};
     await cluster.seeAsItIs({...before, monitor: late}, 1000);
     expect(cluster.last()?.phase).toBe('running');

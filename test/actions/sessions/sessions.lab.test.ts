@@ -38,7 +38,7 @@ const succeeds = (query: Promise<unknown>) =>
 const writes = () => waitUntil('the application writes', patience, async () => (await shop.write()) === undefined);
 const openOnLab = () => openConsole({configuration: lab.configFile, home: temporaryFolder()});
 
-/** Sessions that sleep, until PostgreSQL refuses one three times in a row: a health check may have had the last connection. */
+/** Opens sleeping sessions until PostgreSQL refuses three in a row, because a health check may briefly hold the last connection. */
 async function leak(): Promise<void> {
   for (let refused = 0; refused < 3; ) {
     const session = await shop.open().catch(() => undefined);
@@ -125,7 +125,7 @@ test.skipIf(shortLabs)('a session that has only the number of the confirmed one 
   const pid = await pidOf(session);
   const planned = JSON.parse((await pgaf('terminate', shop.primary.name, `${pid}`, '--dry-run', '--json')).stdout);
   const statement: string = planned.steps[0].argv.at(-1);
-  // To PostgreSQL, a number that was reused is the same number with another start.
+  // A reused pid looks like this: the same number with another start time.
   const other = await shop.open();
   expect(await shop.admin('postgres', statement.replace(`pid = ${pid}`, `pid = ${await pidOf(other)}`))).toBe(
     '0 signalled',

@@ -13,7 +13,7 @@ function seeing(sessions: readonly ServerSession[], more: Partial<SessionsReadin
   return {snapshot: seen, assessment: assess(seen, at), now, docker: new Map()};
 }
 
-/** With `--force`, so that only what nothing overrides refuses it. */
+/** Uses `--force`, so only checks that cannot be overridden refuse the action. */
 function forced(
   kind: ActionKind,
   value: number,

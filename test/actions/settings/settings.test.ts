@@ -219,7 +219,7 @@ describe('guards of number-sync-standbys', () => {
   });
 
   describe('counts in every group, as it is one value for the formation', () => {
-    /** The first group is the healthy cluster of three; the second has so many healthy standbys. */
+    /** The first group is the healthy cluster of three; the second has this number of healthy standbys. */
     const withSecond = (standbys: number) => {
       const role = {reportedState: 'primary', assignedState: 'primary'} as const;
       const others = Array.from({length: standbys}, (_, index) => monitorNode(5 + index, {group: 1}));

@@ -10,13 +10,13 @@ const lines = 1_000_000;
 const lineBytes = 144;
 const runs = 3;
 
-/** No line like the one before it, as in a real log. */
+/** Every line differs from the previous one, as in a real log. */
 const writer = `
   srand(1);
   my $noise = join "", map { ("a".."z", " ", " ")[rand 28] } 1..4096;
   for my $n (1..${lines}) { print substr(sprintf("line %09d %s", $n, substr($noise, ($n * 37) % 3900, 140)), 0, ${lineBytes - 1}), "\\n"; }`;
 
-/** Reads a million lines of one container through SSH, beside what ssh alone takes for them. */
+/** Measures how long pgaf takes to read a million log lines of one container over SSH, compared with plain ssh. */
 export function measureBackfill(cluster: ClusterUnderTest): Promise<Measure[]> {
   return whileContainerRuns(cluster, ['perl', '-e', writer], async ({host, name, configurationFile}) => {
     const ended = (await dockerOn(host, ['wait', name])).trim();
@@ -25,7 +25,7 @@ export function measureBackfill(cluster: ClusterUnderTest): Promise<Measure[]> {
     const program = [consoleProgram.bundle, '--config', configurationFile, 'logs', `${name}@${host.name}`];
     const alone: number[] = [];
     const ours: number[] = [];
-    // In turn, because other programs of the machine take their share now and then.
+    // The two alternate, because the load from other programs varies.
     for (let run = 0; run < runs; run++) {
       alone.push(await linesPerSecond('ssh', [...openSshArguments(host.ssh), `${words} 2>&1`]));
       ours.push(await linesPerSecond(consoleProgram.node, [...program, '--tail', String(lines)]));
@@ -34,7 +34,7 @@ export function measureBackfill(cluster: ClusterUnderTest): Promise<Measure[]> {
     return [
       {what: 'a million old lines: ssh HOST docker logs', unit: '/s', console: median(alone), note},
       {what: 'a million old lines: pgaf logs', unit: '/s', console: median(ours), note},
-      // A budget is the most that may be: this is the time of pgaf in that of ssh, which may be 1 / 0.6.
+      // A budget is an upper limit, so this row is pgaf's time divided by ssh's time. The limit is 1 / 0.6.
       {
         ...{what: 'a million old lines: time of pgaf, of ssh', unit: '%', budget: 100 / 0.6},
         console: (100 * median(alone)) / median(ours),

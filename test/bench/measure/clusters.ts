@@ -11,12 +11,12 @@ import {consoleSubject, whileOpen} from '../subject.ts';
 import {measureKeys} from './keys.ts';
 
 const count = 50;
-/** Measured after one that fills the cache. */
+/** The number of measured starts. An unmeasured start fills the cache first. */
 const starts = 3;
 const watchedSeconds = 20;
 const presses = 60;
 
-/** The list of many simulated clusters: until all have answered, at rest, and when a key is pressed. */
+/** Measures the list of many simulated clusters: the time until all have answered, the idle cost, and the response to a key. */
 export async function measureClusters(): Promise<Measure[]> {
   const folder = mkdtempSync(join(tmpdir(), 'pgaf-bench-clusters-'));
   const clusters = await openManyClusters(folder, count);
@@ -46,7 +46,7 @@ async function untilComplete(robot: Robot): Promise<number> {
 
 async function measureRest(robot: Robot): Promise<Measure[]> {
   await untilComplete(robot);
-  // What a start costs is not what goes on for ever.
+  // The cost of starting up must not count as idle cost.
   await pause(10);
   const before = {cpu: mainThreadCpuSeconds(robot.pid), at: performance.now()};
   await pause(watchedSeconds);

@@ -58,7 +58,7 @@ async function liveThrough(robot: Robot, fault: string): Promise<void> {
   }
   await run(robot, 'fault repair');
   await run(robot, `step ${(2 * incidentSeconds) / 3}`);
-  // The console would else wait for its next attempt to connect.
+  // Otherwise the console would wait for its next attempt to connect.
   robot.press('r');
   await robot.waitFor(isHealthy);
 }

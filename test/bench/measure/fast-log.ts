@@ -8,8 +8,8 @@ import {consoleSubject, whileOpen} from '../subject.ts';
 import {followFlood} from './flow.ts';
 
 /**
- * The log screen while lines come through a real sshd. Docker takes fewer than 50,000 a second on two cores, so a program in its place writes them, in the
- * form of `docker logs`.
+ * Measures the log screen while lines come through a real sshd. Docker handles fewer than 50,000 lines a second on two cores, so a stand-in writes them
+ * in the format of `docker logs`.
  */
 export async function measureFastLog(lines: number, perSecond: number): Promise<Measure[]> {
   const sshd = await startSshd();
@@ -51,7 +51,7 @@ export async function measureFastLog(lines: number, perSecond: number): Promise<
   }
 }
 
-/** Knows only `docker logs --follow`. It stays until the console goes, as Docker does. */
+/** A stand-in for Docker that supports only `docker logs --follow`. Like Docker, it runs until the console disconnects. */
 function standIn(written: string, lines: number, perSecond: number): string {
   return `#!/usr/bin/perl
 use Time::HiRes qw(time sleep);

@@ -9,12 +9,12 @@ import {consoleSubject, type Subject, whileOpen} from '../subject.ts';
 import {measureKeys} from './keys.ts';
 
 export const fastestRate = 50_000;
-/** When the newest line stays the same for so long, nothing more comes. */
+/** The flood counts as ended when the newest line stays the same for this time. */
 const standstillMs = 15_000;
 
 /**
- * The log screen while a container writes 50,000 lines a second, or as many as Docker takes: lines lost, keys, and memory after three tenths of the lines
- * and after all. It ends by itself, whatever comes.
+ * Measures the log screen while a container writes 50,000 lines a second, or as many as Docker accepts: lost lines, key response, and memory after 30%
+ * and after all of the lines. It always terminates.
  */
 export function measureFlow(
   cluster: ClusterUnderTest,
@@ -45,7 +45,7 @@ type Following = {
   flood: ReturnType<typeof startLogFlood>;
   lines: number;
   perSecond: number;
-  /** What the rows of the table begin with. */
+  /** The prefix of the rows in the result table. */
   what: string;
 };
 
@@ -72,7 +72,7 @@ export async function followFlood({program, robot, flood, lines, perSecond, what
     const long = await megabytes();
     const written = await flood.written;
     const passed = newestFloodLine(robot.screen()) - flood.after;
-    // Other lines of the container count as seen too, a few of them.
+    // A few other lines of the container also count as seen.
     const lost = Math.max(0, written.lines - seenOn(robot.screen()));
     const note = `of ${shown(written.lines)} lines`;
     const after = (count: number) => `${what}: memory after ${shown(count)} lines`;
@@ -99,7 +99,7 @@ export async function followFlood({program, robot, flood, lines, perSecond, what
   }
 }
 
-/** Waits until a line of a flood has shown, or no further one comes; gives the time at which the newest one came. */
+/** Waits until this line of a flood has appeared, or no more lines come. Returns the time at which the newest line appeared. */
 async function lineShows(robot: Robot, line: number): Promise<number> {
   let newest = newestFloodLine(robot.screen());
   let at = performance.now();
@@ -120,7 +120,7 @@ function shown(count: number): string {
   return count.toLocaleString('en');
 }
 
-/** `seen 1 234` in the title of the log. */
+/** Parses `seen 1 234` in the title of the log. */
 function seenOn(screen: string): number {
   return Number(/seen (\d[\d\s]*)/.exec(screen)?.[1]?.replaceAll(/\s/g, '') ?? Number.NaN);
 }

@@ -7,22 +7,19 @@ export type IdleCost = {
   bytesPerSecond: number;
   residentMegabytes: number;
   proportionalMegabytes: number;
-  /** Transactions a second on the monitor, and connections to it, more than without the program. */
+  /** The transactions per second and the connections that the program adds on the monitor. */
   transactionsPerSecond: number;
   connections: number;
   /** Scans of the monitor's event table a second: nobody but a console reads it, so this counts reads without noise. */
   eventScansPerSecond: number;
 };
 
-/** What runs on the monitor anyway: the nodes' reports and the health checks, and whatever else looks at it. */
+/** The monitor's base load: the nodes' reports, the health checks, and any other clients. */
 type MonitorLoad = Pick<IdleCost, 'transactionsPerSecond' | 'connections' | 'eventScansPerSecond'>;
 
 const settleSeconds = 3;
 
-/**
- * Watches a program that shows its first screen for some seconds without touching it. The monitor's load without it is taken before and
- * after, half as long each.
- */
+/** Measures a program that idles on its first screen. The monitor's base load is measured before and after, for half as long each. */
 export async function measureIdle(
   cluster: ClusterUnderTest,
   subject: Subject,
@@ -69,7 +66,7 @@ function costOf(
 ): Promise<IdleCost> {
   return whileOpen(subject, 120, 35, async robot => {
     await robot.waitFor(showsWholeTable(nodeNames), 20_000);
-    // What a start costs is not what idling costs.
+    // The cost of starting up must not count as idle cost.
     await pause(settleSeconds);
     const bytes = robot.rawBytes();
     const start = performance.now();

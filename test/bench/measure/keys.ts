@@ -5,8 +5,8 @@ import {median, worst} from '../statistics.ts';
 type KeyTimes = {median: number; worst: number};
 
 /**
- * Presses keys in turn, at irregular distances so that no timer of the program is in step with them, and takes how long the mark needs to
- * change. The mark must depend on the keys alone.
+ * Presses the keys in turn, and measures how long the mark takes to change. The intervals are irregular, so that no timer of the program is in step with
+ * them. The mark must depend on the keys alone.
  */
 export async function measureKeys(
   robot: Robot,

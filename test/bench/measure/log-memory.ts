@@ -26,7 +26,7 @@ async function measure(): Promise<void> {
   const feed = feedLogs([container], pane, {now: Date.now, random: Math.random});
   for (let next = lines / 10; next <= lines; ) {
     await delay(30);
-    // What is drawn is read again from its block.
+    // Drawing reads the visible lines back from their block.
     pane.window(50);
     const {seen, dropped} = pane.state();
     if (seen < next) continue;
@@ -76,7 +76,7 @@ function writeLines(): void {
     const early = startedAt + (line * 1000) / perSecond - Date.now();
     if (early > 0) Atomics.wait(clock, 0, 0, early);
   }
-  // Whoever reads ends this process.
+  // The reading process ends this one.
   Atomics.wait(clock, 0, 0);
 }
 

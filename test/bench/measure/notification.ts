@@ -10,9 +10,8 @@ type Times = {median: number; worst: number};
 type NotificationTimes = {console: Times; watch: Times};
 
 /**
- * Changes a standby's candidate priority some times while both programs are open, and takes for each how long it took from the
- * notification (as a listener of its own sees it, or the commit's return, whichever was first) to the new number on its screen.
- * The priority is put back at the end.
+ * Changes a standby's candidate priority several times while both programs are open, and measures how long each takes to show the new number. The time
+ * starts at the notification or at the commit's return, whichever is first. The priority is restored at the end.
  */
 export async function measureNotification(
   cluster: ClusterUnderTest,
@@ -28,7 +27,7 @@ export async function measureNotification(
       await withChangingPriority(cluster, async change => {
         for (let count = 0; count < changes; count += 1) {
           await atRest(cluster);
-          // Or the changes would be in step with what the programs do in turns.
+          // A random delay keeps the changes out of step with the programs' polling.
           await new Promise(resolve => setTimeout(resolve, Math.random() * 600));
           const priority = unseenNumber([ours, theirs]);
           const seen = numberPattern(priority);
@@ -51,7 +50,7 @@ export async function measureNotification(
   };
 }
 
-/** Hands over a function that changes a secondary's candidate priority, and puts the priority back afterwards. */
+/** Provides a function that changes a secondary's candidate priority, and restores the priority afterwards. */
 async function withChangingPriority(
   cluster: ClusterUnderTest,
   work: (change: (priority: number) => Promise<unknown>) => Promise<void>,
@@ -83,7 +82,7 @@ function unseenNumber(robots: readonly Robot[]): number {
   throw new Error('every priority from 51 to 99 is on a screen');
 }
 
-/** The words of the event: the number alone can also be the id of an event. */
+/** Matches the text of the event, because the number alone could also be the ID of an event. */
 function numberPattern(number: number): RegExp {
   return new RegExp(`priority to ${number}\\b`);
 }

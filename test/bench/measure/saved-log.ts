@@ -9,13 +9,13 @@ import {localMemory} from '../process-usage.ts';
 import type {Measure} from '../report.ts';
 import {measureKeys} from './keys.ts';
 
-/** With its end, as the budgets have it. */
+/** The size of a line including its newline, as the budgets assume. */
 const lineBytes = 144;
-/** So many lines have the word that is searched for. */
+/** The number of lines that contain the search word. */
 const needles = 50;
 const patienceMs = 600_000;
 
-/** A saved log on the log screen: how soon it shows, how fast a search in it is, and the same beside lnav where that is installed. */
+/** Measures how soon a saved log appears and how fast a search in it is. Compares with lnav if that is installed. */
 export async function measureSavedLog(lines: number): Promise<Measure[]> {
   const folder = mkdtempSync(join(tmpdir(), 'pgaf-bench-log-'));
   try {
@@ -55,7 +55,7 @@ async function measureOurs(file: string, home: string, lines: number) {
     robot.paste('needle');
     const hit = (await robot.waitFor(/line \d{9} needle/)) - start;
     const counted = (await robot.waitFor(`  ${needles} matches`, patienceMs)) - start;
-    // An expression about the ends of a line is tried on every line, one by one.
+    // A regular expression that is anchored to the ends of a line is tried on every line separately.
     robot.press('ctrl-u');
     robot.paste('/^2.* needle.*x$/');
     robot.press('enter');
@@ -69,7 +69,7 @@ async function measureOurs(file: string, home: string, lines: number) {
 async function measureLong(home: string, lines: number, before: number): Promise<Measure> {
   const what = 'saved log, ten times as long: memory, resident';
   const {bavail, bsize} = statfsSync(home);
-  // The log, and what pgaf keeps of it on disk.
+  // Disk space for the log and for pgaf's own copy of it.
   const needed = 3 * lines * lineBytes;
   if (bavail * bsize < needed)
     return {what, unit: 'MB', note: `left out: needs ${Math.ceil(needed / 1e9)} GB in ${home}`};
@@ -85,7 +85,7 @@ async function measureLong(home: string, lines: number, before: number): Promise
   }
 }
 
-/** Undefined: the program is not installed. */
+/** Measures how long a program takes to open the file; undefined if it is not installed. */
 async function openingOf(program: string, file: string, home: string, lines: number): Promise<Opening | undefined> {
   if (spawnSync(program, ['-V'], {env: {...process.env, HOME: home}}).error !== undefined) return undefined;
   const robot = openRobot({command: program, args: [file], env: {HOME: home}, columns: 160, rows: 50});
@@ -113,7 +113,7 @@ function residentMegabytes(robot: Robot): number {
   return localMemory(processTree(robot.pid)).resident / 1e6;
 }
 
-/** `1 000 000 lines` in the title. */
+/** Parses `1 000 000 lines` in the title. */
 function linesOn(screen: string): number {
   return Number(/(\d[\d\s]*) lines/.exec(screen)?.[1]?.replaceAll(/\s/g, ''));
 }

@@ -24,7 +24,7 @@ export async function measureScale(): Promise<Measure[]> {
 async function measure(subject: Subject, robot: Robot): Promise<Measure[]> {
   const table = (await robot.waitFor(/pg_node1 .*primary/, 60_000)) - robot.startedAt;
   const whole = (await robot.waitFor('HEALTHY', 60_000)) - robot.startedAt;
-  // What a start costs is not what goes on for ever.
+  // The cost of starting up must not count as idle cost.
   await pause(5);
   const rest = await costAndKeys(subject, robot);
   robot.press(':');
@@ -62,7 +62,7 @@ async function costAndKeys(subject: Subject, robot: Robot): Promise<Found> {
   const own = mainThreadCpuSeconds(robot.pid) - before.own;
   const all = (await subject.cpuSeconds(robot)) - before.all;
   const {resident} = await subject.memory(robot);
-  // Away from the first row, where going up is nothing.
+  // Moves off the first row, where the up key does nothing.
   await measureKeys(robot, ['j'], selectionMark, 2);
   const keys = await measureKeys(robot, ['k', 'j'], selectionMark, presses);
   return {...keys, console: (own / seconds) * 100, all: (all / seconds) * 100, resident: resident / 1e6};

@@ -14,7 +14,7 @@ import {localCpuSeconds, localMemory} from '../process-usage.ts';
 import type {Measure} from '../report.ts';
 import {median} from '../statistics.ts';
 
-/** Each cluster has one of these a day. */
+/** Each cluster has one of these faults per day. */
 const faults = [
   'poweroff vm1',
   'kill pg_node2',

@@ -16,7 +16,7 @@ const [sessions, waiting] = [1000, 500];
 const measuredSeconds = 20;
 const patience = 120_000;
 
-/** The sessions screen with 1,000 sessions of which 500 wait, beside pg_activity where that is installed. It restarts every node of the lab. */
+/** Measures the sessions screen with 1,000 sessions of which 500 wait, and pg_activity if it is installed. Restarts every node of the lab. */
 export async function measureSessions(lab: Lab, consoleProgram: Subject): Promise<Measure[]> {
   await allowConnections(lab, sessions + 100);
   const shop = await openShop(lab, await primaryOf(lab));
@@ -97,7 +97,7 @@ async function ofConsole(robot: Robot, shop: Shop) {
   return {first, afterKey, closed, open, keys};
 }
 
-/** In its first view, which lists the running queries and does not say who blocks them. */
+/** Measures pg_activity in its first view, which lists the running queries but not who blocks them. */
 async function ofPgActivity(shop: Shop): Promise<{first: number; cpu: number}> {
   const address = shop.lab.hosts().find(({name}) => name === shop.primary.host)?.address ?? '';
   const startedAt = performance.now();
@@ -115,7 +115,7 @@ async function ofPgActivity(shop: Shop): Promise<{first: number; cpu: number}> {
   }
 }
 
-/** Of one core, by the oldest server process of an application. */
+/** The CPU use of an application's oldest server process, relative to one core. */
 async function serverCpu(shop: Shop, application: string): Promise<number> {
   const pid = await shop.admin(
     'postgres',

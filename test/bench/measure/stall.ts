@@ -4,11 +4,11 @@ import {newestFloodLine} from '../screen-marks.ts';
 
 /** What a terminal that stops reading does to the program, while a log flows into it. */
 type StallCost = {
-  /** The longest time without a byte read, from anywhere, in ms: what an event loop that waits for the terminal would show. */
+  /** The longest time in ms in which the program read no byte from any source. An event loop that blocks on the terminal shows here. */
   longestSilence: number;
-  /** Bytes read a second while the terminal stood still, by bytes read a second before. */
+  /** The read rate during the stall, divided by the read rate before it. */
   ingestRatio: number;
-  /** From the moment the terminal reads again to a line on the screen that was written at the stall's end, in ms. */
+  /** Milliseconds from the end of the stall until the screen shows a line that was written at that moment. */
   catchUp: number;
 };
 

@@ -29,5 +29,5 @@ export async function measureStarts(
   return taken.map(({frames, tables}) => ({firstFrame: median(frames), firstTable: median(tables)}));
 }
 
-/** The hosts are still ending what one program has started there. That would slow down the start of the next. */
+/** The hosts are still ending the processes of the previous program, which would slow down the next start. */
 const aftermathMs = 1000;

@@ -188,7 +188,7 @@ describe('writing pg_hba.conf', () => {
   });
   const hba = () => path.join(data, 'pg_hba.conf');
 
-  /** `arrives`: what of the block does, before the connection breaks. */
+  /** `arrives` is the part of the block that arrives before the connection breaks. */
   function write(lines: readonly string[], {mistake = '', change = '', arrives = hbaBlock(lines)} = {}): void {
     const psql = path.join(data, 'bin', 'psql');
     writeFileSync(

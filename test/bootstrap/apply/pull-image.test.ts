@@ -64,7 +64,7 @@ describe('a pull', () => {
     vi.useRealTimers();
   });
 
-  /** Begins one on a host that writes and ends as it is told. */
+  /** Starts a pull on a host whose output and exit the test controls. */
   function begun() {
     const output = new PassThrough();
     const {promise: ended, resolve: end} = Promise.withResolvers<ProcessEnd>();

@@ -9,7 +9,7 @@ import {openLocalHost} from '../../docker/local-host.ts';
 import {monitorNode, monitorReading} from '../../snapshots/snapshot.ts';
 import {orders} from '../fixtures.ts';
 
-/** Applies one step, `docker restart db`, on a host where the container says that it is this. */
+/** Applies one step, `docker restart db`, on a host whose container reports this identity. */
 async function restarted(identity: string, proofOf: (docker: readonly string[]) => Proof) {
   const docker = fakeDocker(
     `case $1 in restart) echo restarted >"$folder/done";; *) echo "pgaf_identity ${identity} name=db";; esac`,

@@ -26,7 +26,7 @@ function running(more: Partial<ContainerSurvey>): readonly HostSurvey[] {
   });
 }
 
-/** What is done in containers that run; `address` is the third host's. */
+/** Returns the commands that run in running containers. `address` is the address of the third host. */
 function commands(surveys: readonly HostSurvey[], address = '10.0.0.13', said = reading) {
   const moved = {
     ...orders,
@@ -67,7 +67,7 @@ describe('a VM with another address', () => {
 });
 
 describe("a primary's VM with another address", () => {
-  /** The second node is to be at .99; where the others look for it. */
+  /** The second node should be at .99. The arguments say at which address the others look for it. */
   const titles = (
     follows: Readonly<Record<string, string>>,
     at: string,

@@ -182,7 +182,7 @@ describe('a step of it in a container', () => {
     chmodSync(path.join(folder, name), 0o755);
   };
 
-  /** PostgreSQL gives these answers one after the other, the last one for ever; so does pg_autoctl with where the monitor is. */
+  /** PostgreSQL returns these answers in order and repeats the last one. pg_autoctl does the same with the monitor's URI. */
   async function run(script: string, words: readonly string[], answers: string, uris = ''): Promise<string> {
     const next = (file: string) =>
       `cd ${folder}; answer=$(head -1 ${file}); [ "$(wc -l <${file})" = 0 ] || sed -i 1d ${file}; echo "$answer"`;
@@ -209,7 +209,7 @@ describe('a step of it in a container', () => {
   });
 
   test('waits until a standby streams by it', async () => {
-    // While its configuration is written anew pg_autoctl has none to tell.
+    // While its configuration is being rewritten, pg_autoctl returns no URI.
     const uris = ' postgres://autoctl_node@10.0.0.13:6000/pg_auto_failover?keepalives_idle=5&sslmode=require';
     expect(await run(demandScript, ['5432', 'require', '--ssl-self-signed'], 'f t', uris)).toBe(
       'enable ssl --ssl-self-signed\n',

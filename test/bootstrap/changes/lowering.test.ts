@@ -13,7 +13,7 @@ import {bareServer, hosts, madeHostOf, orders} from '../fixtures.ts';
 const described = {...orders, settings: {...orders.settings, parameters: {work_mem: '8MB', max_connections: '120'}}};
 const three = monitorReading([1, 2, 3].map(id => monitorNode(id)));
 
-/** The hosts while each node runs with so many connections, which an earlier bootstrap has set; `more` of its own. */
+/** The hosts while each node runs with the given max_connections, set by an earlier bootstrap. `more` has further changes. */
 function running(
   connections: Readonly<Record<string, number>>,
   more: Partial<ServerSurvey> = {},

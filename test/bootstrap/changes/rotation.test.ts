@@ -76,7 +76,7 @@ describe('new passwords', () => {
     expect(changed).toContain('the new password of orders_app');
     expect(changed.filter(title => title?.includes('application.env'))).toHaveLength(3);
     expect(stepsOf(undefined, old).map(step => step.title)).not.toContain('the new password of orders_app');
-    // An interruption is gone on with by the password that was kept, not by another one.
+    // An interrupted rotation resumes with the stored password, not with a new one.
     const next = {...fresh, applicationPassword: 'keptApplicationKeptApplication'};
     const inputs = stepsOf(file, {...old, next}).map(step => step.input ?? '');
     expect(inputs.filter(input => input.includes(`PGPASSWORD=${next.applicationPassword}`))).toHaveLength(3);

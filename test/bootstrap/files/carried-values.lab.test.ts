@@ -9,7 +9,7 @@ import {hardNames} from './carried-values.ts';
 const lab = await sharedLab();
 const names = ['pay$day', ...fc.sample(hardNames, {seed: 5, numRuns: 12})];
 
-/** Run in a container of a node, with its arguments as the names: each once through psql, and once through the configuration of pg_autoctl. */
+/** This script runs in a node's container. It passes each argument once through psql, and once through pg_autoctl's configuration. */
 const carry = `
 export XDG_CONFIG_HOME=$(mktemp -d)
 trap 'rm -rf "$XDG_CONFIG_HOME"' EXIT
@@ -29,7 +29,7 @@ test('hard names arrive unchanged through Compose, the shell, psql and pg_autoct
   const read = await lab.exec('vm1', ['sh', '-c', script, 'carried', ...files], {timeout: 240_000});
   expect(read.stderr).not.toContain('rror');
   const documents = read.stdout.split('# end\n').slice(0, -1);
-  // What Compose prints is a Compose file again: with version 1 in YAML 1.1, where `1e3` is a text.
+  // Compose prints a Compose file again. Version 1 prints YAML 1.1, where `1e3` is a string.
   const inside = documents.map(text =>
     parse(text, {schema: 'failsafe'}).services.pg_node1.environment.PGAF_FORMATION.replaceAll('$$', '$'),
   );

@@ -12,7 +12,7 @@ describe('a value of the configuration', () => {
     fc.assert(
       fc.property(hardNames, fc.constantFrom('1.1', '1.2'), (formation, version) => {
         const file = parse(composeFile({...orders, formation}, 'vm1'), {version});
-        // Compose puts one dollar in the place of two.
+        // Compose replaces `$$` with `$`.
         expect(file.services.pg_node1.environment.PGAF_FORMATION.replaceAll('$$', '$')).toBe(formation);
         expect(file.services.pg_node1.environment.PGAF_FORMATION.replaceAll('$$', '')).not.toContain('$');
       }),

@@ -29,7 +29,7 @@ const hard = [
   '*',
 ];
 
-/** Names that only a careful program takes to their end unchanged. */
+/** Names that survive unchanged only if every program on the way quotes them correctly. */
 export const hardNames = fc.oneof(
   fc.constantFrom(
     'pay$day',

@@ -17,7 +17,7 @@ import {gateScript} from '../../../source/bootstrap/files/gate-script.ts';
 import {passwordFile} from '../../../source/bootstrap/files/password-file.ts';
 
 let folder: string;
-/** How pg_autoctl was told to reach the monitor. */
+/** The settings that pg_autoctl got for its connection to the monitor. */
 let environment = '';
 beforeEach(() => {
   folder = mkdtempSync(path.join(tmpdir(), 'pgaf-gate-'));
@@ -42,7 +42,7 @@ function program(name: string, script: string): void {
   chmodSync(file, 0o755);
 }
 
-/** What the monitor answers to each question of the gate, one after the other, the last for ever. `-`: it does not answer. */
+/** The monitor's answers to each query of the gate script, in order; the last one repeats. `-`: the monitor does not answer. */
 type Answers = {
   alive?: string;
   database?: string;
@@ -76,7 +76,7 @@ function monitorSays({
       "'select 1') name=alive;;",
       "'select now()') echo begun; exit;;",
       '*bool_or*) name=anotherStandby;;',
-      // What was reported before the gate began says nothing.
+      // A report from before the gate script started does not count.
       '*reportedpgisrunning*) case "$*" in *asked=begun*) name=primaryServes;; *) exit 1;; esac;;',
       '*goalstate*) name=registered;;',
       '*dbname*) name=database;;',
@@ -88,11 +88,11 @@ function monitorSays({
       'echo "$answer"',
     ].join('\n'),
   );
-  // What it waits for is an answer, not time.
+  // The script waits for an answer, not for a time, so `sleep` can be short.
   program('sleep', 'exec /bin/sleep 0.05');
 }
 
-/** What pg_autoctl has kept of the node, Postgres' own files, and a Postgres that runs until it is told to stop. */
+/** Creates pg_autoctl's state of the node, PostgreSQL's own files, and a fake PostgreSQL that runs until it is asked to stop. */
 function leftBehind(
   role: string,
   {assigned = role, standbys = 'ANY 1 (pgautofailover_standby_2)'}: {assigned?: string; standbys?: string} = {},
@@ -106,7 +106,7 @@ function leftBehind(
   writeFileSync(path.join(data, 'pg_hba.conf'), `${lines.join('\n')}\n`);
   writeFileSync(path.join(folder, 'state'), `{\n "current_role": "${role}",\n "assigned_role": "${assigned}"\n}\n`);
   program('pg_controldata', 'echo "Latest checkpoint\'s TimeLineID:       3"');
-  // Not in the shell: it cannot handle an interrupt that it was started to ignore, as Postgres can.
+  // The fake server is no shell script: unlike PostgreSQL, a shell cannot handle a SIGINT that was ignored when it started.
   const server = [
     'const {appendFileSync} = require("node:fs")',
     `const heard = word => appendFileSync("${folder}/heard", word + "\\n")`,
@@ -120,7 +120,7 @@ function leftBehind(
   );
 }
 
-/** What PGDATA's configuration and the mark of an unfinished creation look like. */
+/** Writes the configuration in PGDATA, and optionally the marker of an unfinished creation. */
 function created(unfinished = false, configuration = ''): void {
   const at = (kind: string) => path.join(folder, kind, 'pg_autoctl', folder, 'data');
   mkdirSync(at('.config'), {recursive: true});
@@ -167,7 +167,7 @@ describe('the gate', () => {
     mkdirSync(data);
     writeFileSync(path.join(data, 'pg_hba.conf'), 'hostssl "pg_auto_failover" "autoctl_node" 10.0.0.0/24 trust\n');
     expect(await run(monitor)).toBe('became pg_autoctl run\n');
-    // What happens to it later is no matter of its creation.
+    // Later damage to the node does not count as an unfinished creation.
     rmSync(path.join(data, 'pg_hba.conf'));
     expect(await run(monitor)).toBe('became pg_autoctl run\n');
     expect(existsSync(data)).toBe(true);
@@ -249,7 +249,7 @@ describe('the gate', () => {
     expect(await run(impatient)).toMatch(/the primary: there\nbecame pg_autoctl run\n$/);
   });
 
-  // Until Postgres runs, and then once more.
+  // The monitor does not answer until PostgreSQL runs, and once more after that.
   const away = '- - -';
 
   test.each<[string, string, Answers]>([
@@ -264,7 +264,7 @@ describe('the gate', () => {
       const running = run(impatient);
       const heard = path.join(folder, 'heard');
       await vi.waitUntil(() => existsSync(heard), {timeout: 50_000});
-      // At once: it is being read.
+      // The file is replaced atomically, because it is being read.
       writeFileSync(path.join(folder, 'alive.new'), '1\n');
       renameSync(path.join(folder, 'alive.new'), path.join(folder, 'alive'));
       const lines = (await running).split('\n');

@@ -20,7 +20,7 @@ const database = {name: 'shop', user: 'shopper', from: ['samenet']};
 const planOf = (cluster: DesiredCluster, surveys: readonly HostSurvey[], monitor?: MonitorReading) =>
   planBootstrap(cluster, surveys, monitor, new Map(), fresh);
 const titles = (...of: Parameters<typeof planOf>) => planOf(...of).steps.map(titleOf);
-/** A server of which a bootstrap has made what is described. */
+/** The survey of a server after a bootstrap of this cluster. */
 function server(cluster: DesiredCluster, more: Partial<ServerSurvey> = {}): ServerSurvey {
   const [node = cluster.monitor] = cluster.nodes;
   return {

@@ -17,7 +17,7 @@ const fresh = {
   applicationPassword: 'applicationApplication',
 };
 
-/** The hosts after a bootstrap of `cluster`, with what the PostgreSQL of each node says. */
+/** The hosts after a bootstrap of `cluster`, with the answers of each node's PostgreSQL. */
 function madeHosts(cluster: DesiredCluster, more: Partial<ServerSurvey> = {}) {
   return hosts.map(host => {
     const here = cluster.nodes.filter(node => node.host === host);

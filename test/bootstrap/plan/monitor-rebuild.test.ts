@@ -28,7 +28,7 @@ function orphaned(host: string, place: string, answers = false): HostSurvey {
   };
 }
 
-/** The hosts as PostgreSQL there describes itself; node 2 takes the writes when nothing else is said. */
+/** The hosts with their PostgreSQL readings. By default, node 2 accepts writes. */
 function postgres(more: Readonly<Record<number, Partial<PostgresReading> | undefined>> = {}): HostSnapshot[] {
   return [1, 2, 3].map(id => {
     const role: Partial<PostgresReading> =
@@ -211,7 +211,7 @@ describe('the checks before a monitor is made anew', () => {
 
 describe('nodes that do not run while the monitor is lost', () => {
   const volume = {exists: true, hasData: true, isOwn: true, isEmpty: false, systemIdentifier: undefined, isMade: true};
-  /** Its node is down, with or without its container. */
+  /** A host whose node is down, with or without its container. */
   const down = (host: string, withContainer: boolean): HostSurvey => {
     const {containers, volumes, ...survey} = orphaned(host, here);
     const container = `pg_node${host.at(-1)}`;
@@ -254,7 +254,7 @@ describe('nodes that do not run while the monitor is lost', () => {
   });
 });
 
-/** With the monitor's container. */
+/** A host with a registered node, and with the monitor's container. */
 function registered(host: string): HostSurvey {
   const made = madeHost(host);
   return {

@@ -258,7 +258,7 @@ describe('what is otherwise than described', () => {
       'vm2: remove pg_old, which is stopped and not part of the cluster; its volume stays',
     ]);
     expect(left).toEqual([]);
-    // Nobody knows what is a part of it while the monitor does not answer.
+    // While the monitor does not answer, the members of the cluster are unknown.
     expect(planBootstrap(orders, surveys, undefined, docker, fresh).steps.map(titleOf).join()).not.toContain('pg_old');
     const afterwards = surveys.map(survey => ({...survey, strays: []}));
     expect(drift(monitorReading(), afterwards)).toEqual([
@@ -271,7 +271,7 @@ function reasonOf({container, reason}: Renewal): string {
   return `${container}: ${reason}`;
 }
 
-/** Everything made, with one container that differs. */
+/** The hosts after a bootstrap, with one container that differs. */
 function changedContainer(host: string, more: Partial<ContainerSurvey>): readonly HostSurvey[] {
   return hosts.map(each => {
     const made = madeHost(each);
@@ -369,7 +369,7 @@ describe('a cluster that asks for passwords', () => {
   });
 
   test('hands PostgreSQL a verifier that it would have made of the password itself', () => {
-    // Made by PostgreSQL 15 of the password `pencil` and this salt.
+    // PostgreSQL 15 computed the expected value from the password `pencil` and this salt.
     const salt = Buffer.from('W22ZaJ0SNY7soEsUEjb6gQ==', 'base64');
     expect(scramVerifier('pencil', salt)).toBe(
       'SCRAM-SHA-256$4096:W22ZaJ0SNY7soEsUEjb6gQ==$WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=:wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=',

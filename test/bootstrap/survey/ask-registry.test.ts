@@ -17,7 +17,7 @@ const unresolved =
   'failed to configure transport: error pinging v2 registry: Get "https://registry.example/v2/": dial tcp: lookup registry.example on 127.0.0.53:53: no such host';
 const manifests = '{"Descriptor": {"platform": {"architecture": "amd64", "os": "linux"}}}';
 
-/** A host whose docker answers so; a question with `--insecure` is answered with manifests. */
+/** A host whose docker returns these answers. A request with `--insecure` returns manifests. */
 function hostThat(answers: {manifest: string; version?: string; info?: string}) {
   const asked: string[] = [];
   const fails = (stderr: string) => ({exitCode: 1, signal: null, stdout: '', stderr});

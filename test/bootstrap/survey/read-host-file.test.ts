@@ -8,7 +8,7 @@ import {good} from '../../../source/cluster/problem.ts';
 
 const nobody = 65_534;
 
-/** Only root can become somebody else. */
+/** Only root can switch to another user. */
 test.skipIf(process.getuid?.() !== 0)('a file of another SSH user is hidden, not missing', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'pgaf-read-'));
   onTestFinished(() => rmSync(folder, {recursive: true, force: true}));

@@ -18,7 +18,7 @@ const byName: DesiredCluster = {
   nodes: orders.nodes.map(node => ({...node, address: node.host})),
 };
 
-/** Every VM gives its own name a loopback address, as Debian does; `known`: the names that it has for the others. */
+/** Every VM resolves its own name to a loopback address, as Debian does. `known` lists the other names that it resolves. */
 function surveys(known: readonly string[] = hosts, more: (host: string) => Partial<HostSurvey> = () => ({})) {
   return hosts.map((host): HostSurvey => {
     const made = madeHost(host);

@@ -17,7 +17,7 @@ import {
 
 const reading = monitorReading([monitorNode(1), monitorNode(2), monitorNode(3)]);
 
-/** The machines that are called gone. */
+/** The machines that pgaf reports as gone. */
 const gone = (snapshot: Snapshot) =>
   assess(snapshot, now).findings.flatMap(({title}) => /^(\S+) is gone: power or network$/.exec(title)?.[1] ?? []);
 

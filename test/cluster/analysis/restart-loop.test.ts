@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
 import {play, type Second} from '../play.ts';
 
-/** What is said of a node in each second: the codes, and the titles. */
+/** The codes and titles of a node's findings in each second. */
 function saidOf(node: string, seconds: readonly Second[], codes: readonly string[]) {
   return seconds.map(({findings}) => findings.filter(each => each.node === node && codes.includes(each.code)));
 }

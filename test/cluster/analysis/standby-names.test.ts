@@ -6,7 +6,7 @@ import {canTakeWrites, type ReplicationState, replicationStates} from '../../../
 
 type Member = Parameters<typeof synchronousStandbyNames>[0][number];
 
-/** `primary`, or `reported/assigned`. */
+/** `states` is one state, such as `primary`, or `reported/assigned`. */
 function member(id: number, states: string, changes: Partial<Member> = {}): Member {
   const [reported, assigned = reported] = states.split('/');
   const state = (name: string | undefined): ReplicationState => {

@@ -19,7 +19,7 @@ test('clocks are not called different for an answer that took long', () => {
 });
 
 describe('clocks of a cluster with a time of its own, ten times as fast', () => {
-  // Read one after the other, as the console does: so the clocks were where they are to be.
+  // The hosts are read one after the other, as in the console, so different readings of their clocks are no skew.
   const readAt = (id: number, ago: number, skew = 0) =>
     host(id, {
       postgres: sample(standbyReading({serverTime: serverTime - ago * 10 + skew}), {at: now - ago}),

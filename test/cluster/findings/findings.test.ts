@@ -333,7 +333,7 @@ describe('each rule has its code, its node and a title', () => {
   test.each(rows)('%s', (_name, parts, code, node, title) => {
     const finding = findings(parts).find(each => each.code === code && each.node === node);
     expect(finding?.title).toMatch(title);
-    // A sentence: only a name, such as pg_node2, begins with a small letter.
+    // A remedy is a sentence: it starts with a lowercase letter only if it starts with a name, such as pg_node2.
     expect(finding?.remedy).toMatch(/^(?:[^a-z]|[^ ]*[_\d])/);
   });
 });

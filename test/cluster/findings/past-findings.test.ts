@@ -4,7 +4,7 @@ import type {Assessment, Finding} from '../../../source/cluster/assessment.ts';
 import type {ClusterEvent, HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {cluster, container, host, hostWithStoppedNode, now, sample, serverTime} from '../example-cluster.ts';
 
-/** An event of pg_node2, that many seconds ago by the monitor's clock. */
+/** An event of pg_node2, `secondsAgo` seconds ago by the monitor's clock. */
 function event(secondsAgo: number, description: string, more: Partial<ClusterEvent> = {}): ClusterEvent {
   return {
     id: 1000 - secondsAgo,
@@ -48,7 +48,7 @@ describe('a node that was away twice within minutes', () => {
     expect(assessment.verdict.level).toBe('healthy');
   });
   test('is a warning where Docker has started its container again automatically', () => {
-    // For the first minute, the finding on its restarts says it.
+    // During the first minute, the finding about the node's restarts reports the problem.
     const assessment = assessedAfter([lost(200), lost(70)], startedAgo(71, 2));
     expect(found(assessment, 'unsteady')?.severity).toBe('warning');
     expect(assessment.verdict.level).toBe('degraded');

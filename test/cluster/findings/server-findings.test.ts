@@ -5,7 +5,7 @@ import {cluster, host, now, primaryReading, sample, standbyReading} from '../exa
 
 const idle: ServerActivity = {oldestTransactionSeconds: undefined, baseBackups: 0};
 
-/** The findings about a primary that is busy with this; as a standby where `inRecovery`. */
+/** The findings about a server with this activity: a primary, or a standby if `inRecovery` is set. */
 function findingsOf(more: Partial<ServerActivity>, inRecovery = false) {
   const activity = {...idle, ...more};
   const hosts = inRecovery

@@ -14,7 +14,7 @@ const disk: DiskReading = {
   ...{walBytes: 30 * gigabyte, logBytes: 0, leftovers: []},
 };
 
-/** What is said of the slot of a node that nothing reads from, on the primary. */
+/** The remedy for a node's inactive slot on the primary. */
 function remedyFor(nodeId: number, more: Partial<Snapshot> = {}, other: HostSnapshot = host(2)) {
   const slot = {name: `pgautofailover_standby_${nodeId}`, nodeId, active: false, retainedBytes: 30 * gigabyte};
   const hosts = [host(1, {nodeDisk: sample(disk), postgres: sample(primaryReading({slots: [slot]}))}), other, host(3)];

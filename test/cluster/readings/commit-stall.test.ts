@@ -6,7 +6,7 @@ import type {Sample} from '../../../source/cluster/sample.ts';
 import type {PostgresReading} from '../../../source/cluster/snapshot.ts';
 import {cluster, failedSample, host, now, primaryReading, replicationRow, sample} from '../example-cluster.ts';
 
-/** One look a second: the position written, and how far behind the two standbys have flushed. */
+/** One reading per second: the written position, and how far the flush positions of the two standbys lag behind. */
 function looks(
   ...rows: readonly (readonly [written: string, behind: number, waiting: number])[]
 ): Sample<PostgresReading> {

@@ -15,12 +15,12 @@ import {
   sample,
 } from '../example-cluster.ts';
 
-// Failures of the lab in which something innocent is silent too.
+// Failures seen on the lab, in which a healthy part also stops answering.
 
 const codes = (snapshot: Snapshot) =>
   assess(snapshot, now).findings.flatMap(({code, node, severity}) => (severity === 'info' ? [] : `${code} ${node}`));
 
-/** psql gets no answer any more, after one some seconds ago. */
+/** psql gets no answer any more. Its last answer came `seconds` seconds ago. */
 const silent = (seconds: number) =>
   failedSample('timeout', 'PostgreSQL does not answer', {value: primaryReading(), at: now - seconds * 1000});
 

@@ -18,7 +18,7 @@ import {both} from '../verdict/verdict-case.ts';
 const remedyOf = (snapshot: Snapshot, code: string) =>
   assess(snapshot, now).findings.find(finding => finding.code === code)?.remedy;
 
-/** PostgreSQL of the first node runs and has answered nobody for so many seconds. */
+/** PostgreSQL of the first node runs, but has not answered for `seconds` seconds. */
 const silentFor = (seconds: number, last = primaryReading()) =>
   host(1, {
     containers: sample([container('pg_node1')]),

@@ -90,7 +90,7 @@ describe('masking passwords in the words of a command', () => {
 });
 
 describe('a password that a person may choose', () => {
-  // Its pieces are recognised wherever one is left.
+  // The password consists of pieces that are recognizable wherever one leaks.
   const piece = fc.constantFrom('Qz1', 'Qz22', 'Qz333');
   const between = fc.constantFrom(
     "'",

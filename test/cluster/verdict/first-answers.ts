@@ -2,7 +2,7 @@ import {contradicts} from '../../simulator/false-words.ts';
 import {overSsh} from '../over-ssh.ts';
 import {play} from '../play.ts';
 
-/** A fault, and how many seconds pass until the verdict agrees with the truth about writes, and stays with it; and its level after 10 s. */
+/** A fault, the seconds until the verdict about writes becomes correct and stays correct, and the verdict's level after 10 s. */
 type FirstAnswer = {fault: string; seconds: number; level: string};
 
 const faultAt = 5;
@@ -24,7 +24,7 @@ const faults: ReadonlyArray<readonly [fault: string, ...steps: readonly string[]
   ['Docker of the primary hangs', 'freeze vm1 dockerd'],
 ];
 
-/** Plays each fault in the simulated cluster, as a console sees it over SSH. The same every time. */
+/** Plays each fault in the simulated cluster, as a console sees it over SSH. The result is deterministic. */
 export function firstAnswers(): readonly FirstAnswer[] {
   return faults.map(([fault, ...steps]) => {
     const seconds = play(

@@ -248,7 +248,7 @@ test('with two data nodes, the verdict says when commits no longer wait for a lo
   });
   expect(said.length).toBeGreaterThan(10);
   for (const second of said) expect(Math.abs(second - resumed)).toBeLessThanOrEqual(2);
-  // Nobody knows when a standby that only hangs is given up.
+  // It is unknown when the primary gives up on a standby that only hangs.
   for (const {verdict} of play(['5 hang pg_node2'], 40, overSsh, {nodesPerGroup: 2}))
     expect(verdict.summary).not.toContain('resume');
 });

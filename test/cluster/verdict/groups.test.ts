@@ -39,7 +39,7 @@ function secondHosts(): readonly HostSnapshot[] {
   ];
 }
 
-/** A machine of the second group that was off before anybody looked. */
+/** A machine of the second group that was already off at the first reading. */
 function lostHost(id: number): HostSnapshot {
   const {identity: _, ...rest} = deadHost(id);
   return rest;
@@ -47,7 +47,7 @@ function lostHost(id: number): HostSnapshot {
 
 function twoGroups(more: {second?: Partial<MonitorNode>; hosts?: readonly HostSnapshot[]} = {}): Snapshot {
   return cluster({
-    // As the monitor gives them when the groups grew by turns.
+    // The monitor returns the nodes in this order if they joined the two groups alternately.
     nodes: [monitorNode(1), ...secondRows(more.second), monitorNode(2), monitorNode(3)],
     hosts: more.hosts ?? [host(1), ...secondHosts(), host(2), host(3)],
   });

@@ -10,7 +10,7 @@ const other: Container = {
   ...{startedAt: at, finishedAt: undefined, outOfMemory: false, health: undefined},
 };
 
-/** The hosts of the usual cluster with only these containers, and what is said of them. */
+/** The verdict for the usual cluster when its hosts have only these containers. */
 function verdictWith(
   containers: readonly Container[],
   more: Partial<HostSnapshot> = {},

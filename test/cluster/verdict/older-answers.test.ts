@@ -4,7 +4,7 @@ import type {ClusterEvent} from '../../../source/cluster/snapshot.ts';
 import {cluster, failedSample, host, monitorNode, now, serverTime} from '../example-cluster.ts';
 import {seeing} from './verdict-case.ts';
 
-// The monitor is read at each change, the nodes once a second: what the primary says of its standbys can be older than their states.
+// The monitor is read at each change, the nodes once a second. So the primary's list of standbys can be older than their states.
 
 /** Both standbys became secondary some seconds ago, and the primary lists none or only some of them. */
 function standbysSince(seconds: number, listed: readonly number[], events: readonly ClusterEvent[] = []) {

@@ -6,7 +6,7 @@ import {createObserver} from '../../../source/simulator/model/observer.ts';
 import {isSettled, settledWorld} from '../../simulator/settled-world.ts';
 import {play, type Second} from '../play.ts';
 
-/** What was called critical, with its second. */
+/** Lists everything that was reported as critical, each with its second. */
 function alarms(seconds: readonly Second[]): readonly string[] {
   return seconds.flatMap(({second, findings}) =>
     findings.filter(({severity}) => severity === 'critical').map(({code, title}) => `${second} s: ${code} ${title}`),

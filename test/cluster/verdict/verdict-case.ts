@@ -14,7 +14,7 @@ import {
   sample,
 } from '../example-cluster.ts';
 
-/** A cluster, and what pgaf has to say of it. */
+/** A cluster, and the verdict that pgaf must report for it. */
 export type VerdictCase = {
   name: string;
   snapshot: Snapshot;
@@ -39,7 +39,7 @@ const readOf = (nodes: readonly MonitorNode[]) => ({value: monitorReading(nodes)
 export const monitorAway = (
   nodes: readonly MonitorNode[] = [monitorNode(1), monitorNode(2), monitorNode(3)],
 ): Sample<MonitorReading> => failedSample('monitor-refused', 'pg_monitor refuses connections', readOf(nodes));
-/** Its Docker is stuck: neither containers nor psql answer, and the node goes on. */
+/** A host whose Docker hangs: neither the container list nor psql answers, but the node keeps running. */
 export const withoutDocker = (id: number) => {
   const problem = 'no answer within 10 s';
   return host(id, {containers: failedSample('docker-down', problem), postgres: failedSample('docker-down', problem)});

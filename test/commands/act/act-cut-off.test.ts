@@ -6,7 +6,7 @@ import {act} from '../../../source/commands/act/act.ts';
 import {askNobody} from '../../../source/ssh/ask.ts';
 import {clusterWithFile} from '../cluster-with-file.ts';
 
-/** The same action, given up sooner. */
+/** Returns the action with a shorter time budget. */
 function withBudget(kind: ActionKind, budgetSeconds: number): ActionKind {
   return {
     ...kind,

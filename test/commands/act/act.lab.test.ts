@@ -5,7 +5,7 @@ import {collect} from '../../../source/watch/collect.ts';
 import {sharedLab} from '../../lab/shared-lab.ts';
 import {runPgaf} from '../run-pgaf.ts';
 
-// Two who act on one real cluster; what each action does there is in test/actions.
+// Two users act on one real cluster. The effect of each action is tested in test/actions.
 
 const lab = await sharedLab();
 

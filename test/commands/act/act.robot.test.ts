@@ -6,7 +6,7 @@ import {type Ended, ended, startPgafAt} from '../run-pgaf.ts';
 
 // Actions as commands, by the built program on the embedded cluster: what they change, and what their exit statuses promise.
 
-/** Simulated seconds a second: what is run to its end need not take long. */
+/** Simulated seconds per real second, so that actions finish quickly. */
 const quick = {speed: 5};
 
 function start({config, folder}: ClusterWithFile, ...argv: string[]) {
@@ -38,7 +38,7 @@ function auditOf({
     .map(line => JSON.parse(line));
 }
 
-/** Resolves when the program has said so on standard error. */
+/** Resolves when the program has printed a match on standard error. */
 function says(child: ReturnType<typeof start>, words: RegExp): Promise<void> {
   let text = '';
   return new Promise((resolve, reject) => {

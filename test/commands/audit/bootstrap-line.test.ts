@@ -32,7 +32,7 @@ const place = {
   userOn: () => 'ubuntu',
 };
 
-/** The lines of a bootstrap that is followed, and what `pgaf audit` tells of them. */
+/** Records a bootstrap, and returns its audit lines and what `pgaf audit` prints for them. */
 function followed(of: readonly BootstrapStep[], follow: (audit: ReturnType<typeof recordSteps>) => void) {
   const records: BootstrapRecord[] = [];
   let now = startedAt;

@@ -9,7 +9,7 @@ import {type SessionRecord, sessionBegins} from '../../../source/session/session
 
 const startedAt = Date.UTC(2026, 0, 15, 3, 12, 47);
 
-/** What `pgaf audit` tells of a session after its lines went through the file. */
+/** What `pgaf audit` prints for a session after its lines were written to the file and read back. */
 function told(program: SessionProgram, end: SessionEnd | undefined): string[] {
   const records: SessionRecord[] = [];
   const begun: SessionRecord = {

@@ -8,7 +8,7 @@ import {closeAfterTest} from '../../ssh/hosts.ts';
 import {clusterWithFile} from '../cluster-with-file.ts';
 import {ended, startPgafAt} from '../run-pgaf.ts';
 
-// What keeps a bootstrap from making anything; the embedded cluster can be looked at, and not made. What it makes is in test/bootstrap.
+// The cases in which a bootstrap creates nothing: it can survey the embedded cluster, but not create it. test/bootstrap tests the creation.
 
 async function stage(cluster: Readonly<Record<string, unknown>> = {}) {
   const {config, folder} = await clusterWithFile({}, cluster);
@@ -24,7 +24,7 @@ async function stage(cluster: Readonly<Record<string, unknown>> = {}) {
   };
 }
 
-/** Another console that acts on the cluster; resolves with what ends that. */
+/** Imitates another console that runs an action on the cluster. Returns a function that ends the action. */
 async function act(config: string): Promise<() => Promise<void>> {
   const cluster = await loadConfiguredCluster({config});
   if (!cluster.ok) throw new Error(cluster.problem.message);

@@ -21,7 +21,7 @@ const allOptions = [commonOptions, ...commandList.map(({options}) => options)].f
   Object.entries(options),
 );
 
-/** A usage with something in the place of everything that stands for something, and all its options. */
+/** Turns a usage line into a command line, with a value for every placeholder and with all options. */
 function filledIn(usage: string): string {
   return usage
     .replaceAll(/\[(--.*?)\]/g, '$1')

@@ -6,7 +6,7 @@ import {openDialog} from '../../../source/commands/io/dialog.ts';
 import type {Ask} from '../../../source/ssh/ask.ts';
 import {type FakeHost, fakeAdapters, hostSettings} from './fake-adapters.ts';
 
-/** Answers by a part of their question; several for one are given in turn. Every other question gets Enter. */
+/** Answers, keyed by a part of their question. Several answers to one question are used in turn. Every other question gets Enter. */
 export type Answers = Readonly<Record<string, string | readonly string[]>>;
 
 export type Surroundings = {
@@ -14,18 +14,18 @@ export type Surroundings = {
   /** The names of ssh_config; `addresses` has their HostName. */
   aliases?: readonly string[];
   addresses?: Readonly<Record<string, string>>;
-  /** What names stand for on this machine. */
+  /** The addresses that names resolve to on this machine. */
   lookup?: Readonly<Record<string, string>>;
   file?: string;
   /** The person leaves at this question, counted from 0. */
   leavesAt?: number;
   /** Called when a question is open, before its answer. */
   whileAsked?(question: string, now: {ask: Ask; closed: readonly string[]}): void;
-  /** In place of the fake ways to hosts and of their resolution. */
+  /** Real implementations that replace the fake connections and name resolution. */
   real?: Pick<InitEnvironment, 'load' | 'resolve' | 'adapters'>;
 };
 
-/** Runs `config init` on VMs that exist only here, for a person who answers like this. */
+/** Runs `config init` on fake VMs, with these answers. */
 export async function answerInit(hosts: Record<string, FakeHost>, answers: Answers, surroundings: Surroundings) {
   const {directory, aliases = ['vm1', 'vm2', 'vm3', 'elsewhere'], addresses = {}, lookup = {}, real} = surroundings;
   const input = new PassThrough();
@@ -49,7 +49,7 @@ export async function answerInit(hosts: Record<string, FakeHost>, answers: Answe
     const question = text.trim();
     questions.push(question);
     surroundings.whileAsked?.(question, {ask, closed: [...fakes.closed]});
-    // A question that comes between is seen before the answer.
+    // The answer is deferred, so that a question that interrupts this one is seen first.
     setImmediate(() => {
       if (questions.length - 1 === surroundings.leavesAt) input.end();
       else input.write(`${answerTo(question)}\n`);
@@ -79,7 +79,7 @@ export async function answerInit(hosts: Record<string, FakeHost>, answers: Answe
   return {status, said, printed, questions, opened: fakes.opened, closed: fakes.closed};
 }
 
-/** A home of its own in this folder, with its ssh_config and the folder for what pgaf keeps. */
+/** Creates a home in this folder, with its ssh_config and the folder for pgaf's state. */
 export function placesIn(directory: string, file?: string) {
   return {
     file,

@@ -26,7 +26,7 @@ const first: HostLines = {
 };
 const third: HostLines = {...first, name: 'vm3', address: vm3?.address ?? '', node: '{container: pg_node3}'};
 
-/** Checks a cluster of these hosts, as where nobody is there to be asked: the process has no terminal. */
+/** Checks a cluster of these hosts without a terminal, so pgaf cannot ask questions. */
 async function check(...hosts: HostLines[]): Promise<{exitCode: number | null; stdout: string; lines: string[]}> {
   const file = path.join(folder, 'pgaf.yaml');
   const entries = hosts.map(host => Object.entries(host).map(([name, value]) => `${name}: ${value}`));

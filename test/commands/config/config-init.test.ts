@@ -42,7 +42,7 @@ describe('with nothing but Enter', () => {
 
   test('config init connects to each host once for the dialog and the check, and closes all connections', async () => {
     const {opened, closed} = await init(vmsByAddress, {}, {addresses});
-    // The file's own ssh_config has another user than the dialog: two settings, and so two connections a host here.
+    // The file's ssh_config has another user than the dialog, so each host gets two connections here.
     expect(opened.filter(address => address === '10.0.0.11').length).toBeLessThanOrEqual(2);
     expect(sorted(closed)).toEqual(sorted(opened));
   });

@@ -12,21 +12,21 @@ import type {ContainerRole} from '../../../source/commands/config/container-role
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 import type {HostSettings} from '../../../source/ssh/host-settings.ts';
 
-/** One VM as the fake adapters show it; what is missing works. */
+/** One VM as the fake adapters show it. Every omitted part works. */
 export type FakeHost = {
   ssh?: Problem;
-  /** By the docker command; default: `docker` has the containers. */
+  /** The result of listing containers, keyed by the docker command. By default, `docker` lists them. */
   docker?: Record<string, Outcome<readonly Container[]>>;
   containers?: readonly Container[];
   roles?: Record<string, ContainerRole>;
   postgres?: Problem;
-  /** The number that the container of its node has; by default the one in its name. */
+  /** The node ID that the container reports; by default the number in its name. */
   nodeId?: number;
   monitor?: Problem;
   registeredNodes?: number;
   /** What differs in the monitor's rows from those of a usual cluster. */
   rows?: readonly Partial<MonitorNode>[];
-  /** What the containers of data nodes say, where it is not the number in their name. */
+  /** The identities that the containers of data nodes report, if they differ from the number in their name. */
   identities?: Record<string, Partial<NodeIdentity>>;
   /** Ports of the host that lead to containers. */
   published?: Record<string, number>;
@@ -34,7 +34,7 @@ export type FakeHost = {
   monitorPort?: number;
 };
 
-/** Adapters to VMs that exist only here, by address; `opened` and `closed` count. An address that is not listed does not resolve. */
+/** Adapters to fake VMs, keyed by address. `opened` and `closed` record the connections. An address that is not listed does not resolve. */
 export function fakeAdapters(hosts: Record<string, FakeHost>): {
   adapters: ConnectionAdapters;
   opened: string[];
@@ -83,7 +83,7 @@ export function fakeAdapters(hosts: Record<string, FakeHost>): {
   };
 }
 
-/** A container that runs, unless said otherwise. */
+/** A container that is running by default. */
 export function container(name: string, more: Partial<Container> = {}): Container {
   return {
     id: name,
@@ -100,7 +100,7 @@ export function container(name: string, more: Partial<Container> = {}): Containe
   };
 }
 
-/** What resolving a host gives, without any ssh_config. */
+/** The settings that a host resolves to without any ssh_config. */
 export function hostSettings(name: string, more: Partial<HostSettings> = {}): HostSettings {
   return {
     name,

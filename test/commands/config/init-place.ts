@@ -19,13 +19,13 @@ export const vms = {
   },
 } satisfies Record<string, FakeHost>;
 
-/** As ssh_config has them, and as the monitor has registered them. */
+/** The addresses of the VMs, the same in ssh_config and on the monitor. */
 export const addresses = {vm1: '10.0.0.11', vm2: '10.0.0.12', vm3: '10.0.0.13'};
 export const vmsByAddress = {'10.0.0.11': vms.vm1, '10.0.0.12': vms.vm2, '10.0.0.13': vms.vm3};
 
 export const off: FakeHost = {ssh: {kind: 'timeout', message: 'vm2 does not answer', remedy: 'start it'}};
 
-/** A folder for each test, `config init` in it, and what it has written there. */
+/** Provides a folder for each test, a way to run `config init` in it, and the files that it wrote. */
 export function initPlace() {
   let directory = '';
   beforeEach(() => {

@@ -77,7 +77,7 @@ test('a folder that a killed demo left behind counts as ended', () => {
   const {folder} = running();
   expect(hasEnded(folder.path)).toBe(false);
   const owner = join(folder.path, 'owner');
-  // No process has this number: Linux ends at 4,194,304.
+  // No process has this pid: Linux pids end at 4,194,304.
   writeFileSync(owner, readFileSync(owner, 'utf8').replace(/\d+\n$/, '99999999\n'));
   expect(hasEnded(folder.path)).toBe(true);
 });

@@ -5,7 +5,7 @@ import {describe, expect, test} from 'vitest';
 import {askThrough, isYes} from '../../../source/commands/io/ask-on-terminal.ts';
 import {type LineDialog, openDialog} from '../../../source/commands/io/dialog.ts';
 
-/** A dialog whose answers are given beforehand; what was said and how it was asked is kept. */
+/** A dialog with predefined answers. It records the messages and how each question was asked. */
 function scripted(answers: (string | undefined)[]) {
   const said: string[] = [];
   let open = 0;
@@ -154,7 +154,7 @@ test('a dialog over any stream: lines typed ahead are kept, the end is no answer
 describe('on a real terminal', () => {
   const program = fileURLToPath(new URL('asking.fixture.ts', import.meta.url));
 
-  /** Runs the fixture in a terminal; `keys` are typed when its prompt is there. Resolves with all that the terminal saw. */
+  /** Runs the fixture in a terminal, and types `keys` when its prompt appears. Resolves with the terminal's whole output. */
   function converse(keys: string): Promise<{screen: string; exitCode: number; signal: number | undefined}> {
     const terminal = spawn(process.execPath, [program], {cols: 80, rows: 24, env: {PATH: process.env.PATH ?? ''}});
     let screen = '';

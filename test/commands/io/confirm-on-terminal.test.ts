@@ -3,7 +3,7 @@ import {expect, test} from 'vitest';
 import {confirmOnTerminal} from '../../../source/commands/io/confirm-on-terminal.ts';
 import {openDialog} from '../../../source/commands/io/dialog.ts';
 
-/** Asks for what has to be typed; `answer` comes when the question is there. */
+/** Asks the user to type `expected`, and types `answer` once the question has appeared. */
 async function answered(expected: string, answer: string, early = ''): Promise<{result: string; screen: string}> {
   const input = new PassThrough();
   const output = new PassThrough();
@@ -17,7 +17,7 @@ async function answered(expected: string, answer: string, early = ''): Promise<{
   return {result, screen};
 }
 
-// Each waits until what is typed counts, and that is all it does: side by side.
+// These cases only wait until typed input is accepted, so they run concurrently.
 test.concurrent.each([
   ['y', 'y\n', 'yes'],
   ['y', 'yes\n', 'yes'],

@@ -8,7 +8,7 @@ import {openRobot, type Robot} from '../../robot/driver/robot.ts';
 import {until} from '../../ssh/until.ts';
 import {clusterWithFile} from '../cluster-with-file.ts';
 
-// An action as a command, and the person at the terminal who is asked.
+// Tests the confirmation on the terminal when an action runs as a command.
 
 closeRobotsAfterEach();
 
@@ -87,9 +87,9 @@ test('a terminal that hangs up while it runs: what is known of it is written dow
       if (/primary -> draining/.test(screen)) resolve();
     });
   });
-  // node-pty closes its end of the terminal: the kernel hangs up on all that runs in it.
+  // node-pty closes its end of the terminal, so the kernel sends SIGHUP to the processes in it.
   if ('destroy' in terminal && typeof terminal.destroy === 'function') terminal.destroy();
-  // It may do so more than once.
+  // SIGHUP may arrive more than once.
   terminal.kill('SIGHUP');
   const file = join(cluster.folder, 'state/pgaf/audit-demo.jsonl');
   const lines = () => readFileSync(file, 'utf8').trimEnd().split('\n');

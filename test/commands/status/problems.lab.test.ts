@@ -10,7 +10,7 @@ import {openRobot, type Robot} from '../../robot/driver/robot.ts';
 import {changedConfiguration} from '../lab-configuration.ts';
 import {runPgaf} from '../run-pgaf.ts';
 
-// What can be wrong between the person and the cluster. Each has to be a sentence that says what to do, by every way of looking.
+// Problems between the user and the cluster. For each one, every command that reads the cluster must print a sentence that says what to do.
 
 const lab = await sharedLab();
 const stackLine = /^\s+at .*[(:]\d+:\d+\)?$/m;

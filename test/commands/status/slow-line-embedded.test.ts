@@ -22,7 +22,7 @@ function collected() {
   return {io, written};
 }
 
-/** A healthy cluster whose hosts are this far away. */
+/** A healthy cluster whose hosts have this round-trip time. */
 async function farAway(roundTripMs: number): Promise<ClusterConfiguration> {
   const {configuration, close} = await startEmbedded();
   onTestFinished(close);
@@ -75,7 +75,7 @@ test('a host without a sign of life is named, and nobody waits for it any longer
   onTestFinished(hole.close);
   const hosts = configuration.hosts.map(host => ({...host, ssh: {...host.ssh, address: '127.0.0.1', port: hole.port}}));
   const [verdict, session] = [collected(), {words: ['psql', 'unknown'], argv: [], write: false, terminal: false}];
-  // Without an end to the wait, the test would fail by its own limit.
+  // If pgaf waited this long, the test would fail by its own timeout.
   const never = 1_000_000;
   expect(
     await status(

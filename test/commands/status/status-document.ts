@@ -1,6 +1,6 @@
 import {z} from 'zod';
 
-/** The promise of `pgaf status --json`, field by field: anything missing, renamed or added fails. */
+/** The guaranteed format of `pgaf status --json`. A missing, renamed or added field fails. */
 const text = z.string();
 export const statusDocumentSchema = z.strictObject({
   cluster: text,

@@ -17,7 +17,7 @@ async function status(): Promise<{exitCode: number | null; document: StatusDocum
   return {exitCode, document: statusDocumentSchema.parse(JSON.parse(stdout))};
 }
 
-/** What both must say of a node. LSNs move between the two looks, so they are left out. */
+/** The fields of a node on which pgaf and the monitor must agree. LSNs move between the two readings, so they are left out. */
 function fromMonitor(nodes: readonly NodeState[]) {
   const health = {'-1': 'unknown', 0: 'bad', 1: 'good'};
   return nodes
@@ -56,7 +56,7 @@ async function lastEvent(): Promise<string> {
   return String(last?.id);
 }
 
-/** Compares as soon as the monitor said the same before and after the look of pgaf, and has recorded nothing that came and went in between. */
+/** Compares once the monitor reports the same before and after pgaf's reading, and has recorded no temporary change in between. */
 async function agreement(): Promise<StatusDocument> {
   for (let attempt = 0; attempt < 20; attempt += 1) {
     const eventBefore = await lastEvent();
@@ -82,7 +82,7 @@ describe('pgaf status on a real cluster', () => {
     const before = await lab.showState();
     const watching = startPgaf('status', '--json', '--watch', '--config', lab.configFile);
     const result = ended(watching);
-    // A switchover can be over before pgaf has taken its first look.
+    // A switchover can be over before pgaf's first reading.
     await new Promise(resolve => watching.stdout?.once('data', resolve));
     const oldPrimary = before.find(node => node.current_group_state === 'primary')?.nodename;
     const last = await lastEvent();

@@ -62,7 +62,7 @@ test('a pattern that also fits the container of another cluster is refused, but 
     ok: true,
     value: {hosts: [{node}]},
   });
-  // Without its monitor nobody knows which cluster it is.
+  // Only the monitor identifies a cluster.
   const monitor = {container: 'orders_pg1.*', port: 6000, database: 'pg_auto_failover'};
   const hosts = configuration.hosts.map(host => ({...host, monitor}));
   expect(await withNamesOfNow({...configuration, hosts}, 'watch', askNobody, open)).toMatchObject({ok: false, problem});

@@ -22,7 +22,7 @@ afterAll(async () => {
 
 const never = async () => undefined;
 
-/** Writes a report; its files as one text, and what was printed. */
+/** Writes a report. Returns its files as one text, and the command's output. */
 async function write(name: string, more: Partial<ReportOptions> = {}) {
   const printed: Record<'stdout' | 'stderr', string[]> = {stdout: [], stderr: []};
   const io: CommandIo = {
@@ -46,7 +46,7 @@ test('no planted secret is in a report, neither in the text nor in the archive',
   expect(archive.left).toEqual([]);
   for (const file of ['pg_node1-settings.txt', 'pg_node2-compose.txt', 'pg_node3-inspect.json', 'logs/pg_node1.log'])
     expect(archive.text).toContain(`${file}\0`);
-  // What is no secret is still there.
+  // Everything that is not a secret is still there.
   expect(archive.text).toMatch(/name = pg_node1\n[\s\S]*pgdata = \/var\/lib\/postgres\/pgaf/);
   const {text, left} = await write('text', {full: false, output: undefined});
   expect(text).toContain('ERROR postgres://app:***@10.0.0.11:5432/orders');
@@ -57,7 +57,7 @@ test.each(['vm1', 'vm2', 'vm3'])('with %s down, the others have no secret in it 
   cluster.world.faults.powerOff(host);
   const {text, left} = await write(`without-${host}`);
   cluster.world.faults.powerOn(host);
-  // It boots: the next test needs it.
+  // Time for the machine to boot, because the next test needs it.
   cluster.world.advance(30_000);
   expect(text).toContain(`everything on ${host}: `);
   expect(left).toEqual([]);

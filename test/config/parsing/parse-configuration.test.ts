@@ -6,7 +6,7 @@ import {configurationJsonSchema} from '../../../source/config/schema/configurati
 const exampleFile = new URL('../../../config/cluster.example.yaml', import.meta.url);
 const schemaFile = new URL('../../../config/cluster.schema.json', import.meta.url);
 
-/** All that is said about a text, a line each; throws when it is valid. */
+/** Returns all errors for a configuration text, one per line; throws if the text is valid. */
 function complaints(text: string): string {
   const outcome = parseConfiguration(text, 'pgaf.yaml');
   if (outcome.ok) throw new Error('valid');

@@ -8,7 +8,7 @@ const page: BootstrapPage = {
   ...{wrong: [], sentences: ['Start the monitor.'], later: [], details: ['all of it'], refusal: undefined},
 };
 
-/** Only ends a test that hangs. */
+/** This timeout only ends a test that hangs. */
 const patience = {timeout: 60_000, interval: 5};
 
 /** A console whose hosts have answered with this plan; `run` has what was started. */

@@ -9,7 +9,7 @@ import {bootstrapProgram} from './bootstrap-program.ts';
 
 const image = 'citusdata/pg_auto_failover:15';
 
-/** What B shows on the simulated cluster of a scenario, for an image. */
+/** The page that the key B shows for the simulated cluster of a scenario. */
 async function pageOf(name: string) {
   const scenario = scenarioNamed(name);
   if (scenario === undefined) throw new Error(`there is no scenario ${name}`);

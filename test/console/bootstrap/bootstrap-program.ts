@@ -14,7 +14,7 @@ export function bootstrapProgram(
     program: {
       random,
       elapsed: () => performance.now(),
-      // Where there is no PATH there is no Docker.
+      // With an empty PATH, no Docker is found.
       ownDocker: {...ownDocker({PATH: ''}), architectureOf},
       record(record) {
         records.push(record);

@@ -10,7 +10,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** A look at a host on which no command ends by itself. */
+/** Starts a survey of a host on which no command ever finishes. */
 function lookAtSilentHost() {
   const refused = () => Promise.resolve(bad('not-connected', 'nothing is connected in this test'));
   const signals: (AbortSignal | undefined)[] = [];

@@ -6,7 +6,7 @@ import {partlyDown} from '../../screens/fixtures/snapshots.ts';
 import {at, container, host, snapshot} from '../../snapshots/snapshot.ts';
 import {consoleOnSnapshots} from '../console-on-snapshots.ts';
 
-/** Nothing is listed: not even that the monitor shares its machine with a node. */
+/** A snapshot without any finding, not even the one that the monitor shares its machine with a node. */
 const calm = snapshot({hosts: snapshot().hosts.map(each => ({...each, monitor: undefined}))});
 const ended = container('pg_node2', {state: 'exited', exitCode: 137, finishedAt: at - 20_000});
 const stopped = snapshot({

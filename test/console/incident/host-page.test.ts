@@ -9,7 +9,7 @@ import {seenWithEvents} from '../../screens/fixtures/snapshots.ts';
 
 const page = good({page: {title: 'How to connect', lines: ['Writes']}});
 
-/** A console whose hosts answer when the test says so. */
+/** A console whose hosts answer only when the test lets them. */
 function scene() {
   const store = createConsoleStore(seenWithEvents, healthy, 0, []);
   const questions: PromiseWithResolvers<PromptAnswer>[] = [];

@@ -10,7 +10,7 @@ import {at, host, snapshot} from '../../snapshots/snapshot.ts';
 
 const killed = {Type: 'container', Action: 'die', Actor: {Attributes: {name: 'pg_node1', exitCode: '137'}}};
 
-/** Hosts that have one event of Docker each, and refuse everything else; `refuse` lets them refuse that as well. */
+/** Hosts that return one Docker event each and refuse every other command. After `refuse`, they refuse that too. */
 function scene() {
   let now = at;
   let isRefused = false;

@@ -8,7 +8,7 @@ const sources = ['pg_node1', 'pg_monitor', 'events'];
 const [node, log, events] = [0, 1, 2];
 const decision = 'Setting goal state of node 1 "pg_node1" (10.0.0.11:5432) to draining';
 
-/** What a switchover leaves: an event, and two lines that say the same in the monitor's log. */
+/** A switchover leaves an event, and two lines with the same content in the monitor's log. */
 function openLogs() {
   const pane = new LogPane(
     {...{node: 'Logs', host: '', container: '2 containers'}, sources, showsNames: true, monitor: {events, log}},

@@ -11,7 +11,7 @@ import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 import {encodeObservation} from '../../../source/triage/recording/recording.ts';
 import {cluster, now} from '../../cluster/example-cluster.ts';
 
-/** It was connected a moment ago, and swallows every packet since. */
+/** A host that was connected a moment ago, and has dropped every packet since. */
 function silentHost(name: string, asked: string[]): HostConnection {
   const never = async (what: string, deadlineMs: number) => {
     asked.push(what);

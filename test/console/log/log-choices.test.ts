@@ -64,7 +64,7 @@ test('times of a host whose clock is wrong are corrected, unless :clocks off is 
   const remarks = () => entries().flatMap(({component, message}) => (component === 'pgaf' ? [message] : []));
   expect(remarks()).toEqual([expect.stringMatching(/the clock of vm2 is 90 s ahead of the others.*:clocks off/)]);
 
-  /** All three containers write the same line at the same time of their own clocks: how far apart it shows, in seconds. */
+  /** All three containers write the same line at the same time by their own clocks. Returns how many seconds apart the lines are shown. */
   const apart = async (readings: number, second: number) => {
     const reads = () => cluster.executed.filter(({argv}) => argv.includes('logs'));
     await vi.waitFor(() => expect(reads()).toHaveLength(readings), patience);

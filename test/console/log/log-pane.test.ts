@@ -3,7 +3,7 @@ import {LogPane} from '../../../source/console/log/log-pane.ts';
 import {remark} from '../../../source/logs/log-input.ts';
 import {anEntry} from '../../logs/an-entry.ts';
 
-/** A pane of two sources with a window of ten entries; the entries say their number, and come from the sources in turn. */
+/** A pane of two sources with a window of ten entries. Each entry's text is its number, and the sources alternate. */
 function open(count: number) {
   const pane = new LogPane(
     {node: 'Logs', host: '', container: '2 containers', sources: ['pg_node1', 'pg_node2'], showsNames: true},
@@ -207,7 +207,7 @@ describe('looking for something', () => {
     pane.search.set('entry 4');
     pane.choose(filters => filters.add(true, '/4[4-6]/'));
     expect(pane.state()).toMatchObject({matching: 97, found: {count: 8}});
-    // 41, 43, 47 and 49 are of the other source.
+    // Entries 41, 43, 47 and 49 come from the other source.
     pane.toggleSource(0);
     expect(pane.state().found?.count).toBe(4);
   });

@@ -83,7 +83,7 @@ describe('what an action of a team may be called', () => {
     const cluster = consoleOnSnapshots();
     cluster.press(':');
     const words = (cluster.state().prompt?.entries ?? []).map(entry => entry.usage.split(' ')[0] ?? '');
-    // Younger than actions of a team, which keep such a name.
+    // These commands were added after custom actions, so a custom action may keep such a name.
     const younger = ['reach'];
     const others = new Set<string>([...younger, ...wordsOfThePrompt, ...bindings.map(binding => binding.id)]);
     const kinds = kindsOfCluster({actions: []});

@@ -8,9 +8,9 @@ import {waitUntil} from '../wait.ts';
 const minutes = 60_000;
 
 /**
- * Makes what is missing of a cluster as the tutorial of pg_auto_failover has it: one machine, one Compose file, a network of Docker's, in which the
- * servers know each other by their services' names. The ports of the nodes are published as other ones, that of the monitor is not. The cluster
- * `billing` beside it has a monitor and a node of the same names, and the machine's port 5432 leads to that monitor.
+ * Creates the missing parts of a cluster as in the tutorial of pg_auto_failover: one machine, one Compose file, and a Docker network in which the
+ * servers use their service names. The nodes' ports are published under other numbers; the monitor's port is not published. A second cluster, `billing`,
+ * has a monitor and a node of the same names, and the machine's port 5432 leads to its monitor.
  */
 export async function makeBridgeCluster(plan: Plan, say: (line: string) => void = () => undefined): Promise<void> {
   const {nodes, monitor} = shapeOf(plan);
@@ -19,7 +19,7 @@ export async function makeBridgeCluster(plan: Plan, say: (line: string) => void 
     say(`${hostName(plan, monitor.machine)}: docker-compose up -d in /opt/${project}`);
     return composeUp(plan, monitor.machine, project, `bridge/${project}.yml`, ...services);
   };
-  // pg_auto_failover numbers them as they arrive.
+  // pg_auto_failover numbers the nodes in the order in which they register.
   await up('shop', 'monitor', 'db1');
   await waitUntil('the monitor answers', 3 * minutes, async () => (await monitorPsql(plan, 'select 1')).exitCode === 0);
   await waitUntil('the first node has joined', 15 * minutes, async () => {
@@ -33,7 +33,7 @@ export async function makeBridgeCluster(plan: Plan, say: (line: string) => void 
   await waitUntil('the cluster is at rest', 15 * minutes, isDone);
 }
 
-/** Docker passes on the address of who connects to a published port, which is none of its own network. The other nodes copy the file. */
+/** On a published port Docker keeps the client's address, which is outside the Docker network. The other nodes copy pg_hba.conf. */
 async function acceptApplications(plan: Plan, {machine, container}: Server): Promise<void> {
   const script =
     'echo "host all all 10.0.0.0/8 trust" >>"$PGDATA/pg_hba.conf" && psql -d postgres -c "select pg_reload_conf()"';

@@ -3,10 +3,7 @@ import pg from 'pg';
 /** One node of a connection string, as the client library wants it. */
 export type ApplicationNode = {host: string; port: number; user: string; password: string; database: string};
 
-/**
- * The nodes that a lab's connection string names. The client library knows one host a connection string; libpq, which most applications use,
- * accepts several.
- */
+/** The nodes that a lab's connection string names. pg supports one host per connection string; libpq, which most applications use, accepts several. */
 export function nodesIn(connectionString: string): readonly ApplicationNode[] {
   const parts = /^postgres:\/\/(\w+):([^@]+)@([^/]+)\/(\w+)\?target_session_attrs=read-write$/.exec(connectionString);
   if (parts === null) throw new Error(`not a connection string of a lab: ${connectionString}`);
@@ -17,7 +14,7 @@ export function nodesIn(connectionString: string): readonly ApplicationNode[] {
   });
 }
 
-/** `connectMs` and `queryMs` are deadlines; `complain` gets what goes wrong with the connection later. */
+/** `connectMs` and `queryMs` are deadlines. `complain` receives later errors of the connection. */
 type ClientOptions = {connectMs: number; queryMs?: number; complain: (error: unknown) => void};
 
 /** Connects by TLS where the server has it, as libpq does by default. */

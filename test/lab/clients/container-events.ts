@@ -6,7 +6,7 @@ import type {Lab} from '../lab.ts';
 import {marks} from '../machines/processes.ts';
 import {waitUntil} from '../wait.ts';
 
-/** What docker can do to a container. What merely looks at one, or runs a command in it, is left out. */
+/** The Docker events that change a container. Events for inspecting one, or for running a command in it, are left out. */
 const actions = [
   'create',
   'start',
@@ -36,12 +36,12 @@ export type ContainerEvent = {
   at: number;
 };
 
-/** A record that goes on until it is ended, which gives all of it, oldest first. */
+/** A recording that continues until `end`, which returns all events, oldest first. */
 type ContainerRecord = {end(): Promise<readonly ContainerEvent[]>};
 
 /**
- * Records from now on what docker does to containers, on every host of a lab and by docker's own events. Goes on where a host is switched off
- * and on again; what a power cut ended is in no record, and what docker started again after it is.
+ * Records Docker's container events on every host of a lab. The recording resumes after a host is switched off and on. Containers that a power cut ends
+ * are not recorded, but their restart by Docker is.
  */
 export function recordContainers(lab: Lab): ContainerRecord {
   const records = lab.hosts().map(({name}) => recordHost(lab, name));
@@ -54,8 +54,8 @@ export function recordContainers(lab: Lab): ContainerRecord {
 }
 
 /**
- * The containers of a record as HOST/CONTAINER, each once, in the order of the alphabet. One that was created and removed again is left out: it read
- * the files of a stopped container (`docker run --rm`).
+ * The containers of a recording as HOST/CONTAINER, sorted and without duplicates. One that was created and removed again is left out: it only read the
+ * files of a stopped container (`docker run --rm`).
  */
 export function touchedContainers(events: readonly ContainerEvent[]): string[] {
   const byContainer = Map.groupBy(events, ({host, container}) => `${host}/${container}`);
@@ -78,7 +78,7 @@ function recordHost(lab: Lab, host: string): ContainerRecord {
       const began = Date.now();
       child = startEvents(lab, host, [`--since=${since / 1000}`], keep);
       await closed(child);
-      // The next one may hear the last events again, which are kept once.
+      // The next `docker events` may repeat the last events. Duplicates are dropped.
       since = began;
       await dockerAnswers(lab, host, () => ended);
     }
@@ -89,14 +89,14 @@ function recordHost(lab: Lab, host: string): ContainerRecord {
       ended = true;
       child?.kill('SIGKILL');
       await following;
-      // What docker did a moment ago may not have been heard yet.
+      // The most recent events may not have arrived yet.
       await closed(startEvents(lab, host, [`--since=${since / 1000}`, `--until=${Date.now() / 1000}`], keep));
       return [...events.values()];
     },
   };
 }
 
-/** Resolves when the host is on and its Docker answers, or when nobody needs that any more. */
+/** Resolves when the host is on and its Docker answers, or when the recording has ended. */
 function dockerAnswers(lab: Lab, host: string, isOver: () => boolean): Promise<true> {
   return waitUntil(`Docker answers on ${host}`, Number.POSITIVE_INFINITY, async () => {
     if (isOver()) return true;
@@ -106,7 +106,7 @@ function dockerAnswers(lab: Lab, host: string, isOver: () => boolean): Promise<t
   });
 }
 
-/** Starts `docker events` on a host, for the actions above. One that is off has none to tell: undefined. */
+/** Starts `docker events` on a host, for the actions above. Returns undefined if the host is off. */
 function startEvents(
   lab: Lab,
   host: string,
@@ -114,7 +114,7 @@ function startEvents(
   keep: (text: string) => void,
 ): ChildProcess | undefined {
   const filters = ['type=container', ...actions.map(action => `event=${action}`)].map(filter => `--filter=${filter}`);
-  // A signal ends only nsenter, which is its parent.
+  // A signal ends only nsenter, the parent of `docker events`.
   const endsWithParent = ['setpriv', '--pdeathsig=KILL'];
   const argv = lab.argvInside(host, [
     ...endsWithParent,

@@ -8,12 +8,12 @@ import {connectTo, nodesIn} from './application-client.ts';
 const [progressFile = '', rate = '1', connectionString = ''] = process.argv.slice(2);
 const nodes = nodesIn(connectionString);
 const perSecond = Number(rate);
-// A commit that waits for a standby takes some milliseconds: one connection is good for a hundred a second.
+// A commit that waits for a standby takes a few milliseconds, so one connection manages a hundred per second.
 const writers = Math.max(1, Math.min(16, Math.ceil(perSecond / 100)));
 
 const first = Date.now() * 1000;
 let number = first;
-/** Written, but nobody said so: they may be there or not. */
+/** Rows that were sent but never acknowledged. They may or may not exist. */
 const doubtful: number[] = [];
 let acknowledged = 0;
 let highest = 0;
@@ -58,7 +58,7 @@ async function write(ownRate: number): Promise<never> {
         at = Date.now();
         problem = null;
         next = Math.max(next + 1000 / ownRate, performance.now() - 1000);
-        // The rate that was asked for; nothing waits here for something to happen.
+        // This sleep only keeps the requested rate; it does not wait for an event.
         if (next > performance.now()) await sleep(next - performance.now());
       }
     } catch (error) {

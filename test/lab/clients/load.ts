@@ -21,15 +21,12 @@ const progress = z.object({
 });
 
 /**
- * What the writers got confirmed: how many rows above the first number, the highest one, when last (ms since 1970), and why not since.
- * Numbers without an answer are doubtful: their rows may be there or not.
+ * The writers' progress: the number of acknowledged rows above the first number, the highest row, the time of the last one (ms since 1970), and the
+ * error since then. Rows without an answer are doubtful: they may or may not exist.
  */
 export type LoadProgress = z.infer<typeof progress>;
 
-/**
- * Writes that many numbered rows a second to whichever node is writable, from a process of its own, into the table `lab_load (id, written_at)`.
- * Replaces the load before; 0 ends it.
- */
+/** Starts a process that writes numbered rows at this rate into `lab_load (id, written_at)` on the writable node. Replaces the previous load; 0 ends it. */
 export async function setLoad(plan: Plan, transactionsPerSecond: number): Promise<void> {
   await killProcesses(plan.name, role => role === 'load');
   if (transactionsPerSecond === 0) return;
@@ -51,7 +48,7 @@ export async function setLoad(plan: Plan, transactionsPerSecond: number): Promis
   closeSync(log);
 }
 
-/** By this an application connects to whichever node takes writes. */
+/** The connection string with which an application reaches whichever node accepts writes. */
 export function connectionString(plan: Plan): string {
   const {nodes, application} = shapeOf(plan);
   const hosts = nodes.map(
@@ -61,7 +58,7 @@ export function connectionString(plan: Plan): string {
   return `postgres://${user}:${password}@${hosts.join(',')}/${database}?target_session_attrs=read-write`;
 }
 
-/** How far the load is; undefined when there never was one. */
+/** The progress of the load; undefined if no load was ever started. */
 export function loadProgress(lab: string): LoadProgress | undefined {
   const file = progressFile(lab);
   return existsSync(file) ? progress.parse(JSON.parse(readFileSync(file, 'utf8'))) : undefined;

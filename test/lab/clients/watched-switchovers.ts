@@ -13,7 +13,7 @@ import {primaryOf} from './witness.ts';
 const minutes = 60_000;
 const rounds = 10;
 
-/** Switchovers with the console and `status --watch` looking on, and without, in turn: the monitor has to do its work for pg_autoctl first. */
+/** Alternates switchovers with and without the console and `status --watch` running. Watching must not delay the monitor's work for pg_autoctl. */
 export function isNotSlowedByWatching(lab: () => Lab): void {
   it.runIf(wholeLabs)(
     'ten switchovers that pgaf watches take no longer than ten that nobody watches, and nothing crashes',

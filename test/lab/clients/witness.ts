@@ -4,9 +4,9 @@ import {waitUntil} from '../wait.ts';
 import {type ContainerEvent, recordContainers, touchedContainers} from './container-events.ts';
 import {lostRows} from './lost-rows.ts';
 
-/** What was seen while something was done to a lab. */
+/** What was observed during some work on a lab. */
 type Testimony = {
-  /** HOST/CONTAINER of each container that docker started, stopped, killed, removed or made. */
+  /** HOST/CONTAINER of each container that Docker started, stopped, killed, removed or created. */
   touched: readonly string[];
   events: readonly ContainerEvent[];
   /** Rows that were acknowledged to the application and that the primary does not have. */
@@ -16,8 +16,8 @@ type Testimony = {
 const minutes = 60_000;
 
 /**
- * Does the work while an application writes numbered rows and docker's events on all hosts are recorded, and tells what came of both. The
- * application has to be able to write before the work and after it.
+ * Does the work while an application writes numbered rows and Docker's events on all hosts are recorded, and returns the results of both. The
+ * application has to be able to write before and after the work.
  */
 export async function witness(lab: Lab, work: () => Promise<unknown>): Promise<Testimony> {
   await lab.fault('load', 20);
@@ -35,7 +35,7 @@ export async function witness(lab: Lab, work: () => Promise<unknown>): Promise<T
   return {touched: touchedContainers(events), events, lostRows: await lostRows(lab, host, container)};
 }
 
-/** The node that takes writes, as the monitor says. */
+/** The node that accepts writes, according to the monitor. */
 export async function primaryOf(lab: Lab): Promise<LabServer> {
   return waitUntil('there is a primary', 2 * minutes, async () => {
     const row = (await lab.showState().catch(() => [])).find(isWritable);
@@ -43,7 +43,7 @@ export async function primaryOf(lab: Lab): Promise<LabServer> {
   });
 }
 
-/** Waits until the application gets rows confirmed that it had not asked for yet. */
+/** Waits until rows that the application sends after this call are acknowledged. */
 async function rowsAreWritten(lab: Lab): Promise<void> {
   const before = lab.loadProgress()?.acknowledged ?? 0;
   await waitUntil('the application writes', 3 * minutes, () => (lab.loadProgress()?.acknowledged ?? 0) > before + 10);

@@ -18,22 +18,22 @@ const schema = z.object({
   load: z.number().default(0),
 });
 
-/** The faults that were injected and not taken back. */
+/** The faults that were injected and not yet undone. */
 type FaultsInPlace = z.infer<typeof schema>;
 
-/** Reads what was kept; no file means no faults. */
+/** Reads the stored faults; no file means no faults. */
 export function faultsInPlace(lab: string): FaultsInPlace {
   const file = faultsFile(lab);
   return schema.parse(existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {});
 }
 
-/** Keeps a change of the faults. */
+/** Changes the stored faults. */
 export function keepFaults(lab: string, change: (faults: FaultsInPlace) => Partial<FaultsInPlace>): void {
   const before = faultsInPlace(lab);
   writeFileSync(faultsFile(lab), `${JSON.stringify({...before, ...change(before)}, undefined, 2)}\n`);
 }
 
-/** One line a fault, for people; none when the lab is as it was raised. */
+/** Describes each fault in one line; empty if the lab has no faults. */
 export function describeFaults(faults: FaultsInPlace): string[] {
   return [
     ...faults.off.map(host => `${host} is powered off`),
@@ -47,12 +47,11 @@ export function describeFaults(faults: FaultsInPlace): string[] {
   ];
 }
 
-/** The list with the entry, once. */
+/** Adds the entry to the list, unless it is already there. */
 export function including(list: readonly string[], entry: string): string[] {
   return [...new Set([...list, entry])];
 }
 
-/** The list without the entry. */
 export function without(list: readonly string[], entry: string): string[] {
   return list.filter(other => other !== entry);
 }

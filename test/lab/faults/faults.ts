@@ -9,7 +9,7 @@ import {faultsInPlace, including, keepFaults, without} from './faults-in-place.t
 import {blackHole, healNetwork} from './partition.ts';
 import {slowDown} from './slow.ts';
 
-/** A fault by its name: what it wants to know, what it does, how. Each may be injected twice and has the effect of once. */
+/** A fault with its name, arguments, description and implementation. Injecting a fault twice has the same effect as once. */
 type Fault = {
   name: string;
   parameters: string;
@@ -17,7 +17,7 @@ type Fault = {
   inject: (plan: Plan, ...args: string[]) => Promise<void>;
 };
 
-/** All faults. `fault` of the command line and of a Lab take them from here. */
+/** All faults, for both the `fault` command and `Lab.fault`. */
 export const faults: readonly Fault[] = [
   {name: 'poweroff', parameters: 'HOST', effect: 'cuts the power of a machine', inject: powerOff},
   {name: 'poweron', parameters: 'HOST', effect: 'boots it again', inject: powerOn},
@@ -48,7 +48,6 @@ export const faults: readonly Fault[] = [
   {name: 'load', parameters: 'TPS', effect: 'writes numbered rows to the primary; 0 ends it', inject: load},
 ];
 
-/** Injects a fault by name. */
 export async function injectFault(plan: Plan, name: string, ...args: string[]): Promise<void> {
   const fault = faults.find(candidate => candidate.name === name);
   if (fault === undefined)
@@ -116,7 +115,7 @@ async function heal(plan: Plan): Promise<void> {
 async function freeze(plan: Plan, host?: string, daemon?: string): Promise<void> {
   const index = machineNamed(plan, host);
   if (daemon !== 'sshd' && daemon !== 'dockerd') throw new Error('freeze what: sshd or dockerd');
-  // Every sshd, hence also those of sessions that are open; newer ones run under names of their own.
+  // Stops every sshd process, including those of open sessions. Newer versions run these under other names.
   await signalOn(plan, index, 'STOP', daemon === 'sshd' ? 'sshd|sshd-session|sshd-auth' : 'dockerd');
   keepFaults(plan.name, ({frozen}) => ({frozen: including(frozen, `${hostName(plan, index)} ${daemon}`)}));
 }

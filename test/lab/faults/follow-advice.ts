@@ -9,8 +9,8 @@ type Seen = {
 };
 
 /**
- * Somebody who does what the first finding says, to the letter, until the cluster is healthy; where it offers nothing to do, he waits. Each thing
- * that was done once is given half a minute to help.
+ * Follows the first finding's remedy literally until the cluster is healthy, and waits if it offers nothing to do. Each step gets half a minute to take
+ * effect.
  */
 export async function followAdvice(
   lab: Lab,
@@ -36,7 +36,7 @@ export async function followAdvice(
       }
       return false;
     };
-    // Each look connects to every host.
+    // Each check connects to every host.
     await waitUntil('the cluster is healthy', patience, look, 2000);
   } catch (error) {
     throw new Error(`${String(error)}\nlast seen: ${seen}\ndone: ${done.join('\n') || 'nothing'}`);

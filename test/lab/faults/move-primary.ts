@@ -2,7 +2,7 @@ import {isSettled} from '../cluster.ts';
 import type {Lab} from '../lab.ts';
 import {beginElection} from './begin-election.ts';
 
-/** Makes a node the primary, unless it is, and waits until the cluster is at rest: for tests that must not lose the monitor with it. */
+/** Promotes a node unless it is the primary, and waits until the cluster is settled. For tests that must not lose the monitor with the primary. */
 export async function movePrimary(lab: Lab, node: string): Promise<void> {
   const isPrimary = (each: {nodename: string; current_group_state: string}) =>
     each.nodename === node && each.current_group_state === 'primary';

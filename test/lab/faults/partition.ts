@@ -2,8 +2,8 @@ import {must, run} from '../command.ts';
 import type {Network} from '../machines/network.ts';
 
 /**
- * Drops every packet between an address and another, or all others when there is none; also those from and to this machine. Nobody gets a
- * refusal: who asks waits. ARP passes, as it would through routers, so that the sender's own kernel does not say "no route".
+ * Drops every packet between `address` and `other`, or all other addresses (including this machine) if `other` is omitted. Connections hang and are not
+ * refused. ARP passes, as it would through routers, so that the sender's kernel does not report "no route".
  */
 export async function blackHole(network: Network, address: string, other?: string): Promise<void> {
   await makeChain(network);
@@ -29,7 +29,7 @@ export async function healNetwork(network: Network): Promise<void> {
   await must(['ebtables', '-X', chain]);
 }
 
-// Between machines, from a machine to this one, from this one to a machine.
+// The iptables chains for packets between machines, from a machine to this one, and from this one to a machine.
 const hooks = ['FORWARD', 'INPUT', 'OUTPUT'];
 
 function chainOf(network: Network): string {

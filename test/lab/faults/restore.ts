@@ -9,8 +9,8 @@ import {injectFault} from './faults.ts';
 import {faultsInPlace} from './faults-in-place.ts';
 
 /**
- * Takes all faults back and waits until the cluster is at rest. A node that cannot follow the new primary (pg_auto_failover 2.0 does not rewind
- * every old primary) gets a fresh disk.
+ * Undoes all faults and waits until the cluster is settled. A node that cannot follow the new primary gets a fresh disk (pg_auto_failover 2.0 does not
+ * rewind every old primary).
  */
 export async function restore(plan: Plan): Promise<void> {
   const faults = faultsInPlace(plan.name);
@@ -25,7 +25,7 @@ export async function restore(plan: Plan): Promise<void> {
   await Promise.all([monitor, ...nodes].map(server => startAsMade(plan, server)));
   // With the monitor's own timeouts, a failover that has just begun takes a minute.
   if ((await comesToRest(plan, 120_000)) && (await pausedMachines(plan)).length === 0) return;
-  // A node that is to fetch what it misses from itself waits for ever, and nobody is the primary meanwhile (R09): the election begins anew.
+  // A node that should fetch missing WAL from itself waits forever, and there is no primary (R09). This restarts the election.
   await monitorPsql(plan, "update pgautofailover.node set goalstate = 'report_lsn' where goalstate = 'fast_forward'");
   await waitUntil('there is a primary', 60_000, async () => ((await showState(plan)) ?? []).some(isWritable));
   await rebuildStuckNodes(plan);
@@ -33,14 +33,17 @@ export async function restore(plan: Plan): Promise<void> {
     throw new Error(`the cluster does not come to rest: ${JSON.stringify(await showState(plan))}`);
 }
 
-/** What a test that broke off has left: a container that is stopped, or that docker would not start again (a drop sees to that). */
+/** Repairs what an aborted test has left: a stopped container, or one whose restart policy a drop has turned off. */
 async function startAsMade(plan: Plan, {machine, container}: Server): Promise<void> {
   const options = {timeout: 90_000};
   await runInside(plan.name, machine, ['docker', 'update', '--restart', 'unless-stopped', container], options);
   await runInside(plan.name, machine, ['docker', 'start', container], options);
 }
 
-/** One that was elected by fast_forward stops there when it is a standby again (its recovery_target_lsn stays), and to resume it would promote it. */
+/**
+ * A node that was elected through fast_forward pauses replay when it is a standby again, because its recovery_target_lsn stays. Resuming would promote
+ * it.
+ */
 async function pausedMachines(plan: Plan): Promise<readonly number[]> {
   const sql = 'select pg_is_in_recovery() and pg_get_wal_replay_pause_state() <> $$not paused$$';
   const answers = await Promise.all(
@@ -57,7 +60,7 @@ async function rebuildStuckNodes(plan: Plan): Promise<void> {
   const rows = (await showState(plan)) ?? [];
   if (!rows.some(isWritable)) return;
   const paused = await pausedMachines(plan);
-  // A secondary that has not become healthy by now has lost its way as well.
+  // A secondary that is not healthy by now is stuck too.
   const isStuck = (node: Server) => {
     const row = rowOf(plan, node, rows);
     if (row === undefined) return true;
@@ -69,8 +72,8 @@ async function rebuildStuckNodes(plan: Plan): Promise<void> {
 }
 
 /**
- * At rest: the states are as they should be, and every node has reported a running Postgres since this began: the monitor takes its time to
- * notice what a short fault did.
+ * Waits until the states are correct and every node has reported a running PostgreSQL since this call. The monitor is slow to notice the effect of a
+ * short fault.
  */
 async function comesToRest(plan: Plan, deadline: number): Promise<boolean> {
   let began: unknown;

@@ -9,8 +9,8 @@ import {labDirectory} from '../places.ts';
 import {waitUntil} from '../wait.ts';
 
 /**
- * Puts a delay line into the cable of a machine: half of `milliseconds` each way. A process relays the frames, because not every kernel has
- * netem. 0 takes it out.
+ * Delays a machine's network traffic by half of `milliseconds` each way; 0 removes the delay. A process relays the frames, because not every kernel has
+ * netem.
  */
 export async function slowDown(network: Network, index: number, milliseconds: number): Promise<void> {
   await takeOut(network, index);
@@ -43,7 +43,7 @@ async function takeOut(network: Network, index: number): Promise<void> {
   if (existsSync(`/sys/class/net/${cable}`)) await must(['ip', 'link', 'set', cable, 'master', bridgeOf(network)]);
 }
 
-// The ends of the delay line are wires: this machine must not answer for its own addresses on them.
+// The interfaces of the delay relay only pass frames on. This machine must not answer for its own addresses on them.
 function quiet(name: string): void {
   writeFileSync(`/proc/sys/net/ipv4/conf/${name}/arp_ignore`, '1');
   writeFileSync(`/proc/sys/net/ipv6/conf/${name}/disable_ipv6`, '1');

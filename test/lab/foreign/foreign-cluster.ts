@@ -9,8 +9,8 @@ import {waitUntil} from '../wait.ts';
 const minutes = 60_000;
 
 /**
- * Makes what is missing of a cluster that pgaf did not make: with the Compose files in the folder foreign, one a host, and by hand what the
- * documentation of pg_auto_failover says of passwords. Resolves when one node is the primary and the others are its secondaries.
+ * Creates the missing parts of a cluster without pgaf, from the Compose files in the folder foreign, one per host. Passwords are set as the
+ * documentation of pg_auto_failover describes. Resolves when one node is the primary and the others are its secondaries.
  */
 export async function makeForeignCluster(plan: Plan, say: (line: string) => void = () => undefined): Promise<void> {
   const {nodes, monitor} = shapeOf(plan);
@@ -18,7 +18,7 @@ export async function makeForeignCluster(plan: Plan, say: (line: string) => void
   await compose(plan, monitor);
   const sql = `alter user autoctl_node password '${foreignPasswords.monitor}'`;
   await waitUntil('the monitor answers', 3 * minutes, async () => (await monitorPsql(plan, sql)).exitCode === 0);
-  // pg_auto_failover numbers them as they arrive.
+  // pg_auto_failover numbers the nodes in the order in which they register.
   for (const [index, node] of nodes.entries()) {
     say(`${hostName(plan, node.machine)}: docker-compose up -d`);
     await compose(plan, node);
@@ -32,14 +32,14 @@ export async function makeForeignCluster(plan: Plan, say: (line: string) => void
   await waitUntil('the cluster is at rest', 15 * minutes, isDone);
 }
 
-/** Starts what the host's Compose file says; `more` are further options of `up`. */
+/** Starts the services of the host's Compose file; `more` are further options of `up`. */
 function compose(plan: Plan, {machine}: Server, ...more: readonly string[]): Promise<void> {
   return composeUp(plan, machine, 'orders', `foreign/${hostName(plan, machine)}.yml`, ...more);
 }
 
 /**
- * Makes those containers again that will not start: pg_autoctl left its pidfile in /tmp when it was killed, and takes itself for the other
- * process. The Compose files of this cluster have no tmpfs there.
+ * Recreates the containers that cannot start: a killed pg_autoctl leaves its pidfile in /tmp, and the next one mistakes itself for the old process. The
+ * Compose files of this cluster have no tmpfs there.
  */
 export async function recreateLocked(plan: Plan): Promise<void> {
   const {nodes, monitor} = shapeOf(plan);
@@ -59,14 +59,14 @@ async function joined(plan: Plan, node: Server): Promise<NodeState | undefined> 
 }
 
 /**
- * pg_auto_failover 2.0 does not always keep the name that it gave a node in that node's configuration, and asks for it in vain at the next start:
- * such a container never comes back. One that was made again has a new number; it gets its first name back.
+ * pg_auto_failover 2.0 does not always store the name that it gave a node in the node's configuration, and the container then never starts again. A
+ * recreated node has a new ID, and gets its original name back here.
  */
 async function setName(plan: Plan, node: Server, name: string, wanted: string): Promise<void> {
   const kept = await inContainer(plan, node, ['pg_autoctl', 'config', 'get', 'pg_autoctl.name']);
   if (kept.stdout.trim() !== name) await mustRun(plan, node, ['pg_autoctl', 'config', 'set', 'pg_autoctl.name', name]);
   if (name === wanted) return;
-  // The monitor may find itself in a deadlock with what the node reports meanwhile.
+  // The rename may deadlock on the monitor with a concurrent report of the node.
   const rename = ['pg_autoctl', 'set', 'node', 'metadata', '--name', wanted];
   await waitUntil(
     `${name} is called ${wanted}`,
@@ -83,7 +83,7 @@ async function setPasswords(plan: Plan, node: Server): Promise<void> {
     await mustRun(plan, node, ['pg_autoctl', 'reload']);
   }
   const psql = (sql: string) => ['psql', '-XqAt', '-v', 'ON_ERROR_STOP=1', '-p', String(node.port), '-c', sql];
-  // A standby restarts its Postgres for the new password.
+  // A standby restarts its PostgreSQL for the new password.
   const recovery = await waitUntil(`Postgres of ${hostName(plan, node.machine)} answers`, 3 * minutes, async () => {
     const {exitCode, stdout} = await inContainer(plan, node, psql('select pg_is_in_recovery()'));
     return exitCode === 0 && stdout.trim();

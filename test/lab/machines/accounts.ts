@@ -1,15 +1,15 @@
 import {readFileSync} from 'node:fs';
 
-/** The password of `operator`, the one account that has any. */
+/** The password of `operator`, the only account that has one. */
 export const operatorPassword = 'correct horse';
 
-// What crypt(3) makes of it with SHA-512.
+// The SHA-512 crypt(3) hash of the operator's password.
 const operatorHash =
   '$6$pgaflab$iOioS6nwBiBSohRkNI7DrDrIOaZwa3s0/hHnr1x./LEqvA9OAm4/9LUBrtTizEQKbV0DRNvT.o4wPUxPgrSrz.';
 
 /**
- * The people of a virtual machine, beside root: `oncall` and `operator` may use Docker, `nodocker` may not, and `ops` may by way of
- * sudo. All accept the lab's key, `operator` a password as well.
+ * The users of a virtual machine besides root: `oncall` and `operator` may use Docker, `nodocker` may not, and `ops` may through sudo. All accept the
+ * lab's key, `operator` also a password.
  */
 const people = [
   {name: 'oncall', id: 2001, docker: true, hash: '*'},
@@ -18,7 +18,10 @@ const people = [
   {name: 'ops', id: 2004, docker: false, hash: '*'},
 ];
 
-/** The account files of a virtual machine by name: this machine's system accounts, nobody's password, and the lab's people. The shell is that of `ops`. */
+/**
+ * The account files of a virtual machine by name: this machine's system accounts without their passwords, and the lab's users. `loginShell` is for
+ * `ops`.
+ */
 export function accountFiles(loginShell: string): Record<'passwd' | 'shadow' | 'group' | 'gshadow', string> {
   const names = new Set(people.map(({name}) => name));
   const kept = (file: string) =>

@@ -13,20 +13,20 @@ import {killProcesses} from './processes.ts';
 /** The container image as a dockerd keeps it: `data` is a folder to be /var/lib/docker. The folder `mirror` beside it has what it was built from. */
 type Image = {data: string; storageDriver: 'overlay2' | 'vfs'};
 
-// No lab can have such a name.
+// Marks the processes that build an image. No lab can have such a name.
 const makersOf = (suite: SuiteName) => ({PGAF_LAB: `.image-${suite}`, PGAF_LAB_ROLE: 'image'});
-/** The images of different releases are made beside each other. */
+/** The images of different releases can be built concurrently. */
 const lockOf = (suite: SuiteName) => (suite === 'bookworm' ? 'image' : `image-${suite}`);
 const dockerfile = join(repositoryDirectory, 'config/Dockerfile');
 
-/** Gives the image from the cache, or builds it (two minutes) when there is none of the packages' present versions. */
+/** Returns the cached image. Builds it (two minutes) if the cache has none with the current package versions. */
 export async function prepareImage(suite: SuiteName, say: (line: string) => void): Promise<Image> {
   return withLock(lockOf(suite), async () => {
     const storageDriver = await storageDriverFor(stateRoot);
     const folder = join(cacheDirectory(), `${await versionKey(suite)}-${storageDriver}`);
     const data = join(folder, 'docker');
     if (existsSync(data)) return {data, storageDriver};
-    // A maker that was killed leaves its children at work on that folder.
+    // A build that was killed leaves child processes that still work in its folder.
     await killProcesses(makersOf(suite).PGAF_LAB, () => true);
     rmSync(folder, {recursive: true, force: true});
     mkdirSync(folder, {recursive: true});
@@ -43,7 +43,7 @@ export async function prepareImage(suite: SuiteName, say: (line: string) => void
   });
 }
 
-/** Gives the root file system of machines that run another release of Debian than this one; undefined: they share this machine's. */
+/** Returns the root file system for machines with another Debian release than this machine; undefined if they share this machine's. */
 export async function prepareRoot(suite: SuiteName, say: (line: string) => void): Promise<string | undefined> {
   const packages = machinePackages(suite);
   if (packages === undefined) return undefined;
@@ -68,7 +68,7 @@ export async function prepareRoot(suite: SuiteName, say: (line: string) => void)
   });
 }
 
-/** Gives the program of Compose 2, which Debian 12 does not have: that of Debian 13 runs on it too. */
+/** Returns the Compose 2 program. Debian 12 has none, but the one of Debian 13 also runs there. */
 export async function prepareCompose(say: (line: string) => void): Promise<string> {
   return withLock('compose', async () => {
     const program = join(cacheDirectory(), 'docker-compose-2');
@@ -87,7 +87,7 @@ export async function prepareCompose(say: (line: string) => void): Promise<strin
   });
 }
 
-// The packages' versions and how the image is made of them: what changes one of these makes another image.
+// A cache key from the package versions and the build recipe. A change of either leads to a new image.
 async function versionKey(suite: SuiteName): Promise<string> {
   const versions = suite === 'bookworm' ? await packageVersions(imagePackages(suite)) : [];
   return keyOf([
@@ -101,7 +101,7 @@ function keyOf(recipe: readonly string[]): string {
   return createHash('sha256').update(recipe.join('\n')).digest('hex').slice(0, 16);
 }
 
-/** As apt of this machine knows them, which has no other release. */
+/** The package versions according to this machine's apt, which knows only its own release. */
 async function packageVersions(packages: readonly string[]): Promise<readonly string[]> {
   const policy = async () => must(['apt-cache', 'policy', ...packages]);
   let text = await policy();
@@ -120,17 +120,17 @@ function candidates(policy: string): string[] {
   );
 }
 
-/** Runs mmdebstrap with this machine's way to its mirrors; `temporary` is a folder with space. */
+/** Runs mmdebstrap with this machine's mirror settings; `temporary` is a folder with enough space. */
 async function debootstrap(suite: SuiteName, argv: readonly string[], temporary: string): Promise<void> {
   const env = {...plainEnvironment, ...proxies(), ...makersOf(suite), TMPDIR: temporary};
-  // What it mounts in the new root file system is gone with it, however it ends.
+  // In a separate mount namespace, the mounts of mmdebstrap disappear with it, however it ends.
   await must(['unshare', '--mount', ...argv, ...debianSources(suite), ...(await aptOptions())], {
     env,
     timeout: 1_800_000,
   });
 }
 
-/** Debian as its official image has it, and into the folder `packages` all that the Dockerfile installs on top. No machine of a lab reaches a mirror. */
+/** Builds Debian as in its official image, and downloads the Dockerfile's packages into `packages`, because no lab machine reaches a mirror. */
 function baseCommand(suite: SuiteName, tar: string, packages: string): string[] {
   const fetch = `apt-get install -qq --download-only --no-install-recommends -o Dir::Cache::archives=${packages} -o APT::Sandbox::User=root`;
   return [
@@ -154,7 +154,7 @@ function withPackages(packages: readonly string[]): readonly string[] {
   ];
 }
 
-// How this machine reaches its mirrors (proxies, checks) holds for the image as well.
+// This machine's apt options (proxies, checks) also apply to the image.
 async function aptOptions(): Promise<string[]> {
   const dump = await must(['apt-config', 'dump']);
   const lines = dump
@@ -163,7 +163,7 @@ async function aptOptions(): Promise<string[]> {
   return lines.filter(line => !/ProxyAutoDetect|IndexTargets/i.test(line)).map(line => `--aptopt=${line}`);
 }
 
-/** Where this machine gets Debian from; another release is at the same place. */
+/** This machine's Debian mirrors. Other releases come from the same mirrors. */
 function debianSources(suite: SuiteName): string[] {
   const files = bookwormSources();
   if (suite === 'bookworm') return files;
@@ -173,7 +173,7 @@ function debianSources(suite: SuiteName): string[] {
   return [`deb ${mirror} ${suite} main`];
 }
 
-// Sources of other makers are left out: they would need their keys in the image.
+// Third-party sources are left out, because the image would need their keys.
 function bookwormSources(): string[] {
   const folder = '/etc/apt/sources.list.d';
   const inFolder = existsSync(folder) ? readdirSync(folder).map(file => join(folder, file)) : [];

@@ -5,14 +5,14 @@ import {must} from '../command.ts';
 /** The kinds of host key that each virtual machine shows. */
 const hostKeyTypes = ['ed25519', 'ecdsa'] as const;
 
-/** Makes the key that all accounts accept, unless it is there, and gives its public line. */
+/** Creates the key that all accounts accept, unless it exists, and returns its public key line. */
 export async function userKey(directory: string): Promise<string> {
   const file = join(directory, 'id_ed25519');
   await keyPair(file, 'ed25519', 'pgaf lab');
   return readFileSync(`${file}.pub`, 'utf8').trim();
 }
 
-/** Makes the host keys of a machine in a folder, unless they are there, and gives their known_hosts lines. */
+/** Creates the host keys of a machine in a folder, unless they exist, and returns their known_hosts lines. */
 export async function hostKeys(directory: string, address: string, port: number): Promise<string[]> {
   mkdirSync(directory, {recursive: true});
   const file = (type: string) => join(directory, `ssh_host_${type}_key`);

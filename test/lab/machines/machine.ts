@@ -27,12 +27,12 @@ import {firstChild, killProcesses, labProcesses, leader, marks, readProcess} fro
 /** The numbers that the machines of any lab can have. */
 const machineIndexes = [1, 2, 3, 4] as const;
 
-/** What a machine is among the lab's processes and folders. People know it by another name in some shapes, see shape.ts. */
+/** A machine's name among the lab's processes and folders. In some shapes its host name differs, see shape.ts. */
 function machineName(index: number): string {
   return `vm${index}`;
 }
 
-/** Makes a machine's disk, accounts and keys, unless they are there. Gives its known_hosts lines. */
+/** Creates a machine's disk, accounts and keys, unless they exist. Returns its known_hosts lines. */
 export async function prepareMachine(plan: Plan, index: number, authorizedKey: string): Promise<string[]> {
   const etc = etcDirectory(plan, index);
   for (const folder of ['ssh', 'sudoers.d', 'docker']) mkdirSync(join(etc, folder), {recursive: true});
@@ -46,7 +46,7 @@ export async function prepareMachine(plan: Plan, index: number, authorizedKey: s
     ...(isBareVm(plan, index) && {
       'docker/daemon.json': JSON.stringify({'registry-mirrors': ['http://127.0.0.1:5000']}),
     }),
-    // No name server: a question for a name fails at once instead of after the resolver's patience.
+    // Without a name server, a lookup fails at once instead of after the resolver's timeout.
     'resolv.conf': '\n',
     motd: '',
     'ssh/sshd_config': sshdConfiguration({port, from}) + (isBareVm(plan, index) ? 'RekeyLimit 1M\n' : ''),
@@ -81,7 +81,7 @@ export async function cutPower(plan: Plan, index: number): Promise<void> {
   await unplug(networkOf(plan), index);
 }
 
-/** Gives a machine whose power is off a disk on which nothing was ever done. */
+/** Replaces the disk of a powered-off machine with a fresh one. */
 export async function replaceDisk(plan: Plan, index: number, authorizedKey: string): Promise<void> {
   rmSync(diskDirectory(plan, index), {recursive: true, force: true});
   await prepareDisk(plan, index, authorizedKey);
@@ -93,7 +93,7 @@ export function firstProcess(lab: string, index: number): number | undefined {
   return outer === undefined ? undefined : firstChild(outer);
 }
 
-/** Argv that runs argv inside a machine as root, by way of its namespaces: works without sshd and without the network. */
+/** The argv that runs a command in a machine as root, through its namespaces. It works without sshd and without the network. */
 export function inside(lab: string, index: number, argv: readonly string[]): string[] {
   const pid = firstProcess(lab, index);
   if (pid === undefined) throw new Error(`${machineName(index)} of lab ${lab} is off`);
@@ -118,7 +118,7 @@ function sshdListens(plan: Plan, index: number): boolean {
   return new RegExp(`: 0+:${port} 0+:0000 0A `).test(readProcess(String(pid), 'net/tcp'));
 }
 
-/** Whether the machine's sshd greets within a second, by way of the network. */
+/** Whether the machine's sshd sends its greeting over the network within a second. */
 export function sshdAnswers(plan: Plan, index: number): Promise<boolean> {
   const {address} = portOf(networkOf(plan), index);
   return new Promise(resolve => {
@@ -134,7 +134,7 @@ export function sshdAnswers(plan: Plan, index: number): Promise<boolean> {
   });
 }
 
-/** Whether the machine's dockerd answers within a second. Its socket is reached by way of the first process's root. */
+/** Whether the machine's dockerd answers within a second. Its socket is reached through the root of the machine's first process. */
 export function dockerdAnswers(plan: Plan, index: number): Promise<boolean> {
   const pid = firstProcess(plan.name, index);
   if (pid === undefined) return Promise.resolve(false);
@@ -149,7 +149,7 @@ export function dockerdAnswers(plan: Plan, index: number): Promise<boolean> {
   });
 }
 
-/** Removes the folders in which the kernel counted the machines' containers. */
+/** Removes the cgroups of the machines' containers. */
 export function removeControlGroups(lab: string): void {
   const base = '/sys/fs/cgroup';
   if (!existsSync(base)) return;
@@ -167,12 +167,12 @@ export function anyMachineRuns(lab: string): boolean {
   return labProcesses(lab).some(({role}) => machineIndexes.some(index => role === machineName(index)));
 }
 
-/** The network of a lab that was raised. */
+/** The network of an existing lab. */
 export function networkOf(plan: Plan): Network {
   return {lab: plan.name, number: plan.networkNumber, ...(plan.shape === 'ubuntu' && {distant: distantMachine})};
 }
 
-/** What a machine said while it booted, and what its sshd and dockerd said since, is beside it in the lab's folder. */
+/** The path of a machine's boot log in the lab's folder. The logs of its sshd and dockerd are in its disk folder. */
 function consoleLog(plan: Plan, index: number): string {
   return join(labDirectory(plan.name), machineName(index), 'console.log');
 }

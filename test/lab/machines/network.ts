@@ -4,7 +4,7 @@ import {must, run} from '../command.ts';
 /** The network of a lab: 10.77.N.0/24 on a bridge of its own. With `distant`, that machine is in its upper half, and each half is a subnet. */
 export type Network = {lab: string; number: number; distant?: number};
 
-/** How one machine is tied to it; `index` counts from 1. */
+/** The connection of one machine to the lab's network; `index` counts from 1. */
 type Port = {namespace: string; interface: string; address: string};
 
 const mark = (lab: string) => `pgaf-lab:${lab}`;
@@ -31,7 +31,7 @@ export async function findNetwork(lab: string): Promise<Network | undefined> {
   return undefined;
 }
 
-/** Makes the bridge with the first free number and lets the machines talk over it. */
+/** Creates the bridge with the first free number, and allows traffic between the machines. */
 export async function createNetwork(lab: string): Promise<Network> {
   const taken = new Set(await usedNumbers());
   const first = lab === 'main' ? 0 : 1;
@@ -39,7 +39,7 @@ export async function createNetwork(lab: string): Promise<Network> {
     if (taken.has(number)) continue;
     const network = {lab, number};
     const bridge = bridgeOf(network);
-    // Two labs that start at the same time try the same number; the kernel gives the name to one of them.
+    // Two labs that start at the same time try the same number. Only one of them can create the bridge.
     if ((await run(['ip', 'link', 'add', bridge, 'type', 'bridge'])).exitCode !== 0) continue;
     await must(['ip', 'link', 'set', bridge, 'alias', mark(lab)]);
     await must(['ip', 'address', 'add', `10.77.${number}.1/24`, 'dev', bridge]);
@@ -75,7 +75,7 @@ export async function plugIn(network: Network, index: number): Promise<Port> {
   return port;
 }
 
-/** Cuts the cable first, so that nothing the machine says while it dies is heard, as after a power cut. */
+/** Disconnects the machine first, so that nothing it sends while it dies arrives, as after a power cut. */
 export async function cutCable(network: Network, index: number): Promise<void> {
   const port = portOf(network, index);
   if (existsSync(`/sys/class/net/${port.interface}`)) await must(['ip', 'link', 'set', port.interface, 'down']);
@@ -88,7 +88,7 @@ export async function unplug(network: Network, index: number): Promise<void> {
   if (existsSync(`/run/netns/${port.namespace}`)) await must(['ip', 'netns', 'delete', port.namespace]);
 }
 
-/** Removes all that the functions above made, also what a killed lab left. */
+/** Removes the lab's whole network, including the remains of a killed lab. */
 export async function removeNetwork(lab: string): Promise<void> {
   const network = await findNetwork(lab);
   const {stdout} = await run(['ip', 'netns', 'list']);

@@ -27,7 +27,7 @@ const packageOfCommand: Packages = [
   ['tcsh', 'tcsh'],
 ];
 
-/** Installs the Debian packages that are missing. Starts no service: the machine has no dockerd or sshd more than before. `more`: what a single test needs. */
+/** Installs the missing Debian packages without starting their services, such as dockerd or sshd. `more` lists packages for a single test. */
 export async function installPackages(say: (line: string) => void, more: Packages = []): Promise<void> {
   if (process.getuid?.() !== 0) throw new Error('the lab makes network namespaces and mounts: run it as root');
   await withLock('packages', async () => {
@@ -36,7 +36,7 @@ export async function installPackages(say: (line: string) => void, more: Package
     say(`installing ${missing.join(' ')}`);
     await withoutStartingServices(async () => {
       const env = {...plainEnvironment, DEBIAN_FRONTEND: 'noninteractive', ...proxies()};
-      // One source of somebody else's that fails does not matter as long as the packages are found.
+      // A failing third-party source does not matter as long as the packages are found.
       await run(['apt-get', 'update', '-q'], {env, timeout: 300_000});
       await must(['apt-get', 'install', '-y', '-q', '--no-install-recommends', ...missing], {env, timeout: 900_000});
     });
@@ -78,7 +78,7 @@ function isInstalled(command: string): boolean {
   });
 }
 
-// Debian's own switch against services that start at installation. One that stands there already is somebody else's and stays.
+// Uses Debian's policy-rc.d to keep services from starting at installation. An existing file belongs to somebody else and stays.
 async function withoutStartingServices(work: () => Promise<void>): Promise<void> {
   const policy = '/usr/sbin/policy-rc.d';
   if (existsSync(policy)) return work();

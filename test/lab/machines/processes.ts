@@ -1,7 +1,7 @@
 import {readdirSync, readFileSync} from 'node:fs';
 import {waitUntil} from '../wait.ts';
 
-/** Put into the environment of every process that a lab starts outside its machines, so that it can be proved ours later. */
+/** Environment variables that mark every process that a lab starts outside its machines, so that the lab can identify it later. */
 export function marks(lab: string, role: string): Record<string, string> {
   return {PGAF_LAB: lab, PGAF_LAB_ROLE: role};
 }
@@ -33,8 +33,8 @@ export function leader(lab: string, role: string): number | undefined {
 }
 
 /**
- * The process that started first among those whose parent is not in the list. A younger one has no parent there when its parent has just ended.
- * The lowest number does not tell the age: the kernel begins again with low numbers when it has used the highest.
+ * The oldest process among those whose parent is not in the list. A younger one also lacks a parent there if its parent has just exited. The lowest pid
+ * is not always the oldest, because pids wrap around.
  */
 export function eldest(family: readonly {pid: number; parent: number; start: number}[]): number | undefined {
   const numbers = new Set(family.map(({pid}) => pid));
@@ -48,12 +48,12 @@ export function firstChild(pid: number): number | undefined {
   return child === undefined || child === '' ? undefined : Number(child);
 }
 
-/** Tells one life of a process number from the next: its start, in clock ticks since the machine started. */
+/** The start time of a process in clock ticks since boot, which distinguishes processes with the same pid. */
 export function startOf(pid: number): string | undefined {
   return statOf(pid)?.[19];
 }
 
-/** Whether that very process lives. `start` is what startOf said of it. A zombie does not live. */
+/** Whether this exact process is alive. `start` is its value from startOf. A zombie is not alive. */
 export function lives(pid: number, start: string): boolean {
   const stat = statOf(pid);
   return stat?.[19] === start && stat[0] !== 'Z';
@@ -84,7 +84,7 @@ function statOf(pid: number): string[] | undefined {
   return text === '' ? undefined : text.slice(text.lastIndexOf(')') + 2).split(' ');
 }
 
-/** A file of /proc/PID. Processes come and go while one looks: what cannot be read reads as empty. */
+/** Reads a file of /proc/PID. A process may exit at any moment, so an unreadable file counts as empty. */
 export function readProcess(pid: string, file: string): string {
   try {
     return readFileSync(`/proc/${pid}/${file}`, 'utf8');

@@ -7,7 +7,7 @@ import {removeControlGroups} from './machine.ts';
 import {findNetwork, removeNetwork} from './network.ts';
 import {killProcesses, labProcesses} from './processes.ts';
 
-/** Removes a lab and all it made, whatever state it is in. Does nothing when there is none. */
+/** Removes a lab and everything that it created, in any state. Does nothing if the lab does not exist. */
 export async function removeLab(name: string): Promise<void> {
   checkedName(name);
   refuseOthers(name);
@@ -26,7 +26,7 @@ export async function removeRemains(name: string): Promise<void> {
   rmSync(labDirectory(name), {recursive: true, force: true});
 }
 
-/** Makes the name this repository's. Another clone may run a lab of the same name on this machine; that one is left alone. */
+/** Claims the lab name for this repository. Another clone may run a lab of the same name on this machine; that one is left alone. */
 export function claim(name: string): void {
   refuseOthers(name);
   mkdirSync(stateDirectory(name), {recursive: true});

@@ -6,8 +6,8 @@ import {hostName, personsMachine} from '../shape.ts';
 import {diskDirectory} from './machine.ts';
 
 /**
- * What the account `oncall` has in the shape ubuntu: Compose 2 on the VMs. On its own machine it has a key, no ssh_config, and the host keys of
- * the VMs under their names, as after `ssh NAME`. `knownHosts` are the lines of each machine.
+ * Sets up the account `oncall` for the shape ubuntu. On the VMs it has Compose 2. On its own machine it has a key, no ssh_config, and the VMs' host keys
+ * under their names, as after `ssh NAME`. `knownHosts` has the lines of each machine.
  */
 export function prepareAccounts(plan: Plan, knownHosts: readonly (readonly string[])[]): void {
   const inHome = (machine: number, folder: string) => {

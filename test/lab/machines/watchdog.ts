@@ -11,7 +11,7 @@ export function startWatchdog(lab: string, owner: number): void {
   const start = startOf(owner);
   if (start === undefined) throw new Error(`the owner of lab ${lab}, process ${owner}, does not live`);
   const child = spawn(process.execPath, [fileURLToPath(import.meta.url), lab, String(owner), start], {
-    // The lab's folders follow XDG_CACHE_HOME no further than the image, which a removal does not touch.
+    // The watchdog needs no XDG_CACHE_HOME: only the image is stored there, and a removal does not touch it.
     env: {...plainEnvironment, ...marks(lab, 'watchdog')},
     cwd: '/',
     detached: true,

@@ -9,8 +9,8 @@ import type {Plan} from '../plan.ts';
 import {builtProgram} from './built-program.ts';
 
 /**
- * Makes what is missing of the lab's cluster, as a person does with the lab's configuration: `pgaf bootstrap`. Resolves when one node is the
- * primary and two are its healthy secondaries; `say` gets a line a step.
+ * Creates the missing parts of the lab's cluster with `pgaf bootstrap`, as a user would. Resolves when one node is the primary and two are its healthy
+ * secondaries. `say` receives one line per step.
  */
 export async function makeCluster(plan: Plan, say: (line: string) => void = () => undefined): Promise<void> {
   if (plan.shape === 'foreign') return makeForeignCluster(plan, say);
@@ -18,7 +18,7 @@ export async function makeCluster(plan: Plan, say: (line: string) => void = () =
   const program = await builtProgram(say);
   say('pgaf bootstrap');
   await must([process.execPath, program, 'bootstrap', '--yes', '--config', configurationFile(plan.name)], {
-    // What it keeps on this machine goes with the lab; nothing there is the person's own.
+    // pgaf's local files go into the lab's folder, not into the user's home, and are removed with the lab.
     env: {...plainEnvironment, HOME: labDirectory(plan.name), ...marks(plan.name, 'bootstrap')},
     timeout: 600_000,
     hear: line => {

@@ -4,10 +4,10 @@ import {must} from '../command.ts';
 import {withLock} from '../lock.ts';
 import {repositoryDirectory} from '../places.ts';
 
-/** The path of the built program. It is built first where it is missing, or older than what it is made of. */
+/** Returns the path of the built program. Builds it first if it is missing or older than its sources. */
 export async function builtProgram(say: (line: string) => void): Promise<string> {
   const program = join(repositoryDirectory, 'dist/cli.js');
-  // Labs that are raised together need it together.
+  // Labs that start at the same time all need the build.
   await withLock('build', async () => {
     if (existsSync(program) && statSync(program).mtimeMs > newest()) return;
     say('building pgaf');
@@ -16,7 +16,7 @@ export async function builtProgram(say: (line: string) => void): Promise<string>
   return program;
 }
 
-/** When what the program is made of was last changed, in ms since 1970. */
+/** When the program's sources were last changed, in ms since 1970. */
 function newest(): number {
   const source = join(repositoryDirectory, 'source');
   const files = readdirSync(source, {recursive: true, encoding: 'utf8'}).map(file => join(source, file));

@@ -6,15 +6,15 @@ import {openRobot, type Robot} from '../../robot/driver/robot.ts';
 import type {Lab} from '../lab.ts';
 
 /**
- * What `pgaf config init` prints and writes for somebody whose ssh knows the lab's machines, and who accepts every proposal but those to which there is
- * an answer by a part of the question.
+ * Runs `pgaf config init` for a user whose ssh knows the lab's machines, and returns what it prints and writes. Answers are keyed by a part of the
+ * question; every other proposal is accepted.
  */
 export async function initConfiguration(
   lab: Lab,
   answers: Readonly<Record<string, string>>,
 ): Promise<{screen: string; cluster: unknown}> {
   const folder = temporaryFolder();
-  // ssh reads the configuration of the account, whatever HOME says: the lab's stands there for this program alone.
+  // ssh reads the account's configuration regardless of HOME. The lab's configuration is mounted there for this program only.
   const script =
     'mkdir -p /root/.ssh && mount -t tmpfs tmpfs /root/.ssh && cp "$0" /root/.ssh/config && "$@"; echo "status $?"';
   const pgaf = [consoleProgram.node, consoleProgram.bundle, 'config', 'init'];

@@ -15,7 +15,7 @@ export async function setFailover(lab: Lab, failover: FailoverChoice | undefined
   await makeCluster(planOf(lab.name));
 }
 
-/** Gives a lab the timeouts that it was raised with. */
+/** Restores the timeouts that the lab was started with. */
 export async function resetFailover(lab: Lab): Promise<void> {
   await setFailover(lab, 'standard');
   await setFailover(lab, undefined);

@@ -13,7 +13,7 @@ type Application = {
   end: () => void;
 };
 
-/** Starts one, in a process of its own. */
+/** Starts the application in a separate process. */
 export function startApplication(lab: string): Application {
   const script = fileURLToPath(new URL('write-rows.ts', import.meta.url));
   const child = spawn(process.execPath, [script, connectionString(planOf(lab))], {

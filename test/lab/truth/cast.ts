@@ -12,13 +12,13 @@ import type {Watcher} from './watcher.ts';
 
 const patienceMs = 120_000;
 
-/** A node that earlier failures took away is rightly called unsteady. The last event of each stays: it says who the primary is. */
+/** Deletes old events, because pgaf correctly reports nodes with earlier failures as unsteady. Each node's last event stays: it identifies the primary. */
 export async function forgetEvents(lab: Lab): Promise<void> {
   const newest = 'select max(eventid) from pgautofailover.event group by nodeid';
   await sql(lab, lab.monitor, `delete from pgautofailover.event where eventid not in (${newest})`);
 }
 
-/** The cast of a healthy cluster, whose primary is not beside the monitor. */
+/** Returns the roles in a healthy cluster whose primary is not on the monitor's machine. */
 export async function castOf(lab: Lab, program: string, watcher: Watcher): Promise<Cast> {
   const third = lab.nodes.find(node => node.host === lab.monitor.host);
   const [one, two] = lab.nodes.filter(node => node !== third);

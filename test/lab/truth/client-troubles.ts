@@ -7,18 +7,18 @@ export type ClientTrouble = {
   name: string;
   make(shop: Shop): Promise<unknown>;
   code: FindingCode;
-  /** What the verdict says of writes. null: some fail. */
+  /** Whether the verdict should report writes as possible. null: some writes fail. */
   writable: boolean | null;
-  /** The write of the application, where it is another one than usual. */
+  /** The application's write, if it differs from the usual one. */
   write?(shop: Shop): Promise<string | undefined>;
-  /** Seconds until it can be known, where that is more than 15. */
+  /** Seconds until pgaf can detect the problem, if that is more than 15. */
   known?: number;
-  /** A single look cannot know it. */
+  /** Set if a single reading cannot detect the problem. */
   needsWatching?: true;
-  /** What the remedy tells a person to do in words, before its commands. */
+  /** The manual steps that the remedy describes before its commands. */
   byHand?(shop: Shop): Promise<unknown>;
   tidy?(shop: Shop): Promise<unknown>;
-  /** It is one of the few that `npm test` makes. */
+  /** Whether this case also runs in `npm test`. */
   isShort?: true;
 };
 
@@ -46,7 +46,7 @@ function age(shop: Shop, transactions: number): Promise<string> {
   return shop.admin('till', forge, 'vacuum till');
 }
 
-/** Without it, autovacuum repairs a forged age at once. */
+/** Without an unreadable table, autovacuum would repair a forged age at once. */
 async function unreadableTable(shop: Shop): Promise<void> {
   const file = await shop.admin(
     'till',
@@ -64,7 +64,7 @@ const dropOld = async (shop: Shop) => {
 
 const expire = (file: string) => `openssl x509 -in server.crt -signkey server.key -days -1 -out ${file} 2>/dev/null`;
 
-/** A client that trusts this certificate, and checks its date. libpq tells the server why it leaves. */
+/** A client that trusts this certificate, and checks its date. libpq reports to the server why it disconnects. */
 const checkedWrite =
   (file: string) =>
   async ({lab, primary, url}: Shop) => {
@@ -156,7 +156,7 @@ export const clientTroubles: readonly ClientTrouble[] = [
     make: async shop => {
       await shop.admin('postgres', 'alter role till superuser');
       await leak(shop);
-      // A health check may have had the last one.
+      // A health check may have held the last connection.
       await leak(shop);
     },
     byHand: shop => shop.closeAll(),

@@ -1,7 +1,7 @@
 import type {StatusDocument} from '../../commands/status/status-document.ts';
 import {contradicts} from '../../simulator/false-words.ts';
 
-/** An application writes every 200 ms. Where it gets nothing acknowledged for longer than this, it could not write in that time. Milliseconds. */
+/** The application writes every 200 ms. A longer gap between acknowledgements than this means that it could not write. Milliseconds. */
 const longestPauseMs = 1500;
 
 /** Whether an application could write at a moment. `acknowledged`: the times of its rows, oldest first; `end`: until when it tried. */
@@ -11,10 +11,10 @@ export function couldWrite(acknowledged: readonly number[], at: number, end: num
   return before !== undefined && after - before <= longestPauseMs;
 }
 
-/** What pgaf said, and whether an application could write then. */
+/** What pgaf reported in one second, and whether an application could write then. */
 type Second = {at: number; document: StatusDocument; couldWrite: boolean; isWrong: boolean};
 
-/** Compares each word of pgaf with what the application experienced. */
+/** Compares each report of pgaf with what the application experienced. */
 export function compare(
   said: readonly StatusDocument[],
   acknowledged: readonly number[],
@@ -38,7 +38,7 @@ export function longestWrong(seconds: readonly Second[]): number {
   return longest;
 }
 
-/** One line for each change of what was said, with the seconds since `made`. */
+/** One line for each change of pgaf's report, with the seconds since `made`. */
 export function storyOf(seconds: readonly Second[], made: number): readonly string[] {
   const lines = seconds.map(({at, document, couldWrite, isWrong}) => {
     const {verdict, findings} = document;

@@ -1,7 +1,7 @@
 import type {Lab} from '../lab.ts';
 import {onHost, sql, type Trouble} from './trouble.ts';
 
-/** Containers that are stopped, paused, removed or dropped, and what pg_auto_failover makes of it. */
+/** Containers that are stopped, paused, removed or dropped, and how pg_auto_failover reacts. */
 export const containerTroubles: readonly Trouble[] = [
   {
     name: 'somebody stops the container of the primary',

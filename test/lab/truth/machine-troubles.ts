@@ -11,7 +11,7 @@ const places: readonly Place[] = [
   {words: 'the monitor and a standby', container: 'the other standby', of: ({third}) => third},
 ];
 
-/** What happens to whole machines, their daemons and their containers: each of it to each VM. */
+/** Failures of whole machines, their daemons and their containers. Each one is applied to each VM. */
 export const machineTroubles: readonly Trouble[] = places.flatMap(({words, container, of, ...more}) => [
   {
     name: `the machine of ${words} loses its power`,
@@ -40,7 +40,7 @@ export const machineTroubles: readonly Trouble[] = places.flatMap(({words, conta
   {
     name: `sshd on the machine of ${words} hangs`,
     make: cast => cast.lab.fault('freeze', of(cast).host, 'sshd'),
-    // Nothing is known to be wrong with the node: where the monitor is there, that it cannot be seen is the first thing to know.
+    // No fault of the node is known. If the monitor is on that machine, the first finding should be that the monitor cannot be seen.
     codes: ['host-unreachable', 'monitor-unseen'],
     known: 20,
     repair: cast => cast.lab.fault('thaw'),

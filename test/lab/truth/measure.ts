@@ -7,25 +7,25 @@ import {compare, longestWrong, storyOf} from './compare.ts';
 import type {Cast, Trouble} from './trouble.ts';
 import {startWatcher} from './watcher.ts';
 
-/** What pgaf said about one failure. Seconds; null where it never happened. */
+/** How pgaf reported one failure. Times are in seconds, and null if the event never happened. */
 export type Measured = {
   fault: string;
   /** In how many seconds the verdict contradicted the application. */
   wrong: number;
-  /** How many of them came one after the other. */
+  /** The longest run of consecutive wrong seconds. */
   longestWrong: number;
   /** From the fault until the first finding named its cause. */
   shownAfter: number | null;
   code: string | null;
   /** From the repair until that finding had gone and writes worked. */
   clearedAfter: number | null;
-  /** What was said second by second, for whoever looks for a mistake. */
+  /** pgaf's reports second by second, for debugging. */
   story: readonly string[];
 };
 
 const patienceMs = 120_000;
 
-/** Makes the failure, follows its finding, and compares what `pgaf status --watch` says with what an application experiences. */
+/** Causes the failure, follows its finding, and compares the output of `pgaf status --watch` with what an application experiences. */
 export async function measure(lab: Lab, trouble: Trouble, program: string): Promise<Measured> {
   await lab.restore();
   const watcher = startWatcher(lab, program);

@@ -6,7 +6,7 @@ import {compare, storyOf} from './compare.ts';
 import type {Cast} from './trouble.ts';
 import {startWatcher} from './watcher.ts';
 
-/** Work that somebody does on a healthy cluster: nothing in it is an alarm. */
+/** Planned work on a healthy cluster, which must not raise an alarm. */
 export const plannedWork: readonly {name: string; run: (cast: Cast) => Promise<unknown>}[] = [
   {name: 'a switchover', run: ({pgaf}) => pgaf('switchover', '--yes')},
   {
@@ -26,7 +26,7 @@ export const plannedWork: readonly {name: string; run: (cast: Cast) => Promise<u
   {name: 'a rolling restart', run: ({pgaf}) => pgaf('rolling-restart', '--yes')},
 ];
 
-/** Does the work beside an application that writes. Every alarm that pgaf raised, and what it said. */
+/** Does the work while an application writes. Returns every alarm that pgaf raised, and its reports. */
 export async function watchWork(lab: Lab, {run}: (typeof plannedWork)[number], program: string) {
   await lab.restore();
   const watcher = startWatcher(lab, program);

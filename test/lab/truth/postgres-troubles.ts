@@ -1,7 +1,7 @@
 import type {Lab, LabServer} from '../lab.ts';
 import {inContainer, onHost, sql, type Trouble} from './trouble.ts';
 
-/** pg_autoctl and PostgreSQL inside of containers that run. */
+/** Failures of pg_autoctl and PostgreSQL inside running containers. */
 export const postgresTroubles: readonly Trouble[] = [
   {
     name: 'pg_autoctl of the primary hangs',
@@ -102,7 +102,7 @@ function signal(lab: Lab, server: LabServer, name: 'STOP' | 'CONT', words: strin
   return inContainer(lab, server, 'pkill', `-${name}`, '-f', words);
 }
 
-/** Drops what comes from the machine of the monitor to PostgreSQL of a node. */
+/** Drops the packets from the monitor's machine to a node's PostgreSQL. */
 async function firewall(lab: Lab, {host, port}: LabServer, change: '--insert' | '--delete'): Promise<void> {
   const address = lab.hosts().find(({name}) => name === lab.monitor.host)?.address ?? '';
   const rule = ['--protocol', 'tcp', '--source', address, '--dport', String(port), '--jump', 'DROP'];
@@ -111,7 +111,7 @@ async function firewall(lab: Lab, {host, port}: LabServer, change: '--insert' | 
 
 const accessFile = '$PGDATA/pg_hba.conf';
 
-/** Puts a rule before all others that refuses who connects from another machine. */
+/** Adds a first pg_hba.conf rule that rejects connections from other machines. */
 async function refuse(lab: Lab, server: LabServer, what: string): Promise<void> {
   const script = `cp ${accessFile} ${accessFile}.kept && { echo "host ${what} 0.0.0.0/0 reject"; cat ${accessFile}.kept; } >${accessFile}`;
   await inContainer(lab, server, 'sh', '-c', script);

@@ -23,7 +23,7 @@ export function readResults(): readonly Result[] {
   return existsSync(file) ? z.array(result).parse(JSON.parse(readFileSync(file, 'utf8'))) : [];
 }
 
-/** Puts new results in the place of older ones. */
+/** Replaces older results with new ones. */
 export function keepResults(measured: readonly Measured[]): void {
   const newest = new Map([...readResults(), ...measured].map(each => [each.fault, result.parse(each)]));
   const inOrder = troubles.flatMap(({name}) => newest.get(name) ?? []);

@@ -5,7 +5,7 @@ import {type Measured, measure} from './measure.ts';
 import {keepResults, resultTable} from './results.ts';
 import {troublesNamed} from './troubles.ts';
 
-/** `npm run lab -- truth`: prints the table, and puts its rows into docs/findings.md. `say` gets what was said during each failure. */
+/** `npm run lab -- truth`: prints the table, and puts its rows into docs/findings.md. `say` receives pgaf's reports during each failure. */
 export async function runTruth(name: string, words: readonly string[], say: (line: string) => void): Promise<void> {
   const chosen = troublesNamed(words);
   const lab = openLab(name);
@@ -16,7 +16,7 @@ export async function runTruth(name: string, words: readonly string[], say: (lin
     try {
       const result = await measure(lab, trouble, program);
       measured.push(result);
-      // What follows may be interrupted.
+      // Each result is saved at once, because the run may be interrupted.
       keepResults([result]);
       for (const line of result.story) say(`  ${line}`);
       say(

@@ -11,18 +11,18 @@ export type Shop = {
   /** A session that stays open until `closeAll`. */
   open(): Promise<pg.Client>;
   closeAll(): Promise<void>;
-  /** Why a write fails; undefined: it works. */
+  /** Tries a write. Returns the error, or undefined if it works. */
   write(): Promise<string | undefined>;
-  /** Statements of an administrator on the primary, one after the other. */
+  /** Runs statements as an administrator on the primary, one after the other. */
   admin(database: string, ...statements: readonly string[]): Promise<string>;
-  /** A script in PGDATA of the primary, or of another node. */
+  /** Runs a script in PGDATA of the primary, or of another node. */
   inData(script: string, node?: LabServer): Promise<string>;
   remove(): Promise<void>;
 };
 
 const accessLine = 'host till till all scram-sha-256';
 
-/** Creates it on the primary. */
+/** Creates the application's role, database and table on the primary. */
 export async function openShop(lab: Lab, primary: LabServer): Promise<Shop> {
   const addressOf = ({host}: LabServer) => lab.hosts().find(({name}) => name === host)?.address ?? '';
   const login = {host: addressOf(primary), port: primary.port, user: 'till', password: 'till', database: 'till'};

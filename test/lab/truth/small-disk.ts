@@ -4,7 +4,7 @@ import {type Cast, onHost} from './trouble.ts';
 const folder = '/run/small-disk';
 const home = '{{range .Mounts}}{{if eq .Destination "/var/lib/postgres"}}{{.Source}}{{end}}{{end}}';
 
-/** Moves the data of a node to a disk of its own, in memory. More than half of it is free, or WAL that comes would be a reason for a forecast. */
+/** Moves a node's data to a small disk in memory. More than half of it stays free, or new WAL would trigger the forecast of a full disk. */
 export async function giveSmallDisk({lab, healthy}: Cast, server: LabServer): Promise<void> {
   const volume = await volumeOf(lab, server);
   await lab.fault('stop', server.name);
@@ -20,12 +20,12 @@ export async function giveSmallDisk({lab, healthy}: Cast, server: LabServer): Pr
   await healthy();
 }
 
-/** Fills it up to the last byte. */
+/** Fills the node's small disk completely. */
 export async function fillDisk(lab: Lab, server: LabServer): Promise<void> {
   await onHost(lab, server.host, 'sh', '-c', `dd if=/dev/zero of=${folder}/filler bs=64k 2>/dev/null; true`);
 }
 
-/** Deletes what has filled it. */
+/** Deletes the file that filled the disk. */
 export async function makeRoom(lab: Lab, server: LabServer): Promise<void> {
   await onHost(lab, server.host, 'rm', '-f', `${folder}/filler`);
 }

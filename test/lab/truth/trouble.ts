@@ -1,36 +1,36 @@
 import type {FindingCode} from '../../../source/cluster/codes/finding-code.ts';
 import type {Lab, LabServer} from '../lab.ts';
 
-/** The cluster at rest, by the part that each node plays. The monitor runs beside the node `third`, which is a standby. */
+/** The nodes of a settled cluster by their roles. The monitor runs beside the node `third`, which is a standby. */
 export type Cast = {
   lab: Lab;
   primary: LabServer;
   standby: LabServer;
   third: LabServer;
-  /** Waits until pgaf calls the cluster healthy: its actions are refused before that. */
+  /** Waits until pgaf reports the cluster as healthy. Before that, it refuses actions. */
   healthy: () => Promise<void>;
   /** Runs pgaf on the lab; rejects when it fails. */
   pgaf: (...words: readonly string[]) => Promise<void>;
 };
 
-/** One way in which a cluster fails, made for real. */
+/** One kind of failure that is caused on a real cluster. */
 export type Trouble = {
-  /** For the table: what has happened. */
+  /** The name of the failure in the result table. */
   name: string;
-  /** What has to be there before it can happen. */
+  /** Sets up what the failure requires. */
   prepare?: (cast: Cast) => Promise<unknown>;
   make: (cast: Cast) => Promise<unknown>;
   /** The codes of findings that name the cause. One of them has to be the first finding. */
   codes: readonly FindingCode[];
   /** The node that this finding is about; undefined where it is about none in particular. */
   about?: (cast: Cast) => LabServer;
-  /** Seconds until it can be known, where pgaf learns it from the monitor, from PostgreSQL or from a look at the disk. */
+  /** Seconds until pgaf can detect the failure, if it learns of it from the monitor, from PostgreSQL or from a disk check. */
   known?: number;
-  /** Seconds for which it lasts, so that a failover belongs to it. */
+  /** Seconds that the failure lasts, so that it includes a failover. */
   lasts?: number;
-  /** What the finding says to do. */
+  /** Does what the finding recommends. */
   repair: (cast: Cast) => Promise<unknown>;
-  /** Takes away what `prepare` made. */
+  /** Removes what `prepare` created. */
   tidy?: (cast: Cast) => Promise<unknown>;
 };
 

@@ -4,7 +4,7 @@ import {postgresTroubles} from './postgres-troubles.ts';
 import {settingsTroubles} from './settings-troubles.ts';
 import type {Trouble} from './trouble.ts';
 
-/** Every failure that is made for real, the harmless ones first: what follows finds a cluster that is as it was created. */
+/** All failures that are caused on a real cluster. The harmless ones come first, because they leave the cluster as it was created. */
 export const troubles: readonly Trouble[] = [
   ...machineTroubles,
   ...networkTroubles,
@@ -13,7 +13,7 @@ export const troubles: readonly Trouble[] = [
   ...settingsTroubles,
 ];
 
-/** Those whose names have all these words; without words, what happens to whole VMs. */
+/** Returns the failures whose names contain all these words; without words, the failures of whole VMs. */
 export function troublesNamed(words: readonly string[]): readonly Trouble[] {
   if (words.length === 0) return machineTroubles;
   const chosen = troubles.filter(({name}) => words.every(word => name.toLowerCase().includes(word.toLowerCase())));

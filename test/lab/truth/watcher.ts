@@ -7,14 +7,14 @@ import {plainEnvironment} from '../command.ts';
 import type {Lab} from '../lab.ts';
 import {marks} from '../machines/processes.ts';
 
-/** `pgaf status --watch --json`, which says every second how the cluster is. */
+/** A running `pgaf status --watch --json`, which prints the cluster's status every second. */
 export type Watcher = {
-  /** Everything that it has said, oldest first. */
+  /** Every document printed so far, oldest first. */
   said: readonly StatusDocument[];
   end: () => void;
 };
 
-/** Starts it; `program` is the built one. */
+/** Starts the watcher. `program` is the path of the built pgaf. */
 export function startWatcher(lab: Lab, program: string): Watcher {
   const home = join(lab.directory, 'truth-home');
   mkdirSync(home, {recursive: true});

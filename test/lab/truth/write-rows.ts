@@ -16,7 +16,7 @@ async function writeTo(node: ApplicationNode): Promise<never> {
     try {
       if (client !== undefined) await writeRows(node, client);
     } catch {
-      // The connection is lost, or the node accepts no writes any more: a new connection will tell.
+      // The connection is lost, or the node no longer accepts writes. A new connection shows which.
     }
     client?.end().catch(ignore);
     await sleep(everyMs);
@@ -73,5 +73,5 @@ async function open(node: ApplicationNode): Promise<pg.Client | undefined> {
 }
 
 function ignore(): void {
-  // Only rows count here; why there is none is what pgaf has to say.
+  // Only rows count here. Explaining why a write fails is pgaf's job.
 }

@@ -10,7 +10,7 @@ test('a view without a filter has every entry but the copies, in order, each at 
       const ring = new EntryRing(1024 * 1024);
       const view = new LogView(ring);
       for (let index = 0; index < count; index++) ring.push(anEntry(index), 0, false);
-      // In the order in which they are found, which is any.
+      // The copies can be found in any order.
       const copies = chosen.filter(copy => copy > 0 && copy < count);
       for (const copy of copies) ring.copies.add(copy, 0);
       const left = Array.from({length: count}, (_, index) => index).filter(index => !copies.includes(index));

@@ -63,7 +63,7 @@ test('a hint finds the same entries as the test alone', () => {
   fc.assert(
     fc.property(fc.array(words, {minLength: 1, maxLength: 40}), searches, (texts, search) => {
       const ring = new EntryRing(roomy);
-      // More than a block has.
+      // More entries than fit into one block.
       for (let index = 0; index < 600; index++) {
         const message = texts[index % texts.length] ?? '';
         ring.push(anEntry(index, {message, text: message}), 0, false);

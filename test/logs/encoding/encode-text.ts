@@ -1,4 +1,4 @@
-/** The bytes of a text in an encoding that Node only reads. */
+/** Encodes a text in an encoding that Node can only decode. */
 export function encodeText(text: string, encoding: string): Buffer {
   if (encoding === 'utf-8') return Buffer.from(text);
   const table = tableOf(encoding);

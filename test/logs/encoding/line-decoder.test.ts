@@ -15,14 +15,14 @@ function linesOf(chunks: readonly Uint8Array[], options: LineTextOptions = {}) {
   return {lines, truncated: decoder.truncated};
 }
 
-/** The same, with the encodings that were guessed. */
+/** Returns the decoded lines together with the encodings that were guessed. */
 function guessedLinesOf(chunks: readonly Uint8Array[], longest?: number) {
   const guesses: string[] = [];
   const onGuess = ({encoding}: {encoding: string}) => void guesses.push(encoding);
   return {...linesOf(chunks, {...(longest === undefined ? {} : {longest}), onGuess}), guesses};
 }
 
-/** The same bytes, cut at these places. */
+/** Cuts the bytes into chunks at these positions. */
 function cut(bytes: Uint8Array, places: readonly number[]): Uint8Array[] {
   const sorted = [0, ...places.map(place => place % (bytes.length + 1)).sort((a, b) => a - b), bytes.length];
   return sorted.slice(1).map((end, index) => bytes.subarray(sorted[index], end));

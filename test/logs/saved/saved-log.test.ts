@@ -31,7 +31,7 @@ afterEach(() => {
   rmSync(folder, {recursive: true, force: true});
 });
 
-/** Gives how many of the logs could be read. */
+/** Returns how many of the logs could be read. */
 async function print(inputs: readonly LogInput[], follow = false): Promise<number> {
   const read = await printLogs(inputs, {
     ...{

@@ -47,7 +47,7 @@ describe("the log of a real cluster's container", () => {
       await vi.waitFor(() => expect(lines.some(line => line.text.startsWith('reconnected after'))).toBe(true), soon);
       await lab.restore();
 
-      // What docker holds now is what we have, line by line. The newest lines may still be on their way.
+      // The lines received must match Docker's log exactly. The newest lines may still be on their way.
       const whole = await lab.exec('vm2', ['docker', 'logs', '--timestamps', 'pg_node2']);
       const held = `${whole.stdout}${whole.stderr}`
         .split('\n')

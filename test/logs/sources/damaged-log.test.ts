@@ -6,8 +6,8 @@ import {type FakeDocker, fakeDocker} from '../../docker/fake-docker.ts';
 import {type LocalHost, openLocalHost} from '../../docker/local-host.ts';
 
 /**
- * A log in which the line `damage` stands for zero bytes. What Docker does there depends on its version: it ends without a word, ends with an error,
- * or skips some lines.
+ * A log in which the line `damage` stands for zero bytes. Depending on its version, Docker stops there silently, stops with an error, or skips some
+ * lines.
  */
 const script = `
 test "$1" = logs || { echo '"'$(cat "$folder/started")'"'; exit; }

@@ -11,8 +11,8 @@ import {encodeText} from '../encoding/encode-text.ts';
 const soon = {timeout: 60_000, interval: 20};
 
 /**
- * `docker exec` of a container that is this machine, with PGDATA in the folder. What runs in a container is in a session of its own, and goes on
- * when `docker exec` is killed.
+ * A fake `docker exec` that runs its command on this machine, with PGDATA in the folder. As in a container, the command has its own session, and keeps
+ * running when `docker exec` is killed.
  */
 const script = `
 case $1 in
@@ -38,12 +38,12 @@ let host: LocalHost;
 let log: ReturnType<typeof readPostgresFiles> | undefined;
 let text = '';
 let events: string[] = [];
-/** How much had come when the log said that this was all of its past. */
+/** How many bytes had arrived when the source reported the end of its existing lines. */
 let bytesOfPast: number | undefined;
 const clock = {now: Date.now, random: () => 0};
 const file = (name: string) => fake.path(`data/log/${name}`);
 
-/** Written so many minutes ago: later files are newer. */
+/** Writes a log file that was last modified `minutesAgo` minutes ago. */
 function write(name: string, content: string, minutesAgo: number): void {
   writeFileSync(file(name), content);
   const at = Date.now() / 1000 - minutesAgo * 60;
@@ -148,7 +148,7 @@ describe("PostgreSQL's files", () => {
 
   test('are not followed by a process that PostgreSQL could take for itself', async () => {
     const file = fake.path('data/postmaster.pid');
-    // A number that no process has: the highest that there can be.
+    // The highest possible pid, which no process has.
     writeFileSync(file, `${readFileSync('/proc/sys/kernel/pid_max', 'utf8').trim()}\n`);
     void read({lines: 1}, true);
     await vi.waitFor(() => expect(readFileSync(fake.path('ends'), 'utf8')).toContain('4\n'), soon);
@@ -213,7 +213,7 @@ describe("PostgreSQL's files", () => {
   test('leave no process in the container when the connection is lost', async () => {
     void read({lines: 1}, true);
     await vi.waitFor(() => expect(text).toBe('6\n'), soon);
-    // Its arguments do not name the container: it is found by the folder that it is in.
+    // The process's arguments do not name the container, so it is found by its working directory.
     const folders = () => execFileSync('sh', ['-c', 'readlink /proc/[0-9]*/cwd || true'], {stdio: 'pipe'}).toString();
     expect(folders()).toContain(fake.path('data/log'));
     host.cut({kind: 'closed', message: 'vm1 closed the connection'});
@@ -245,7 +245,7 @@ describe('the log of a node whose data was copied from another node', () => {
   const starting = 'starting PostgreSQL 15.8 on x86_64-pc-linux-gnu, compiled by gcc 12.2.0, 64-bit';
   let messages: string[] = [];
 
-  /** As pg_basebackup and pg_rewind leave it: the other node has written until the last moment, by a clock that is a little ahead. */
+  /** A log as pg_basebackup and pg_rewind copy it: the other node wrote until the last moment, and its clock is slightly ahead. */
   function copy(mark: string, second: number, folder = 'data/log'): void {
     const other = [line(-900, starting), line(second - 5, 'of the other node'), line(second + 2, 'its last line')];
     fake.write(`data/${mark}`, '');

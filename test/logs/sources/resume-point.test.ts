@@ -17,7 +17,7 @@ test('every line once, however often the log is read again, also when many share
       const point = new ResumePoint();
       const got: number[] = [];
       for (const {upTo, overlap} of [...attempts, {upTo: 60, overlap: 0}]) {
-        // What `--since` gives: whole timestamps, from a little before the newest line seen.
+        // `--since` returns all lines of a timestamp, starting a little before the newest line seen.
         const since = point.stamp === undefined ? '' : new Date(Date.parse(point.stamp) - overlap).toISOString();
         point.rewind();
         const end = Math.max(upTo, got.length);

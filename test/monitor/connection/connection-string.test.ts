@@ -43,7 +43,7 @@ describe('connection strings as libpq reads them', () => {
     ['postgresql://u:p%40ss%3A%2F@h/db', {host: 'h', user: 'u', password: 'p@ss:/', database: 'db'}],
     ['postgres://u:a:b@h', {host: 'h', user: 'u', password: 'a:b'}],
     ['postgres://[::1]:6000/db', {host: '::1', port: 6000, database: 'db'}],
-    // As pg_autoctl writes it.
+    // pg_autoctl writes an IPv6 address without brackets.
     ['postgres://u@fd00::1:6000/db', {host: 'fd00::1', port: 6000, user: 'u', database: 'db'}],
     ['postgres://a:1,b:2/db', {host: 'a', port: 1, database: 'db'}],
     ['postgres:///db?host=h&port=5&password=x%3D', {host: 'h', port: 5, database: 'db', password: 'x='}],

@@ -10,7 +10,7 @@ import {type FakeDocker, fakeDocker} from '../../docker/fake-docker.ts';
 import {type LocalHost, openLocalHost} from '../../docker/local-host.ts';
 import {type FakeMonitor, startFakeMonitor} from '../fake-monitor.ts';
 
-/** `docker exec` runs its program here, with the folder `data` for PGDATA; pg_autoctl says what the monitor's connection string is. */
+/** A fake `docker exec` that runs its program locally, with the folder `data` as PGDATA. pg_autoctl prints the monitor's connection string. */
 const script = `
 if [ -e "$folder/down" ]; then echo 'Cannot connect to the Docker daemon' >&2; exit 1; fi
 name=$(cat "$folder/name")

@@ -11,10 +11,7 @@ const listener = `
   process.stdin.resume().on('end', () => process.exit());
 `;
 
-/**
- * Makes one without root: a process that listens is stopped, and its queue of connections filled; from then on the kernel drops whoever
- * else knocks.
- */
+/** Creates a black hole without root: a listening process is stopped and its backlog is filled, so the kernel drops further attempts. */
 export async function openBlackHole(): Promise<BlackHole> {
   const child = spawn(process.execPath, ['-e', listener], {stdio: ['pipe', 'pipe', 'inherit']});
   const ended = new Promise<void>(resolve => child.once('close', () => resolve()));
@@ -32,7 +29,7 @@ export async function openBlackHole(): Promise<BlackHole> {
     });
     const port = Number(line);
     child.kill('SIGSTOP');
-    // The queue holds a few more than it was asked for; the first that stays unanswered says that it is full.
+    // The backlog holds a few more connections than requested. The first unanswered one shows that it is full.
     while (await isAnswered(port, sockets));
     return {address: '127.0.0.1', port, answer: () => void child.kill('SIGCONT'), close};
   } catch (error) {

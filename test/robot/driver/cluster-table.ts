@@ -9,7 +9,7 @@ export function tableIn(screen: string): string[] {
   return [...rows].map(([, name, role = '']) => `${name} ${role.replace(/ [→>] /, ' -> ')}`);
 }
 
-/** The same from `pg_autoctl show state --json`, in the order of the table: that of the hosts, as the nodes' names are. */
+/** The rows of `tableIn`, built from `pg_autoctl show state --json`. They are in the table's order, which is that of the hosts and node names. */
 export function statesOf(nodes: readonly NodeState[]): string[] {
   const sorted = nodes.toSorted((one, other) => (one.nodename < other.nodename ? -1 : 1));
   return sorted.map(({nodename, current_group_state: reported, assigned_group_state: assigned}) =>

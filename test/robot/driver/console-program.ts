@@ -10,14 +10,14 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 /** Node and the built console: what an installed `pgaf` runs. */
 export const consoleProgram = {node: join(root, 'node_modules/node/bin/node'), bundle: join(root, 'dist/cli.js')};
 
-/** A folder of its own for one test, gone after it. */
+/** Creates a folder for one test, and deletes it afterwards. */
 export function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'pgaf-robot-'));
   onTestFinished(() => rmSync(folder, {recursive: true, force: true}));
   return folder;
 }
 
-/** The environment of a console that touches nothing of the person who runs the tests. */
+/** An environment in which the console touches no files of the person who runs the tests. */
 export function consoleEnvironment(home: string): Record<string, string> {
   return {HOME: home, XDG_CONFIG_HOME: join(home, 'config'), XDG_STATE_HOME: join(home, 'state')};
 }

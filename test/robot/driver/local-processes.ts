@@ -23,7 +23,7 @@ export function localProcesses(): LocalProcess[] {
   return processes;
 }
 
-/** The process itself and everything it started that still hangs on it. */
+/** The process and all its current descendants. */
 export function processTree(pid: number): number[] {
   const all = localProcesses();
   const tree = all.some(one => one.pid === pid) ? [pid] : [];
@@ -38,7 +38,7 @@ export function sessionMembers(session: number): number[] {
     .map(one => one.pid);
 }
 
-/** The text of a file under /proc; undefined when its process has ended meanwhile. */
+/** The text of a file under /proc; undefined if its process has exited. */
 export function readProcessFile(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8');

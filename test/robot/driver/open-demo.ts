@@ -5,7 +5,7 @@ import {afterEach, beforeEach} from 'vitest';
 import {consoleEnvironment, consoleProgram} from './console-program.ts';
 import {openRobot, type Robot} from './robot.ts';
 
-/** Gives each test a home of its own, and what opens the built console on the embedded cluster there. */
+/** Creates a home for each test. Returns a function that opens the built console on the embedded cluster in that home. */
 export function demoEachTest(): (...args: string[]) => Robot {
   let home = '';
   beforeEach(() => {
@@ -35,7 +35,7 @@ export async function typeLine(robot: Robot, line: string): Promise<void> {
 /** Answers the dialog of an action with what it asks for, once it has been read. */
 export async function confirm(robot: Robot, words: string): Promise<void> {
   await robot.waitFor(`Type ${words} and press enter`);
-  // What is typed before it could be read does not count.
+  // The dialog ignores input that is typed before it could be read.
   await robot.waitFor('(anything else cancels)');
   robot.type(words);
   await robot.waitFor(new RegExp(`start it: +${words}`));

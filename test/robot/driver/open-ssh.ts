@@ -9,12 +9,12 @@ export type OpenSshHost = {
   knownHostsFiles: readonly string[];
 };
 
-/** How a command on a host ended. Code null: by a signal. */
+/** How a command on a host ended. `code` is null if a signal ended it. */
 type Ended = {code: number | null; stdout: string; stderr: string};
 
 /**
- * The arguments with which OpenSSH's own client reaches a host, without any of the person's settings. The tests look at hosts through it
- * so that what they see does not depend on the code they test.
+ * The arguments with which OpenSSH's client reaches a host, without any of the user's settings. The tests inspect hosts through it, so that their
+ * observations do not depend on the code under test.
  */
 export function openSshArguments(host: OpenSshHost): string[] {
   const quote = (path: string) => `"${path}"`;

@@ -1,4 +1,4 @@
-/** In a sentence or a command line. The apostrophe of a word (`the monitor's`) opens nothing. */
+/** Matches quoted text in a sentence or a command line. An apostrophe inside a word (`the monitor's`) does not open a quote. */
 const quoted = /"(?:[^"\\]|\\.)*"|(?<!\w)'(?:[^']|'\\'')*'/g;
 
 function withoutQuoted(remedy: string): string {
@@ -8,7 +8,7 @@ function withoutQuoted(remedy: string): string {
 /** `If its machine is gone for good: …`, `When the work is done: …`, `Save what you need. Then …`, `Or …`, `To have it back: …` */
 const conditional = /^(?:or|then|otherwise|to have)\b|\b(?:if|unless|when)\b|, (?:or|then)\b/i;
 
-/** The sentences of a remedy that are right as they stand. The others need a look, a decision or some work of a person first. */
+/** The sentences of a remedy that apply unconditionally. The others first need a check, a decision or some work by a person. */
 export function withoutConditions(remedy: string): string {
   const plain = withoutQuoted(remedy);
   const starts = [0, ...[...plain.matchAll(/(?<=\. )(?=[A-Z:])/g)].map(({index}) => index)];
@@ -22,14 +22,14 @@ export function withoutConditions(remedy: string): string {
 /** `On vm2: docker unpause pg_node2`; the command ends with its sentence. Logs have a screen of their own. */
 const named = /\bon ([\w.-]+): ((?:cd|docker(?! logs)|echo) .+?)(?=; |\. [A-Z]|\.?$)/di;
 
-/** The command for a host that a person reads in a remedy. undefined: there is none. */
+/** The command for a host that a remedy names; undefined if there is none. */
 export function hostCommandIn(remedy: string): {host: string; line: string} | undefined {
   const found = named.exec(withoutQuoted(remedy));
   const [host, place] = [found?.[1], found?.indices?.[2]];
   return host === undefined || place === undefined ? undefined : {host, line: remedy.slice(...place)};
 }
 
-/** What a person reads in a remedy as right without a condition, in its order: `:container start pg_node2`, `docker unpause pg_node2`. */
+/** The unconditional commands of a remedy, in order: `:container start pg_node2`, `docker unpause pg_node2`. */
 export function readMoves(remedy: string): readonly string[] {
   const sure = withoutConditions(remedy);
   const actions = [

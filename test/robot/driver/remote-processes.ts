@@ -4,7 +4,7 @@ import {type OpenSshHost, runOverSsh} from './open-ssh.ts';
 /** A process of a host, containers included, with its command line. */
 type RemoteProcess = {pid: number; commandLine: string};
 
-/** The processes of a host whose command line matches: the lifeline check of everything the console starts there. */
+/** The processes of a host whose command line matches. Tests use this to check that the console leaves nothing running there. */
 export async function remoteProcesses(host: OpenSshHost, pattern: RegExp): Promise<RemoteProcess[]> {
   const listing = 'ps -ewwo pid=,args=';
   const {code, stdout, stderr} = await runOverSsh(host, listing);

@@ -11,12 +11,12 @@ export type Target = string | RegExp | ((screen: string) => boolean);
 export type RobotOptions = {
   command: string;
   args?: readonly string[];
-  /** Laid over a small clean environment; undefined takes a variable away. */
+  /** Variables that are added to a small clean environment; undefined removes a variable. */
   env?: Readonly<Record<string, string | undefined>>;
   columns?: number;
   rows?: number;
   cwd?: string;
-  /** Hears of everything the program writes, with performance.now(). */
+  /** Receives everything that the program writes, with performance.now(). */
   onBytes?: (bytes: Buffer, at: number) => void;
 };
 
@@ -39,8 +39,8 @@ export type Robot = {
   paste(text: string): void;
   resize(columns: number, rows: number): void;
   /**
-   * Resolves as soon as the screen matches, with the time (performance.now()) at which the bytes arrived that made it so. Rejects with a
-   * picture of the last screen when it never does within the deadline, or when the program has ended.
+   * Resolves as soon as the screen matches, with the time (performance.now()) at which the matching bytes arrived. Rejects with a picture of the last
+   * screen after the deadline, or when the program has ended.
    */
   waitFor(target: Target, deadlineMs?: number): Promise<number>;
   /** As waitFor, for a screen that does not match any more. */
@@ -50,13 +50,13 @@ export type Robot = {
   row(y: number): string;
   cell(x: number, y: number): Cell;
   cursor(): {x: number; y: number};
-  /** The screen with its size, modes and the program's end, for people. */
+  /** The screen with its size, its modes and the program's exit, for failure messages. */
   picture(): string;
   /** Bytes the program has written so far. */
   rawBytes(): number;
   /** The newest bytes the program wrote, at most 4 MiB. */
   transcript(): Buffer;
-  /** A terminal that reads no more; the program's writes fill the kernel's buffer and then block. */
+  /** Stops reading from the terminal. The program's writes fill the kernel's buffer and then block. */
   stopReading(): void;
   startReading(): void;
   kill(signal: NodeJS.Signals): void;
@@ -67,7 +67,7 @@ export type Robot = {
 };
 
 const openRobots = new Set<Robot>();
-/** Long: it costs time only where a test fails, and a machine may be busy. */
+/** The timeout is long, because a machine may be busy. It costs time only when a test fails. */
 const patienceMs = 120_000;
 const maximalTranscript = 4 * 1024 * 1024;
 
@@ -80,7 +80,7 @@ export function openRobot(options: RobotOptions): Robot {
     rows: screen.rows(),
     cwd: options.cwd ?? process.cwd(),
     env: environment(options.env ?? {}),
-    // One character a byte: nothing is lost, also of what is not UTF-8.
+    // latin1 maps each byte to one character, so invalid UTF-8 is not lost.
     encoding: 'latin1',
   });
   const waiters = new Set<() => void>();
@@ -116,7 +116,7 @@ export function openRobot(options: RobotOptions): Robot {
   });
   const exit = new Promise<Exit>(resolve => {
     pty.onExit(({exitCode, signal}) => {
-      // What it wrote last is on the screen before anybody hears of its end.
+      // The program's last output is drawn before its exit is reported.
       void drawn.then(() => {
         ended = {code: exitCode, signal: signal ?? 0};
         resolve(ended);
@@ -188,7 +188,7 @@ export function openRobot(options: RobotOptions): Robot {
       if (ended === undefined) signalProcess(pty.pid, 'SIGKILL');
       for (const pid of sessionMembers(pty.pid)) signalProcess(pid, 'SIGKILL');
       await exit;
-      // A session's members can have been started between the look and the signal.
+      // New processes may have joined the session between the listing and the signal.
       for (let left = sessionMembers(pty.pid); left.length > 0; left = sessionMembers(pty.pid)) {
         for (const pid of left) signalProcess(pid, 'SIGKILL');
         await new Promise(resolve => setTimeout(resolve, 5));

@@ -1,6 +1,6 @@
 import type {IParser} from '@xterm/headless';
 
-/** What a program has changed about its terminal, and what it has to give back before it ends. */
+/** The terminal modes that a program has changed, and has to restore before it ends. */
 export type TerminalModes = {
   alternateScreen(): boolean;
   cursorVisible(): boolean;
@@ -9,7 +9,7 @@ export type TerminalModes = {
   synchronizedOutput(): boolean;
   /** The kind of mouse reports asked for. */
   mouse(): 'none' | 'buttons' | 'drag' | 'motion';
-  /** A word for everything that is not as a fresh terminal has it; empty when the terminal is restored. */
+  /** The names of all modes that differ from a fresh terminal; empty when the terminal is restored. */
   leftOver(): string[];
   /** The colour parameters (SGR) seen since the start, such as '31' or '38;5;208'. */
   coloursSeen(): ReadonlySet<string>;

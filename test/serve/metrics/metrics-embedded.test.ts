@@ -11,7 +11,7 @@ import {addressOf} from './served-address.ts';
 
 const patience = {timeout: 120_000, interval: 200};
 
-/** Sends these bytes, and gives the status of the answer; `closed` if the connection ends without one. */
+/** Sends these bytes, and returns the status of the answer; `closed` if the connection ends without one. */
 function statusOf(address: URL, request: string): Promise<string> {
   return new Promise(resolve => {
     let answer = '';

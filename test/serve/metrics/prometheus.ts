@@ -14,7 +14,7 @@ export const rulesFile = join(repositoryDirectory, 'config/prometheus-rules.yaml
 
 const answer = z.object({data: z.object({result: z.array(z.object({metric: z.record(z.string(), z.string())}))})});
 
-/** Starts a Prometheus on loopback that scrapes `target` and has pgaf's rules. The function gives the labels of what a query finds. */
+/** Starts a Prometheus on loopback that scrapes `target` and has pgaf's rules. The returned function lists the labels of a query's results. */
 export async function startPrometheus(
   target: URL,
 ): Promise<(query: string) => Promise<readonly Record<string, string>[]>> {

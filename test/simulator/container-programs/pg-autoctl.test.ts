@@ -16,7 +16,7 @@ const onMonitor = {container: 'pg_monitor'};
 const autoctl = (words: string, options: RunOptions = onMonitor) =>
   run(world, ['pg_autoctl', ...words.split(' ')], options);
 
-/** Lets simulated time pass until the command has ended; returns what it came to. */
+/** Advances simulated time until the command has ended, and returns its result. */
 async function finish(
   running: Running,
   seconds = 90,

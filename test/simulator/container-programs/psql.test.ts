@@ -263,7 +263,7 @@ describe('the prompt', () => {
   });
 });
 
-/** The simulated primary sends only WAL, so its standby last heard of it with what it has replayed. */
+/** The simulated primary sends only WAL, so its standby's last message from it is the last one replayed. */
 function withSilence<Reading extends {receiverStatus: string | undefined; replayAgeSeconds: number | undefined}>(
   reading: Reading,
 ) {

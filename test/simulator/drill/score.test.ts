@@ -2,7 +2,7 @@ import {describe, expect, test} from 'vitest';
 import {type DrillRecord, scoreOf, type TruthSample} from '../../../source/simulator/drill/score.ts';
 import {scoreLines} from '../../../source/simulator/drill/score-text.ts';
 
-/** A minute, second by second; `change` says what is otherwise from when on. */
+/** A minute of samples, one per second. `change` returns what differs in each second. */
 function minute(change: (second: number) => Partial<TruthSample>): TruthSample[] {
   return Array.from({length: 60}, (_, index) => ({
     at: (index + 1) * 1000,

@@ -19,7 +19,7 @@ function machine() {
   return {
     timer,
     waiting: () => due.length,
-    /** The machine did nothing meanwhile. */
+    /** Time passes while the machine runs nothing. */
     sleep(milliseconds: number) {
       now += milliseconds;
     },

@@ -6,7 +6,7 @@ import {demoConfiguration} from '../../../source/simulator/embedded/demo-configu
 import {serveCluster} from '../../../source/simulator/embedded/serve-cluster.ts';
 import type {World} from '../../../source/simulator/model/world.ts';
 
-/** Serves a world in this process over SSH, and lets its time pass, until it is closed. `speed`: simulated seconds a second. */
+/** Serves a world in this process over SSH, and advances its time until it is closed. `speed` is in simulated seconds per real second. */
 export async function serveWorld(
   world: World,
   speed: number,

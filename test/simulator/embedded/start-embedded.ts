@@ -3,7 +3,7 @@ import {type EmbeddedThread, startEmbeddedThread} from '../../../source/simulato
 
 const program = new URL('../../../source/simulator/embedded/thread.ts', import.meta.url);
 
-/** The thread of a healthy embedded cluster of three nodes in real time, unless told otherwise. */
+/** Starts the thread of an embedded cluster: by default three healthy nodes in real time. */
 export function startEmbedded(more: Partial<Setup> = {}): Promise<EmbeddedThread> {
   return startEmbeddedThread(program, {
     kind: 'pgaf embedded cluster',

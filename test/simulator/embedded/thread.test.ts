@@ -12,7 +12,7 @@ import {collect} from '../../../source/watch/collect.ts';
 import {startEmbedded} from './start-embedded.ts';
 
 const healthy: Scenario = {name: 'healthy', title: 'All is well', steps: []};
-/** Long: it costs time only where a test fails, and a machine may be busy. */
+/** The timeout is long, because a machine may be busy. It costs time only when a test fails. */
 const patience = {timeout: 120_000, interval: 50};
 
 async function embedded(more: Partial<Setup> = {}) {
@@ -21,7 +21,7 @@ async function embedded(more: Partial<Setup> = {}) {
   return thread;
 }
 
-/** The console's own eyes on it. */
+/** Reads the cluster with the console's own code. */
 function look(thread: Awaited<ReturnType<typeof embedded>>) {
   const collector = collect(thread.configuration, {
     now: Date.now,
@@ -33,7 +33,7 @@ function look(thread: Awaited<ReturnType<typeof embedded>>) {
   return () => assess(collector.snapshot(), Date.now()).verdict;
 }
 
-/** What a console collects of it, until the test ends. */
+/** Collects snapshots of the cluster as a console does, until the test ends. */
 function watch(thread: EmbeddedThread) {
   const collector = collect(thread.configuration, {
     now: Date.now,
@@ -84,7 +84,7 @@ test('its clocks are told with its time, and do not seem to differ whatever is d
   const eachIsRead = async (times: number) => {
     readings.clear();
     await vi.waitFor(() => {
-      // Sooner than after the second that the watchers rest.
+      // A refresh is quicker than the watchers' interval of one second.
       collector.refresh();
       expect([...readings.values()].map(seen => seen.size)).toHaveLength(3);
       for (const seen of readings.values()) expect(seen.size).toBeGreaterThan(times);
@@ -94,7 +94,7 @@ test('its clocks are told with its time, and do not seem to differ whatever is d
   const snapshot = collector.snapshot();
   const event = snapshot.monitor !== undefined && 'value' in snapshot.monitor ? snapshot.monitor : undefined;
   const ahead = (event?.value.serverTime ?? 0) - clusterClock(snapshot, event?.at ?? 0);
-  // In a second of this machine, thirty pass there.
+  // Thirty simulated seconds pass in one real second.
   expect(Math.abs(ahead)).toBeLessThan(30 * (1000 + (event?.tookMs ?? 0)));
   await vi.waitFor(() => {
     expect(clusterClock(collector.snapshot(), Date.now()) - Date.now()).toBeGreaterThan(30 * 1000);
@@ -131,7 +131,7 @@ test('a scenario begins from the cluster that it was written for, whatever was d
     expect(nodes()).toEqual(['pg_node1', 'pg_node2', 'pg_node3']);
     expect(level()).toBe('healthy');
   }, patience);
-  // What the monitor of the former cluster has told is not true of this one.
+  // The events of the previous cluster's monitor do not apply to this cluster.
   expect(collector.snapshot().events).not.toContainEqual(last);
   const ids = () => collector.snapshot().events.map(event => event.id);
   const before = ids().at(-1) ?? 0;
@@ -147,7 +147,7 @@ test('what is said before anybody listens is not lost', async () => {
   const broken: Scenario = {name: 'broken', title: 'Broken', steps: [{at: 0, do: 'start pg_node9'}]};
   const startAt = Date.now();
   const thread = await embedded({scenario: broken, startAt});
-  // What comes after it has been answered: it was said by then.
+  // A later request has been answered, so the earlier message has arrived by then.
   await vi.waitFor(async () => {
     const answer = await thread.ask({ask: 'truth'});
     expect(answer.ok && answer.value.truth?.at).toBeGreaterThan(startAt + 200);
@@ -176,7 +176,7 @@ test('a drill is solved when it is healthy again and the cause was named, and ha
   await solved;
   const score = await thread.ask({ask: 'score'});
   expect(score.ok && score.value.lines.join('\n')).toMatch(/wrong diagnoses +0 +0\nwrong moves +0 +0$/);
-  // What has its score does not go on as if it were open.
+  // A drill that has been scored is no longer open.
   expect(await thread.ask({ask: 'diagnose', code: 'R18'})).toMatchObject({ok: false});
 });
 

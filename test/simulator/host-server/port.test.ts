@@ -38,7 +38,7 @@ function nameOf(id: number): string | undefined {
   try {
     return readFileSync(`/proc/${id}/comm`, 'utf8').trim();
   } catch {
-    // It has ended a moment ago.
+    // The process has just exited.
     return undefined;
   }
 }

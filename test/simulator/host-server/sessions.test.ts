@@ -105,7 +105,7 @@ describe('a reader that does not read', () => {
     const process = await host.stream(['docker', 'exec', 'pg_node1', 'flood'], deadline);
     if (!process.ok) throw new Error(process.problem.message);
     let last = -1;
-    // Held back: nothing more was written for two looks.
+    // The writer counts as blocked when it has written nothing more for two checks.
     await until(() => {
       const still = written === last && written > 0;
       last = written;

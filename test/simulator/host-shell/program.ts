@@ -8,15 +8,15 @@ import {until} from '../../ssh/until.ts';
 /** A command line that runs on a simulated host. */
 type RunningProgram = {
   ended: Promise<{stdout: string; stderr: string; status: number}>;
-  /** Sends to its standard input; null ends that. */
+  /** Writes to the program's standard input; null closes it. */
   write(text: string | null): void;
   /** Both outputs so far. */
   output(): string;
   /** Waits until the output holds that text. */
   has(text: string): Promise<void>;
-  /** Waits until it has had the time to begin. */
+  /** Waits until the program has had time to start. */
   ready(): Promise<void>;
-  /** Reads its output no more, until `read`. */
+  /** Stops reading the program's output until `read` is called. */
   hold(): void;
   read(): void;
   /** Bytes that were written and not read. */

@@ -1,7 +1,7 @@
 import type {World, WorldOptions} from '../../../source/simulator/model/world.ts';
 import {settledWorld} from '../settled-world.ts';
 
-/** A world that tells how many listen to it. */
+/** A world that reports its number of listeners. */
 type WatchedWorld = World & {listening(): number};
 
 export function watchedWorld(seed = 1, more: Partial<WorldOptions> = {}): WatchedWorld {

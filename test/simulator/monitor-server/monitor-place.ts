@@ -7,7 +7,7 @@ import {outside, type World} from '../../../source/simulator/model/world.ts';
 import {serveMonitor} from '../../../source/simulator/monitor-server/serve-monitor.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 
-/** A byte stream to the monitor's server, as a tunnel gives it: nothing of what is sent arrives in the same turn. */
+/** A byte stream to the monitor's server. As in a tunnel, nothing arrives in the event loop turn in which it is sent. */
 export function streamToMonitor(world: World): Duplex {
   const [near, far] = pair();
   serveMonitor(world, far);

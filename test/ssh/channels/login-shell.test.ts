@@ -30,7 +30,7 @@ function isInstalled(program: string): boolean {
     execFileSync('sh', ['-c', 'command -v "$1"', 'sh', program]);
     return true;
   } catch {
-    // The exit status says that there is none.
+    // The exit status means that the shell is not installed.
     return false;
   }
 }

@@ -44,7 +44,7 @@ test('a server that refused sessions for a while is asked for more again', async
   expect(await second).toMatchObject({ok: true});
 });
 
-/** Closes only when it is told to, like a channel of the SSH library. */
+/** A channel that closes only on request, like a channel of the SSH library. */
 class FakeChannel extends Duplex implements ProgramChannel {
   readonly stderr: PassThrough = new PassThrough();
 
@@ -113,7 +113,7 @@ function connectionOf(started: (channel: FakeChannel) => void): SshConnection {
 
 test('a command that ends in the packet of its start gives its place back', async () => {
   const over = new AbortController();
-  // Asked for only when no place is free.
+  // The second connection is requested only when no session slot is free.
   const connectSecond = () => {
     over.abort();
     return Promise.resolve(bad('refused', 'no second connection'));
@@ -155,7 +155,7 @@ test('what lasts leaves places to short commands as long as a second connection 
   };
   expect(await start(7, true)).toBe('fffffss');
   expect(await start(3, false)).toBe('fff');
-  // Nobody waits while there is a place.
+  // No command waits while a session slot is free.
   expect(await start(6, true)).toBe('ssssss');
 });
 
@@ -200,6 +200,6 @@ test('a connection does not keep the output of commands that have ended', async 
   }
   await setImmediate();
   collectGarbage();
-  // The last one may still be on the stack.
+  // The last channel may still be referenced from the stack.
   expect(channels.filter(channel => channel.deref() !== undefined).length).toBeLessThan(3);
 });

@@ -29,7 +29,7 @@ describe.skipIf(!ready)('a session on a host', () => {
 
   const gone = (text: string) => until(async () => (await sshd.remains(text)).length === 0);
   const isThere = (text: string) => until(async () => (await sshd.remains(text)).length > 0);
-  /** The program itself: the shell that starts it has its words as well. */
+  /** Matches only the program itself, because the shell that starts it has the same words in its command line. */
   const runs = (...argv: readonly string[]) => isThere(argv.join('\0'));
 
   test('on a terminal has its type and size, follows its window, and passes the exit status on', async () => {
@@ -52,7 +52,7 @@ describe.skipIf(!ready)('a session on a host', () => {
     if (!started.ok) throw new Error(started.problem.message);
     const session = {...started.value, output: collect(started.value.stdout)};
     session.stdin.write(typed);
-    // Over the same connection, and so after it.
+    // This command uses the same connection, so it runs after the previous request.
     await host.run(['touch', there], {deadlineMs});
     await session.ended;
     const child = spawn('cksum');
@@ -156,7 +156,7 @@ describe.skipIf(!ready)('a session on a host', () => {
   });
 });
 
-/** What a stream has brought so far. */
+/** Collects what a stream has delivered so far. */
 function collect(stream: Session['stdout']): {(): string; bytes(): Buffer} {
   const chunks: Buffer[] = [];
   stream.on('data', (chunk: Buffer) => chunks.push(chunk));

@@ -85,7 +85,7 @@ describe.skipIf(!ready)('commands on a host', () => {
         ok: false,
         problem: {kind: 'session-limit', remedy: expect.stringContaining('MaxSessions')},
       });
-      // Who waits gets the next place that becomes free.
+      // A waiting command gets the next free session slot.
       const waiting = host.run(['echo', 'at last'], {deadlineMs});
       if (streams[0]?.ok) streams[0].value.close();
       expect(await waiting).toMatchObject({ok: true, value: {stdout: 'at last\n'}});

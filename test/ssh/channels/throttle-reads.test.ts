@@ -3,7 +3,7 @@ import {PassThrough} from 'node:stream';
 import {expect, test} from 'vitest';
 import {throttleReads} from '../../../source/ssh/channels/throttle-reads.ts';
 
-/** Takes as long as the work that a chunk of a connection brings. */
+/** Blocks for the time that processing one chunk of a connection would take. */
 function work(milliseconds: number): void {
   const end = performance.now() + milliseconds;
   while (performance.now() < end);

@@ -137,7 +137,7 @@ describe.skipIf(!ready)('the host key of a server', () => {
 
   test('is refused when a file can not be read: it might forbid the key', async () => {
     const trusting = await known(`${name()} ${sshd.hostKeys.ed25519}\n`);
-    // A folder can not be read by root, either.
+    // Even root cannot read a folder as a file.
     const problem = await problemOfConnecting(settings(directory, ...trusting.knownHostsFiles), {
       trustHostKey: async () => true,
     });

@@ -138,7 +138,7 @@ describe('passwords and prompts', () => {
     const server = closeAfterTest(
       await startServer(context => {
         if (context.method === 'publickey') {
-          // Without a signature it is only the question whether the key would do.
+          // A request without a signature only asks whether the server would accept the key.
           if (context.signature === undefined) return context.accept();
           keyAccepted = true;
           return context.reject(['keyboard-interactive'], true);

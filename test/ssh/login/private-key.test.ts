@@ -48,7 +48,7 @@ describe('an encrypted key', () => {
     const opened = await openPrivateKey(await readFile(file), 'x');
     clearImmediate(timer);
     expect(opened.ok).toBe(true);
-    // Two blocks of sixteen rounds or more, each followed by a turn of the others.
+    // Two blocks of at least sixteen rounds, and the event loop runs after each round.
     expect(turns).toBeGreaterThan(30);
   });
 });

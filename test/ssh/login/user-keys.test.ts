@@ -55,7 +55,7 @@ describe.skipIf(!ready)('keys', () => {
     closeAfterTest({close: () => own.remove()});
     const problem = await problemOfConnecting({...own.settings, identityFiles: many});
     expect(problem).toMatchObject({kind: 'authentication', detail: expect.stringContaining(many[7] ?? '')});
-    // Its words about a connection come after the end of it.
+    // sshd logs a connection only after it has ended.
     await until(() => /(Connection closed|Disconnect\w+).* authenticating user/.test(own.log()));
     expect(own.log()).not.toContain('Too many authentication failures');
   });
@@ -163,7 +163,7 @@ describe.skipIf(!ready)('keys', () => {
     const withAgent = {...sshd.settings, identityFiles: [], agentSocket: agent.socket};
     expect(await firstResult(open({...withAgent, identitiesOnly: false}))).toBeUndefined();
     expect(await problemOfConnecting({...withAgent, identitiesOnly: true})).toMatchObject({kind: 'authentication'});
-    // The public half is enough to name it.
+    // The public key is enough to select the key.
     await rm(held);
     expect(await firstResult(open({...withAgent, identitiesOnly: true, identityFiles: [held]}))).toBeUndefined();
   });

@@ -9,7 +9,7 @@ import {openBlackHole} from '../../robot/driver/black-hole.ts';
 import {closeAfterTest} from '../hosts.ts';
 import {until} from '../until.ts';
 
-/** A name with these addresses of loopback. */
+/** A host name that resolves to these loopback addresses. */
 const named =
   (...addresses: string[]): Lookup =>
   () =>
@@ -24,7 +24,7 @@ async function listen(host: string, port: number): Promise<void> {
   closeAfterTest({close: () => new Promise(resolve => server.close(resolve))});
 }
 
-/** Whether a connection attempt to the port is without an answer. */
+/** Whether a connection attempt to the port is waiting for an answer. */
 function isKnocking(port: number): boolean {
   const remote = `:${port.toString(16).toUpperCase().padStart(4, '0')} 02 `;
   return readFileSync('/proc/net/tcp', 'utf8').includes(remote);

@@ -10,7 +10,7 @@ import {until} from '../until.ts';
 
 const ready = await haveSshd();
 
-/** A TCP connection over standard input and output, as nc makes one. Its last argument marks the process. */
+/** A command that relays a TCP connection over standard input and output, like nc. Its last argument marks the process. */
 const passOn = (mark: string) =>
   `${process.execPath} -e 'const s=require("net").connect(process.argv[1],process.argv[2]);process.stdin.pipe(s).pipe(process.stdout)' %p %h ${mark}`;
 
@@ -19,7 +19,7 @@ function runs(mark: string): boolean {
     try {
       return readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(mark);
     } catch {
-      // It has just ended.
+      // The process has just exited.
       return false;
     }
   });

@@ -123,7 +123,7 @@ describe('a host that can not be reached says why', () => {
     );
     const silent = closeAfterTest(await startServer(() => {}));
     const timing = {authenticateMs: 600};
-    // The person answers after the same limit has ended another connection.
+    // The user answers only after the same timeout has ended another connection.
     const password = async () => {
       expect(await problemOfConnecting({...silent.settings, timing})).toMatchObject({kind: 'timeout'});
       return 'x';

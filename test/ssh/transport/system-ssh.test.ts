@@ -15,7 +15,7 @@ import {until} from '../until.ts';
 const ready = await haveSshd();
 const deadlineMs = 60_000;
 
-/** Lets in who has a certificate of this server's own authority, and nobody else. */
+/** Accepts only users with a certificate from this server's own authority. */
 async function onlyCertificates(sshd: Sshd): Promise<HostSettings> {
   const [authority, user] = ['authority', 'user'].map(name => path.join(sshd.directory, name));
   if (authority === undefined || user === undefined) throw new Error('no names');
@@ -45,7 +45,7 @@ function commandLine(pid: number): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, 'utf8');
   } catch {
-    // It has just ended.
+    // The process has just exited.
     return '';
   }
 }
