@@ -3,7 +3,7 @@ import {defineConfig} from 'vitest/config';
 import {BaseSequencer, type TestSpecification} from 'vitest/node';
 import {longLabFiles, shortLabs} from './test/lab/whole-labs.ts';
 
-/** An idle lab uses most of a core. With too few cores, keepers report late, and the monitor considers healthy nodes dead. */
+/** An idle lab uses half a core. With too few cores, keepers report late, and the monitor considers healthy nodes dead. */
 const labsAtOnce = availableParallelism() >= 4 ? 2 : 1;
 
 const standingLabs = process.env.PGAF_TEST_LAB?.split(',').length;
