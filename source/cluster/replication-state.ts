@@ -35,3 +35,8 @@ export function parseReplicationState(text: string): ReplicationState {
 export function canTakeWrites(state: ReplicationState): boolean {
   return ['single', 'primary', 'wait_primary', 'join_primary', 'apply_settings'].includes(state);
 }
+
+/** Formats a node's states as `secondary -> catchingup`, or as one state if the node has reached its assigned state. */
+export function statesOf({reportedState, assignedState}: Record<'reportedState' | 'assignedState', string>): string {
+  return reportedState === assignedState ? reportedState : `${reportedState} -> ${assignedState}`;
+}

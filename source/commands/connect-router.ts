@@ -4,7 +4,7 @@ import {type Handover, nodePostgresNote, routerUrl} from '../application/handove
 import {type OwnRouter, ownRouterMark} from '../application/own-router.ts';
 import {projectName} from '../bootstrap/files/compose-project.ts';
 import {routerLoginFile} from '../bootstrap/files/router/router-service.ts';
-import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
 
 /** The folder of `pgaf connect --router`, in the working directory. */
 export function routerFolder(cluster: string): string {
@@ -35,7 +35,7 @@ export function writeRouter(
       renameSync(`${path}.new`, path);
     }
   } catch (error) {
-    return bad('command-failed', `${folder} cannot be written: ${error instanceof Error ? error.message : error}`);
+    return bad('command-failed', `${folder} cannot be written: ${errorText(error)}`);
   }
   const steps = [
     ...(handover.password !== undefined || keepsLogin

@@ -1,8 +1,8 @@
 import {randomUUID} from 'node:crypto';
 import {Writable} from 'node:stream';
 import {bad, good, type Outcome, type Problem} from '../cluster/problem.ts';
-import {problemOf} from '../cluster/sample.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
+import {withinMs} from '../scheduling/timer.ts';
 import type {SessionContainer, SessionProgram} from '../session/container-session.ts';
 import {dockerRefusal, openSession} from '../session/open-session.ts';
 import {hasAnotherName} from '../session/own-name.ts';
@@ -11,7 +11,7 @@ import {type SessionEnd, sessionEnd} from '../session/session-end.ts';
 import {noticingProblems, type RecordSession, sessionBegins} from '../session/session-record.ts';
 import {sessionOnTerminal} from '../session/terminal-session.ts';
 import {terminalType} from '../session/terminal-type.ts';
-import type {HostConnection, Session} from '../ssh/host-connection.ts';
+import {firstLink, type HostConnection, type Session} from '../ssh/host-connection.ts';
 import {openHost} from '../ssh/keep-connected.ts';
 import {withStandardTerminal} from '../terminal/standard-terminal.ts';
 import {exactDuration} from '../text/duration.ts';
@@ -80,25 +80,11 @@ export async function sessionCommand(
 }
 
 /** Why the host cannot be reached; undefined when it is connected. */
-function firstProblem(connection: HostConnection, timeoutMs: number): Promise<Problem | undefined> {
-  return new Promise(resolve => {
-    const give = (problem: Problem | undefined) => {
-      clearTimeout(timer);
-      unsubscribe();
-      resolve(problem);
-    };
-    const check = () => {
-      const link = connection.link();
-      if (link !== undefined) give(problemOf(link));
-    };
-    const late = `${connection.name} has not answered within ${exactDuration(timeoutMs / 1000)}`;
-    const timer = setTimeout(
-      () => give(bad('timeout', late, {remedy: 'wait longer with --timeout SECONDS'}).problem),
-      timeoutMs,
-    );
-    const unsubscribe = connection.subscribe(check);
-    check();
-  });
+async function firstProblem(connection: HostConnection, timeoutMs: number): Promise<Problem | undefined> {
+  const late = `${connection.name} has not answered within ${exactDuration(timeoutMs / 1000)}`;
+  const link = await withinMs(firstLink(connection), timeoutMs);
+  if (link === undefined) return {kind: 'timeout', message: late, remedy: 'wait longer with --timeout SECONDS'};
+  return link.ok ? undefined : link.problem;
 }
 
 function notFound(problem: Problem): SessionResult {

@@ -18,3 +18,13 @@ export async function withinMs<T>(answer: Promise<T>, milliseconds: number): Pro
   clearTimeout(timer);
   return first;
 }
+
+/** Resolves with the result of a promise, or with undefined if the signal aborts first. */
+export function untilAborted<T>(answer: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
+  return new Promise((resolve, reject) => {
+    const giveUp = () => resolve(undefined);
+    signal.addEventListener('abort', giveUp);
+    if (signal.aborted) giveUp();
+    void answer.then(resolve, reject).finally(() => signal.removeEventListener('abort', giveUp));
+  });
+}

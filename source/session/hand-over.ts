@@ -1,4 +1,5 @@
 import type {Outcome} from '../cluster/problem.ts';
+import {untilAborted} from '../scheduling/timer.ts';
 import type {Session, WindowSize} from '../ssh/host-connection.ts';
 import type {LentTerminal} from '../terminal/lent-terminal.ts';
 import {EscapeRecogniser} from './escape.ts';
@@ -25,7 +26,7 @@ export async function handOver(
     if (leave) leaving.abort();
   });
   try {
-    const opened = await untilLeft(open(lent.size(), leaving.signal), leaving.signal);
+    const opened = await untilAborted(open(lent.size(), leaving.signal), leaving.signal);
     if (opened === undefined) return {kind: 'left', firstWords: '', inLine: false};
     if (!opened.ok) return {kind: 'lost', problem: opened.problem, firstWords: '', inLine: false};
     const {session, endRemains} = opened.value;
@@ -58,7 +59,7 @@ async function connect(
   // The window may have been resized while the session was starting.
   session.resize(lent.size());
 
-  const end = await untilLeft(session.ended, leaving);
+  const end = await untilAborted(session.ended, leaving);
   unresize();
   input.stop();
   if (end === undefined) {
@@ -110,13 +111,3 @@ class HeldInput {
 
 const mostHeld = 1024 * 1024;
 const mostFirstWords = 1024;
-
-/** Resolves with the promise's result, or with undefined if the signal aborts first. */
-function untilLeft<T>(result: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
-  return new Promise((resolve, reject) => {
-    const leave = () => resolve(undefined);
-    signal.addEventListener('abort', leave);
-    if (signal.aborted) leave();
-    void result.then(resolve, reject).finally(() => signal.removeEventListener('abort', leave));
-  });
-}

@@ -105,3 +105,16 @@ export type HostEnvironment = {
   /** Called when the host, or a jump host on the way, accepts a connection. */
   reached?: () => void;
 };
+
+/** Waits until a connection is up, or the first attempt has failed. The time that the user takes to answer a prompt does not count. */
+export function firstLink(connection: HostConnection): Promise<Outcome<HostLink>> {
+  const {promise, resolve} = Promise.withResolvers<Outcome<HostLink>>();
+  const check = () => {
+    const link = connection.link();
+    if (link === undefined) return;
+    resolve('value' in link ? {ok: true, value: link.value} : {ok: false, problem: link.error});
+  };
+  const unsubscribe = connection.subscribe(check);
+  check();
+  return promise.finally(unsubscribe);
+}

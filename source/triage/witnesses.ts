@@ -1,5 +1,5 @@
 import type {Assessment, NodeAssessment} from '../cluster/assessment.ts';
-import {canTakeWrites, type ReplicationState} from '../cluster/replication-state.ts';
+import {canTakeWrites, statesOf} from '../cluster/replication-state.ts';
 import {current, problemOf} from '../cluster/sample.ts';
 import type {HostSnapshot, PostgresReading, Snapshot} from '../cluster/snapshot.ts';
 import type {KeeperState} from '../docker/keeper-state.ts';
@@ -32,7 +32,8 @@ export function witnessesOf(
       monitor: monitorWords(node),
       docker: host === undefined ? '?' : dockerWords(host, node),
       postgres: postgres === undefined ? silentWords(host, node) : roleWords(postgres),
-      keeper: keeper === undefined ? '?' : statesWords(keeper.currentRole, keeper.assignedRole),
+      keeper:
+        keeper === undefined ? '?' : statesOf({reportedState: keeper.currentRole, assignedState: keeper.assignedRole}),
       disagreements: disagreementsOf(node, postgres, keeper),
     };
   });
@@ -43,15 +44,11 @@ const silentAfterSeconds = 5;
 
 function monitorWords({reportedState, assignedState, statesCurrent, reportAgeSeconds, health}: NodeAssessment): string {
   if (reportedState === null || assignedState === null) return '?';
-  const states = statesWords(reportedState, assignedState);
+  const states = statesOf({reportedState, assignedState});
   if (!statesCurrent) return `${states} (old)`;
   if (reportAgeSeconds !== null && reportAgeSeconds > silentAfterSeconds)
     return `${states}, silent for ${duration(reportAgeSeconds)}`;
   return health === 'bad' ? `${states}, cannot connect to it` : states;
-}
-
-function statesWords(reported: ReplicationState, assigned: ReplicationState): string {
-  return reported === assigned ? reported : `${reported} -> ${assigned}`;
 }
 
 function dockerWords(host: HostSnapshot, {containerState}: NodeAssessment): string {

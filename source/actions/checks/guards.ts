@@ -1,3 +1,4 @@
+import {statesOf} from '../../cluster/replication-state.ts';
 import type {Container, MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
 import {size} from '../../text/size.ts';
@@ -19,7 +20,7 @@ import {
 } from './cluster-facts.ts';
 import {whyAlone} from './missing-standby.ts';
 import {nodeFault, tooLongAgo} from './node-fault.ts';
-import {isAlone, isGivenUp, statesOf} from './node-states.ts';
+import {isAlone, isGivenUp} from './node-states.ts';
 import {slotsLeftBehind} from './slots-left-behind.ts';
 
 /** The only check while the monitor does not answer, because all other checks need its data. */

@@ -1,9 +1,9 @@
+import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
 import type {Check, Situation} from '../action.ts';
 import {check} from './check.ts';
 import {freshReportSeconds, isInMaintenance, isSecondary, monitorAge, placeOf, standbysOf} from './cluster-facts.ts';
-import {statesOf} from './node-states.ts';
 
 /** Why a primary has no standby now, and what brings one back: `pg_node2 is in maintenance (:maintenance off pg_node2)`. */
 export function whyAlone(situation: Situation, reading: MonitorReading, primary: MonitorNode): string {

@@ -1,7 +1,7 @@
+import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
 import {freshReportSeconds} from './cluster-facts.ts';
-import {statesOf} from './node-states.ts';
 
 /** Formats `pg_node1 last reported 9 s ago (limit 5 s)`. `age` is the age of the monitor's reading, in seconds. */
 export function lastReport({name, reportAgeSeconds}: MonitorNode, age: number, limit = freshReportSeconds): string {

@@ -1,10 +1,6 @@
+import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {freshReportSeconds, isSecondary, standbysOf} from './cluster-facts.ts';
-
-/** Formats a node's states as `secondary -> catchingup`, or as one state if the node has reached its assigned state. */
-export function statesOf({reportedState, assignedState}: MonitorNode): string {
-  return reportedState === assignedState ? reportedState : `${reportedState} -> ${assignedState}`;
-}
 
 /** Whether a node accepts writes and is in its assigned state. Only in the state `primary` does it have a standby that could take over. */
 export function acceptsWrites(node: MonitorNode): boolean {

@@ -1,3 +1,4 @@
+import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
 import type {Check, Request, Situation} from '../action.ts';
@@ -13,7 +14,7 @@ import {
 import {standbyIsNotNeeded, waitingCommits} from '../checks/failover-ahead.ts';
 import {describe, electionGuards, monitorIsFresh} from '../checks/guards.ts';
 import {lastReport} from '../checks/node-fault.ts';
-import {isAlone, statesOf} from '../checks/node-states.ts';
+import {isAlone} from '../checks/node-states.ts';
 import {wouldStart} from '../setup/setup-guards.ts';
 
 /** The checks before a node goes into maintenance. */

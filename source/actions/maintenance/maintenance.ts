@@ -1,3 +1,4 @@
+import {statesOf} from '../../cluster/replication-state.ts';
 import {duration} from '../../text/duration.ts';
 import type {Action, ActionKind, Plan, Progress, Request, Situation, Step} from '../action.ts';
 import {knownNode, unavailable} from '../checks/availability.ts';
@@ -14,7 +15,7 @@ import {
 } from '../checks/cluster-facts.ts';
 import {withNode} from '../checks/guards.ts';
 import {nodeIdentity} from '../checks/identity.ts';
-import {aboutToBePrimary, acceptsWrites, becomesPrimary, isAlone, statesOf} from '../checks/node-states.ts';
+import {aboutToBePrimary, acceptsWrites, becomesPrimary, isAlone} from '../checks/node-states.ts';
 import {withinGroupOfNode} from '../checks/one-group.ts';
 import {inContainer, monitorFunction} from '../commands.ts';
 import {anotherPrimary, lossOnTheWay} from '../primary/new-primary.ts';

@@ -1,6 +1,7 @@
+import {statesOf} from '../../cluster/replication-state.ts';
 import type {Progress, Situation} from '../action.ts';
 import {isInMaintenance, monitorOf, nodeNamed, placeOf, postgresOf, reportsNow} from '../checks/cluster-facts.ts';
-import {aboutToBePrimary, becomesPrimary, statesOf} from '../checks/node-states.ts';
+import {aboutToBePrimary, becomesPrimary} from '../checks/node-states.ts';
 import {isSince23} from './service-command.ts';
 
 /** When PostgreSQL has run for this long, the states show how the monitor has reacted to its start. */

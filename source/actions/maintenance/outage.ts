@@ -1,3 +1,4 @@
+import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import type {ActionKind, Check, Plan, Progress, Situation, Step} from '../action.ts';
 import {knownNode} from '../checks/availability.ts';
@@ -16,7 +17,7 @@ import {
 } from '../checks/cluster-facts.ts';
 import {monitorIsFresh, nobodyInMaintenance, nothingUnderWay, primaryIsStable, withNode} from '../checks/guards.ts';
 import {nodeIdentity} from '../checks/identity.ts';
-import {statesIfKnown, statesOf} from '../checks/node-states.ts';
+import {statesIfKnown} from '../checks/node-states.ts';
 import {isRegistered} from '../checks/stopping-guards.ts';
 import {docker} from '../commands.ts';
 import {hasPrimaryToFollow} from '../members/joining.ts';

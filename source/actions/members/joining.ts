@@ -1,4 +1,4 @@
-import {canTakeWrites} from '../../cluster/replication-state.ts';
+import {canTakeWrites, statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode} from '../../cluster/snapshot.ts';
 import {sentence} from '../../text/words.ts';
 import type {Check, Progress, Situation, Step} from '../action.ts';
@@ -16,7 +16,6 @@ import {
 } from '../checks/cluster-facts.ts';
 import {describe} from '../checks/guards.ts';
 import {lastReport} from '../checks/node-fault.ts';
-import {statesOf} from '../checks/node-states.ts';
 import {docker, ownerIn} from '../commands.ts';
 import {containerOfPlace, isSilent, isStopped, silentSeconds} from './leaving.ts';
 

@@ -1,4 +1,4 @@
-import {canTakeWrites} from '../../cluster/replication-state.ts';
+import {canTakeWrites, statesOf} from '../../cluster/replication-state.ts';
 import {current} from '../../cluster/sample.ts';
 import type {Container, MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
@@ -20,7 +20,6 @@ import {
 import {containerProof} from '../checks/container-proof.ts';
 import {describe} from '../checks/guards.ts';
 import {lastReport, nodeFault} from '../checks/node-fault.ts';
-import {statesOf} from '../checks/node-states.ts';
 import {provenRegistration} from '../checks/registration-proof.ts';
 import {docker, monitorFunction, onMonitor} from '../commands.ts';
 import {movingNodes} from '../primary/new-primary.ts';

@@ -1,3 +1,4 @@
+import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
 import {literal} from '../../text/quoting.ts';
@@ -17,7 +18,7 @@ import {
 } from '../checks/guards.ts';
 import {formationIdentity} from '../checks/identity.ts';
 import {lastReport} from '../checks/node-fault.ts';
-import {isAlone, statesOf} from '../checks/node-states.ts';
+import {isAlone} from '../checks/node-states.ts';
 import {groupIsClear, groupOf, withinGroup} from '../checks/one-group.ts';
 import {slotsLeftBehind} from '../checks/slots-left-behind.ts';
 import {perform} from '../commands.ts';

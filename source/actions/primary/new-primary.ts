@@ -1,8 +1,9 @@
+import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import type {Progress, Situation} from '../action.ts';
 import {freshReportSeconds, isInMaintenance, monitorOf, primaryOf, standbysOf} from '../checks/cluster-facts.ts';
 import {whyAlone} from '../checks/missing-standby.ts';
-import {acceptsWrites, isAlone, statesOf} from '../checks/node-states.ts';
+import {acceptsWrites, isAlone} from '../checks/node-states.ts';
 
 /** The exit statuses with which `pg_autoctl perform …` gives up after 60 s (R14). The election continues, and the monitor shows the result. */
 export const performTimesOut: readonly number[] = [6, 12];

@@ -1,3 +1,4 @@
+import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode} from '../../cluster/snapshot.ts';
 import type {ActionKind, Availability, Check, Plan, Progress, Situation, Step} from '../action.ts';
 import {allOf, available, mayChange, unavailable} from '../checks/availability.ts';
@@ -18,7 +19,7 @@ import {
   reportsNow,
 } from '../checks/cluster-facts.ts';
 import {containersIdentity} from '../checks/identity.ts';
-import {aboutToBePrimary, becomesPrimary, statesIfKnown, statesOf} from '../checks/node-states.ts';
+import {aboutToBePrimary, becomesPrimary, statesIfKnown} from '../checks/node-states.ts';
 import {checksOfGroups} from '../checks/one-group.ts';
 import {docker} from '../commands.ts';
 import {containerOfPlace, isStopped, stopContainer} from '../members/leaving.ts';

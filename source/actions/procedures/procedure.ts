@@ -1,8 +1,9 @@
+import {statesOf} from '../../cluster/replication-state.ts';
 import {current} from '../../cluster/sample.ts';
 import type {Action, Check, Progress, Situation, Step} from '../action.ts';
 import {check} from '../checks/check.ts';
 import {isReachable, monitorOf, type Place} from '../checks/cluster-facts.ts';
-import {aboutToBePrimary, becomesPrimary, isGivenUp, statesOf} from '../checks/node-states.ts';
+import {aboutToBePrimary, becomesPrimary, isGivenUp} from '../checks/node-states.ts';
 
 /**
  * Turns an action into steps of a procedure, with the action's own checks and end condition. The steps are skipped if their result already exists, so

@@ -1,3 +1,4 @@
+import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import type {Check, Progress, Situation, Step} from '../action.ts';
 import {check, warning} from '../checks/check.ts';
@@ -22,7 +23,6 @@ import {
   quorumReports,
   someoneCanBePromoted,
 } from '../checks/guards.ts';
-import {statesOf} from '../checks/node-states.ts';
 import {checksOfGroups, groupsIn} from '../checks/one-group.ts';
 import {maintenanceOff, maintenanceOn} from '../maintenance/maintenance.ts';
 import {promotion} from '../primary/promotion.ts';

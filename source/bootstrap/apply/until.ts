@@ -1,4 +1,5 @@
 import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {statesOf} from '../../cluster/replication-state.ts';
 import {problemOf} from '../../cluster/sample.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
@@ -109,7 +110,5 @@ function stateOf(reading: MonitorReading | undefined, container: string): string
   if (reading === undefined) return 'the monitor does not answer';
   const node = nodeOf(reading, container);
   if (node === undefined) return `${container} has not registered yet`;
-  const states =
-    node.reportedState === node.assignedState ? node.reportedState : `${node.reportedState} -> ${node.assignedState}`;
-  return `${container} ${states}${node.health === 'good' ? '' : `, health ${node.health}`}`;
+  return `${container} ${statesOf(node)}${node.health === 'good' ? '' : `, health ${node.health}`}`;
 }

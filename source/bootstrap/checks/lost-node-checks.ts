@@ -1,3 +1,4 @@
+import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
@@ -56,7 +57,6 @@ function replacementCheck(
   ];
 }
 
-function stateOf({reportedState, assignedState, reportAgeSeconds}: MonitorNode): string {
-  const states = reportedState === assignedState ? reportedState : `${reportedState} -> ${assignedState}`;
-  return `${states}, silent for ${Math.round(reportAgeSeconds)} s`;
+function stateOf(node: MonitorNode): string {
+  return `${statesOf(node)}, silent for ${Math.round(node.reportAgeSeconds)} s`;
 }

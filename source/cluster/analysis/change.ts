@@ -1,6 +1,6 @@
 import {duration} from '../../text/duration.ts';
 import type {Change, ChangeKind} from '../assessment.ts';
-import {canTakeWrites, type ReplicationState} from '../replication-state.ts';
+import {canTakeWrites, type ReplicationState, statesOf} from '../replication-state.ts';
 import {demoteTimeout} from './countdown.ts';
 import {type Election, inMaintenance, isChosen} from './election.ts';
 import type {MonitorEvidence} from './evidence.ts';
@@ -215,9 +215,7 @@ function change(kind: ChangeKind, node: GroupNode, step: string): Change {
 
 /** Formats a node's reported and assigned state as `secondary -> catchingup`, or as one state if both are the same. */
 export function stateWords(node: GroupNode): string {
-  const row = node.row;
-  if (row === undefined) return 'not registered';
-  return row.reportedState === row.assignedState ? row.reportedState : `${row.reportedState} -> ${row.assignedState}`;
+  return node.row === undefined ? 'not registered' : statesOf(node.row);
 }
 
 /** Describes a change for the header: `switchover pg_node1 -> pg_node2, 2 s`. With usual names, the text takes at most 70 columns. */

@@ -10,9 +10,9 @@ import {
 import {withTarget} from '../../actions/target.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {untilAborted} from '../../scheduling/timer.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {collect} from '../../watch/collect.ts';
-import type {Collector} from '../../watch/collector.ts';
 import {answerMs} from '../../watch/settled.ts';
 import {currentSituation} from '../../watch/situation.ts';
 import {unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
@@ -62,7 +62,7 @@ export async function act(
     // The time that the user takes to answer SSH prompts does not count toward the timeout.
     do {
       questions.forget();
-      await firstReading(collector, io);
+      await untilAborted(collector.identified(answerMs), io.signal);
     } while (questions.wereAsked() && !io.signal.aborted);
     if (asked.kind.readsSessions === true) {
       collector.sessions?.want('nodes');
@@ -114,15 +114,6 @@ export async function act(
   } finally {
     await collector.close();
   }
-}
-
-/** Waits until every source of cluster data has answered or failed once, or until the user interrupts. */
-async function firstReading(collector: Collector, io: CommandIo): Promise<void> {
-  const {promise: interrupted, resolve} = Promise.withResolvers<void>();
-  const abort = () => resolve();
-  io.signal.addEventListener('abort', abort, {once: true});
-  await Promise.race([collector.identified(answerMs), interrupted]);
-  io.signal.removeEventListener('abort', abort);
 }
 
 /** Wraps `ask`, and records whether anything was asked since `forget`. */

@@ -2,6 +2,7 @@ import type {Check, Situation} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
 import type {ActionOutcome, ActionRun, StepRun} from '../../actions/run/action-run.ts';
 import {isHarmless} from '../../actions/run/harmless-output.ts';
+import {statesOf} from '../../cluster/replication-state.ts';
 import {shownCommand} from '../../ssh/quote.ts';
 import {exactDuration} from '../../text/duration.ts';
 import {counted} from '../../text/words.ts';
@@ -61,9 +62,7 @@ export function progressLines(now: () => number): (before: ActionRun, after: Act
     const unknown = after.outcome?.kind === 'unknown' && before.outcome === undefined ? [after.outcome.message] : [];
     return [
       ...after.steps.flatMap((step, index) => stepLines(before.steps[index], step, after.steps.length > 1)),
-      ...moved.map(({node, reportedState, assignedState}) =>
-        reportedState === assignedState ? `${node}  ${reportedState}` : `${node}  ${reportedState} -> ${assignedState}`,
-      ),
+      ...moved.map(move => `${move.node}  ${statesOf(move)}`),
       ...unknown,
       ...(late ? [`waiting for ${waiting?.for ?? ''}`] : []),
     ].map(line => `${elapsed}  ${line}`);

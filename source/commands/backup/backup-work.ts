@@ -16,6 +16,7 @@ import {current} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {replaceFile} from '../../config/own-files.ts';
 import type {Rate} from '../../config/rate.ts';
+import {untilAborted} from '../../scheduling/timer.ts';
 import type {Ask} from '../../ssh/ask.ts';
 import {collect} from '../../watch/collect.ts';
 import type {Collector} from '../../watch/collector.ts';
@@ -41,14 +42,10 @@ export async function whileConnected<T>(
   work: (collector: Collector) => Promise<T>,
 ): Promise<T> {
   const collector = collect(cluster, {now: Date.now, random: Math.random, ask, readOnly: true});
-  const aborted = Promise.withResolvers<void>();
-  const onAbort = () => aborted.resolve();
-  signal.addEventListener('abort', onAbort);
   try {
-    if (!signal.aborted) await Promise.race([collector.settled(firstReadingMs), aborted.promise]);
+    if (!signal.aborted) await untilAborted(collector.settled(firstReadingMs), signal);
     return await work(collector);
   } finally {
-    signal.removeEventListener('abort', onAbort);
     await collector.close();
   }
 }

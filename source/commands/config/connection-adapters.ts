@@ -6,6 +6,7 @@ import {containers} from '../../docker/docker.ts';
 import {askIdentity, identityInside, identityOutside} from '../../docker/identify.ts';
 import {watchMonitor} from '../../monitor/monitor.ts';
 import {watchPostgres} from '../../postgres/postgres.ts';
+import {withinMs} from '../../scheduling/timer.ts';
 import type {Ask} from '../../ssh/ask.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
@@ -98,19 +99,9 @@ async function firstSample<T>(
     if (problem !== undefined) resolve({ok: false, problem});
     else if ('value' in sample) resolve({ok: true, value: sample.value});
   });
-  const deadline = setTimeout(
-    () =>
-      resolve(
-        bad('timeout', `${what} does not answer`, {
-          remedy: 'look at its host: is it overloaded?',
-        }),
-      ),
-    firstSampleMs,
-  );
-  const outcome = await promise;
-  clearTimeout(deadline);
+  const outcome = await withinMs(promise, firstSampleMs);
   await watcher.close();
-  return outcome;
+  return outcome ?? bad('timeout', `${what} does not answer`, {remedy: 'look at its host: is it overloaded?'});
 }
 
 const deadlineMs = 8000;

@@ -1,14 +1,14 @@
 import {good, type Outcome, type Problem, type ProblemKind} from '../../cluster/problem.ts';
 import {hostNamePattern} from '../../config/schema/configuration-schema.ts';
 import {parseHop} from '../../config/ssh-config/jump-chain.ts';
-import type {HostConnection} from '../../ssh/host-connection.ts';
+import {firstLink, type HostConnection} from '../../ssh/host-connection.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import type {ConnectionAdapters} from './connection-adapters.ts';
 import type {HostAccess} from './found-host.ts';
 import {type NameResolution, resolvePortably} from './portable-address.ts';
 import type {Questions} from './questions.ts';
-import {destinationText, firstLink} from './try-connections.ts';
+import {destinationText} from './try-connections.ts';
 
 type Reached = {given: HostAccess; settings: HostSettings | undefined; connection: HostConnection | undefined};
 

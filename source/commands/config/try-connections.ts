@@ -1,7 +1,7 @@
 import {bad, type Outcome} from '../../cluster/problem.ts';
-import type {Container, HostLink, MonitorReading} from '../../cluster/snapshot.ts';
+import type {Container, MonitorReading} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
-import type {HostConnection} from '../../ssh/host-connection.ts';
+import {firstLink, type HostConnection} from '../../ssh/host-connection.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
 import type {ConnectionAdapters} from './connection-adapters.ts';
 import {type ConnectionTrial, type FoundIdentity, identityTrials} from './try-identities.ts';
@@ -34,19 +34,6 @@ export async function tryConnections(
 
 /** Collects the identities of the containers and the monitor's list of nodes, which are compared after all hosts have answered. */
 type Facts = {identity(found: FoundIdentity): void; monitor(reading: MonitorReading): void};
-
-/** Waits until a connection is up, or the first attempt has failed. The time that the user takes to answer a prompt does not count. */
-export function firstLink(connection: HostConnection): Promise<Outcome<HostLink>> {
-  const {promise, resolve} = Promise.withResolvers<Outcome<HostLink>>();
-  const check = () => {
-    const link = connection.link();
-    if (link === undefined) return;
-    resolve('value' in link ? {ok: true, value: link.value} : {ok: false, problem: link.error});
-  };
-  const unsubscribe = connection.subscribe(check);
-  check();
-  return promise.finally(unsubscribe);
-}
 
 /** Describes the destination of an SSH connection: `ubuntu@10.0.0.11:22 through admin@bastion`. */
 export function destinationText({user, address, port, jump}: HostSettings): string {

@@ -1,5 +1,6 @@
 import {closeSync, mkdirSync, openSync, writeSync} from 'node:fs';
 import path from 'node:path';
+import {errorText} from '../../cluster/problem.ts';
 import {problemOf, type Sample} from '../../cluster/sample.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
@@ -53,7 +54,7 @@ function openForAppending(target: string): number | undefined {
     mkdirSync(path.dirname(target), {recursive: true, mode: 0o700});
     return openSync(target, 'a', 0o600);
   } catch (error) {
-    process.stderr.write(`pgaf: no log is written: ${error instanceof Error ? error.message : String(error)}\n`);
+    process.stderr.write(`pgaf: no log is written: ${errorText(error)}\n`);
     return undefined;
   }
 }

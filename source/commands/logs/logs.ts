@@ -16,7 +16,7 @@ import {logLevels} from '../../logs/severity.ts';
 import {secondsSince} from '../../logs/since.ts';
 import {dockerLogInput, postgresLogInput} from '../../logs/sources/container-inputs.ts';
 import {routersNamed} from '../../session/find-container.ts';
-import type {HostConnection} from '../../ssh/host-connection.ts';
+import {firstLink, type HostConnection} from '../../ssh/host-connection.ts';
 import {openHost} from '../../ssh/keep-connected.ts';
 import {isLightByEnvironment} from '../../terminal/background.ts';
 import {detectCapabilities} from '../../terminal/capabilities.ts';
@@ -88,7 +88,7 @@ export async function logs(
   try {
     await Promise.all(
       [...hosts.values()].map(async host => {
-        await Promise.race([firstAnswer(host.connection), io.sleep(firstAnswerMs)]);
+        await Promise.race([firstLink(host.connection), io.sleep(firstAnswerMs)]);
         host.offsetMs = await clockOffset(host.connection, clock.now);
       }),
     );
@@ -261,19 +261,6 @@ async function clockOffset(host: HostConnection, now: () => number): Promise<num
   const after = now();
   const time = outcome.ok ? Number(/^(\d{13})\d{6}$/.exec(outcome.value.stdout.trim())?.[1]) : Number.NaN;
   return offsetOfAnswer(time, before, after);
-}
-
-/** Resolves when the host is connected, or the first attempt has failed. */
-function firstAnswer(host: HostConnection): Promise<void> {
-  return new Promise(resolve => {
-    const check = () => {
-      if (host.link() === undefined) return;
-      unsubscribe();
-      resolve();
-    };
-    const unsubscribe = host.subscribe(check);
-    check();
-  });
 }
 
 function skewText(host: string, offsetMs: number): string {

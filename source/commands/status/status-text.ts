@@ -1,6 +1,7 @@
 import type {Assessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
 import {routerRows} from '../../cluster/readings/router-reading.ts';
+import {statesOf} from '../../cluster/replication-state.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {findingLines} from '../../cluster/verdict/finding-text.ts';
@@ -79,10 +80,7 @@ const columns: readonly TableColumn[] = [
 
 function states(node: NodeAssessment): string {
   if (node.reportedState === null) return '?';
-  const text =
-    node.reportedState === node.assignedState
-      ? node.reportedState
-      : `${node.reportedState} -> ${node.assignedState ?? '?'}`;
+  const text = statesOf({reportedState: node.reportedState, assignedState: node.assignedState ?? '?'});
   return node.statesCurrent ? text : `${text} (old)`;
 }
 

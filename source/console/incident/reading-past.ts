@@ -1,5 +1,5 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
-import {bad} from '../../cluster/problem.ts';
+import {bad, errorText} from '../../cluster/problem.ts';
 import {current, latest} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {Reach} from '../../triage/reach.ts';
@@ -131,7 +131,7 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
         .then(answer => heard.set(what, withOlder(answer, heard.get(what))))
         // An unexpected error loses only the answer to this query. The error is listed with the sources that could not be read.
         .catch((error: unknown) => {
-          const {problem} = bad('internal', error instanceof Error ? error.message : String(error));
+          const {problem} = bad('internal', errorText(error));
           heard.set(what, withOlder({missing: [{what, problem}]}, heard.get(what)));
         })
         .then(() => {

@@ -2,6 +2,7 @@ import {isIP} from 'node:net';
 import type {Duplex} from 'node:stream';
 import type {Client, ClientConfig} from 'pg';
 import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {withinMs} from '../../scheduling/timer.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {monitorProblem, passwordMissing} from '../monitor-problem.ts';
 import {demandsVerification, UnverifiedMonitor, verifyingTls} from './certificate-authority.ts';
@@ -153,10 +154,6 @@ async function attempt(
 
 /** Closes a client, and waits at most 500 ms. On a broken transport, `client.end()` would wait forever. */
 async function closeClient(client: Client, socket: TunnelSocket): Promise<void> {
-  const {promise, resolve} = Promise.withResolvers<void>();
-  const timer = setTimeout(resolve, 500);
-  client.end().then(resolve, resolve);
-  await promise;
-  clearTimeout(timer);
+  await withinMs(Promise.allSettled([client.end()]), 500);
   socket.destroy();
 }

@@ -1,5 +1,6 @@
 import {PassThrough} from 'node:stream';
 import type {Connection, ServerChannel} from 'ssh2';
+import {errorText} from '../../cluster/problem.ts';
 import type {HostRequest} from '../host-shell/host.ts';
 import type {SimulatedProcess, SimulatedTerminal} from '../model/machines/program.ts';
 import {processOutput} from './process-output.ts';
@@ -98,7 +99,7 @@ async function runIn(
     });
   } catch (error) {
     // An exception in a simulated program ends only that program, not the host.
-    output.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
+    output.stderr.write(`${errorText(error)}\n`);
     status = 70;
   }
   await output.end();

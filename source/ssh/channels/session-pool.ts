@@ -1,5 +1,6 @@
 import type {PseudoTtyOptions} from 'ssh2';
 import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {untilAborted} from '../../scheduling/timer.ts';
 import type {RemoteProcess, Session} from '../host-connection.ts';
 import type {SshConnection} from '../transport/connection.ts';
 import {execute, sessionLimit} from './open-channel.ts';
@@ -172,16 +173,4 @@ function suits({used, lasting, limit}: Slots, isLasting: boolean): boolean {
 function taken(slots: Slots): Slots {
   slots.used++;
   return slots;
-}
-
-/** Resolves with the result of a promise, or with undefined if the signal aborts first. */
-function untilAborted<T>(result: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
-  return new Promise(resolve => {
-    const giveUp = () => resolve(undefined);
-    signal.addEventListener('abort', giveUp);
-    void result.then(value => {
-      signal.removeEventListener('abort', giveUp);
-      resolve(value);
-    });
-  });
 }

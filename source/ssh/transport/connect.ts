@@ -1,6 +1,7 @@
 import type {Duplex} from 'node:stream';
 import ssh2, {type Client, type NextAuthHandler} from 'ssh2';
 import {bad, errorText, good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {withinMs} from '../../scheduling/timer.ts';
 import {exactDuration} from '../../text/duration.ts';
 import {safeMessage} from '../../text/safe-line.ts';
 import {throttleReads} from '../channels/throttle-reads.ts';
@@ -251,15 +252,8 @@ function session(
     onRoundTrip: life.onRoundTrip,
     probe: life.probe,
     async close() {
-      const goodbye = new Promise<void>(resolve => {
-        const timer = setTimeout(resolve, politeMs);
-        void closed.then(() => {
-          clearTimeout(timer);
-          resolve();
-        });
-      });
       client.end();
-      await goodbye;
+      await withinMs(closed, politeMs);
       fail(bad('cancelled', `pgaf closed the connection to ${settings.name}`).problem);
     },
   };

@@ -1,3 +1,4 @@
+import {errorText} from '../../../cluster/problem.ts';
 import {text as textOf} from '../../../text/json.ts';
 import type {NewContainer} from '../../model/world.ts';
 import {DockerFailure} from './daemon.ts';
@@ -12,7 +13,7 @@ export async function readComposeFile(
   try {
     content = readYaml(text);
   } catch (error) {
-    throw new DockerFailure(`parsing ${file}: yaml: ${error instanceof Error ? error.message : String(error)}`, 15);
+    throw new DockerFailure(`parsing ${file}: yaml: ${errorText(error)}`, 15);
   }
   const services = record(record(content).services);
   if (Object.keys(services).length === 0) throw new DockerFailure(`validating ${file}: services must be a mapping`, 15);
