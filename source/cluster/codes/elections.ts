@@ -66,11 +66,12 @@ export const electionCodes: readonly ExplainedCode[] = [
     code: 'R09',
     name: 'the next primary cannot fetch the WAL it lacks',
     meaning:
-      'The chosen standby has to copy the newest WAL from another standby before it is promoted. That standby is away, or does not let it connect.',
+      'The chosen standby has to copy the newest WAL from another standby before it is promoted. That standby is away, or does not let it connect. After a restart of the primary, pg_auto_failover may also order that node to copy WAL from itself, which never ends.',
     effect: 'Nobody can write. The newest commits are on the standby that is away.',
     whatToDo: [
       'Bring the standby with the newest data back: `:container start NODE`',
       'If it runs: check that its pg_hba.conf lets the chosen node connect for replication',
+      'If the log of the chosen node says that it fetches from itself: start the election again with the statement in the finding. That node may then need a new copy: `:reclone NODE`',
     ],
     avoid: ['Do not drop that standby: its newest commits would be lost'],
   },
