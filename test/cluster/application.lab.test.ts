@@ -155,12 +155,19 @@ test.skipIf(shortLabs)('a primary tells how full its sequences are without a loc
 });
 
 describe.skipIf(shortLabs)('with settings that take a restart', () => {
-  /** pg_autoctl starts PostgreSQL again. */
+  /** Stops each PostgreSQL, which pg_autoctl starts again. No standby may be promoted in that time, because it could have other values. */
   async function restartWith(order: 'standbys first' | 'primary first', ...changes: readonly string[]): Promise<void> {
     const primary = await primaryOf(lab);
     const nodes = lab.nodes.toSorted(
       (one, other) => Number(one.name === primary.name) - Number(other.name === primary.name),
     );
+    const setPriority = (priority: number) =>
+      sql(
+        lab,
+        lab.monitor,
+        `update pgautofailover.node set candidatepriority = ${priority} where nodename <> '${primary.name}'`,
+      );
+    await setPriority(0);
     for (const node of order === 'primary first' ? nodes.toReversed() : nodes) {
       for (const change of changes) await sql(lab, node, `alter system ${change}`);
       await inContainer(lab, node, 'pg_ctl', 'stop', '--mode', 'fast', '--no-wait');
@@ -172,6 +179,7 @@ describe.skipIf(shortLabs)('with settings that take a restart', () => {
       );
     }
     await lab.restore();
+    await setPriority(50);
   }
   const changes = {archive_mode: 'on', archive_command: "'true'", max_prepared_transactions: '2'};
   beforeAll(() =>
