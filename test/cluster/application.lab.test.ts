@@ -177,8 +177,9 @@ describe.skipIf(shortLabs)('with settings that take a restart', () => {
         patienceMs,
         async () => (await sql(lab, node, isNew).catch(String)) === 't',
       );
+      // pg_autoctl may restart the standbys after a restart of the primary.
+      await lab.restore();
     }
-    await lab.restore();
     await setPriority(50);
   }
   const changes = {archive_mode: 'on', archive_command: "'true'", max_prepared_transactions: '2'};

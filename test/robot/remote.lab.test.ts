@@ -2,7 +2,7 @@ import {afterEach, beforeAll, describe, expect, test} from 'vitest';
 import {loadConfiguredCluster} from '../../source/config/load-cluster.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {closeRobotsAfterEach} from './driver/close-robots.ts';
-import {isHealthy, statesOf, tableIn} from './driver/cluster-table.ts';
+import {isHealthy, selectionOf, statesOf, tableIn} from './driver/cluster-table.ts';
 import {consoleProgram} from './driver/console-program.ts';
 import {openSshArguments, runOverSsh} from './driver/open-ssh.ts';
 import {remoteProcesses, untilNoRemoteProcess} from './driver/remote-processes.ts';
@@ -154,6 +154,3 @@ async function median(robot: Robot, keys: readonly string[]): Promise<number> {
 }
 
 /** What a key changes: the row that is selected, or all of a screen without a table. */
-function selectionOf(screen: string): string {
-  return /^[▶>]pg_node\d/m.exec(screen)?.[0] ?? screen;
-}

@@ -302,7 +302,7 @@ test('a killed container and a frozen docker give the screen back', async () => 
   robot.type('shell pg_node2\r');
   await robot.waitFor(/^pg_node2 on vm2/m);
   robot.press('enter', '~', '.');
-  await robot.waitFor(/the shell in pg_node2 was left/);
+  await robot.waitFor(/you left the shell in pg_node2/);
   await lab.fault('thaw');
   await untilNoRemoteProcess(await sshOf('vm2'), left, 30_000);
 });

@@ -106,7 +106,7 @@ test.skipIf(shortLabs)('a pgaf that gets no connection lists the processes, and 
   const innocent = await shop.open();
   await shop.admin('postgres', 'alter role till superuser');
   await leak();
-  expect((await pgaf('sessions', shop.primary.name)).stdout).toContain('by its list of processes');
+  expect((await pgaf('sessions', shop.primary.name)).stdout).toContain('according to its list of processes');
   const robot = openOnLab();
   await robot.waitFor('no free connection', patience);
   robot.press('a');

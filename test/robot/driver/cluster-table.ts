@@ -31,9 +31,15 @@ export function isHealthy(screen: string): boolean {
 export async function select(robot: Robot, node: string): Promise<void> {
   const selected = new RegExp(`^[▶>]${node} `, 'm');
   for (let row = 0; row < 3 && !selected.test(robot.screen()); row += 1) {
-    const before = robot.screen();
+    const before = selectionOf(robot.screen());
     robot.press('j');
-    await robot.waitFor(screen => screen !== before);
+    // The clock changes the screen too, so only another selected row shows that the key has arrived.
+    await robot.waitFor(screen => selectionOf(screen) !== before);
   }
   await robot.waitFor(selected);
+}
+
+/** The start of the selected row, such as `▶pg_node1`; the whole screen if no node is selected. */
+export function selectionOf(screen: string): string {
+  return /^[▶>]pg_node\d/m.exec(screen)?.[0] ?? screen;
 }
