@@ -76,7 +76,7 @@ it.skipIf(shortLabs)('psql, a program and the logs reach the container that was 
 it.skipIf(shortLabs)('bootstrap --plan says what it would take over, and touches nothing', async () => {
   const record = recordContainers(lab());
   const {exitCode, stdout} = await runPgaf('--config', lab().configFile, 'bootstrap', '--plan', '--details');
-  expect(stdout).toMatch(/pgaf did not create this cluster[\s\S]*orders-db-b: node_1 .*registered as node_2/);
+  expect(stdout).toMatch(/orders-db-b: node_1 .*registered as node_2[\s\S]*pgaf did not create this cluster/);
   expect(exitCode).toBe(4);
   expect(await record.end()).toEqual([]);
 });

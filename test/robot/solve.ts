@@ -51,9 +51,9 @@ export async function solve(robot: Robot, see: (finding: ShownFinding) => Promis
     }
     done.push(`${finding.code}: ${finding.remedy}`);
     if (move.kind === 'repair') for (const fault of move.faults) await typeLine(robot, `fault ${fault}`);
-    else if (move.kind === 'type') await confirmed(robot, () => typeLine(robot, move.words));
+    else if (move.kind === 'type') await confirmed(robot, finding, () => typeLine(robot, move.words));
     else if (move.kind === 'log in') await typeLine(robot, `fault ${faultFor(move.line, node)}`);
-    else await confirmed(robot, async () => robot.press('!'));
+    else await confirmed(robot, finding, async () => robot.press('!'));
     await typeLine(robot, 'step 15');
   }
   throw new Error(`not healthy after ${mostMoves} looks:\n${done.join('\n')}\n${robot.picture()}`);
@@ -78,8 +78,10 @@ async function seconds(robot: Robot, count: number): Promise<void> {
 const asked = /Type (\S+) and press enter/;
 
 /** Starts an action and answers its dialog with what it asks for. If the action is refused, nothing happens, and the next finding says more. */
-async function confirmed(robot: Robot, start: () => Promise<void>): Promise<void> {
+async function confirmed(robot: Robot, {remedy}: ShownFinding, start: () => Promise<void>): Promise<void> {
   await start();
+  // The dialog of a signal opens only after the sessions have been read again.
+  if (/:(terminate|cancel) /.test(remedy)) await robot.waitFor(/^ (Termination of|Cancel in) |Your score/m);
   await seconds(robot, 1);
   // No dialog opened, because the action is no longer needed.
   if (/^ +NODE |Your score/m.test(robot.screen())) return;
