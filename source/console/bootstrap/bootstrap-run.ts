@@ -42,9 +42,13 @@ export async function openBootstrap(
   if (!read.ok) return read;
   const configuration = read.value;
   if (watchedBy(configuration) !== watchedBy(opened))
-    return bad('configuration', 'the hosts in the configuration have changed since this console was opened', {
-      remedy: 'quit with q and start pgaf again, or run `pgaf bootstrap`',
-    });
+    return bad(
+      'configuration',
+      'the routers or the hosts in the configuration have changed since this console was opened',
+      {
+        remedy: 'quit with q and start pgaf again, or run `pgaf bootstrap`',
+      },
+    );
   if (configuration.readOnly && !opened.readOnly) return bad('configuration', 'the configuration says readOnly now');
   const desired = desiredCluster(configuration);
   if (!desired.ok) return desired;
@@ -64,7 +68,7 @@ function watchedBy({formation, hosts}: ClusterConfiguration): string {
   const place = (of: HostConfiguration['node' | 'monitor']) => [of?.pattern ?? of?.container, of?.port];
   return JSON.stringify([
     formation,
-    hosts.map(({name, ssh, docker, node, monitor}) => [
+    hosts.map(({name, ssh, docker, node, monitor, router}) => [
       name,
       ssh.address,
       ssh.port,
@@ -72,6 +76,7 @@ function watchedBy({formation, hosts}: ClusterConfiguration): string {
       docker,
       place(node),
       place(monitor),
+      router,
     ]),
   ]);
 }

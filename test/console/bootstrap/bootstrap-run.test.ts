@@ -87,4 +87,10 @@ test('B plans with the file as it is now, and refuses if that has other hosts th
   expect(await openWith(fewer)).toMatchObject({
     problem: {message: expect.stringContaining('hosts in the configuration have changed')},
   });
+  // The console would keep showing the old ports to the application.
+  const router = {container: 'orders_router', port: 5100, readPort: 5101};
+  const routed = {...clusterOf({}), hosts: clusterOf({}).hosts.map(host => ({...host, router}))};
+  expect(await openWith(routed)).toMatchObject({
+    problem: {message: expect.stringContaining('the routers or the hosts')},
+  });
 });
