@@ -227,9 +227,7 @@ function watchVerdict(store: ConsoleStore): {change(): string | undefined; unwat
   return {
     change() {
       const {level, summary} = store.getState().assessment.verdict;
-      return levels.length < 2
-        ? undefined
-        : `since then the cluster went ${levels.slice(-4).join(' > ')}, and is now ${level}: ${summary}`;
+      return levels.length < 2 ? undefined : `since then ${levels.slice(-4).join(' > ')}, now ${level}: ${summary}`;
     },
     unwatch,
   };
