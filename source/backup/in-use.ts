@@ -11,7 +11,10 @@ export const inUsePattern = /^in-use-[0-9a-f]+\.json$/;
 /** An older in-use mark counts as abandoned. It comes from another machine, or from a process whose pid has been reused. */
 const longestUseMs = 7 * 86_400_000;
 
-/** Marks a backup as in use, and returns the function that removes the mark. A folder that cannot be written only causes a warning, because a restore from a read-only copy has to work. */
+/**
+ * Marks a backup as in use, and returns the function that removes the mark. A folder that cannot be written only causes a warning, because a restore
+ * from a read-only copy has to work.
+ */
 export async function markInUse(
   folder: string,
   user: Writer,

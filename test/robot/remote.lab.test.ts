@@ -152,5 +152,3 @@ async function median(robot: Robot, keys: readonly string[]): Promise<number> {
   }
   return times.sort((a, b) => a - b)[Math.floor(times.length / 2)] ?? Number.NaN;
 }
-
-/** What a key changes: the row that is selected, or all of a screen without a table. */

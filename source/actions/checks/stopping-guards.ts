@@ -58,7 +58,7 @@ export function stoppingGuards(
           `R56: ${node.name} is the primary: a switchover first costs 3 s`,
           `${stopping.what} costs ${stopping.outage}`,
           {
-            fault: `${node.name} is the primary: ${stopping.what} stops writes for ${stopping.outage}${mayGetStuck ? '; in rare cases until you repair the election (R09)' : ''}`,
+            fault: `${node.name} is the primary: ${stopping.what} stops writes for ${stopping.outage}${mayGetStuck ? '; sometimes until you repair the election (R09)' : ''}`,
             remedy: 'with a :switchover first, writes stop for only about 3 s (R56)',
           },
         ),

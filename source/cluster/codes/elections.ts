@@ -67,7 +67,7 @@ export const electionCodes: readonly ExplainedCode[] = [
     name: 'the next primary cannot fetch the WAL it lacks',
     meaning:
       'The chosen standby has to copy the newest WAL from another standby before it is promoted. That standby is away, or does not let it connect. After a restart of the primary, pg_auto_failover may also order that node to copy WAL from itself, which never ends.',
-    effect: 'Nobody can write. The newest commits are on the standby that is away.',
+    effect: 'Nobody can write. If a standby is away, it has the newest commits.',
     whatToDo: [
       'Bring the standby with the newest data back: `:container start NODE`',
       'If it runs: check that its pg_hba.conf lets the chosen node connect for replication',

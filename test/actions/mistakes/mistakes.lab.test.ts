@@ -78,6 +78,8 @@ for (const {title, on, shell, cause, advice, undo = '', isShort} of mistakes) {
       const nodes = {primary: [primary], standby: standbys.slice(0, 1), all: lab.nodes}[on];
       if (cause !== undefined) await keepFiles(() => each(nodes, undo));
       else onTestFinished(() => each(nodes, `${undo}; pg_ctl -s reload`).then(healthy), patience);
+      // This runs before the undo above. A restart of the primary can leave the election stuck (R09), which must not fail the next tests too.
+      if (cause === undefined) onTestFinished(async () => void (await lab.restore()), patience);
       const pool = await applicationWrites(lab);
       onTestFinished(() => pool.end());
 
@@ -88,10 +90,7 @@ for (const {title, on, shell, cause, advice, undo = '', isShort} of mistakes) {
           leaveAfterMs: patience,
         });
         const said = cause === undefined ? expect.any(String) : expect.stringMatching(cause);
-        // The election after a restart of the primary can get stuck without any mistake (R09). actions.lab.test.ts tests its remedy.
-        const isStuck = kind === restart && cause === undefined && outcomeOf(run).said.includes('fetches from itself');
-        if (isStuck) await lab.restore();
-        else expect(outcomeOf(run)).toEqual({kind: cause === undefined ? 'done' : 'refused', said});
+        expect(outcomeOf(run)).toEqual({kind: cause === undefined ? 'done' : 'refused', said});
         await (await applicationWrites(lab)).end();
         if (cause === undefined) await healthy();
       }
