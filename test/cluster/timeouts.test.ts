@@ -59,6 +59,22 @@ describe('timeouts that do not fit each other', () => {
     expect(found?.remedy).toContain('wal_sender_timeout = 30s');
   });
 
+  test.each([
+    ['a name in DNS', {usesDns: true, deadPeerSeconds: 2}, 'asks DNS for the name of the monitor, so it may need 20 s'],
+    ['a TCP timeout of 15 s', {usesDns: false, deadPeerSeconds: 15}, 'has long TCP timeouts, so it may need 17 s'],
+  ])('are found with `failover: quick` and %s, but not with the defaults', (_, monitorReach, words) => {
+    const snapshot = timed(quickSettings, [quickNode, {...quickNode, monitorReach}]);
+    expect(finding(snapshot)?.evidence.join('\n')).toContain(`pg_autoctl of pg_node2 ${words}`);
+    expect(finding(snapshot)?.remedy).toContain('tcp_user_timeout=2000');
+    expect(finding(withShortSetups(snapshot, at))).toEqual(finding(snapshot));
+    expect(finding(timed(defaultMonitorSettings, [{...standardNode, monitorReach}]))).toBeUndefined();
+  });
+
+  test('are found when wal_sender_timeout is less than two rounds of pg_autoctl', () => {
+    const found = finding(timed(quickSettings, [{...quickNode, server: {walSenderSeconds: 7}}]));
+    expect(found?.evidence[0]).toContain('may never stop with a wal_sender_timeout of 7 s');
+  });
+
   test('are a warning where commits do not wait for a standby', () => {
     const local = {server: {walSenderSeconds: 30, parameters: {synchronous_commit: parameter('local')}}};
     expect(finding(timed(quickSettings, [local]))?.severity).toBe('warning');

@@ -2,11 +2,11 @@ import {createHash} from 'node:crypto';
 import {parse, Scalar, stringify} from 'yaml';
 import {type RouterSettings, routerContainer} from '../../config/router-settings.ts';
 import {gatePath} from '../../docker/container-inspection.ts';
-import {uriHost} from '../../monitor/connection/connection-string.ts';
-import {certificateMounts, sslOptions, sslParameters} from './certificates.ts';
+import {certificateMounts, sslOptions} from './certificates.ts';
 import {configurationLabel, projectName, signature} from './compose-project.ts';
 import {shmSizeOn} from './container-memory.ts';
 import {type DesiredCluster, type DesiredContainer, type DesiredNode, folderOn} from './desired-cluster.ts';
+import {monitorAddress} from './monitor-address.ts';
 import {passwordMount} from './password-file.ts';
 import {clusterRouterService, routerOn} from './router/cluster-routers.ts';
 import {routerFiles} from './router/router-service.ts';
@@ -128,17 +128,6 @@ export function composeCommand(cluster: DesiredCluster, host: string, compose: r
     '-f',
     `${folder}/docker-compose.yml`,
   ];
-}
-
-/**
- * TCP timeouts for connections to the monitor. Without them, a keeper waits for hours after the monitor's machine has lost power. It reports nothing
- * during that time, even when the monitor is back.
- */
-const untilTheMonitorIsDead = 'keepalives_idle=5&keepalives_interval=5&keepalives_count=2&tcp_user_timeout=15000';
-
-/** The monitor's address for the data nodes: the part of its connection string after the user. */
-export function monitorAddress({monitor, settings}: DesiredCluster): string {
-  return `${uriHost(monitor.address)}:${monitor.port}/pg_auto_failover?${sslParameters(settings)}&${untilTheMonitorIsDead}`;
 }
 
 /** The variables that are read only when a node is created. Later, their values are stored on the monitor, in the node's configuration or in its data. */

@@ -25,6 +25,8 @@ export type DesiredCluster = {
   inPlaceOf?: string;
   /** The folder and the memory size of each host. The generated files depend on them. Absent until the hosts were surveyed. */
   places?: ReadonlyMap<string, {folder: string; memoryBytes: number | undefined}>;
+  /** The IP address at which the nodes reach a monitor that has a name. Absent if they look the name up. */
+  monitorNumber?: string;
   /** The additions to pg_hba.conf that follow from the running cluster. Absent until the servers were surveyed. */
   access?: FoundAccess;
 };

@@ -1,8 +1,9 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
-import {monitorAddress} from '../files/compose-file.ts';
+import {monitorAddress, withReach} from '../files/monitor-address.ts';
 import {isOwn} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {withMask} from '../files/host-based-access.ts';
+import {wantsShortTimeouts} from '../survey/found-timeouts.ts';
 import type {HostSurvey, Registration} from '../survey/host/facts.ts';
 import {nodeOf} from '../survey/membership.ts';
 import type {BootstrapStep} from './step.ts';
@@ -16,16 +17,21 @@ type InPlace = {
   docker: (host: string) => readonly string[];
 };
 
-/** The steps for a node whose monitor has a new address: its keeper and its pg_hba.conf get that address (R46). */
+/** The steps for a node that should reach its monitor in another way: at a new address (R46), without DNS, or with other TCP timeouts. */
 export function reachMonitorSteps({cluster, surveys, monitor, docker}: InPlace, node: DesiredNode): BootstrapStep[] {
   const place = registrationOf(cluster, surveys, node)?.place;
-  const wanted = monitorAddress(cluster);
-  if (place === undefined || place === 'disabled' || addressPart(place) === addressPart(wanted)) return [];
-  if (nodeOf(monitor, node.container) === undefined) return [];
+  if (place === undefined || place === 'disabled' || nodeOf(monitor, node.container) === undefined) return [];
+  const hasMoved = addressPart(place) !== addressPart(monitorAddress(cluster));
+  const wanted = hasMoved ? monitorAddress(cluster) : withReach(place, cluster);
+  const matters = hasMoved || place.includes('hostaddr=') || wantsShortTimeouts(cluster, surveys, monitor);
+  if (wanted === place || !matters) return [];
+  const number = cluster.monitorNumber === undefined ? '' : `, at ${cluster.monitorNumber} without DNS`;
   return [
     {
       ...{kind: 'command', host: node.host},
-      title: `${node.container} connects to the monitor at ${addressPart(wanted)}, no longer at ${addressPart(place)}`,
+      title: hasMoved
+        ? `${node.container} connects to the monitor at ${addressPart(wanted)}, no longer at ${addressPart(place)}`
+        : `${node.container} connects to the monitor with TCP timeouts of 2 s${number}`,
       argv: [
         ...[...docker(node.host), 'exec', node.container, 'sh', '-c', reachMonitorScript, 'follow'],
         ...[wanted, withMask(cluster.monitor.address)],

@@ -12,6 +12,7 @@ import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
 import {withFoundAccess} from '../survey/found-access.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
+import {withMonitorNumber} from '../survey/monitor-number.ts';
 import {neverStarted} from '../survey/never-started.ts';
 import {asRegistered, type OtherAddress, otherAddressLine} from '../survey/registered-addresses.ts';
 import {foreignCheck, foreignContainers, foreignPlan} from './foreign-cluster.ts';
@@ -50,7 +51,7 @@ export function checksAndPlan(
 ): CheckedPlan {
   const {replace, rebuildMonitor} = choices;
   const {cluster: registered, others} = asRegistered(configured, {surveys, monitor}, choices);
-  const cluster = withFoundAccess(registered, surveys, monitor, choices);
+  const cluster = withFoundAccess(withMonitorNumber(registered, surveys, monitor), surveys, monitor, choices);
   const foreign = foreignContainers(cluster, surveys, monitor);
   if (monitor !== undefined && foreign.length > 0)
     return {

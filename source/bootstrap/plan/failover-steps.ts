@@ -7,9 +7,9 @@ import {
   timeoutsFlaw,
 } from '../../cluster/analysis/failover-timeouts.ts';
 import {defaultMonitorSettings} from '../../cluster/snapshot.ts';
-import {choiceOf, timeoutsOf} from '../../config/schema/failover-schema.ts';
+import {choiceOf} from '../../config/schema/failover-schema.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
-import {foundTimeouts, hasDefaultOfNewNode, nodeTimeoutsOf} from '../survey/found-timeouts.ts';
+import {hasDefaultOfNewNode, nodeTimeoutsOf, wantedTimeouts} from '../survey/found-timeouts.ts';
 import {dockerOn, type Part, type SurveyedServers} from './server-steps.ts';
 import type {BootstrapStep} from './step.ts';
 
@@ -19,8 +19,7 @@ import type {BootstrapStep} from './step.ts';
  */
 export function failoverSteps(cluster: DesiredCluster, found: SurveyedServers): Part {
   const {failover} = cluster.settings;
-  const wanted =
-    failover === undefined ? foundTimeouts(cluster.nodes, found.surveys, found.monitor) : timeoutsOf(failover);
+  const wanted = wantedTimeouts(cluster, found.surveys, found.monitor);
   if (wanted === undefined) return {exists: [], steps: []};
   const {wal_sender_timeout, network_partition_timeout, ...ofMonitor} = wanted;
   const ofNode = {wal_sender_timeout, network_partition_timeout};

@@ -1,6 +1,6 @@
 import {current} from '../../cluster/sample.ts';
 import type {HostSnapshot, MonitorReading, PostgresReading} from '../../cluster/snapshot.ts';
-import {monitorAddress} from '../files/compose-file.ts';
+import {monitorAddress} from '../files/monitor-address.ts';
 import {isOwn} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {withMask} from '../files/host-based-access.ts';

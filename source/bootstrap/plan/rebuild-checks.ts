@@ -1,7 +1,8 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {shownCommand} from '../../ssh/quote.ts';
 import {failedCheck, type HostCheck, passed} from '../checks/host-check.ts';
-import {composeCommand, monitorAddress} from '../files/compose-file.ts';
+import {composeCommand} from '../files/compose-file.ts';
+import {monitorAddress} from '../files/monitor-address.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {HostSurvey, Registration} from '../survey/host/facts.ts';
 import {addressPart} from './changes-in-place.ts';

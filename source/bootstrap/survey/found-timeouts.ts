@@ -1,4 +1,5 @@
 import {
+  areShortened,
   type FailoverTimeouts,
   failoverPresets,
   monitorTimeouts,
@@ -6,8 +7,8 @@ import {
   timeoutsFlaw,
 } from '../../cluster/analysis/failover-timeouts.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
-import {choiceOf} from '../../config/schema/failover-schema.ts';
-import type {DesiredNode} from '../files/desired-cluster.ts';
+import {choiceOf, timeoutsOf} from '../../config/schema/failover-schema.ts';
+import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import type {HostSurvey} from './host/facts.ts';
 
 /** The failover timeouts of a node; undefined while the node does not answer. */
@@ -21,6 +22,25 @@ export function nodeTimeoutsOf(
   return sender === undefined || partition === undefined
     ? undefined
     : {wal_sender_timeout: sender, network_partition_timeout: partition};
+}
+
+/** The timeouts that a cluster should have: those of the configuration, or else those that it was given. */
+export function wantedTimeouts(
+  {settings, nodes}: DesiredCluster,
+  surveys: readonly HostSurvey[],
+  monitor: MonitorReading | undefined,
+): FailoverTimeouts | undefined {
+  return settings.failover === undefined ? foundTimeouts(nodes, surveys, monitor) : timeoutsOf(settings.failover);
+}
+
+/** Whether a cluster should fail over sooner than with the defaults. Its nodes then have to notice quickly that the monitor is away. */
+export function wantsShortTimeouts(
+  cluster: DesiredCluster,
+  surveys: readonly HostSurvey[],
+  monitor: MonitorReading | undefined,
+): boolean {
+  const timeouts = wantedTimeouts(cluster, surveys, monitor);
+  return timeouts !== undefined && areShortened(timeouts);
 }
 
 /**

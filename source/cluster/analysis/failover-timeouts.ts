@@ -49,8 +49,26 @@ export const failoverPresets = {
 
 export type FailoverPreset = keyof typeof failoverPresets;
 
-/** Without a monitor, one round of pg_autoctl's main loop takes this long: it tries two connections of 2 s each (service_keeper.c). */
-const keeperRoundSeconds = 4;
+/** How a node's pg_autoctl reaches the monitor. `deadPeerSeconds`: the time until it gives up an open connection that gets no answer. */
+export type MonitorReach = {usesDns: boolean; deadPeerSeconds: number};
+
+/** pg_autoctl gives up a new connection after this time. A lookup at one name server that does not answer takes two tries of 5 s instead. */
+const connectSeconds = 2;
+const lookupSeconds = 10;
+const shortestRoundSeconds = 2 * connectSeconds;
+
+/** Without a monitor, one round of pg_autoctl's main loop takes this long: it uses two connections, of which one may be open (service_keeper.c). */
+export function roundSeconds({usesDns, deadPeerSeconds}: MonitorReach): number {
+  const connecting = usesDns ? lookupSeconds : connectSeconds;
+  return connecting + Math.max(connecting, deadPeerSeconds);
+}
+
+/** Whether a failover comes sooner than with the defaults of pg_auto_failover, or the primary drops a silent standby sooner. */
+export function areShortened(timeouts: FailoverTimeouts): boolean {
+  return (
+    takeoverSeconds(timeouts) < takeoverSeconds(standard) || timeouts.wal_sender_timeout < standard.wal_sender_timeout
+  );
+}
 
 /** A promoted standby accepts writes this many seconds after the primary was lost, at the earliest (group_state_machine.c). */
 export function takeoverSeconds(timeouts: MonitorTimeouts): number {
@@ -60,21 +78,23 @@ export function takeoverSeconds(timeouts: MonitorTimeouts): number {
 /**
  * The most seconds until a primary that is cut off stops its PostgreSQL (is_network_healthy in service_keeper.c). network_partition_timeout begins only
  * when pg_stat_replication is empty. An unreachable standby stays in that view for wal_sender_timeout, and a reachable one until the election.
- * pg_autoctl stops a primary only if it has seen a standby in that view while the monitor was unreachable.
+ * pg_autoctl stops a primary only if it has seen a standby in that view after a round without the monitor. An idle standby answers only once in half
+ * of wal_sender_timeout, so that half has to last a round.
  */
-export function fencingSeconds(timeouts: FailoverTimeouts): number {
-  if (timeouts.wal_sender_timeout <= keeperRoundSeconds) return Number.POSITIVE_INFINITY;
+export function fencingSeconds(timeouts: FailoverTimeouts, round = shortestRoundSeconds): number {
+  if (timeouts.wal_sender_timeout < 2 * round) return Number.POSITIVE_INFINITY;
   const alone = Math.max(timeouts.wal_sender_timeout, timeouts.node_considered_unhealthy_timeout);
-  return alone + timeouts.network_partition_timeout + keeperRoundSeconds;
+  return alone + timeouts.network_partition_timeout + round;
 }
 
 /**
  * Explains why an old primary could still run when the new one accepts writes. The old primary would then acknowledge every commit that does not wait
- * for a standby. The defaults of pg_auto_failover do not allow for `keeperRoundSeconds`, so timeouts that are at least as long need not either.
+ * for a standby. The defaults of pg_auto_failover do not allow for a round of pg_autoctl, so timeouts that are at least as long need not either.
  */
-export function timeoutsFlaw(timeouts: FailoverTimeouts): string | undefined {
-  const [stops, starts] = [fencingSeconds(timeouts), takeoverSeconds(timeouts)];
-  const allowance = starts >= takeoverSeconds(standard) ? keeperRoundSeconds : 0;
+export function timeoutsFlaw(timeouts: FailoverTimeouts, reach?: MonitorReach): string | undefined {
+  const round = reach !== undefined && areShortened(timeouts) ? roundSeconds(reach) : shortestRoundSeconds;
+  const [stops, starts] = [fencingSeconds(timeouts, round), takeoverSeconds(timeouts)];
+  const allowance = starts >= takeoverSeconds(standard) ? shortestRoundSeconds : 0;
   if (stops <= starts + allowance) return undefined;
   const old = Number.isFinite(stops)
     ? `may run for ${stops} s`

@@ -1,3 +1,5 @@
+import type {MonitorReach} from '../analysis/failover-timeouts.ts';
+import type {KeeperProcess} from '../readings/keeper-process.ts';
 import type {Sequence} from '../readings/sequence.ts';
 import type {AccessRule, Login} from './access-rules.ts';
 
@@ -32,6 +34,12 @@ export type SetupReading = {
   unvisited?: {lastAt?: number};
   /** network_partition_timeout in the configuration of pg_autoctl. */
   partitionSeconds?: number;
+  /** How pg_autoctl reaches the monitor, according to its configuration. */
+  monitorReach?: MonitorReach;
+  /** The running pg_autoctl of a node. Read only while PostgreSQL runs. */
+  keeper?: KeeperProcess | undefined;
+  /** The newest timeline in the control file. */
+  timeline?: number;
   /** The part of the setup that only a running server can report. Absent while PostgreSQL does not answer. */
   server?: ServerSetup;
 };

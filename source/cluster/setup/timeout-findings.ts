@@ -1,9 +1,12 @@
+import {duration} from '../../text/duration.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import {
   type FailoverTimeouts,
   failoverPresets,
   fencingSeconds,
+  type MonitorReach,
   monitorTimeouts,
+  roundSeconds,
   takeoverSeconds,
   timeoutsFlaw,
   timeoutsRepair,
@@ -30,12 +33,14 @@ export function timeoutFindings(
       if (server?.walSenderSeconds === undefined) return [];
       const ofNode = {wal_sender_timeout: server.walSenderSeconds, network_partition_timeout: partitionSeconds};
       const timeouts = {...monitorTimeouts(reading.settings), ...ofNode};
-      const flaw = timeoutsFlaw(timeouts);
+      const flaw = timeoutsFlaw(timeouts, node.setup.monitorReach);
       return flaw === undefined ? [] : [{node, timeouts, flaw}];
     })
     .toSorted((one, other) => fencingSeconds(other.timeouts) - fencingSeconds(one.timeouts) || 0);
   if (worst === undefined) return [];
   const {node, timeouts, flaw} = worst;
+  // If the timeouts alone fit each other, the cause is the way in which the node reaches the monitor.
+  const reach = timeoutsFlaw(timeouts) === undefined ? node.setup.monitorReach : undefined;
   const waitsForNobody =
     reading.nodes.filter(({replicationQuorum}) => replicationQuorum).length < 2 ||
     nodes.some(({setup}) => ['off', 'local'].includes(setup.server?.parameters.synchronous_commit?.now ?? ''));
@@ -47,17 +52,33 @@ export function timeoutFindings(
       title: 'the timeouts do not fit each other: at a failover, two nodes could acknowledge commits',
       evidence: [
         flaw,
+        ...(reach === undefined ? [] : [reachWords(node, reach)]),
         `the monitor: node_considered_unhealthy_timeout ${timeouts.node_considered_unhealthy_timeout} s, primary_demote_timeout ${timeouts.primary_demote_timeout} s`,
         `${node.name}: wal_sender_timeout ${timeouts.wal_sender_timeout} s, network_partition_timeout ${timeouts.network_partition_timeout} s`,
         waitsForNobody
           ? 'commits here do not wait for a standby, so those of the old primary would be lost'
           : 'only commits with synchronous_commit off or local would be lost: the others wait for a standby',
       ],
-      remedy: isCreatedByPgaf
-        ? 'Write `failover: quick` or `failover: standard` under `bootstrap` in the configuration, then: pgaf bootstrap'
-        : repairOf(evidence, node, timeouts),
+      remedy:
+        reach !== undefined
+          ? repairOfReach(node, reach, isCreatedByPgaf)
+          : isCreatedByPgaf
+            ? 'Write `failover: quick` or `failover: standard` under `bootstrap` in the configuration, then: pgaf bootstrap'
+            : repairOf(evidence, node, timeouts),
     },
   ];
+}
+
+function reachWords({name}: ServerWithSetup, reach: MonitorReach): string {
+  const cause = reach.usesDns ? 'asks DNS for the name of the monitor' : 'has long TCP timeouts';
+  return `pg_autoctl of ${name} ${cause}, so it may need ${duration(roundSeconds(reach))} to notice that it is cut off`;
+}
+
+function repairOfReach({name}: ServerWithSetup, {usesDns}: MonitorReach, isCreatedByPgaf: boolean): Remedy {
+  if (isCreatedByPgaf) return 'Change how the nodes reach the monitor; nothing restarts: pgaf bootstrap';
+  const parameters = `keepalives_idle=1&keepalives_interval=1&tcp_user_timeout=2000${usesDns ? '&hostaddr=IP' : ''}`;
+  const where = `Add ${parameters} to \`monitor\` in pg_autoctl.cfg of each node${usesDns ? ', with the IP address of the monitor' : ''}`;
+  return advice`${where}. Then: ${inCase(actionMove('reload', name))}`;
 }
 
 function repairOf({snapshot}: Evidence, node: ServerWithSetup, timeouts: FailoverTimeouts): Remedy {

@@ -1,8 +1,10 @@
 import {createPublicKey, X509Certificate} from 'node:crypto';
 import {maskLine} from '../../cluster/secrets/mask-passwords.ts';
 import {type BadFile, fileFaults, type SetupReading} from '../../cluster/setup/setup-reading.ts';
+import {parseKeeperProcess} from '../../docker/keeper-process.ts';
 import {parseJsonObject} from '../../text/json.ts';
 import {parseSequences} from '../clients/sequences.ts';
+import {parseMonitorReach} from './monitor-reach.ts';
 import {parseServer} from './parse-server.ts';
 import {setupMark} from './setup-queries.ts';
 
@@ -28,6 +30,9 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
   const [libraries] = linesAbout('libraries');
   const [values, replayed] = [numbersIn(linesAbout('value')), numbersIn(linesAbout('replayed'))];
   const sequences = parseSequences(linesAbout('sequence'));
+  const keeper = parseKeeperProcess(linesAbout('keeper')[0] ?? '');
+  const monitorReach = parseMonitorReach(linesAbout('reach')[0] ?? '');
+  const timeline = Math.max(0, ...linesAbout('timeline').map(Number));
   const memory = {
     totalBytes: (count('MemTotal') + count('SwapTotal')) * 1024,
     hugeBytes: count('HugePages_Total') * count('Hugepagesize') * 1024,
@@ -42,6 +47,9 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
     ...(values.length === 0 ? {} : {stoppedValues: Object.fromEntries(values)}),
     ...(replayed.length === 0 ? {} : {replayedValues: Object.fromEntries(replayed)}),
     ...(count('partition') > 0 ? {partitionSeconds: count('partition')} : {}),
+    ...(keeper && {keeper}),
+    ...(monitorReach === undefined ? {} : {monitorReach}),
+    ...(timeline > 0 ? {timeline} : {}),
     ...(blocks > 0 ? {sharedMemoryBytes: block * blocks} : {}),
     ...(memory.totalBytes > 0 ? {memory} : {}),
     ...(certificate === undefined ? {} : {certificate}),

@@ -1,8 +1,10 @@
 import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
+import {keeperProcessLines} from '../../docker/keeper-process.ts';
 import {singleQuoteWord} from '../../text/quoting.ts';
 import {sequencesStatement} from '../clients/sequences.ts';
 import {asOwnerOnly} from '../owner-only.ts';
 import {findServingServer} from '../serving-server.ts';
+import {monitorReachLines} from './monitor-reach.ts';
 import {librariesStatement, replicationLogin, setupMark, setupStatements} from './setup-queries.ts';
 
 /** `postgres -C` reads the configuration files as a start does, prints one value and ends. It touches nothing in PGDATA. */
@@ -20,6 +22,7 @@ for link in pg_tblspc/*; do
 done
 read -r program _ <postmaster.opts
 [ -x "$program" ] || program=$(command -v postgres)
+LC_ALL=C "\${program%/*}/pg_controldata" -D "$data" | sed -n -E "s/^(Latest checkpoint's TimeLineID|Min recovery ending loc's timeline): */${setupMark} timeline /p"
 if [ -n "$program" ] && ! words=$("$program" -C port -D "$data" -c lc_messages=C -c log_line_prefix= -c log_destination=stderr -c log_error_verbosity=default -c log_min_messages=warning 2>&1); then
   printf '%s\\n' "$words" | sed -n 's/^/${setupMark} refusal /p'
 elif ! { sed -n 8p postmaster.pid | grep -q ready && [ -d "/proc/$(sed -n 1p postmaster.pid)" ]; }; then
@@ -101,7 +104,10 @@ printf '%s\\n' ${singleQuoteWord(setupStatements)} | (PGOPTIONS=; ask) | {
 while read -r variable; do export "\${variable:-PGAPPNAME=pgaf}"; done <<END_OF_VARIABLES
 $(tr '\\0' '\\n' <"/proc/$(sed -n 1p "$pid")/environ" | grep -E '^(HOME|PGPASS[A-Z]*|PGSSL[A-Z]*)=')
 END_OF_VARIABLES
-sed -n 's/^network_partition_timeout *= */${setupMark} partition /p' "\${XDG_CONFIG_HOME:-\${HOME:-}/.config}/pg_autoctl$data/pg_autoctl.cfg"
+configuration=\${XDG_CONFIG_HOME:-\${HOME:-}/.config}/pg_autoctl$data/pg_autoctl.cfg
+sed -n 's/^network_partition_timeout *= */${setupMark} partition /p' "$configuration"
+${monitorReachLines(`${setupMark} reach`)}
+${keeperProcessLines(`${setupMark} keeper`)}
 [ -e standby.signal ] || exit
 printf '%s\\n' ${singleQuoteWord(replicationLogin)} | ask 2>&1 | sed -n 's/^/${setupMark} replication /p'`;
 

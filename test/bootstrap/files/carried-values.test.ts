@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {parse} from 'yaml';
-import {composeFile, monitorAddress} from '../../../source/bootstrap/files/compose-file.ts';
+import {composeFile} from '../../../source/bootstrap/files/compose-file.ts';
+import {monitorAddress} from '../../../source/bootstrap/files/monitor-address.ts';
 import {desiredCluster} from '../../../source/bootstrap/files/desired-cluster.ts';
 import {parseConnectionString} from '../../../source/monitor/connection/connection-string.ts';
 import {clusterOf, orders} from '../fixtures.ts';

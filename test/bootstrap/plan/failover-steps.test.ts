@@ -136,6 +136,7 @@ describe('the configuration', () => {
     ['{preset: quick, wal_sender_timeout: 30, network_partition_timeout: 6}', 'may run for 40 s'],
     ['{preset: quick, node_considered_unhealthy_timeout: 30, primary_demote_timeout: 3}', 'may run for 36 s'],
     ['{preset: quick, wal_sender_timeout: 3}', 'may never stop'],
+    ['{preset: quick, wal_sender_timeout: 7}', 'Write `wal_sender_timeout: 8`'],
     ['{network_partition_timeout: 21}', 'two nodes could acknowledge commits'],
     ['fast', 'expected quick, standard'],
     ['{primary_demote_timeout: 30000}', 'primary_demote_timeout'],

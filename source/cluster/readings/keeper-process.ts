@@ -1,0 +1,24 @@
+/** The services of a node's pg_autoctl. `postgres` starts and stops PostgreSQL, and `node-active` reports to the monitor. */
+export type KeeperService = 'postgres' | 'node-active';
+
+/** What pgaf knows about the running pg_autoctl of a node. */
+export type KeeperProcess = {
+  /**
+   * How the service node-active came to run. `started`: before PostgreSQL. It has then read the timeline from the control file, and reports that
+   * timeline whenever PostgreSQL is down (keeper_update_pg_state in keeper.c). `restarted`: beside a running PostgreSQL, so it holds no timeline.
+   * `created`: this pg_autoctl has created the node. It holds no timeline either, but a restart of node-active ends it, and PostgreSQL with it.
+   */
+  origin: 'started' | 'restarted' | 'created';
+  /** Whether the node has got a new timeline since pg_autoctl started. */
+  hasTimelineChanged: boolean;
+  /** How often pgaf has restarted each service in the last five minutes. */
+  recentRestarts: Readonly<Record<KeeperService, number>>;
+};
+
+/** pg_autoctl restarts a service this often in five minutes. The next time it ends, and stops PostgreSQL (supervisor_may_restart in supervisor.c). */
+export const mostServiceRestarts = 5;
+
+/** Whether pg_autoctl would report an old timeline while PostgreSQL is down. The election after a stop of such a primary can get stuck (R09). */
+export function holdsStaleTimeline(keeper: KeeperProcess | undefined): boolean {
+  return keeper?.origin === 'started' && keeper.hasTimelineChanged;
+}

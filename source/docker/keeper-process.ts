@@ -1,0 +1,60 @@
+import type {KeeperProcess} from '../cluster/readings/keeper-process.ts';
+
+/** pgaf notes the time of each restart of a service of pg_autoctl in a file. The file's name is this, and then the name of the service. */
+export const restartNotes = '/tmp/pgaf-restarts-';
+
+/** Notes the restart of a service, and then runs its arguments: `pg_autoctl do service restart SERVICE`. */
+export const notedRestartScript = `date +%s >>${restartNotes}$5; exec "$@"`;
+
+/** pg_autoctl counts the restarts of the last 300 s. A note is older than its restart, because the service has to stop first. */
+const countedSeconds = 330;
+
+/**
+ * A shell function that finds the running pg_autoctl of the node in `data`, whose configuration is the file `configuration`. It only reads. It sets
+ * `keeper` to the pid of the service node-active, `origin` to that of `KeeperProcess`, and `began` to the time at which pg_autoctl started. That time
+ * comes from its semaphore: the start time of a process would move when the clock is set.
+ */
+export const findKeeperFunction = `
+start_ticks() { set -- $(sed 's/.*) //' "/proc/$1/stat"); echo "\${20:-0}"; }
+restarts_since() { cat "${restartNotes}$1" 2>/dev/null | while read -r at; do [ "$at" -lt "$2" ] || echo; done | wc -l; }
+find_keeper() {
+  for base in "\${XDG_RUNTIME_DIR:-}" /tmp; do
+    pidfile=$base/pg_autoctl$data/pg_autoctl.pid
+    [ -e "$pidfile" ] && break
+  done
+  keeper=$(sed -n 's/ node-active$//p' "$pidfile")
+  began=$(sed -n "s/^ *[-0-9]*  *$(sed -n 5p "$pidfile") .* \\([0-9][0-9]*\\)$/\\1/p" /proc/sysvipc/sem)
+  [ -n "$keeper" ] && [ -n "$began" ] && [ -d "/proc/$keeper" ] && [ -f "$configuration" ] || return 1
+  if tr '\\0' ' ' <"/proc/$(sed -n 1p "$pidfile")/cmdline" | grep -q ' create ' &&
+    [ "$(stat -c %Y "\${configuration%/*}")" -ge $((began - 1)) ]; then
+    origin=created
+  elif [ "$(restarts_since node-active "$began")" -gt 0 ] ||
+    [ "$(start_ticks "$keeper")" -gt $(($(start_ticks "$(sed -n 's/ postgres$//p' "$pidfile")") + 100)) ]; then
+    origin=restarted
+  else
+    origin=started
+  fi
+}`.trim();
+
+/** Shell lines that print one line for `parseKeeperProcess`, after `prefix`. They need what `findKeeperFunction` needs. */
+export function keeperProcessLines(prefix: string): string {
+  return `
+${findKeeperFunction}
+if find_keeper; then
+  changed=$(stat -c %Y "$data"/pg_wal/*.history | sort -n | tail -n 1)
+  lately=$(($(date +%s) - ${countedSeconds}))
+  [ "$lately" -gt "$began" ] || lately=$began
+  echo "${prefix} $origin $((\${changed:-0} >= began)) $(restarts_since postgres "$lately") $(restarts_since node-active "$lately")"
+fi`.trim();
+}
+
+/** Parses the words that `keeperProcessLines` prints after its prefix. Returns undefined for any other text. */
+export function parseKeeperProcess(words: string): KeeperProcess | undefined {
+  const [, origin, changed, postgres, nodeActive] = /^(\w+) ([01]) +(\d+) +(\d+)$/.exec(words) ?? [];
+  if (origin !== 'created' && origin !== 'started' && origin !== 'restarted') return undefined;
+  return {
+    origin,
+    hasTimelineChanged: changed === '1',
+    recentRestarts: {postgres: Number(postgres), 'node-active': Number(nodeActive)},
+  };
+}
