@@ -1,4 +1,5 @@
 import {mountedPasswordFile} from './password-file.ts';
+import {upkeepFunction} from './upkeep-script.ts';
 
 /**
  * The start script of every container. It waits for the container's turn, then execs pg_autoctl, so that pg_autoctl gets the signals. When all VMs
@@ -19,18 +20,8 @@ export const gateScript = `#!/bin/sh
 #               the last primary when it sees a standby, and every commit waits for that one. No node is promoted during that time.
 #   no primary: the node starts, and the monitor may promote it; but not while another standby should be there and does not report.
 # PGAF_SSL and PGAF_HBA are options of pg_autoctl, several words each.
-# With the argument trim-logs, which the health check gives, it only deletes old log files of PostgreSQL.
+# With the argument trim-logs, which the health check gives, it starts nothing, and only runs keep_up.
 set -u
-
-# PostgreSQL deletes none of its log files. The newest always stays, the others for 30 days and up to 500 MB. Files with other names are not touched.
-if [ "\${1:-}" = trim-logs ]; then
-  cd "$PGDATA/log" 2>/dev/null || exit 0
-  stat -c '%Y %s %n' postgresql-????-??-??_??????.log 2>/dev/null | sort -rn |
-    awk -v oldest=$(($(date +%s) - 30 * 86400)) '{sum += $2} NR > 1 && ($1 < oldest || sum > 500e6) {print $3}' | xargs rm -f
-  exit
-fi
-
-trap 'exit 0' TERM INT
 
 configuration="$HOME/.config/pg_autoctl$PGDATA/pg_autoctl.cfg"
 unfinished="$HOME/.local/share/pg_autoctl$PGDATA/pg_autoctl.init"
@@ -40,6 +31,17 @@ made_here="$HOME/pgdata-is-being-made"
 registration=$(sed -n 's/^monitor *= *//p' "$configuration" 2>/dev/null)
 case "$registration" in *@*) PGAF_MONITOR=\${registration##*@} ;; esac
 
+say() { echo "$(date '+%H:%M:%S') gate: $*"; }
+
+${upkeepFunction}
+
+if [ "\${1:-}" = trim-logs ]; then
+  keep_up
+  exit
+fi
+
+trap 'exit 0' TERM INT
+
 # How it encrypts it says as well: \`pgaf bootstrap --ssl\` changes that while the container runs.
 ssl() { sed -n "/^\\[ssl\\]/,/^\\[/s/^$1 *= *//p" "$configuration" 2>/dev/null; }
 if [ "$(ssl active)" = 1 ]; then
@@ -48,8 +50,6 @@ if [ "$(ssl active)" = 1 ]; then
     PGAF_SSL="--ssl-mode $(ssl sslmode) --ssl-ca-file $(ssl ca_file) --server-cert $(ssl cert_file) --server-key $(ssl key_file)"
   fi
 fi
-
-say() { echo "$(date '+%H:%M:%S') gate: $*"; }
 
 # Passwords are kept in ~/.pgpass, where every connection finds them: never on a command line, in the environment of pg_autoctl, or in a URI that
 # would be logged. They come from a file of the host, and in older containers from the environment. A ~/.pgpass that is there is newer:

@@ -80,7 +80,9 @@ describe('the log files of PostgreSQL', () => {
       const time = Date.now() / 1000 - days * 86_400;
       utimesSync(file, time, time);
     }
-    execFileSync('sh', ['-c', gateScript, 'gate', 'trim-logs'], {env: {PATH: process.env.PATH, PGDATA: root}});
+    execFileSync('sh', ['-c', gateScript, 'gate', 'trim-logs'], {
+      env: {PATH: process.env.PATH, HOME: root, PGDATA: root},
+    });
     return readdirSync(join(root, 'log'));
   }
   const named = (day: number) => `postgresql-2026-01-0${day}_000000.log`;
