@@ -42,6 +42,7 @@ const countTimers = ['test/console/bootstrap/survey-progress.test.ts'];
 /** Lab tests on clusters of another kind than the shared one. */
 const raiseOwnLabs = [
   'test/lab/*.lab.test.ts',
+  'test/actions/primary/stuck-election.lab.test.ts',
   'test/backup/*.lab.test.ts',
   'test/bootstrap/{bootstrap,interrupted,quick-failover,rebuild,released,ubuntu}.lab.test.ts',
   'test/router/{rules,own-router}.lab.test.ts',

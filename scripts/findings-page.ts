@@ -100,6 +100,7 @@ export const symptoms: Readonly<Record<string, readonly string[]>> = {
   ],
   'Writes work, and a setting is unsafe': [
     'unsafe-timeouts',
+    'stale-timeline',
     'loopback-trust',
     'sql-ascii',
     'small-shared-memory',

@@ -70,10 +70,12 @@ export function perform(situation: Situation, call: string, argv: readonly strin
  * as dead.
  */
 export function monitorFunction(situation: Situation, call: string): Step | undefined {
-  return monitorQuery(
-    situation,
-    `SET lock_timeout = '2s'; LOCK TABLE pgautofailover.node; SELECT pgautofailover.${call}`,
-  );
+  return monitorQuery(situation, withNodesLocked(`SELECT pgautofailover.${call}`));
+}
+
+/** A statement that runs while no node can report. `monitorFunction` says why. */
+export function withNodesLocked(statement: string): string {
+  return `SET lock_timeout = '2s'; LOCK TABLE pgautofailover.node; ${statement}`;
 }
 
 /** A step that runs SQL on the monitor's database, with psql in the monitor's container. `more`: further options of psql. */

@@ -6,7 +6,7 @@ import {warning} from './checks/check.ts';
 import {placeOf} from './checks/cluster-facts.ts';
 import {confirmedProof} from './checks/container-proof.ts';
 import {nodeIdentity} from './checks/identity.ts';
-import {actionKinds} from './registry.ts';
+import {actionKinds, laterActionWords} from './registry.ts';
 import {byExitStatus} from './run/by-exit-status.ts';
 
 /**
@@ -18,10 +18,8 @@ export function kindsOf(
   taken: {keys: readonly string[]; words: readonly string[]},
 ): Outcome<readonly ActionKind[]> {
   const keys = new Set([...taken.keys, ...actionKinds.flatMap(kind => kind.key ?? [])]);
-  // A configured action replaces the built-in session action of the same name.
-  const builtIn = actionKinds.filter(
-    kind => kind.readsSessions !== true || own.every(({name}) => !kind.usage.startsWith(`${name} `)),
-  );
+  const replacing = own.filter(({name}) => laterActionWords.includes(name));
+  const builtIn = actionKinds.filter(kind => replacing.every(({name}) => !kind.usage.startsWith(`${name} `)));
   const words = new Set([...taken.words, ...builtIn.map(kind => kind.usage.split(' ')[0] ?? '')]);
   for (const {name, key} of own) {
     if (words.has(name))

@@ -6,10 +6,12 @@ import {maintenanceOff, maintenanceOn} from './maintenance/maintenance.ts';
 import {outageBegin, outageEnd} from './maintenance/outage.ts';
 import {reload} from './maintenance/reload.ts';
 import {restart} from './maintenance/restart.ts';
+import {restartAutoctl} from './maintenance/restart-autoctl.ts';
 import {drop} from './members/drop.ts';
 import {reclone} from './members/reclone.ts';
 import {rejoin} from './members/rejoin.ts';
 import {failover} from './primary/failover.ts';
+import {finishElection} from './primary/finish-election.ts';
 import {promotion} from './primary/promotion.ts';
 import {switchover} from './primary/switchover.ts';
 import {coldStart} from './procedures/cold-start.ts';
@@ -25,12 +27,14 @@ export const actionKinds: readonly ActionKind[] = [
   switchover,
   promotion,
   failover,
+  finishElection,
   maintenanceOn,
   maintenanceOff,
   setPriority,
   setQuorum,
   setSyncStandbys,
   restart,
+  restartAutoctl,
   reload,
   containerRestart,
   containerStart,
@@ -48,6 +52,9 @@ export const actionKinds: readonly ActionKind[] = [
   terminateLike,
   terminateIdle,
 ];
+
+/** The first words of the actions that were added after the first release. A configured action with such a name replaces them. */
+export const laterActionWords: readonly string[] = ['cancel', 'terminate', 'finish-election', 'restart-autoctl'];
 
 export function actionKind(id: string): ActionKind | undefined {
   return actionKinds.find(kind => kind.id === id);

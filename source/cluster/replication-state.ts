@@ -31,9 +31,17 @@ export function parseReplicationState(text: string): ReplicationState {
   return replicationStates.find(state => state === text) ?? 'unknown';
 }
 
-/** Whether the monitor expects a node in this state to accept writes (CanTakeWrites in node_metadata.c). */
+/** The states in which the monitor expects a node to accept writes (CanTakeWrites in node_metadata.c). */
+export const writableStates: readonly ReplicationState[] = [
+  'single',
+  'primary',
+  'wait_primary',
+  'join_primary',
+  'apply_settings',
+];
+
 export function canTakeWrites(state: ReplicationState): boolean {
-  return ['single', 'primary', 'wait_primary', 'join_primary', 'apply_settings'].includes(state);
+  return writableStates.includes(state);
 }
 
 /** Formats a node's states as `secondary -> catchingup`, or as one state if the node has reached its assigned state. */

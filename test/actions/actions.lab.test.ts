@@ -1,13 +1,6 @@
 import {afterAll, afterEach, beforeAll, describe, expect, it} from 'vitest';
 import type {Situation} from '../../source/actions/action.ts';
-import {
-  isPrimaryLike,
-  monitorOf,
-  nodeNamed,
-  placeOf,
-  postgresOf,
-  reportsNow,
-} from '../../source/actions/checks/cluster-facts.ts';
+import {monitorOf, nodeNamed, placeOf, postgresOf, reportsNow} from '../../source/actions/checks/cluster-facts.ts';
 import {containerRestart} from '../../source/actions/containers/container-restart.ts';
 import {containerStart} from '../../source/actions/containers/container-start.ts';
 import {containerStop} from '../../source/actions/containers/container-stop.ts';
@@ -123,7 +116,6 @@ async function considerUnhealthyAfter(seconds: number): Promise<void> {
   await observer.sees('the setting', now => monitorOf(now)?.settings.nodeConsideredUnhealthyTimeout === seconds * 1000);
 }
 
-const outcomeOnScreen = /✔ done after|✖ failed/;
 const startOfPostgres = (node: string) => postgresOf(observer.situation(), node)?.startedAt;
 const startOfContainer = (name: string) => placeOf(observer.situation(), name)?.inspected?.startedAt;
 
@@ -392,29 +384,14 @@ describe('what is refused, and what would have been', () => {
     },
   );
 
-  // The monitor usually holds an election, and usually the same node wins. If that node reports last, pg_auto_failover lets it wait for itself.
+  // The monitor usually holds an election, and usually the same node wins.
   it.each(shortLabs ? [containerRestart] : [restart, containerRestart])(
-    'R56: the $id of the primary comes to its end; where an election of it does not (R09), what the console proposes ends it',
+    'R56: the $id of the primary comes to its end',
     async kind => {
-      const {keys} = hands;
       const {primary} = roles();
       const began = startOfPostgres(primary);
-      await keys.started(kind, {node: primary});
-      const proposed = () => observer.situation().assessment.findings.find(finding => finding.code === 'R09')?.remedy;
-      const isOver = () => outcomeOnScreen.test(keys.robot.screen());
-      await observer.sees('the end of it, or why there is none', () => isOver() || proposed() !== undefined, 150_000);
-      const remedy = proposed();
-      if (remedy === undefined) {
-        expect(keys.robot.screen()).toContain('✔ done after');
-        await observer.sees('Postgres is another', () => ![undefined, began].includes(startOfPostgres(primary)));
-      } else {
-        await onMonitor(/update pgautofailover.*$/.exec(remedy)?.[0] ?? '');
-        await observer.sees('a primary', now => monitorOf(now)?.nodes.some(isPrimaryLike) === true, 60_000);
-        keys.robot.press('w');
-        // The node that fetched WAL from itself has diverged.
-        await lab.restore();
-        await lab.fault('load', 20);
-      }
+      await hands.keys.done(kind, {node: primary});
+      await observer.sees('Postgres is another', () => ![undefined, began].includes(startOfPostgres(primary)));
       await healthy();
     },
   );

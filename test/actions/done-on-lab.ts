@@ -9,4 +9,6 @@ export const doneInMembersTest = [
   ...['drop', 'rejoin', 'reclone', 'outage-begin', 'outage-end', 'rolling-restart', 'cold-stop', 'cold-start'],
 ];
 
+export const doneInStuckElectionTest = ['finish-election', 'restart-autoctl'];
+
 export const doneInSessionsTest = ['cancel', 'terminate', 'terminate-like', 'terminate-idle'] as const;

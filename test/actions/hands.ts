@@ -29,6 +29,8 @@ type Keys = Way & {
   sees(target: Target): Promise<void>;
   /** Undoes the last action with the key for that. */
   takenBack(kind: ActionKind): Promise<string>;
+  /** Starts the remedy of the worst finding with the key for that. */
+  remedied(kind: ActionKind): Promise<string>;
   /** Starts an action and overrides its failed checks; resolves when it runs. */
   forced(kind: ActionKind, request: Request): Promise<void>;
   /** Expects the running action to fail with this reason. */
@@ -106,6 +108,13 @@ function keysOf(robot: Robot, lab: Lab, note: (kind: string) => void): Keys {
     return screen;
   }
 
+  async function doneByKey(key: string, kind: ActionKind): Promise<string> {
+    robot.press(key);
+    await answer(robot);
+    await robot.waitFor(new RegExp(`running|${outcome.source}`, 'm'));
+    return end(kind);
+  }
+
   return {
     robot,
     started,
@@ -121,12 +130,8 @@ function keysOf(robot: Robot, lab: Lab, note: (kind: string) => void): Keys {
       } while (robot.screen().includes('✖ refused') && performance.now() < giveUpAt);
       return end(kind);
     },
-    async takenBack(kind) {
-      robot.press('u');
-      await answer(robot);
-      await robot.waitFor(new RegExp(`running|${outcome.source}`, 'm'));
-      return end(kind);
-    },
+    takenBack: kind => doneByKey('u', kind),
+    remedied: kind => doneByKey('!', kind),
     forced: (kind, request) => started(kind, request, true),
     async failed(reason) {
       await robot.waitFor(screen => screen.includes('✖ failed') && flat(screen).includes(reason), patience);

@@ -230,6 +230,12 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
     seen: withSetup('vm1', {server: {access: accessRules('host all all 127.0.0.1/32 trust')}}),
   },
   'unsafe-timeouts': {steps: [], seen: withSetup('vm1', {server: {walSenderSeconds: 60}})},
+  'stale-timeline': {
+    steps: [],
+    seen: withSetup('vm1', {
+      keeper: {origin: 'started', hasTimelineChanged: true, recentRestarts: {postgres: 0, 'node-active': 0}},
+    }),
+  },
   'sql-ascii': {steps: [], seen: withSetup('vm1', {server: {databases: [{name: 'shop', encoding: 'SQL_ASCII'}]}})},
   'small-shared-memory': {steps: [], seen: withSetup('vm1', {sharedMemoryBytes: 64 * 1024 ** 2})},
   'out-of-memory': {

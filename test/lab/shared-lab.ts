@@ -2,7 +2,7 @@ import {afterAll, beforeAll, inject} from 'vitest';
 import {type Lab, openLab, planOf, raiseLab} from './lab.ts';
 import {leaseOf, takeLock} from './lock.ts';
 import {removeLab} from './machines/remove.ts';
-import type {ShapeName} from './plan.ts';
+import type {Plan, ShapeName, SuiteName} from './plan.ts';
 import {waitUntil} from './wait.ts';
 
 /**
@@ -23,12 +23,14 @@ export function sharedLab(): Promise<Lab> {
  * A lab of another shape for one test file or `describe`. It starts before the tests and is removed after them, or by a watchdog if this process ends
  * early, as after ctrl-C. If PGAF_TEST_LAB names a lab of that shape, that lab is used and left running. Failovers take seconds.
  */
-export function labOfShape(shape: ShapeName): () => Lab {
+export function labOfShape(shape: ShapeName, suite?: SuiteName): () => Lab {
   let lab: Lab | undefined;
   const name = `${shape}-${process.pid}`;
   beforeAll(async () => {
-    const standing = inject('labs').find(each => planOf(each).shape === shape);
-    lab = standing === undefined ? await raiseLab({name, shape, fast: true, owner: process.pid}) : openLab(standing);
+    const fits = (plan: Plan) => plan.shape === shape && plan.suite === (suite ?? plan.suite);
+    const standing = inject('labs').find(each => fits(planOf(each)));
+    const options = {name, shape, suite, fast: true, owner: process.pid};
+    lab = standing === undefined ? await raiseLab(options) : openLab(standing);
   }, 1_200_000);
   afterAll(() => removeLab(name));
   return () => {

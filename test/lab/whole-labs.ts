@@ -9,6 +9,7 @@ export const shortLabs = !wholeLabs && process.env.PGAF_SHORT_LABS !== undefined
 /** Files of which every test is a long one. */
 export const longLabFiles = [
   'test/actions/members/members.lab.test.ts',
+  'test/actions/primary/stuck-election.lab.test.ts',
   'test/backup/*.lab.test.ts',
   'test/bootstrap/{bootstrap,interrupted,quick-failover,rebuild,released,ubuntu}.lab.test.ts',
   'test/commands/act/act.lab.test.ts',

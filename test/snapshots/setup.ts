@@ -25,6 +25,7 @@ export function setupReading(startedAt: number, {server, ...more}: SetupChanges 
   const files = {dataDirectory: data, userId: 999, refusal: [], badFiles: [], tablespaces: [], ...more};
   if (server === null) return files;
   return {
+    keeper: {origin: 'restarted', hasTimelineChanged: false, recentRestarts: {postgres: 0, 'node-active': 0}},
     ...files,
     server: {
       ...{startedAt, owner: 'postgres', mistakes: [], clients: [], databases: [], defaultEncoding: 'UTF8'},

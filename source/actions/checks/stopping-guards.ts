@@ -41,8 +41,6 @@ export function stoppingGuards(
       nothingUnderWay(reading, node),
       ...wouldStart(situation, [node.name], stopping.startsAgain ? 'fail' : 'warn'),
     ];
-  // With several standbys, the monitor may order a restarted primary to fetch WAL from itself, which never ends.
-  const mayGetStuck = stopping.startsAgain && standbysOf(reading, node).length > 1;
   return isAlone(node)
     ? [
         monitorIsFresh(situation),
@@ -58,7 +56,7 @@ export function stoppingGuards(
           `R56: ${node.name} is the primary: a switchover first costs 3 s`,
           `${stopping.what} costs ${stopping.outage}`,
           {
-            fault: `${node.name} is the primary: ${stopping.what} stops writes for ${stopping.outage}${mayGetStuck ? '; sometimes until you repair the election (R09)' : ''}`,
+            fault: `${node.name} is the primary: ${stopping.what} stops writes for ${stopping.outage}`,
             remedy: 'with a :switchover first, writes stop for only about 3 s (R56)',
           },
         ),

@@ -1,4 +1,5 @@
-import type {ActionKind, Situation} from '../action.ts';
+import {holdsStaleTimeline} from '../../cluster/readings/keeper-process.ts';
+import type {ActionKind, Check, Plan, Situation, Step} from '../action.ts';
 import {
   allOf,
   available,
@@ -8,16 +9,25 @@ import {
   nodeIsKnown,
   unavailable,
 } from '../checks/availability.ts';
-import {isInMaintenance, monitorOf, nodeNamed, placeOf, primaryOf} from '../checks/cluster-facts.ts';
+import {warning} from '../checks/check.ts';
+import {
+  isInMaintenance,
+  monitorOf,
+  nodeNamed,
+  type Place,
+  placeOf,
+  primaryOf,
+  standbysOf,
+} from '../checks/cluster-facts.ts';
 import {confirmedProof} from '../checks/container-proof.ts';
 import {withNode} from '../checks/guards.ts';
 import {nodeIdentity} from '../checks/identity.ts';
 import {isAlone} from '../checks/node-states.ts';
 import {withinGroupOfNode} from '../checks/one-group.ts';
 import {stoppingGuards} from '../checks/stopping-guards.ts';
-import {inContainer} from '../commands.ts';
+import {setupsIn} from '../setup/setup-guards.ts';
 import {nodeSettled} from './node-settled.ts';
-import {serviceCommand} from './service-command.ts';
+import {keeperProcessOf, restartKeeperStep, restartServiceStep, restartsAreLeft} from './restart-service.ts';
 
 /**
  * Restarts PostgreSQL of a node through pg_autoctl: `pg_autoctl do service restart postgres` in the container. A bare pg_ctl would race with
@@ -52,25 +62,22 @@ export const restart: ActionKind = {
           : available;
       },
       preflight: situation =>
-        withNode(situation, request.node, (reading, node) =>
-          stoppingGuards(situation, reading, node, {
-            what: 'a restart',
-            outage: '5 to 10 s',
-            startsAgain: true,
-          }),
-        ),
+        withNode(situation, request.node, (reading, node) => [
+          ...stoppingGuards(situation, reading, node, {what: 'a restart', outage: '5 to 10 s', startsAgain: true}),
+          ...restartsAreLeft(situation, node.name, 'postgres'),
+          ...keeperIsKnown(situation, node.name),
+        ]),
       plan: situation => plan(situation, request.node ?? ''),
       verify: (before, now) => nodeSettled(before, now, request.node),
       identity: situation => nodeIdentity(situation, request.node),
     }),
 };
 
-function plan(situation: Situation, name: string) {
+function plan(situation: Situation, name: string): Plan {
   const place = placeOf(situation, name);
   const reading = monitorOf(situation);
   const node = nodeNamed(situation, name);
   const isPrimary = reading !== undefined && node !== undefined && primaryOf(reading, node.group) === node;
-  const argv = [...serviceCommand(reading), 'restart', 'postgres'];
   return {
     meaning: isPrimary
       ? [
@@ -85,13 +92,40 @@ function plan(situation: Situation, name: string) {
       place === undefined
         ? []
         : [
-            {
-              ...inContainer(situation, place, argv, {PG_AUTOCTL_DEBUG: '1'}),
-              proof: confirmedProof(situation, place),
-            },
+            ...(mayCauseElection(situation, name) ? [forgetTimeline(situation, place, name)] : []),
+            {...restartServiceStep(situation, place, 'postgres'), proof: confirmedProof(situation, place)},
           ],
     confirmation: name,
     usualSeconds: isPrimary ? 10 : 6,
     budgetSeconds: 90,
   };
+}
+
+/** Whether the node is a primary with several standbys. With one standby, the monitor promotes it without an election. */
+function mayCauseElection(situation: Situation, name: string): boolean {
+  const [reading, node] = [monitorOf(situation), nodeNamed(situation, name)];
+  if (reading === undefined || node === undefined) return false;
+  return primaryOf(reading, node.group) === node && !isAlone(node) && standbysOf(reading, node).length > 1;
+}
+
+/** A primary that reports an old timeline while it restarts can leave the election stuck (R09). The setup is read again before this step. */
+function forgetTimeline(situation: Situation, place: Place, name: string): Step {
+  return {
+    ...restartKeeperStep(situation, place, name),
+    title: `Restart pg_autoctl of ${name} if it holds an old timeline`,
+    holds: now => !holdsStaleTimeline(keeperProcessOf(now, name)),
+  };
+}
+
+/** Without a reading of pg_autoctl, pgaf cannot keep the election from getting stuck. This only warns, because a restart also repairs a silent server. */
+function keeperIsKnown(situation: Situation, name: string): readonly Check[] {
+  const setup = setupsIn(situation).setups.get(name);
+  // If the server was not read at all, another check says so.
+  if (!mayCauseElection(situation, name) || setup?.server === undefined || setup.keeper !== undefined) return [];
+  return [
+    warning('setup-keeper', false, `pg_autoctl of ${name} holds no old timeline`, 'not known', {
+      fault: `pgaf could not read whether pg_autoctl of ${name} holds an old timeline (R09)`,
+      remedy: `to be safe from that: :container restart ${name}`,
+    }),
+  ];
 }

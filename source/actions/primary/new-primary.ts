@@ -62,7 +62,7 @@ export function anotherPrimary(
 }
 
 /** A standby that is about to follow the new primary. */
-function followerOf(reading: MonitorReading, primary: MonitorNode): MonitorNode | undefined {
+export function followerOf(reading: MonitorReading, primary: MonitorNode): MonitorNode | undefined {
   if (primary.stateAgeSeconds > followSeconds) return undefined;
   return standbysOf(reading, primary).find(node => !isInMaintenance(node) && node.reportAgeSeconds <= followSeconds);
 }

@@ -1,5 +1,5 @@
-import type {ReplicationState} from '../replication-state.ts';
-import type {MonitorMessage} from '../snapshot.ts';
+import {canTakeWrites, type ReplicationState} from '../replication-state.ts';
+import type {MonitorMessage, MonitorNode} from '../snapshot.ts';
 import {type Group, type GroupNode, reports} from './group.ts';
 import {canBePromoted, isMissingNode} from './tolerance.ts';
 
@@ -81,6 +81,16 @@ export function isChosen(node: GroupNode): boolean {
   );
 }
 
+/**
+ * Whether the monitor has told a node to fetch WAL that no other node has, which never ends. The monitor chooses the winner by LSN, but the most
+ * advanced node by timeline first, and the winner's timeline may be stale. Like the monitor, this ignores the last report of a lost primary.
+ */
+export function fetchesFromItself(node: MonitorNode, nodes: readonly MonitorNode[]): boolean {
+  const {lsn, group, reportedState, assignedState} = node;
+  if (reportedState !== 'report_lsn' || assignedState !== 'fast_forward' || lsn === undefined) return false;
+  return !nodes.some(other => other.group === group && !canTakeWrites(other.reportedState) && (other.lsn ?? 0n) > lsn);
+}
+
 export function inMaintenance(node: Pick<GroupNode, 'row'>): boolean {
   return [node.row?.reportedState, node.row?.assignedState].some(
     state => state === 'maintenance' || state === 'wait_maintenance' || state === 'prepare_maintenance',
@@ -101,6 +111,11 @@ function isIn(node: GroupNode, states: readonly ReplicationState[]): boolean {
   return row !== undefined && (states.includes(row.reportedState) || states.includes(row.assignedState));
 }
 
+/** The monitor's rows of the nodes of a group. */
+export function rowsOf({nodes}: Group): readonly MonitorNode[] {
+  return nodes.flatMap(({row}) => row ?? []);
+}
+
 function stuckRule(
   election: Pick<Election, 'candidate' | 'awaited' | 'missing' | 'candidates' | 'required' | 'nobodyMayWin'>,
   group: Group,
@@ -111,7 +126,7 @@ function stuckRule(
     if (candidate.gone !== null) return 'R10';
     const age = candidate.stateAge ?? 0;
     const row = candidate.row;
-    if (row?.assignedState === 'fast_forward' && age > 60) return 'R09';
+    if (row?.assignedState === 'fast_forward' && (age > 60 || fetchesFromItself(row, rowsOf(group)))) return 'R09';
     const limit = row?.assignedState === 'stop_replication' ? group.settings.primaryDemoteTimeout / 1000 + 10 : 60;
     return age > limit ? 'R10' : undefined;
   }

@@ -66,14 +66,17 @@ export const electionCodes: readonly ExplainedCode[] = [
     code: 'R09',
     name: 'the next primary cannot fetch the WAL it lacks',
     meaning:
-      'The chosen standby has to copy the newest WAL from another standby before it is promoted. That standby is away, or does not let it connect. After a restart of the primary, pg_auto_failover may also order that node to copy WAL from itself, which never ends.',
+      'The chosen standby has to copy the newest WAL from another standby before it is promoted. That standby is away, or does not let it connect. If the chosen node has reported an old timeline (stale-timeline), the monitor may also order it to copy WAL from itself, which never ends.',
     effect: 'Nobody can write. If a standby is away, it has the newest commits.',
     whatToDo: [
-      'Bring the standby with the newest data back: `:container start NODE`',
+      'If the finding says that the node waits for WAL from itself: `:finish-election NODE`, or press `!`. No commit is lost',
+      'Otherwise bring the standby with the newest data back: `:container start NODE`',
       'If it runs: check that its pg_hba.conf lets the chosen node connect for replication',
-      'If the log of the chosen node says that it fetches from itself: start the election again with the statement in the finding. That node may then need a new copy: `:reclone NODE`',
     ],
-    avoid: ['Do not drop that standby: its newest commits would be lost'],
+    avoid: [
+      'Do not drop that standby: its newest commits would be lost',
+      'Do not start the election again: it may then choose a node with less WAL',
+    ],
   },
   {
     code: 'R10',

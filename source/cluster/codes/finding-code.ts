@@ -101,6 +101,7 @@ export const findingCodes = [
   'slot-keeps-wal',
   'small-shared-memory',
   'sql-ascii',
+  'stale-timeline',
   'stuck-transition',
   'unsafe-timeouts',
   'unsteady',

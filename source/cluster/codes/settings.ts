@@ -61,7 +61,7 @@ export const settingCodes: readonly ExplainedCode[] = [
     code: 'R56',
     name: 'a restart of the primary is a failover',
     meaning:
-      'The first report after a start says that PostgreSQL does not run, and the monitor starts an election at once. Nobody can write for about 10 s, or much longer if a standby is away. With several standbys, this election sometimes gets stuck (R09).',
+      'The first report after a start says that PostgreSQL does not run, and the monitor starts an election at once. Nobody can write for about 10 s, or much longer if a standby is away.',
     effect: 'Nobody can write for about 10 s, or until a missing standby is back.',
     whatToDo: ['Before the restart: `:switchover`, which takes about 3 s'],
     avoid: ['Do not restart the primary while a standby is away'],

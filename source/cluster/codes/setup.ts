@@ -52,14 +52,28 @@ export const setupCodes: readonly ExplainedCode[] = [
     code: 'unsafe-timeouts',
     name: 'the timeouts of a failover do not fit each other',
     meaning:
-      'A primary that is cut off stops after wal_sender_timeout and network_partition_timeout, and 4 s more. A standby takes over after node_considered_unhealthy_timeout and primary_demote_timeout. Here the standby is first, so both nodes accept writes for a while.',
+      'A primary that is cut off stops after wal_sender_timeout and network_partition_timeout, and 4 s more. A standby takes over after node_considered_unhealthy_timeout and primary_demote_timeout. Here the standby is first, so both nodes accept writes for a while. With shortened timeouts, the primary may also never stop if pg_autoctl asks DNS for the name of the monitor, or has long TCP timeouts.',
     effect:
       'Writes work. After such a failover, the commits of the old primary that did not wait for a standby are lost: all of them without a standby in the quorum, and otherwise those with synchronous_commit off or local.',
     whatToDo: [
       'In a cluster that pgaf created, write `failover: quick` or `failover: standard` under `bootstrap`, then: `pgaf bootstrap`',
-      'In any other, raise primary_demote_timeout on the monitor with the commands of the finding. Nothing restarts',
+      'In any other, do what the finding says: raise primary_demote_timeout on the monitor, or change the address of the monitor on the nodes. Nothing restarts',
     ],
     avoid: ['Do not lower only the timeouts of the monitor to shorten a failover'],
+  },
+  {
+    code: 'stale-timeline',
+    name: 'pg_autoctl holds an old timeline',
+    meaning:
+      'While PostgreSQL is down, pg_autoctl reports the timeline that the node had when pg_autoctl started. If PostgreSQL stops on a primary with an old timeline, the monitor may tell it to fetch WAL from itself (R09). The containers of `pgaf bootstrap` prevent this about 10 s after each start.',
+    effect:
+      'Writes work. After a stop or a crash of PostgreSQL on such a primary, they may not come back without help.',
+    whatToDo: [
+      '`:restart-autoctl NODE`, the primary first. PostgreSQL keeps running. This lasts until the container starts again',
+    ],
+    avoid: [
+      'Do not restart the service node-active by hand while the monitor is away, or under the `pg_autoctl create postgres --run` that has created the node: pg_autoctl then ends, and stops PostgreSQL',
+    ],
   },
   {
     code: 'loopback-trust',

@@ -1,6 +1,6 @@
 import {furthest, isBlockedByPriority} from '../analysis/blocked-failover.ts';
 import {onlyKeeperIsSilent} from '../analysis/countdown.ts';
-import {electionObstacle, inMaintenance, type Obstacle} from '../analysis/election.ts';
+import {electionObstacle, fetchesFromItself, inMaintenance, type Obstacle, rowsOf} from '../analysis/election.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import {type GroupNode, reports} from '../analysis/group.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
@@ -23,6 +23,9 @@ export function electionFindings(evidence: Evidence, situation: GroupSituation):
 function stuckElection(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {election, group, change} = situation;
   if (election?.stuck === undefined) return [];
+  const {candidate} = election;
+  if (election.stuck === 'R09' && candidate?.row !== undefined && fetchesFromItself(candidate.row, rowsOf(group)))
+    return [waitsForItself(evidence, candidate)];
   const words = election.message === undefined ? [] : [`monitor: ${election.message}`];
   const critical = {severity: 'critical' as const};
   switch (election.stuck) {
@@ -93,7 +96,7 @@ function stuckElection(evidence: Evidence, situation: GroupSituation): readonly 
           evidence: [...words, ...(election.candidate === undefined ? [] : nodeFacts(evidence, election.candidate))],
           remedy:
             election.stuck === 'R09'
-              ? `Bring back the standby with the newest data, or let ${election.candidate?.name ?? 'the candidate'} connect to it (pg_hba.conf)${fromItself(election.candidate)}`
+              ? `Bring back the standby with the newest data, or let ${election.candidate?.name ?? 'the candidate'} connect to it (pg_hba.conf)`
               : isAway(election.candidate)
                 ? returnOf(election.candidate, group.nodes)
                 : restartCandidate(election.candidate),
@@ -124,11 +127,20 @@ function restartCandidate(candidate: GroupNode | undefined): Remedy {
   return advice`Restart it, ${onHost(candidate.host?.name, `docker restart ${containerWord(candidate)}`)}`;
 }
 
-/** Advice for a candidate that reported last. The monitor may order such a node to fetch WAL from itself, which never ends. */
-function fromItself(candidate: GroupNode | undefined): string {
-  if (candidate?.row === undefined) return '';
-  const sql = `update pgautofailover.node set goalstate = 'report_lsn' where nodeid = ${candidate.row.id} and goalstate = 'fast_forward'`;
-  return `. If its own log says that it fetches from itself, start the election again: in the monitor's database, as its superuser, ${sql}`;
+/** Reports a winner that waits for WAL that only it has. */
+function waitsForItself(evidence: Evidence, candidate: GroupNode): Found {
+  const {name} = candidate;
+  return {
+    code: 'R09',
+    severity: 'critical',
+    node: name,
+    title: `no primary: ${name} has won the election, but waits for WAL from itself`,
+    evidence: [
+      `no node has more WAL than ${name}, so the fast_forward that the monitor has assigned never ends`,
+      ...nodeFacts(evidence, candidate),
+    ],
+    remedy: advice`Promote it, which loses no commit: ${actionMove('finish-election', name)}`,
+  };
 }
 
 /** Reports a silent primary that the monitor cannot replace (R27). */

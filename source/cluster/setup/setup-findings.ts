@@ -9,6 +9,7 @@ import {type AccessRule, matches, ruleText} from './access-rules.ts';
 import {inFiles, linePlaceWords, type ServerWithSetup} from './flaw.ts';
 import {monitorName, monitorServer, serverOf} from './flaws.ts';
 import {isLoopback} from './network.ts';
+import {timelineFindings} from './timeline-findings.ts';
 import {timeoutFindings} from './timeout-findings.ts';
 
 const dockerSharedMemory = 64 * 1024 ** 2;
@@ -22,6 +23,7 @@ export function setupFindings(evidence: Evidence, hasNoIncident: boolean): reado
   const primaries = nodes.filter(({postgres}) => postgres?.inRecovery === false);
   return [
     ...timeoutFindings(evidence, nodes, nodes.every(isCreatedByPgaf)),
+    ...timelineFindings(evidence),
     ...pending,
     ...loopbackTrust(evidence, all),
     ...withoutEncoding(primaries),

@@ -1,5 +1,5 @@
 import type {ActionKind} from '../../actions/action.ts';
-import {actionKinds} from '../../actions/registry.ts';
+import {actionKinds, laterActionWords} from '../../actions/registry.ts';
 import {readUsage} from '../../actions/usage.ts';
 import {actionHelp, type Example} from '../help/action-help.ts';
 import {type ExitMeaning, exitMeanings} from './exit-status.ts';
@@ -326,8 +326,7 @@ export const overridableWords: readonly string[] = [
   'replay',
   'serve',
   'sessions',
-  'cancel',
-  'terminate',
+  ...laterActionWords,
 ];
 
 const ownCommands: readonly CommandEntry[] = Object.values(commands);

@@ -25,6 +25,7 @@ export const actionHelp: Readonly<Record<string, ActionHelp>> = {
     examples: [['pgaf failover --dry-run', 'see whether it is possible, and change nothing'], ['pgaf failover']],
     options: {group: 'the group of a formation that has several, as of Citus'},
   },
+  'finish-election': {examples: [['pgaf finish-election pg_node2', 'when the finding R09 says so']]},
   'maintenance-on': {
     examples: [
       ['pgaf maintenance on pg_node3'],
@@ -37,6 +38,7 @@ export const actionHelp: Readonly<Record<string, ActionHelp>> = {
   'set-quorum': {examples: [['pgaf set pg_node3 quorum off', 'commits do not wait for it']]},
   'set-sync-standbys': {examples: [['pgaf set sync-standbys 1', 'one standby acknowledges each commit']]},
   restart: {examples: [['pgaf restart pg_node2']]},
+  'restart-autoctl': {examples: [['pgaf restart-autoctl pg_node2', 'when the finding stale-timeline says so']]},
   reload: {examples: [['pgaf reload pg_node2']]},
   'container-restart': {examples: [['pgaf container restart pg_node2']]},
   'container-start': {examples: [['pgaf container start pg_node2']]},

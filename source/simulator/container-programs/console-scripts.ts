@@ -1,6 +1,7 @@
 import {duplexPair} from 'node:stream';
 import {diskScript} from '../../docker/container-disk.ts';
 import {ownerScript} from '../../docker/container-owner.ts';
+import {notedRestartScript} from '../../docker/keeper-process.ts';
 import {identityScript} from '../../docker/node-identity.ts';
 import {postgresFilesScript} from '../../logs/scripts/postgres-files.ts';
 import {containerStreamScript, streamMark} from '../../monitor/connection/container-stream.ts';
@@ -79,6 +80,7 @@ export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
       const PGDATABASE = process.environment.PGDATABASE || 'postgres';
       return start(['psql', ...parameters.slice(1)], {...process.environment, PGDATABASE});
     }
+    if (script === notedRestartScript) return start(['pg_autoctl', ...parameters.slice(2)]);
     if (script === shellScript) {
       const prompt: ShellPrompt = (...given) =>
         `[${parameters[1] ?? ''} ${roleWord(place)}] ${containerPrompt(...given)}`;

@@ -8,6 +8,7 @@ import {restart} from '../../../source/actions/maintenance/restart.ts';
 import {bad} from '../../../source/cluster/problem.ts';
 import type {Sample} from '../../../source/cluster/sample.ts';
 import type {Container, HostSnapshot, PostgresReading, Snapshot} from '../../../source/cluster/snapshot.ts';
+import {notedRestartScript} from '../../../source/docker/keeper-process.ts';
 import {
   at,
   container,
@@ -272,7 +273,10 @@ describe('the plan', () => {
     [
       restart,
       'pg_node2',
-      ['docker', 'exec', '-e', 'PG_AUTOCTL_DEBUG=1', 'pg_node2', 'pg_autoctl', 'do', 'service', 'restart', 'postgres'],
+      [
+        ...['docker', 'exec', '-e', 'PG_AUTOCTL_DEBUG=1', 'pg_node2', 'sh', '-c', notedRestartScript, 'sh'],
+        ...['pg_autoctl', 'do', 'service', 'restart', 'postgres'],
+      ],
     ],
     [reload, 'pg_node2', ['docker', 'exec', 'pg_node2', 'pg_autoctl', 'reload']],
     [containerRestart, 'pg_monitor', ['docker', 'restart', '-t', '60', 'pg_monitor']],

@@ -78,7 +78,7 @@ for (const {title, on, shell, cause, advice, undo = '', isShort} of mistakes) {
       const nodes = {primary: [primary], standby: standbys.slice(0, 1), all: lab.nodes}[on];
       if (cause !== undefined) await keepFiles(() => each(nodes, undo));
       else onTestFinished(() => each(nodes, `${undo}; pg_ctl -s reload`).then(healthy), patience);
-      // This runs before the undo above. A restart of the primary can leave the election stuck (R09), which must not fail the next tests too.
+      // This runs before the undo above. An election that does not end must not fail the next tests too.
       if (cause === undefined) onTestFinished(async () => void (await lab.restore()), patience);
       const pool = await applicationWrites(lab);
       onTestFinished(() => pool.end());

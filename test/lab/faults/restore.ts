@@ -25,8 +25,11 @@ export async function restore(plan: Plan): Promise<void> {
   await Promise.all([monitor, ...nodes].map(server => startAsMade(plan, server)));
   // With the monitor's own timeouts, a failover that has just begun takes a minute.
   if ((await comesToRest(plan, 120_000)) && (await pausedMachines(plan)).length === 0) return;
-  // A node that should fetch missing WAL from itself waits forever, and there is no primary (R09). This restarts the election.
-  await monitorPsql(plan, "update pgautofailover.node set goalstate = 'report_lsn' where goalstate = 'fast_forward'");
+  // A node that should fetch missing WAL from itself waits forever, and there is no primary (R09). It has all WAL, so it is promoted.
+  await monitorPsql(
+    plan,
+    "update pgautofailover.node set goalstate = 'prepare_promotion' where goalstate = 'fast_forward'",
+  );
   await waitUntil('there is a primary', 60_000, async () => ((await showState(plan)) ?? []).some(isWritable));
   await rebuildStuckNodes(plan);
   if (!(await comesToRest(plan, 90_000)))

@@ -4,8 +4,10 @@ import {type AutoctlCommand, exitCode} from './autoctl-command.ts';
 /** Simulates `pg_autoctl do service restart postgres`: the supervisor restarts the service, and the command prints the new pid. */
 export async function restartService(command: AutoctlCommand): Promise<number> {
   const {place, argument, signal} = command;
+  // A simulated keeper remembers nothing, so its restart changes nothing.
+  if (argument === 'node-active') return exitCode.ok;
   if (argument !== 'postgres') {
-    await command.log('FATAL', 'The simulated cluster restarts only the service postgres');
+    await command.log('FATAL', 'The simulated cluster restarts only the services postgres and node-active');
     return exitCode.badArguments;
   }
   const wake = new WakeUp();

@@ -1,0 +1,53 @@
+import {type KeeperProcess, type KeeperService, mostServiceRestarts} from '../../cluster/readings/keeper-process.ts';
+import {notedRestartScript} from '../../docker/keeper-process.ts';
+import type {Check, Progress, Situation, Step} from '../action.ts';
+import {check} from '../checks/check.ts';
+import {hasReportedSince, monitorOf, nodeNamed, type Place} from '../checks/cluster-facts.ts';
+import {containerProof} from '../checks/container-proof.ts';
+import {inContainer} from '../commands.ts';
+import {setupsIn} from '../setup/setup-guards.ts';
+import {serviceCommand} from './service-command.ts';
+
+/** The running pg_autoctl of a node, from the last reading of its setup. */
+export function keeperProcessOf(situation: Situation, name: string): KeeperProcess | undefined {
+  return setupsIn(situation).setups.get(name)?.keeper;
+}
+
+/** A step that makes pg_autoctl restart one of its services. It leaves a note in the container, which `restartsAreLeft` counts. */
+export function restartServiceStep(situation: Situation, place: Place, service: KeeperService): Step {
+  const argv = ['sh', '-c', notedRestartScript, 'sh', ...serviceCommand(monitorOf(situation)), 'restart', service];
+  return inContainer(situation, place, argv, {PG_AUTOCTL_DEBUG: '1'});
+}
+
+/** A step that restarts the service that reports to the monitor, and waits until the new one has reported. PostgreSQL keeps running. */
+export function restartKeeperStep(situation: Situation, place: Place, name: string): Step {
+  return {
+    ...restartServiceStep(situation, place, 'node-active'),
+    title: `Restart pg_autoctl of ${name}; PostgreSQL keeps running`,
+    proof: now => containerProof(situation, now, place),
+    until: (before, now) => newKeeperReports(before, now, name),
+  };
+}
+
+/** Refuses a restart that would end pg_autoctl. There is no check while the count is far from the limit, or not known. */
+export function restartsAreLeft(situation: Situation, name: string, service: KeeperService): readonly Check[] {
+  const restarts = keeperProcessOf(situation, name)?.recentRestarts[service] ?? 0;
+  if (restarts < mostServiceRestarts) return [];
+  const what = service === 'postgres' ? 'PostgreSQL' : 'pg_autoctl';
+  return [
+    check(`setup-restarts-${service}`, false, `${what} may be restarted again`, `${restarts} times in five minutes`, {
+      fault: `${what} of ${name} was restarted ${restarts} times in five minutes: at the next restart, pg_autoctl ends and stops its container`,
+      remedy: 'wait five minutes',
+    }),
+  ];
+}
+
+/** The old service may report once more after it was told to stop. It has ended within this time. */
+const lastReportMs = 2000;
+
+export function newKeeperReports(before: Situation, now: Situation, name: string): Progress {
+  const node = nodeNamed(now, name);
+  return node !== undefined && hasReportedSince({...before, now: before.now + lastReportMs}, now, node)
+    ? {state: 'done', message: `pg_autoctl of ${name} was restarted, and reports again`}
+    : {state: 'pending', waitingFor: `pg_autoctl of ${name} to report`};
+}

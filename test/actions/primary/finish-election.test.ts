@@ -1,0 +1,104 @@
+import {describe, expect, test} from 'vitest';
+import {restart} from '../../../source/actions/maintenance/restart.ts';
+import {restartAutoctl} from '../../../source/actions/maintenance/restart-autoctl.ts';
+import {finishElection} from '../../../source/actions/primary/finish-election.ts';
+import {actionKinds} from '../../../source/actions/registry.ts';
+import {mayRun, openAction} from '../../../source/actions/run/action-run.ts';
+import {parseLsn} from '../../../source/cluster/lsn.ts';
+import type {MonitorNode, Snapshot} from '../../../source/cluster/snapshot.ts';
+import {parseKeeperProcess} from '../../../source/docker/keeper-process.ts';
+import {remedyOffer} from '../../../source/triage/remedy-action.ts';
+import {type SetupChanges, setupReading} from '../../snapshots/setup.ts';
+import {at} from '../../snapshots/snapshot.ts';
+import {checksOf, cluster, sentenceOf, situationOf} from '../situation.ts';
+
+function withSetup(of: Snapshot, changes: SetupChanges): Snapshot {
+  const nodeSetup = (index: number) => ({
+    value: setupReading(at - 1000, index === 0 ? changes : {}),
+    at,
+    source: 'test',
+  });
+  return {...of, hosts: of.hosts.map((host, index) => ({...host, nodeSetup: nodeSetup(index)}))};
+}
+
+/** pg_node1 has won an election a moment ago, and has reported timeline 17. The others are on 21. */
+function election(own: string, others: Partial<MonitorNode> = {}, setup: SetupChanges = {timeline: 21}): Snapshot {
+  const waiting = {reportedState: 'report_lsn', assignedState: 'report_lsn', timeline: 21, stateAgeSeconds: 1} as const;
+  const nodes = {
+    1: {...waiting, assignedState: 'fast_forward', timeline: 17, lsn: parseLsn(own)},
+    2: {...waiting, lsn: parseLsn('0/5000'), ...others},
+    3: {...waiting, lsn: parseLsn('0/5000')},
+  } as const;
+  return withSetup(cluster({nodes, streaming: null}), {...setup, server: null});
+}
+
+const codesOf = (of: Snapshot) => situationOf(of).assessment.findings.map(({code}) => code);
+const request = {node: 'pg_node1'};
+
+describe('an election whose winner waits for WAL from itself', () => {
+  test('is found at once, and the key ! finishes it', () => {
+    const situation = situationOf(election('0/6000'));
+    expect(situation.assessment.findings[0]).toMatchObject({code: 'R09', severity: 'critical', node: 'pg_node1'});
+    expect(remedyOffer(situation, actionKinds).action).toMatchObject({kind: finishElection, request});
+    expect(checksOf(finishElection, request, election('0/6000'))).toEqual({failed: [], warned: []});
+  });
+
+  test('is found although a lost primary has reported more', () => {
+    const lost = {
+      reportedState: 'primary',
+      assignedState: 'draining',
+      lsn: parseLsn('0/7000'),
+      reportAgeSeconds: 60,
+    } as const;
+    expect(codesOf(election('0/6000', lost))).toContain('R09');
+  });
+
+  test('is not confused with a winner that is behind, which not even force promotes', () => {
+    expect(codesOf(election('0/4000'))).not.toContain('R09');
+    expect(checksOf(finishElection, request, election('0/4000')).failed).toEqual(['newest-wal']);
+    expect(mayRun(openAction(finishElection.of(request), situationOf(election('0/4000')), true))).toBe(false);
+  });
+
+  test('is not finished while the real timeline of the winner is older, or not known', () => {
+    const forked = election('0/6000', {}, {timeline: 20});
+    expect(sentenceOf(finishElection, request, forked, 'setup-timeline')).toContain(
+      'is on timeline 20, and another node on 21',
+    );
+    expect(mayRun(openAction(finishElection.of(request), situationOf(forked), true))).toBe(false);
+    expect(checksOf(finishElection, request, election('0/6000', {}, {})).failed).toEqual(['setup-timeline']);
+  });
+});
+
+function withKeeper(words: string): Snapshot {
+  return withSetup(cluster(), {keeper: parseKeeperProcess(words)});
+}
+
+describe('the pg_autoctl of a primary', () => {
+  test.each([
+    ['started 1 0 0', true],
+    ['started 0 0 0', false],
+    ['restarted 1 0 1', false],
+    ['created 1 0 0', false],
+  ])('that is "%s" holds an old timeline: %s', (words, isStale) => {
+    expect(codesOf(withKeeper(words)).includes('stale-timeline')).toBe(isStale);
+    const {steps} = openAction(restart.of(request), situationOf(withKeeper(words)));
+    expect(steps.map(({argv, state}) => [argv.at(-1), state])).toEqual([
+      ['node-active', isStale ? 'waiting' : 'skipped'],
+      ['postgres', 'waiting'],
+    ]);
+  });
+
+  test.each(['created 1 0 0', 'not read'])('that is "%s" is not restarted, even by force', words => {
+    expect(checksOf(restartAutoctl, request, withKeeper(words)).failed).toEqual(['setup-keeper']);
+    expect(mayRun(openAction(restartAutoctl.of(request), situationOf(withKeeper(words)), true))).toBe(false);
+  });
+
+  test('is not asked for the sixth restart of a service in five minutes, which would end it', () => {
+    expect(checksOf(restart, request, withKeeper('restarted 0 4 4')).failed).toEqual([]);
+    expect(checksOf(restartAutoctl, request, withKeeper('restarted 0 4 4')).failed).toEqual([]);
+    expect(checksOf(restart, request, withKeeper('restarted 0 5 0')).failed).toEqual(['setup-restarts-postgres']);
+    expect(checksOf(restartAutoctl, request, withKeeper('restarted 0 0 5')).failed).toEqual([
+      'setup-restarts-node-active',
+    ]);
+  });
+});
