@@ -21,11 +21,15 @@ export function ownImageFor(image: string): OwnImage | undefined {
 /** The advice to configure one of pgaf's own images when the configured image does not work. */
 export const ownImageAdvice = `write ${ownImages.map(({name}) => `\`image: ${name}\``).join(' or ')} in the configuration, which pgaf builds itself`;
 
-/** The docker arguments that build the image from a Dockerfile on standard input. The build uses the host's network, for its DNS and proxy. */
+/**
+ * The docker arguments that build the image from a Dockerfile on standard input. The build uses the host's network, for its DNS and proxy. It takes
+ * nothing from an earlier build, whose layers have the packages of that day.
+ */
 export function buildWords({name, postgres, debian}: OwnImage, locale?: string): readonly string[] {
   const values = [`DEBIAN=${debian}`, `POSTGRES=${postgres}`];
   if (locale !== undefined && !locale.startsWith('C.')) values.push(`LOCALE=${locale}`);
-  return ['build', '--network', 'host', '--tag', name, ...values.flatMap(value => ['--build-arg', value]), '-'];
+  const options = ['--pull', '--no-cache', '--network', 'host', '--tag', name];
+  return ['build', ...options, ...values.flatMap(value => ['--build-arg', value]), '-'];
 }
 
 /** The Dockerfile of pgaf's own image. The file config/Dockerfile is a copy of this text. */

@@ -3,7 +3,7 @@ import {describe, expect, test} from 'vitest';
 import {buildFault} from '../../../source/bootstrap/apply/build-image.ts';
 import {softwareChecks} from '../../../source/bootstrap/checks/software-check.ts';
 import {composeFile} from '../../../source/bootstrap/files/compose-file.ts';
-import {dockerfile, ownImageFor} from '../../../source/bootstrap/files/own-image.ts';
+import {buildWords, dockerfile, ownImageFor, ownImages} from '../../../source/bootstrap/files/own-image.ts';
 import {imageSteps} from '../../../source/bootstrap/plan/image-steps.ts';
 import {titleOf} from '../../../source/bootstrap/plan/step.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
@@ -138,4 +138,8 @@ describe('the check of an image', () => {
     const [one, other] = [withImage(bareHost('vm1'), {}), withImage(bareHost('vm2'), {postgres: 14})];
     expect(checkOf(other, [one, other])?.fault).toContain('the image on vm1 has 15');
   });
+});
+
+test.each(ownImages)('$name is built from the newest base image, and from no cached layer', image => {
+  expect(buildWords(image)).toEqual(expect.arrayContaining(['--pull', '--no-cache']));
 });
