@@ -4,16 +4,22 @@ import {check, warning} from '../../actions/checks/check.ts';
 import {containersIdentity} from '../../actions/checks/identity.ts';
 import {otherFormations} from '../../actions/members/member-places.ts';
 import {byExitStatus} from '../../actions/run/by-exit-status.ts';
+import type {Outcome} from '../../cluster/problem.ts';
+import type {ArchiveBackups} from '../../cluster/readings/backup-readings.ts';
 import {latest} from '../../cluster/sample.ts';
+import {duration} from '../../text/duration.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {Remains} from '../survey/host/remains.ts';
 import {bootstrapAction} from './bootstrap-action.ts';
+
+/** The copies of a cluster's data that a teardown does not delete. `archive` is absent if the cluster does not archive its WAL. */
+export type Copies = {backup?: {at: number; place: string} | undefined; archive?: Outcome<ArchiveBackups> | undefined};
 
 /**
  * Deletes a cluster with its data, passwords and files, host by host. The monitor's host is last. An unreachable host keeps its part of the cluster
  * until the same command is run again.
  */
-export function teardown(cluster: DesiredCluster, remains: readonly Remains[]): Action {
+export function teardown(cluster: DesiredCluster, remains: readonly Remains[], copies: Copies = {}): Action {
   return bootstrapAction(
     {
       id: 'bootstrap-teardown',
@@ -24,8 +30,8 @@ export function teardown(cluster: DesiredCluster, remains: readonly Remains[]): 
     },
     {
       available: mayChange,
-      preflight: situation => checksOf(situation, remains),
-      plan: situation => plan(situation, cluster, remains),
+      preflight: situation => [...checksOf(situation, remains), hasCopy(cluster, copies)],
+      plan: situation => plan(situation, cluster, remains, copies),
       verify(_before, _now, steps) {
         const progress = byExitStatus(steps);
         return progress.state === 'done'
@@ -81,11 +87,43 @@ function monitorIsShared(others: string): Check {
   return {...check('other-formations', false, 'the monitor serves only this formation', others, wrong), absolute: true};
 }
 
-function plan({docker}: Situation, {name, monitor}: DesiredCluster, remains: readonly Remains[]): Plan {
+function hasCopy({name}: DesiredCluster, {backup, archive}: Copies): Check {
+  const inArchive = archive?.ok === true && typeof archive.value.newestAt === 'number';
+  const places = [...(backup === undefined ? [] : [backup.place]), ...(inArchive ? ['the archive'] : [])];
+  return warning('backup', places.length > 0, 'a backup of its data is left', places.join(' and ') || 'none is known', {
+    fault: `pgaf knows no backup of ${name}: nothing of its data would be left`,
+    remedy: 'to keep a copy, type first: pgaf backup',
+  });
+}
+
+function backupLine(backup: Copies['backup'], now: number): string {
+  return backup === undefined
+    ? 'this machine has no backup of it'
+    : `the last backup stays, and lacks the commits of the last ${duration((now - backup.at) / 1000)}: ${backup.place}`;
+}
+
+function archiveLine(archive: Outcome<ArchiveBackups>, now: number): string {
+  if (!archive.ok)
+    return `its WAL archive stays, but pgaf could not read whether it has a backup: ${archive.problem.message}`;
+  const {value} = archive;
+  if (value.tool === 'other') return 'its WAL archive stays; pgaf cannot tell whether it has a backup';
+  return value.newestAt === null
+    ? `its WAL archive stays, but has no backup, so nothing can be restored from it: ${value.status}`
+    : `the archive ${value.stanza} of pgBackRest stays, with a backup of ${duration((now - value.newestAt) / 1000)} ago and the WAL since; WAL that is not archived yet is lost`;
+}
+
+function plan(
+  {docker, now}: Situation,
+  {name, monitor}: DesiredCluster,
+  remains: readonly Remains[],
+  {backup, archive}: Copies,
+): Plan {
   const monitorLast = remains.toSorted((a, b) => Number(a.host === monitor.host) - Number(b.host === monitor.host));
   return {
     meaning: [
       `deletes every container of ${name}, its volumes with all data, its passwords and its files, permanently`,
+      backupLine(backup, now),
+      ...(archive === undefined ? [] : [archiveLine(archive, now)]),
     ],
     steps: monitorLast.flatMap(each => stepsOn(each, docker.get(each.host) ?? ['docker'])),
     confirmation: name,

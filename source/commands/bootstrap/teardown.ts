@@ -1,14 +1,18 @@
 import {mayRun, openAction, refusedRun} from '../../actions/run/action-run.ts';
-import {leftLines, teardown} from '../../bootstrap/changes/teardown.ts';
+import {type Copies, leftLines, teardown} from '../../bootstrap/changes/teardown.ts';
 import type {DesiredCluster} from '../../bootstrap/files/desired-cluster.ts';
 import {type Remains, remainsOn} from '../../bootstrap/survey/host/remains.ts';
+import {bad} from '../../cluster/problem.ts';
+import {archivingPrimary} from '../../cluster/readings/archiving-primary.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {readArchiveBackups} from '../../postgres/archive-backups.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {currentSituation} from '../../watch/situation.ts';
 import {actionStatus} from '../act/act.ts';
 import {actionDocument} from '../act/action-document.ts';
 import {outcomeLine, planLines} from '../act/action-text.ts';
 import {type ActRecord, followAction} from '../act/follow-action.ts';
+import {newestKnown} from '../backup/newest-backup.ts';
 import {unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {confirmOnTerminal} from '../io/confirm-on-terminal.ts';
@@ -55,7 +59,7 @@ export async function teardownCommand(
     return unreachableStatus;
   }
   const situation = currentSituation(configuration, collector);
-  const action = teardown(cluster, remains);
+  const action = teardown(cluster, remains, await readCopies(cluster, configuration, collector, io.signal));
   const identity = action.identity(situation());
   const opened = openAction(action, situation(), options.force);
   const refuse = (reason: string) => {
@@ -91,4 +95,19 @@ export async function teardownCommand(
   say([...outcomeLine(run), ...leftLines(cluster, await inspect())]);
   const status = actionStatus[run.outcome?.kind ?? 'unknown'];
   return status === done && isAway ? failed : status;
+}
+
+async function readCopies(
+  {settings}: DesiredCluster,
+  configuration: ClusterConfiguration,
+  collector: Collector,
+  signal: AbortSignal,
+): Promise<Copies> {
+  const backup = await newestKnown(configuration);
+  const primary = configuration.hosts.find(({name}) => name === archivingPrimary(collector.snapshot())?.name);
+  const connection = primary && collector.host(primary.name);
+  if (primary?.node !== undefined && connection !== undefined)
+    return {backup, archive: await readArchiveBackups(connection, primary.docker, primary.node, signal)};
+  const isConfigured = (settings.parameters.archive_mode ?? 'off') !== 'off';
+  return {backup, archive: isConfigured ? bad('not-connected', 'no primary that archives answers') : undefined};
 }

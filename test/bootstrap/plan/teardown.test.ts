@@ -1,11 +1,12 @@
 import {describe, expect, test} from 'vitest';
 import {openAction} from '../../../source/actions/run/action-run.ts';
-import {leftLines, teardown} from '../../../source/bootstrap/changes/teardown.ts';
+import {type Copies, leftLines, teardown} from '../../../source/bootstrap/changes/teardown.ts';
 import {composeFile} from '../../../source/bootstrap/files/compose-file.ts';
 import {type Remains, remainsOn} from '../../../source/bootstrap/survey/host/remains.ts';
 import {bad, good} from '../../../source/cluster/problem.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 import {cluster, situationOf} from '../../actions/situation.ts';
+import {at} from '../../snapshots/snapshot.ts';
 import {orders} from '../fixtures.ts';
 
 const nothing = {folder: '/opt/pgaf', containers: [], volumes: [], networks: [], files: [], strange: []};
@@ -51,7 +52,27 @@ describe('a teardown', () => {
 
   test('warns that data goes which somebody uses', () => {
     const {checks} = openAction(teardown(orders, [away]), situationOf(cluster()));
-    expect(checks.filter(check => check.result === 'warn').map(check => check.id)).toEqual(['unused', 'reachable']);
+    expect(checks.filter(check => check.result === 'warn').map(check => check.id)).toEqual([
+      'unused',
+      'reachable',
+      'backup',
+    ]);
+  });
+
+  const hour = 3_600_000;
+  const inArchive = (newestAt: number | null) =>
+    good({tool: 'pgbackrest', stanza: 'orders', newestAt, status: 'no valid backups'} as const);
+  test.each<[string, Copies, string, string]>([
+    ['no copy', {}, 'warn', 'this machine has no backup of it'],
+    ['a backup', {backup: {at: at - 5 * hour, place: '/b/1'}}, 'pass', 'lacks the commits of the last 5 h: /b/1'],
+    ['an archive', {archive: inArchive(at - 3 * hour)}, 'pass', 'orders of pgBackRest stays, with a backup of 3 h ago'],
+    ['an empty archive', {archive: inArchive(null)}, 'warn', 'nothing can be restored from it'],
+    ['an archive that cannot be read', {archive: bad('timeout', 'no answer')}, 'warn', 'could not read whether'],
+    ['an archive of another program', {archive: good({tool: 'other'})}, 'warn', 'cannot tell whether it has a backup'],
+  ])('says what is left with %s', (_, copies, result, words) => {
+    const {checks, plan} = openAction(teardown(orders, [whole('vm1', ['pg_node1'])], copies), situationOf(cluster()));
+    expect(checks.find(({id}) => id === 'backup')?.result).toBe(result);
+    expect(plan.meaning.join('\n')).toContain(words);
   });
 });
 
