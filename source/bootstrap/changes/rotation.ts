@@ -1,8 +1,8 @@
 import type {Action, Plan, Situation, Step} from '../../actions/action.ts';
-import {monitorOf, nodeNamed, primaryOf} from '../../actions/checks/cluster-facts.ts';
+import {nodeNamed} from '../../actions/checks/cluster-facts.ts';
 import type {ApplicationDatabase} from '../../config/configuration.ts';
 import {rotationIsUnderWay} from '../checks/rotation-checks.ts';
-import {applicationFileOf, newPasswordOf} from '../files/application.ts';
+import {newPasswordOf} from '../files/application.ts';
 import {home} from '../files/compose-file.ts';
 import {type DesiredCluster, type DesiredContainer, databasesOf, folderOn, hostsOf} from '../files/desired-cluster.ts';
 import {mountedPasswordsCommand, passwordFile, passwordFileCommand} from '../files/password-file.ts';
@@ -11,13 +11,20 @@ import {
   keptSecrets,
   type NextPasswords,
   type Secrets,
-  scramVerifier,
   secretsFile,
   secretsFileName,
 } from '../files/secrets.ts';
 import {writeCommand} from '../files/write-file.ts';
-import {applicationFiles, keptPassword} from '../plan/application-steps.ts';
+import {keptPassword} from '../plan/application-steps.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
+import {
+  handOverWords,
+  lockOutWarning,
+  newPasswordSteps,
+  primaryIn,
+  rolePasswordStep,
+  usersOf,
+} from './application-password.ts';
 import {allReported, keeperChange} from './every-keeper.ts';
 
 /** Whether a password rotation is complete, except that some hosts still store the old passwords beside the new ones. */
@@ -35,33 +42,47 @@ export function rotation(
   surveys: readonly HostSurvey[],
   fresh: FreshSecrets,
   random: (bytes: number) => Buffer,
+  {keepsApplications = false}: {keepsApplications?: boolean} = {},
 ): Action {
   const resumes = rotationIsUnderWay(surveys);
-  return keeperChange(
+  const kept = keptSecrets(surveys.map(survey => survey.secrets));
+  const stored = keptDatabases(cluster, surveys);
+  const {applicationPassword: _, ...ofCluster} = fresh;
+  // An interrupted change continues with the passwords that it has stored.
+  const next: NextPasswords = kept?.next ?? (keepsApplications || stored.length === 0 ? ofCluster : fresh);
+  const changing = next.applicationPassword === undefined ? [] : stored;
+  const action = keeperChange(
     {
       id: 'bootstrap-rotate-passwords',
       usage: 'bootstrap --rotate-passwords',
       title: 'New passwords',
-      help: 'change the passwords of the monitor and of replication without downtime',
+      help: 'change the passwords of the monitor, of replication and of the applications',
       tier: 'service',
     },
     cluster,
-    situation => plan(cluster, stepsOf(situation, cluster, surveys, fresh, random)),
-    primary => `${primary} and its standbys use the new passwords`,
+    situation =>
+      plan(cluster, changing, kept === undefined ? [] : stepsOf(situation, cluster, surveys, {...kept, next}, random)),
+    primary =>
+      `${primary} and its standbys use the new passwords${changing.length === 0 ? '' : `. ${handOverWords(cluster, changing)}`}`,
     {resumes, title: resumes ? 'New passwords, resumed' : undefined},
   );
+  const warning = lockOutWarning(changing, resumes ? undefined : 'to leave its password as it is, add --keep-password');
+  return {...action, preflight: situation => [...action.preflight(situation), ...warning]};
 }
 
-function plan({formation, name, settings}: DesiredCluster, steps: readonly Step[]): Plan {
+function plan(
+  {formation, name}: DesiredCluster,
+  changing: readonly ApplicationDatabase[],
+  steps: readonly Step[],
+): Plan {
   return {
     meaning: [
-      `the roles autoctl_node and pgautofailover_replicator of ${formation} get new passwords; writes continue`,
+      `the roles autoctl_node and pgautofailover_replicator of ${formation} get new passwords`,
+      changing.length === 0
+        ? 'this leaves the password of the application as it is; writes continue'
+        : `${usersOf(changing).join(' and ')} of the application too: its open connections stay, and new ones need the new password`,
       'nothing restarts; for some seconds the nodes cannot report to the monitor',
       'whoever else connects to the monitor as autoctl_node needs the new password',
-      ...databasesOf(settings).map(
-        database =>
-          `the password of ${database.user} changes too, if it is kept in ${applicationFileOf(settings, database)}: the application has to read it there again; open connections stay`,
-      ),
       'to resume after an interruption: the same command',
     ],
     steps,
@@ -75,15 +96,11 @@ function stepsOf(
   situation: Situation,
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
-  fresh: FreshSecrets,
+  {next, ...old}: Required<Secrets>,
   random: (bytes: number) => Buffer,
 ): readonly Step[] {
-  const reading = monitorOf(situation);
-  const kept = keptSecrets(surveys.map(survey => survey.secrets));
-  const primaryName = reading === undefined ? undefined : primaryOf(reading)?.name;
-  const primary = cluster.nodes.find(node => node.container === primaryName);
-  if (kept === undefined || primary === undefined) return [];
-  const {next = newPasswords(cluster, surveys, fresh), ...old} = kept;
+  const primary = primaryIn(situation, cluster);
+  if (primary === undefined) return [];
   const {monitorPassword, replicationPassword, applicationPassword} = next;
   const registered = cluster.nodes.filter(node => nodeNamed(situation, node.container) !== undefined);
   const docker = (host: string) => situation.docker.get(host) ?? ['docker'];
@@ -91,11 +108,8 @@ function stepsOf(
     host,
     argv: [...docker(host), 'exec', '-i', container, ...argv],
   });
-  const role = (of: DesiredContainer, database: string, name: string, password: string): Step => ({
-    ...inContainer(of, ['psql', '-X', '-q', '-v', 'ON_ERROR_STOP=1', '-p', String(of.port), '-d', database]),
-    input: `alter role ${name} password '${scramVerifier(password, random(16))}';\n`,
-    title: `the new password of ${name}`,
-  });
+  const role = (of: DesiredContainer, database: string, user: string, password: string): Step =>
+    rolePasswordStep(situation, of, database, {user, password}, random);
   return [
     ...hostsOf(cluster)
       .filter(host => surveys.find(survey => survey.host === host)?.secrets?.next === undefined)
@@ -115,18 +129,10 @@ function stepsOf(
         ...inContainer(node, ['psql', '-X', '-A', '-t', '-c', 'select 1', replicatorAt(primary)]),
         title: `${node.container} may connect to ${primary.container} with the new password`,
       })),
-    ...keptDatabases(cluster, surveys).flatMap(database => {
+    ...usersOf(keptDatabases(cluster, surveys)).flatMap(user => {
       if (applicationPassword === undefined) return [];
-      const password = newPasswordOf(cluster.settings, database.user, {...next, applicationPassword});
-      return [
-        role(primary, 'postgres', database.user, password),
-        ...applicationFiles(cluster, database, [], password).steps.map(({host, path, content}) => ({
-          host,
-          argv: writeCommand(path, content, '077'),
-          input: content,
-          title: `the application finds its new password in ${applicationFileOf(cluster.settings, database)}`,
-        })),
-      ];
+      const password = newPasswordOf(cluster.settings, user, {...next, applicationPassword});
+      return newPasswordSteps(situation, cluster, primary, {user, password}, random);
     }),
     ...hostsOf(cluster).flatMap(host => [
       {
@@ -138,14 +144,6 @@ function stepsOf(
       writeSecrets(cluster, host, {monitorPassword, replicationPassword}, 'keep only the new passwords'),
     ]),
   ];
-}
-
-function newPasswords(
-  cluster: DesiredCluster,
-  surveys: readonly HostSurvey[],
-  {applicationPassword, ...fresh}: FreshSecrets,
-): NextPasswords {
-  return keptDatabases(cluster, surveys).length > 0 ? {...fresh, applicationPassword} : fresh;
 }
 
 /** The databases whose password is stored on the hosts. A password that somebody else manages is not changed. */

@@ -59,13 +59,22 @@ export function applicationFile(cluster: DesiredCluster, {name, user}: Applicati
   ].join('\n');
 }
 
-/** The password in the text of an application.env. */
+/** The password in the text of an application.env. Undefined if it is one that pgaf could not write there again. */
 export function applicationPassword(text: string): string | undefined {
-  return /^PGPASSWORD=([A-Za-z0-9]{16,})$/m.exec(text)?.[1];
+  const password = applicationValue(text, 'PGPASSWORD');
+  return password === undefined || passwordFault(password) !== undefined ? undefined : password;
+}
+
+/** Why a password cannot stand in application.env. A shell, Compose and `docker --env-file` read that file, and no quoting suits all three. */
+export function passwordFault(password: string): string | undefined {
+  if (password.length < 8 || password.length > 200) return 'must have 8 to 200 characters';
+  return /^[\w.,:@%+=/^!?*-]+$/.test(password)
+    ? undefined
+    : 'may have only A-Z, a-z, digits and _.,:@%+=/^!?*- because a shell or Compose would change other characters in application.env';
 }
 
 /** The value of a variable in the text of an application.env. */
-export function applicationValue(text: string, name: 'PGUSER' | 'PGDATABASE'): string | undefined {
+export function applicationValue(text: string, name: 'PGUSER' | 'PGDATABASE' | 'PGPASSWORD'): string | undefined {
   return new RegExp(`^${name}=(.+)$`, 'm').exec(text)?.[1];
 }
 

@@ -14,8 +14,10 @@ export type BootstrapChoices = {
   changeAddresses: boolean;
   /** The backup that is restored into a new cluster. */
   restore?: string | undefined;
-  /** The users of the applications keep the passwords that they have in the restored backup. */
+  /** The users of the applications keep their passwords: those in the restored backup, or those from before a change of the passwords. */
   keepPassword?: boolean;
+  /** Where the new password of one application comes from: `new`, `ask`, or a file. It is never shown, because it might be the password. */
+  applicationPassword?: string | undefined;
   /** Applications that the configuration does not describe any more lose their lines in pg_hba.conf. */
   removeAccess?: boolean;
 };
@@ -39,6 +41,7 @@ export function givenOptions({
   changeAddresses,
   restore,
   keepPassword,
+  applicationPassword,
   removeAccess,
 }: BootstrapChoices): readonly string[] {
   const flags = {
@@ -48,6 +51,7 @@ export function givenOptions({
     ssl,
     'change-addresses': changeAddresses,
     'keep-password': keepPassword,
+    'application-password': applicationPassword !== undefined,
     'remove-access': removeAccess,
   };
   const given = Object.entries(flags).flatMap(([name, isGiven]) => (isGiven ? [name] : []));

@@ -5,6 +5,7 @@ import {drop} from '../../actions/members/drop.ts';
 import {type ActionRun, openAction} from '../../actions/run/action-run.ts';
 import {resumes} from '../../bootstrap/apply/adapters.ts';
 import {type Inspection, inspectHosts} from '../../bootstrap/apply/run.ts';
+import {applicationPasswordChange} from '../../bootstrap/changes/application-password.ts';
 import {encryptionChange, leftToEncrypt} from '../../bootstrap/changes/encryption-change.ts';
 import {lowering} from '../../bootstrap/changes/lowering.ts';
 import {rollingChange} from '../../bootstrap/changes/rolling-change.ts';
@@ -47,12 +48,18 @@ export async function run({configuration, collector, record}: Work, opened: Acti
 }
 
 /** Changes of a running cluster. Each is an action, with its checks, its lock and its entry in the audit log. */
-export type BootstrapChange = 'rotation' | 'lowering' | 'rolling' | 'encryption';
+export type BootstrapChange = 'rotation' | 'password' | 'lowering' | 'rolling' | 'encryption';
 
 /** The changes that the options ask for. Encryption comes after new containers, because it needs the certificates that they mount. */
-export function changesOf({rolling, rotatePasswords, ssl}: BootstrapOptions): readonly BootstrapChange[] {
+export function changesOf({
+  rolling,
+  rotatePasswords,
+  applicationPassword,
+  ssl,
+}: BootstrapOptions): readonly BootstrapChange[] {
   return [
     ...(rotatePasswords ? (['rotation'] as const) : []),
+    ...(applicationPassword === undefined ? [] : (['password'] as const)),
     ...(rolling ? (['lowering', 'rolling'] as const) : []),
     ...(ssl ? (['encryption'] as const) : []),
   ];
@@ -64,19 +71,25 @@ export function openChange(
   {cluster, surveys, plan}: Inspection,
   change: BootstrapChange,
 ): ActionRun | undefined {
-  const {configuration, collector, fresh} = work;
+  const {configuration, collector, fresh, applicationPassword} = work;
   if (change === 'rolling' && plan.renewals.length === 0) return undefined;
   const {monitor} = collector.snapshot();
   if (change === 'lowering' && loweredParameters(cluster, surveys, current(monitor)).length === 0) return undefined;
   if (change === 'rotation' && isFinishing(surveys)) return undefined;
   if (change === 'encryption' && leftToEncrypt(cluster, surveys).length === 0) return undefined;
-  const actionOf: Record<BootstrapChange, () => Action> = {
+  const now = asEncryptedNow(cluster, surveys);
+  const actionOf: Record<BootstrapChange, () => Action | undefined> = {
     rolling: () => rollingChange(cluster, plan.renewals, surveys),
-    rotation: () => rotation(asEncryptedNow(cluster, surveys), surveys, fresh, randomBytes),
+    rotation: () => rotation(now, surveys, fresh, randomBytes, {keepsApplications: applicationPassword !== 'rotated'}),
+    password: () =>
+      typeof applicationPassword === 'string'
+        ? undefined
+        : applicationPasswordChange(now, applicationPassword, randomBytes),
     lowering: () => lowering(cluster, surveys),
     encryption: () => encryptionChange(cluster, surveys),
   };
-  return openAction(actionOf[change](), currentSituation(configuration, collector)());
+  const action = actionOf[change]();
+  return action && openAction(action, currentSituation(configuration, collector)());
 }
 
 export async function makeChanges(work: Work, changes: readonly BootstrapChange[], io: CommandIo): Promise<number> {
@@ -92,7 +105,7 @@ async function makeChange(work: Work, change: BootstrapChange, io: CommandIo): P
   const opened = openChange(work, await inspectHosts(work), change);
   if (opened === undefined) return done;
   const status = await run(work, opened, io);
-  if (status !== done || change === 'rotation' || change === 'lowering') return status;
+  if (status !== done || (change !== 'rolling' && change !== 'encryption')) return status;
   const {plan, surveys, cluster} = await inspectHosts(work);
   const left =
     change === 'rolling'

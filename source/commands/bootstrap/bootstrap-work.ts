@@ -4,6 +4,7 @@ import {markInUse} from '../../backup/in-use.ts';
 import type {BootstrapRecord} from '../../bootstrap/apply/bootstrap-record.ts';
 import {readRestoredFrom} from '../../bootstrap/apply/restore-adapters.ts';
 import type {BootstrapWork, Inspection} from '../../bootstrap/apply/run.ts';
+import type {NewPassword} from '../../bootstrap/changes/application-password.ts';
 import type {BootstrapChoices} from '../../bootstrap/files/choices.ts';
 import {withRestore} from '../../bootstrap/plan/restore.ts';
 import {good, type Outcome} from '../../cluster/problem.ts';
@@ -24,9 +25,16 @@ export type BootstrapOptions = {
   json: boolean;
   /** The name of the cluster to delete. */
   teardown: string | undefined;
+  /** The database of the application whose password changes. */
+  database?: string | undefined;
 } & BootstrapChoices;
 
-export type Work = BootstrapWork & {collector: Collector; record: BootstrapRecords};
+export type Work = BootstrapWork & {
+  collector: Collector;
+  record: BootstrapRecords;
+  /** What happens to the passwords of the applications. `rotated`: they change if all passwords do. */
+  applicationPassword: 'rotated' | 'kept' | NewPassword;
+};
 
 export type BootstrapRecords = ActRecord & {recordBootstrap(record: BootstrapRecord): Outcome<void>};
 

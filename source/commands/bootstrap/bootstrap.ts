@@ -49,6 +49,7 @@ import {complain} from '../io/endings.ts';
 import {apply} from './bootstrap-apply.ts';
 import {type BootstrapChange, changesOf, makeChanges, openChange, openForgetting, run} from './bootstrap-changes.ts';
 import {type BootstrapOptions, type BootstrapRecords, restoring, type Work} from './bootstrap-work.ts';
+import {readNewPassword} from './new-password.ts';
 import {teardownCommand} from './teardown.ts';
 
 const {done, refused} = actionStatus;
@@ -69,13 +70,20 @@ export async function bootstrap(
   const io: CommandIo = {...others, stderr: plain(stderr)};
   // With --plan, the plan goes to standard output, so that it can be piped.
   const print = options.plan && !options.json ? plain(io.stdout) : io.stderr;
-  if (options.keepPassword === true && options.restore === undefined)
-    return complain({kind: 'configuration', message: '--keep-password needs --restore BACKUP'}, usageStatus, io);
+  const mistake = optionsMistake(options);
+  if (mistake !== undefined) return complain({kind: 'configuration', message: mistake}, usageStatus, io);
   const desired = desiredCluster(configuration);
   if (!desired.ok) return complain(desired.problem, configurationStatus, io);
   const cluster = desired.value;
   const {readOnly, teardown} = options;
   if (cluster.misfit !== undefined && teardown !== undefined) return complain(cluster.misfit, configurationStatus, io);
+  const fresh = makeSecrets(randomBytes);
+  const {applicationPassword: source, database} = options;
+  const applicationPassword =
+    source === undefined
+      ? good(options.keepPassword === true ? ('kept' as const) : ('rotated' as const))
+      : await readNewPassword(cluster.settings, {source, database}, makeSecrets(randomBytes).applicationPassword);
+  if (!applicationPassword.ok) return complain(applicationPassword.problem, usageStatus, io);
   const collector = collect(configuration, {now: Date.now, random: Math.random, ask: io.ask, readOnly});
   const {changeAddresses, rolling, removeAccess = false} = options;
   const adapters: BootstrapWork['adapters'] = {
@@ -89,13 +97,13 @@ export async function bootstrap(
     elapsed: () => performance.now(),
     record: record.recordBootstrap,
   };
-  const fresh = makeSecrets(randomBytes);
   const work: Work = {
     cluster,
     configuration,
     collector,
     fresh,
     record,
+    applicationPassword: applicationPassword.value,
     choices: {changeAddresses, rolling, removeAccess},
     adapters,
   };
@@ -199,6 +207,17 @@ export async function bootstrap(
     for (const release of releases) await release();
     await collector.close();
   }
+}
+
+function optionsMistake(options: BootstrapOptions): string | undefined {
+  const {keepPassword = false, restore, rotatePasswords, applicationPassword, database} = options;
+  if (keepPassword && applicationPassword !== undefined)
+    return '--keep-password and --application-password contradict each other';
+  if (keepPassword && restore === undefined && !rotatePasswords)
+    return '--keep-password needs --restore BACKUP or --rotate-passwords';
+  return database !== undefined && applicationPassword === undefined
+    ? '--database needs --application-password'
+    : undefined;
 }
 
 /** Carries out what was confirmed: first the removal of a lost registration, then the plan, then the changes. Each is checked again when it is its turn. */

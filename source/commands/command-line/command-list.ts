@@ -231,7 +231,7 @@ export const commands = {
   },
   bootstrap: {
     usage:
-      'bootstrap [--plan] [--rolling] [--rotate-passwords] [--ssl] [--replace NODE] [--rebuild-monitor] [--change-addresses] [--restore BACKUP] [--teardown CLUSTER]',
+      'bootstrap [--plan] [--rolling] [--rotate-passwords] [--application-password SOURCE] [--ssl] [--replace NODE] [--rebuild-monitor] [--change-addresses] [--restore BACKUP] [--teardown CLUSTER]',
     help: 'create the cluster that the configuration describes, change it, or delete it',
     options: bootstrapOptions,
     examples: [
