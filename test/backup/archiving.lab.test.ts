@@ -26,7 +26,7 @@ beforeAll(async () => {
   mkdirSync(shared);
   const key = {identityFile: join(lab.directory, 'id_ed25519'), knownHostsFile: join(lab.directory, 'known_hosts')};
   const hosts = lab.hosts().map(({address}, index) => ({
-    ...{name: `db-${index + 1}`, address, user: 'root', ...key},
+    ...{name: `db-${index + 1}`, address, user: 'oncall', ...key},
     node: {container: `pg_node${index + 1}`, port: 5432},
     ...(index === 2 ? {monitor: {container: 'pg_monitor', port: 6000}} : {}),
   }));
@@ -39,7 +39,7 @@ beforeAll(async () => {
   });
   const entries = hosts.map(
     host =>
-      `Host ${host.name}\n  HostName ${host.address}\n  User root\n  IdentityFile ${key.identityFile}\n  UserKnownHostsFile ${key.knownHostsFile}\n`,
+      `Host ${host.name}\n  HostName ${host.address}\n  User oncall\n  IdentityFile ${key.identityFile}\n  UserKnownHostsFile ${key.knownHostsFile}\n`,
   );
   writeFileSync(join(place, 'ssh_config'), entries.join(''));
   command('ssh', `exec /usr/bin/ssh -F '${place}/ssh_config' "$@"`);
@@ -122,15 +122,31 @@ test(
     expect(check).toMatch(/full backup: /);
     expect(check).toMatch(/last_archived_wal +\| 0000000[2-9]/);
 
-    const password = 'ssh db-1 grep PGPASSWORD /opt/pgaf/application.env';
+    // An ordinary account has the files in its home folder.
+    const password = 'ssh db-1 grep PGPASSWORD pgaf/orders/application.env';
     const before = await type(password);
     const restore = examples('Restore the data of a moment', 'sh').join('\n');
     expect(restore).toContain("--target='2026-12-20 10:41:00+00'");
-    await type(restore.replace('2026-12-20 10:41:00+00', moment));
+    expect(await type(restore.replace('2026-12-20 10:41:00+00', moment))).toMatch(/ sold +\| table /);
+    expect(await query("select to_regclass('sold') is null")).toBe('t');
+    const teardown = await type('pgaf bootstrap --teardown orders --plan 2>&1');
+    expect(teardown).toContain('the last backup stays');
+    expect(teardown).toContain('the archive orders of pgBackRest stays');
+    await type(`{ ${examples('Replace the cluster with the restored data', 'sh').join('} || exit\n{ ')}} || exit`);
     expect(await query('select what from sold')).toBe('before\nafter');
     expect(await type(password)).toBe(before);
     expect(await type(password.replace('db-1', 'db-3'))).toBe(before);
+    const login = 'ssh db-2 docker exec --env-file pgaf/orders/application.env pg_node2 psql -XAtc "\'select user\'"';
+    expect(await type(login)).toBe('orders');
+
+    // The password changes alone, to one that the user brings, and stays when the others change.
+    const changed = await type("echo 'Sup3r:secret@1' | pgaf bootstrap --application-password - 2>&1");
+    expect(changed.replaceAll(/\s+/g, ' ')).toContain('Give the application the new one now');
+    expect(changed).not.toContain('Sup3r');
+    await type('pgaf bootstrap --rotate-passwords --keep-password');
+    expect(await type(password)).toBe('PGPASSWORD=Sup3r:secret@1');
+    expect(await type(login)).toBe('orders');
     expect(await type('pgaf bootstrap --plan')).toContain('is as the configuration describes it');
   },
-  20 * minutes,
+  30 * minutes,
 );
