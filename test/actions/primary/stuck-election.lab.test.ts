@@ -12,7 +12,7 @@ import {
   inNode,
   primaryWithStaleTimeline,
   restartStandby,
-  stopSlowly,
+  stopWithMostWal,
 } from '../../lab/faults/stale-timeline.ts';
 import type {Lab, LabServer} from '../../lab/lab.ts';
 import {setFailover} from '../../lab/program/failover.ts';
@@ -26,7 +26,7 @@ const minutes = 60_000;
 const timeout = 15 * minutes;
 
 const stops = {
-  'a slow fast stop': stopSlowly,
+  'a fast stop that leaves it the most WAL': stopWithMostWal,
   'a fast stop': (lab: Lab, node: LabServer) => inNode(lab, node, 'pg_ctl stop --mode fast --no-wait'),
   'an immediate stop': (lab: Lab, node: LabServer) => inNode(lab, node, 'pg_ctl stop --mode immediate --no-wait'),
   'kill -9': (lab: Lab, node: LabServer) => inNode(lab, node, 'kill -9 "$(head -n 1 "$PGDATA/postmaster.pid")"'),
@@ -73,7 +73,7 @@ describe.each([
     const primary = await primaryWithStaleTimeline(lab());
     const hands = await openHands(lab());
     const seen = await witness(lab(), async () => {
-      await stopSlowly(lab(), primary);
+      await stopWithMostWal(lab(), primary);
       expect(await endOfElection(lab())).toBe('stuck');
       await hands.keys.sees(`${primary.name} has won the election, but waits for WAL from itself`);
       expect(await hands.keys.remedied(finishElection)).toContain(`${primary.name} is the primary`);
@@ -87,7 +87,7 @@ describe.each([
     const primary = await primaryWithStaleTimeline(lab());
     const other = await aStandby(lab());
     const seen = await witness(lab(), async () => {
-      await stopSlowly(lab(), primary);
+      await stopWithMostWal(lab(), primary);
       expect(await endOfElection(lab())).toBe('stuck');
       expect((await pgaf(lab(), 'finish-election', other.name, '--yes', '--force')).exitCode).toBe(4);
       const {exitCode, stderr} = await pgaf(lab(), 'finish-election', primary.name, '--yes');
@@ -107,7 +107,7 @@ describe.each([
       await hands.command.done(restartAutoctl, {node: primary.name});
       expect(await ask(lab(), primary, 'select pg_postmaster_start_time()')).toBe(started);
       expect(await staleTimelines(lab())).toEqual([]);
-      await stopSlowly(lab(), primary);
+      await stopWithMostWal(lab(), primary);
       expect(await endOfElection(lab())).toBe('settled');
     }).finally(() => hands.close());
     expect(seen).toMatchObject({touched: [], lostRows: 0});

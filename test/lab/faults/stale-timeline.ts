@@ -1,7 +1,7 @@
 import {restartNotes} from '../../../source/docker/keeper-process.ts';
 import {primaryOf} from '../clients/witness.ts';
-import {isSettled} from '../cluster.ts';
-import type {Lab, LabServer} from '../lab.ts';
+import {isSettled, monitorPsql} from '../cluster.ts';
+import {type Lab, type LabServer, planOf} from '../lab.ts';
 import {waitUntil} from '../wait.ts';
 import {movePrimary} from './move-primary.ts';
 
@@ -35,20 +35,34 @@ export async function primaryWithStaleTimeline(lab: Lab): Promise<LabServer> {
 }
 
 /**
- * Stops PostgreSQL in fast mode, and holds up its last checkpoint until the monitor finds the node unhealthy. pg_autoctl then reports the stop, and
- * the node has the most WAL in the election that follows. A busy database takes as long to stop.
+ * Stops the primary's PostgreSQL in fast mode, and decides three races as a busy database often does: the standbys miss the last checkpoint,
+ * pg_autoctl reports the stop, and the election waits for this node. The node then has the most WAL, and wins.
  */
-export async function stopSlowly(lab: Lab, node: LabServer): Promise<void> {
-  const checkpointer = await inNode(lab, node, 'pgrep -f "postgres: .*checkpointe[r]"');
-  await inNode(lab, node, `kill -STOP ${checkpointer} && pg_ctl stop --mode fast --no-wait`);
-  try {
-    await lab.waitFor(nodes => nodes.some(each => each.nodename === node.name && each.health === 0), 2 * minutes);
-    await waitUntil('pg_autoctl has stopped asking PostgreSQL', 2 * minutes, async () => {
-      const silent = `select from pgautofailover.node where nodename = '${node.name}' and walreporttime < now() - interval '6 s'`;
-      return (await lab.monitorQuery(silent)).length > 0;
+export async function stopWithMostWal(lab: Lab, node: LabServer): Promise<void> {
+  const timeout = 'pgautofailover.node_considered_unhealthy_timeout';
+  const setPatience = async (value: unknown) => {
+    await monitorPsql(planOf(lab.name), `alter system set ${timeout} = '${String(value)}'`);
+    await monitorPsql(planOf(lab.name), 'select pg_reload_conf()');
+  };
+  const [usual] = await lab.monitorQuery(`select current_setting('${timeout}') as value`);
+  const [last] = await lab.monitorQuery('select max(eventid) as id from pgautofailover.event');
+  const reaches = (state: string) =>
+    waitUntil(`${node.name} has ${state}`, 2 * minutes, async () => {
+      const sql = `select from pgautofailover.event where eventid > ${String(last?.id)} and nodename = '${node.name}' and ${state}`;
+      return (await lab.monitorQuery(sql)).length > 0;
     });
+  const [controller, checkpointer] = ['"start/stop postgre[s]"', '"postgres: .*checkpointe[r]"'];
+  await setPatience('5min');
+  try {
+    await inNode(lab, node, `pkill -STOP -f ${controller} && pkill -STOP -f ${checkpointer} && pg_ctl stop --no-wait`);
+    await inNode(lab, node, 'while pkill -f "postgres: .*walsende[r]"; do sleep 0.1; done');
+    await inNode(lab, node, `pkill -CONT -f ${checkpointer}`);
+    await reaches("goalstate = 'draining'");
+    await inNode(lab, node, `pkill -CONT -f ${controller}`);
+    await reaches("reportedstate = 'report_lsn'");
   } finally {
-    await inNode(lab, node, `kill -CONT ${checkpointer}`);
+    await inNode(lab, node, `pkill -CONT -f ${checkpointer}; pkill -CONT -f ${controller}`);
+    await setPatience(usual?.value);
   }
 }
 
