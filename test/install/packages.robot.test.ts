@@ -9,7 +9,7 @@ import {consoleEnvironment, consoleProgram, temporaryFolder} from '../robot/driv
 import {openRobot} from '../robot/driver/robot.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const {version, dependencies} = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const {version, devDependencies} = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
 /** Opens the demo with a command, as a person does after installing it. */
 async function demoRuns(command: string, searchPath: string): Promise<void> {
@@ -22,9 +22,8 @@ async function demoRuns(command: string, searchPath: string): Promise<void> {
 /** An unpacked pgaf has the notices of its libraries, and every file that its README links to. */
 function expectComplete(folder: string): void {
   const notices = readFileSync(join(folder, 'dist/THIRD-PARTY-NOTICES.txt'), 'utf8');
-  // The bundle has fast-string-width instead of string-width.
-  const bundled = Object.entries(dependencies).filter(([name]) => name !== 'string-width');
-  expect(bundled.filter(([name, wanted]) => !notices.includes(`\n== ${name} ${wanted} (`))).toEqual([]);
+  const bundled = ['ink', 'react', 'pg', 'ssh2', 'yaml', 'zod', 'fast-string-width', 'https-proxy-agent'];
+  expect(bundled.filter(name => !notices.includes(`\n== ${name} ${devDependencies[name]} (`))).toEqual([]);
   expect(
     notices.split('\n== ').filter((notice, index) => index > 0 && !/copyright|public domain/i.test(notice)),
   ).toEqual([]);
@@ -79,7 +78,7 @@ describe('the built program', () => {
     await demoRuns(join(searchPath, 'pgaf'), searchPath);
   });
 
-  test('runs out of the npm package, even without the packages that it depends on', async () => {
+  test('runs out of the npm package, without any other package', async () => {
     const folder = temporaryFolder();
     execFileSync('npm', ['pack', '--ignore-scripts', '--offline', '--loglevel=error', root], {cwd: folder});
     execFileSync('tar', ['-xzf', `pgaf-${version}.tgz`], {cwd: folder});

@@ -1,0 +1,62 @@
+import {execFile} from 'node:child_process';
+import {cpSync, existsSync, mkdirSync, readdirSync, readFileSync} from 'node:fs';
+import {dirname, join} from 'node:path';
+import {fileURLToPath} from 'node:url';
+import {promisify} from 'node:util';
+import {describe, expect, test} from 'vitest';
+import {shortLabs} from '../lab/whole-labs.ts';
+import {temporaryFolder} from '../robot/driver/console-program.ts';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const page = readFileSync(join(root, 'docs/install.md'), 'utf8');
+const rows = page.split('\n').filter(line => line.startsWith('| ') && line.includes('`npm install --global'));
+/** The ways to install, each a list of commands. */
+const ways = rows.map(row => [...row.matchAll(/`(npm [^`]+)`/g)].map(([, command = '']) => command));
+
+/** A fresh checkout of the present files, and a shell whose global packages go to a folder of this test. */
+async function freshCheckout() {
+  const [checkout, prefix] = [join(temporaryFolder(), 'pgaf'), temporaryFolder()];
+  mkdirSync(checkout);
+  for (const name of readdirSync(root).filter(each => !/^(\.git|\.lab|node_modules|dist)$|\.t(ar\.)?gz$/.test(each)))
+    cpSync(join(root, name), join(checkout, name), {recursive: true});
+  // The settings of the npm that runs this test must not reach the npm under test.
+  const own = Object.entries(process.env).filter(([name]) => !/^(npm_|NODE_ENV$)/.test(name));
+  const env = {
+    ...Object.fromEntries(own),
+    PATH: `${join(prefix, 'bin')}:${dirname(process.execPath)}:${process.env.PATH}`,
+    npm_config_prefix: prefix,
+    npm_config_prefer_offline: 'true',
+  };
+  const type = async (command: string) =>
+    (await promisify(execFile)('sh', ['-c', command], {cwd: checkout, env})).stdout;
+  await type(
+    'git init --quiet && git add . && git -c user.name=test -c user.email=test@localhost commit --quiet -m state',
+  );
+  const version = `${manifest.version} (commit ${(await type('git rev-parse --short=10 HEAD')).trim()})\n`;
+  return {checkout, prefix, type, version};
+}
+
+test('the package depends on nothing, because the bundle has its libraries', () => {
+  expect(Object.keys(manifest).filter(key => /dependencies$/i.test(key))).toEqual(['devDependencies']);
+  expect(ways).toHaveLength(3);
+});
+
+// npm installs the build tools for each of these tests, from its cache or its registry. That takes minutes.
+describe.skipIf(shortLabs)('the commands of docs/install.md', {timeout: 3_600_000}, () => {
+  test.each(ways.map(commands => ({commands, words: commands.join(', then ')})))('$words', async ({commands}) => {
+    const {checkout, prefix, type, version} = await freshCheckout();
+    for (const command of commands) await type(command.replace('/path/to/checkout', checkout));
+    expect(await type(`${prefix}/bin/pgaf --version`)).toBe(version);
+    const isLink = commands.includes('npm install --global .');
+    expect(existsSync(join(prefix, 'lib/node_modules/pgaf/node_modules'))).toBe(isLink);
+  });
+
+  test.skipIf(process.platform !== 'linux' || process.arch !== 'x64')('the archive with its own Node', async () => {
+    const {type, version} = await freshCheckout();
+    await type(/^npm run package -- x64/m.exec(page)?.[0] ?? 'false');
+    const name = `pgaf-${manifest.version}-linux-x64`;
+    expect(page).toContain(`${name}/pgaf demo`);
+    expect(await type(`tar -xzf ${name}.tar.gz && ${name}/pgaf --version`)).toBe(version);
+  });
+});
