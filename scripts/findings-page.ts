@@ -88,6 +88,7 @@ export const symptoms: Readonly<Record<string, readonly string[]>> = {
     'R50',
     'no-backup',
     'no-alerts',
+    'receiver-fails',
     'no-base-backup',
     'backup-failed-trial',
   ],

@@ -29,9 +29,13 @@ export type Snapshot = {
   /** The backups in the WAL archive. Read only while the primary archives its WAL, and only if pgaf also checks for local backups. */
   archiveBackups?: Sample<ArchiveBackups> | undefined;
   /** The configuration has no receiver for messages about incidents. */
-  hasNoReceiver?: true;
+  hasNoReceiver?: true | undefined;
+  /** The receivers that the messages of `pgaf serve` on this machine do not reach. */
+  failingReceivers?: readonly FailingReceiver[] | undefined;
   /** The operator whose pgaf acts on the cluster now, on any machine. Only `pgaf serve` reads it. */
   lockedBy?: string | undefined;
+  /** The work of that operator, such as `Cold stop`. Older versions of pgaf do not name it. */
+  lockedFor?: string | undefined;
   /** The result of pgaf's last login at the application's address, if the configuration has such an address. */
   login?: Sample<LoginAttempt>;
   /** The failure of the console's write probe (`:probe`). Present only while the probe fails. */
@@ -39,6 +43,12 @@ export type Snapshot = {
   /** The clock of a simulated cluster. Absent on a real cluster, which uses the local clock. */
   time?: ClusterTime;
 };
+
+/** `why` is a sentence that names the receiver too. */
+export type FailingReceiver = {name: string; why: string};
+
+/** Who gets the messages about a cluster. */
+export type Alerting = Pick<Snapshot, 'hasNoReceiver' | 'failingReceivers'>;
 
 /** The error that a connection from the monitor to a node gets. `at` is a time of the local clock. */
 export type Refusal = {nodeId: number; at: number; text: string};

@@ -202,3 +202,8 @@ type PasswordSource = {environment: string} | {command: string[]};
 export function dockerByHost({hosts}: Pick<ClusterConfiguration, 'hosts'>): ReadonlyMap<string, readonly string[]> {
   return new Map(hosts.map(host => [host.name, host.docker]));
 }
+
+/** Whether the configuration says nothing about messages. `notify: []` says that none are wanted. */
+export function hasNoReceiver({notify, onChange}: ClusterConfiguration): boolean {
+  return (notify ?? onChange) === undefined;
+}

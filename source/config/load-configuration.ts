@@ -16,7 +16,7 @@ import {
 import {type ConfigurationPlaces, findConfiguration} from './find-configuration.ts';
 import {type ParsedConfiguration, parseConfiguration} from './parsing/parse-configuration.ts';
 import {readTextFile} from './read-text-file.ts';
-import {receiversOf, resolveAddress} from './receivers.ts';
+import {receiversOf, resolveAddress, resolveCommand} from './receivers.ts';
 import {routerContainer} from './router-settings.ts';
 import type {ClusterEntry, HostEntry} from './schema/configuration-schema.ts';
 import {type Selection, selectCluster} from './select-cluster.ts';
@@ -98,7 +98,11 @@ export async function openConfiguration(options: LoadOptions): Promise<Outcome<O
   const folders = {directory: path.dirname(file), homeDirectory: options.homeDirectory};
   const clusters = content.clusters.map((entry, index): OpenedCluster => {
     const receivers = entry.notify ?? content.notify;
-    const configuration = {...clusterOf(entry), ...(receivers && {notify: receiversOf(receivers, folders)})};
+    const configuration = {
+      ...clusterOf(entry),
+      ...(receivers && {notify: receiversOf(receivers, folders)}),
+      ...(Array.isArray(entry.onChange) && {onChange: resolveCommand(entry.onChange, folders)}),
+    };
     const resolved = new Map<WantedHosts, Outcome<ClusterConfiguration>>();
     return {
       configuration,

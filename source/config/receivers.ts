@@ -1,6 +1,7 @@
 import {readFile} from 'node:fs/promises';
-import {resolve} from 'node:path';
-import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
+import {basename, resolve} from 'node:path';
+import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {isLikeKey, shownVariable} from '../cluster/secrets/pasted-key.ts';
 import type {ReceiverEntry} from './schema/notify-schema.ts';
 
 /** The place of a secret: an environment variable, or a file with an absolute path. */
@@ -25,7 +26,7 @@ const pagerDutyEvents = 'https://events.pagerduty.com/v2/enqueue';
 export function receiversOf(entries: readonly ReceiverEntry[], folders: Folders): readonly Receiver[] {
   return entries.flatMap((entry): readonly Receiver[] => {
     const {command, pagerduty, url = pagerDutyEvents} = entry;
-    if (command !== undefined) return [{kind: 'command', argv: command}];
+    if (command !== undefined) return [{kind: 'command', argv: resolveCommand(command, folders)}];
     if (pagerduty !== undefined) return [{kind: 'pagerduty', address: url, key: secretOf(pagerduty, folders)}];
     const token = entry.token && secretOf(entry.token, folders);
     return (['slack', 'ntfy', 'webhook'] as const).flatMap(kind =>
@@ -38,15 +39,24 @@ export function resolveAddress(address: Address, folders: Folders): Address {
   return typeof address === 'string' ? address : secretOf(address, folders);
 }
 
-function secretOf(secret: Secret, {directory, homeDirectory}: Folders): Secret {
-  return 'file' in secret
-    ? {
-        file: resolve(
-          directory,
-          secret.file.replace(/^~(?=\/|$)/, () => homeDirectory),
-        ),
-      }
-    : secret;
+/** Makes the paths in a command absolute: its program, and each word that begins with `~/`, `./` or `../`. The script after `-c` is left to its shell. */
+export function resolveCommand(argv: readonly string[], folders: Folders): readonly string[] {
+  return argv.map((word, place) => {
+    const isPath =
+      place === 0 ? /^[^/]+\//.test(word) : /^(~|\.\.?)\//.test(word) && !/^-\w*c$/.test(argv[place - 1] ?? '');
+    return isPath ? resolvePath(word, folders) : word;
+  });
+}
+
+function secretOf(secret: Secret, folders: Folders): Secret {
+  return 'file' in secret ? {file: resolvePath(secret.file, folders)} : secret;
+}
+
+function resolvePath(path: string, {directory, homeDirectory}: Folders): string {
+  return resolve(
+    directory,
+    path.replace(/^~(?=\/|$)/, () => homeDirectory),
+  );
 }
 
 /** The secrets that a receiver needs. */
@@ -59,21 +69,44 @@ export function secretsOf(receiver: Receiver): readonly Secret[] {
 /** Names an address without revealing a secret. For a plain address it shows only the origin, because the path is often a key. */
 export function placeName(address: Address): string {
   if (typeof address === 'string') return new URL(address).origin;
-  return 'file' in address ? `the file ${address.file}` : `the variable ${address.environment}`;
+  if ('file' in address) return isPasted(address) ? 'the file that `file` names' : `the file ${address.file}`;
+  return `the variable ${shownVariable(address.environment)}`;
+}
+
+/** Whether the place of a secret looks like the secret itself. */
+export function isPasted(secret: Secret): boolean {
+  return 'file' in secret
+    ? /\/https?:\//i.test(secret.file) || isLikeKey(basename(secret.file))
+    : isLikeKey(secret.environment);
+}
+
+/** Names a receiver without its secrets. */
+export function receiverName(receiver: Receiver): string {
+  // Somebody may have written a whole command line as one word.
+  if (receiver.kind === 'command') return `the command ${receiver.argv[0]?.replace(/\s.*/s, ' …')}`;
+  return `${receiver.kind} (${placeName(receiver.kind === 'pagerduty' ? receiver.key : receiver.address)})`;
 }
 
 /** Reads a secret. It is read at each use, so that a new value in its file needs no restart. */
 export async function readSecret(secret: Secret, variables: Variables): Promise<Outcome<string>> {
   try {
     const value = ('file' in secret ? await readFile(secret.file, 'utf8') : variables[secret.environment])?.trim();
-    if (!value) return bad('configuration', `${placeName(secret)} is ${'file' in secret ? 'empty' : 'not set'}`);
+    if (!value) return unreadable(secret, 'file' in secret ? 'is empty' : 'is not set');
+    if (/^["'<`]|["'>`]$/.test(value))
+      return bad('configuration', `${placeName(secret)} has quotes or brackets around its value: remove them`);
     // A secret with spaces, control characters or non-ASCII characters would break the header of an HTTP request.
     if (/[^\x21-\x7e]/.test(value))
       return bad('configuration', `${placeName(secret)} has more than one word of ASCII in it`);
     return good(value);
   } catch (error) {
-    return bad('configuration', `${placeName(secret)} cannot be read: ${errorText(error)}`);
+    // The text of the error has the path in it.
+    return unreadable(secret, `cannot be read: ${error instanceof Error && 'code' in error ? error.code : 'EINVAL'}`);
   }
+}
+
+function unreadable(secret: Secret, fault: string): Outcome<never> {
+  const advice = `. Its name looks like the secret itself: put the secret into a ${'file' in secret ? 'file' : 'variable'}, and write only the name of that here`;
+  return bad('configuration', `${placeName(secret)} ${fault}${isPasted(secret) ? advice : ''}`);
 }
 
 export async function readAddress(address: Address, variables: Variables): Promise<Outcome<URL>> {

@@ -4,6 +4,7 @@ import type {KnownBackup} from '../application/last-backup.ts';
 import type {Operator} from '../audit/operator.ts';
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
 import type {Outcome} from '../cluster/problem.ts';
+import type {Alerting} from '../cluster/snapshot.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {RecordSession} from '../session/session-record.ts';
 import type {KeyEvent} from '../terminal/key-decoder.ts';
@@ -70,6 +71,8 @@ export type ConsoleEnvironment = AdapterClock & {
   bootstrap?: OpenBootstrap;
   /** Returns the cluster's newest backup on this machine. */
   lastBackup?(): Promise<KnownBackup | undefined>;
+  /** Finds out who gets the messages about the cluster. */
+  alerting?: () => Promise<Alerting>;
   /** Reads the audit log of the cluster on this machine. */
   audit?: ReadAudit;
   recorded?: ReadRecorded;

@@ -10,7 +10,7 @@ import {connectUnproven} from './connection/connect.ts';
 import type {MonitorOptions, WayMemory} from './connection/own-host.ts';
 import {hasOwnReports} from './connection/own-reports.ts';
 import {EventCursor} from './event-cursor.ts';
-import {holderOf} from './formation-lock.ts';
+import {holderOf, type LockHolder} from './formation-lock.ts';
 import {monitorProblem} from './monitor-problem.ts';
 import {shortestGapMs} from './read-throttle.ts';
 import {type ParsedReading, parseReading} from './reading.ts';
@@ -27,6 +27,7 @@ export type MonitorUpdate = {
   isAnother: boolean;
   /** The operator who holds the lock of the formation. It is read only with the option `wantsHolder`. */
   lockedBy?: string | undefined;
+  lockedFor?: string | undefined;
 };
 
 type WatchOptions = MonitorOptions & {
@@ -67,12 +68,12 @@ export function watchMonitor(
   let isOurs = false;
   let closed = false;
 
-  const deliver = (reading: Sample<MonitorReading>, newEvents: readonly ClusterEvent[], lockedBy?: string) => {
+  const deliver = (reading: Sample<MonitorReading>, newEvents: readonly ClusterEvent[], holder?: LockHolder) => {
     if (closed) return;
     sample = reading;
     const newMessages = messages;
     messages = [];
-    listener({reading, newEvents, newMessages, isAnother, lockedBy});
+    listener({reading, newEvents, newMessages, isAnother, lockedBy: holder?.name, lockedFor: holder?.work});
     isAnother = false;
   };
   const fail = (problem: Problem) => deliver(failed(sample, problem, clock.now(), `monitor ${where}`), []);
@@ -110,8 +111,10 @@ export function watchMonitor(
     let reads = 0;
     /** The number of new events since the last pause between reads. */
     let newEvents = 0;
-    let lockedBy: string | undefined;
+    let holder: LockHolder | undefined;
+    let isAnnounced = false;
     session.client.on('notification', message => {
+      isAnnounced ||= message.channel === 'pgaf';
       if (message.channel === 'log' && message.payload !== undefined)
         messages.push({at: clock.now(), text: message.payload});
       wake.ring();
@@ -139,9 +142,14 @@ export function watchMonitor(
           const {wantsHolder} = options;
           // A failure to read the lock's holder must not lose the events. If the connection is lost, the next read reports it. An unknown holder counts
           // as no holder, so that an incident is never mistaken for a planned action.
-          if (wantsHolder !== undefined && (events.length > 0 || lockedBy !== undefined || wantsHolder()))
-            lockedBy = (await holderOf(session, options.formation).catch(() => undefined))?.name;
-          deliver({value: reading, at, source: `monitor ${where}`, tookMs: at - startedAt}, events, lockedBy);
+          if (
+            wantsHolder !== undefined &&
+            (events.length > 0 || holder !== undefined || isAnnounced || wantsHolder())
+          ) {
+            isAnnounced = false;
+            holder = await holderOf(session, options.formation).catch(() => undefined);
+          }
+          deliver({value: reading, at, source: `monitor ${where}`, tookMs: at - startedAt}, events, holder);
           // The first read returns old events, which do not count as new.
           if (reads > 1) newEvents += events.length;
           if (full) continue;

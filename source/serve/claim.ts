@@ -4,7 +4,9 @@ import {mkdirSync, rmSync} from 'node:fs';
 import {connect, createServer} from 'node:net';
 import {dirname, join} from 'node:path';
 import {text} from 'node:stream/consumers';
+import * as z from 'zod';
 import {errorText} from '../cluster/problem.ts';
+import type {Alerting} from '../cluster/snapshot.ts';
 import {withinMs} from '../scheduling/timer.ts';
 
 /** The result of claiming a cluster for this `pgaf serve`. `unknown` means that the state folder allows no claim, so the watch runs without one. */
@@ -20,12 +22,18 @@ function socketOf(stateFolder: string, cluster: string): string {
 
 /**
  * Keeps a second `pgaf serve` from watching a cluster with the same state folder, which would send every message twice. The claim is a listening socket, so it
- * ends with its process, however that ends.
+ * ends with its process, however that ends. It answers with the ID of the process, and with `alerting` as JSON on a second line.
  */
-export async function claimCluster(stateFolder: string, cluster: string): Promise<Claim> {
+export async function claimCluster(
+  stateFolder: string,
+  cluster: string,
+  alerting: () => Alerting | undefined = () => undefined,
+): Promise<Claim> {
   const path = socketOf(stateFolder, cluster);
   if (Buffer.byteLength(path) > longestPath) return {kind: 'unknown', why: `the path ${path} is too long`};
-  const server = createServer(socket => socket.on('error', () => undefined).end(String(process.pid))).unref();
+  const server = createServer(socket =>
+    socket.on('error', () => undefined).end(`${process.pid}\n${JSON.stringify(alerting() ?? null)}`),
+  ).unref();
   const listen = () => once(server.listen(path), 'listening');
   try {
     mkdirSync(dirname(path), {recursive: true, mode: 0o700});
@@ -46,6 +54,25 @@ export async function claimCluster(stateFolder: string, cluster: string): Promis
 
 /** The ID of the process that watches a cluster, or `?` if that process does not answer. Undefined if no process watches the cluster. */
 export async function claimant(stateFolder: string, cluster: string): Promise<string | undefined> {
+  return (await answerOfWatcher(stateFolder, cluster))?.split('\n')[0];
+}
+
+const alertingSchema = z.object({
+  hasNoReceiver: z.literal(true).optional(),
+  failingReceivers: z.array(z.object({name: z.string(), why: z.string()})).optional(),
+});
+
+/** What the process that watches a cluster says about its receivers. Undefined if there is no such process, or if it says nothing. */
+export async function alertingOfWatcher(stateFolder: string, cluster: string): Promise<Alerting | undefined> {
+  const line = (await answerOfWatcher(stateFolder, cluster))?.split('\n')[1];
+  try {
+    return line === undefined ? undefined : alertingSchema.parse(JSON.parse(line));
+  } catch {
+    return undefined;
+  }
+}
+
+async function answerOfWatcher(stateFolder: string, cluster: string): Promise<string | undefined> {
   const socket = connect(socketOf(stateFolder, cluster));
   try {
     return (await withinMs(text(socket), answerMs)) ?? '?';

@@ -37,6 +37,6 @@ export function startHeartbeat(address: Address, {flaw, variables, log}: Heartbe
 export async function callHeartbeat(address: Address, variables: Variables): Promise<DeliveryFailure | undefined> {
   const url = await readAddress(address, variables);
   if (!url.ok) return {why: `the heartbeat: ${url.problem.message}`};
-  const failure = await call({url: url.value});
+  const failure = await call({url: url.value, variables});
   return failure && {why: `the heartbeat (${placeName(address)}) ${failure.why}`};
 }

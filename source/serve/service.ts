@@ -1,14 +1,16 @@
-import {join} from 'node:path';
 import type {Assessed} from '../cluster/assess.ts';
 import {bad, good, type Outcome, type Problem} from '../cluster/problem.ts';
-import type {ClusterConfiguration} from '../config/configuration.ts';
+import type {Alerting} from '../cluster/snapshot.ts';
+import {type ClusterConfiguration, hasNoReceiver} from '../config/configuration.ts';
+import type {Receiver} from '../config/receivers.ts';
 import {connectionSlots} from '../scheduling/slots.ts';
 import {openRecorder} from '../triage/recording/recorder.ts';
 import {recordingFolder} from '../triage/recording/recording-files.ts';
 import {keepLastReading} from '../watch/last-reading.ts';
-import {claimCluster} from './claim.ts';
+import {claimant, claimCluster} from './claim.ts';
+import {identityOf, openFormerClusters, stateFileOf} from './former-clusters.ts';
 import {stageOf} from './messages/conditions.ts';
-import {type MessengerEnvironment, openMessenger} from './messages/messenger.ts';
+import {type MessengerEnvironment, openMessenger, receiverKey, type Subject} from './messages/messenger.ts';
 import {type ClusterWatch, type WatchEnvironment, watchCluster} from './watch-cluster.ts';
 
 /** A cluster that `pgaf serve` watches. */
@@ -27,13 +29,16 @@ export type ServedCluster = {
 export type Companion = (cluster: ServedCluster) => {close(): Promise<void> | void} | undefined;
 
 export type ServiceEnvironment = WatchEnvironment &
-  MessengerEnvironment & {stateFolder: string; companions: readonly Companion[]};
+  Omit<MessengerEnvironment, 'kept'> & {stateFolder: string; companions: readonly Companion[]};
 
 /** All clusters that `pgaf serve` watches. */
 export type Service = {
   clusters(): readonly ServedCluster[];
-  /** Watches these clusters from now on. A cluster whose configuration is unchanged keeps its connections. Changes nothing if another `pgaf serve` watches one of them. */
-  use(clusters: readonly ClusterConfiguration[]): Promise<Outcome<void>>;
+  /**
+   * Watches these clusters from now on. A cluster whose configuration is unchanged keeps its connections. Changes nothing if another `pgaf serve` watches
+   * one of them. `owner` stands for the source of the list: a cluster that the same source has named earlier was removed from it.
+   */
+  use(clusters: readonly ClusterConfiguration[], owner?: string): Promise<Outcome<void>>;
   /** The reason why an incident might not be reported now. Undefined while watching and delivery work. */
   flaw(): string | undefined;
   close(): Promise<void>;
@@ -43,6 +48,7 @@ type Running = {
   served: ServedCluster;
   fingerprint: string;
   tick: ClusterWatch['tick'];
+  alerting(): Alerting;
   flaw(): string | undefined;
   close(): Promise<void>;
 };
@@ -56,10 +62,19 @@ const staleMs = 30_000;
 const undeliveredSeconds = 300;
 
 export function startService(given: ServiceEnvironment): Service {
-  const environment = {...given, turns: connectionSlots()};
+  const environment = {...given, turns: connectionSlots(), kept: new Map()};
   let running: readonly Running[] = [];
   /** The function that releases the claim on each cluster. */
   const claims = new Map<string, () => void>();
+  const former = openFormerClusters({
+    ...environment,
+    isWatchedElsewhere: async name =>
+      !claims.has(name) && (await claimant(environment.stateFolder, name)) !== undefined,
+  });
+  const runningAs = (name: string) => running.find(({served}) => served.configuration.name === name);
+  /** The first cluster that has a receiver. */
+  const firstWith = (receiver: Receiver) =>
+    running.find(({served}) => served.configuration.notify?.map(receiverKey).includes(receiverKey(receiver)));
 
   // Tick just after each full second, because the sources are polled just before it.
   const nextTick = () => setTimeout(tick, 1000 - (environment.now() % 1000) + pastSecondMs);
@@ -69,11 +84,14 @@ export function startService(given: ServiceEnvironment): Service {
     second += 1;
     // Offset each cluster by its index, so that the clusters are not all polled in the same second.
     for (const [place, each] of running.entries()) each.tick(second + place, running.length > fewClusters);
+    former.tick();
     timer = nextTick();
   }
 
   async function claim({name}: ClusterConfiguration): Promise<Outcome<void>> {
-    const found = claims.has(name) ? undefined : await claimCluster(environment.stateFolder, name);
+    const found = claims.has(name)
+      ? undefined
+      : await claimCluster(environment.stateFolder, name, () => runningAs(name)?.alerting());
     if (found?.kind === 'held') claims.set(name, found.release);
     if (found?.kind === 'unknown') environment.log(`${name}: pgaf cannot check for a second pgaf serve: ${found.why}`);
     if (found?.kind !== 'taken') return good(undefined);
@@ -82,22 +100,30 @@ export function startService(given: ServiceEnvironment): Service {
     });
   }
 
-  async function use(clusters: readonly ClusterConfiguration[]): Promise<Outcome<void>> {
+  async function use(clusters: readonly ClusterConfiguration[], owner = ''): Promise<Outcome<void>> {
     const refused = (await Promise.all(clusters.map(claim))).find(({ok}) => !ok);
-    if (refused === undefined) await replace(clusters);
-    for (const [name, release] of claims) {
-      if (running.some(({served}) => served.configuration.name === name)) continue;
-      release();
-      claims.delete(name);
-    }
+    if (refused === undefined) await replace(clusters, owner);
+    releaseUnused();
     return refused ?? good(undefined);
   }
 
-  async function replace(clusters: readonly ClusterConfiguration[]): Promise<void> {
+  function releaseUnused(): void {
+    for (const [name, release] of claims) {
+      if (runningAs(name) !== undefined) continue;
+      release();
+      claims.delete(name);
+    }
+  }
+
+  async function replace(clusters: readonly ClusterConfiguration[], owner: string): Promise<void> {
     const known = new Map(running.map(each => [each.fingerprint, each]));
     const wanted = clusters.map(cluster => ({cluster, kept: known.get(JSON.stringify(cluster))}));
     await Promise.all(running.filter(each => !wanted.some(({kept}) => kept === each)).map(each => each.close()));
-    running = wanted.map(({cluster, kept}) => kept ?? serveCluster(cluster, environment));
+    await former.settle(clusters, owner);
+    running = wanted.map(({cluster, kept}) => {
+      const speaksFor = (receiver: Receiver) => firstWith(receiver) === runningAs(cluster.name);
+      return kept ?? serveCluster(cluster, {origin: {identity: identityOf(cluster), owner}, speaksFor}, environment);
+    });
   }
 
   return {
@@ -106,29 +132,40 @@ export function startService(given: ServiceEnvironment): Service {
     flaw: () => (running.length === 0 ? 'no cluster is watched' : running.flatMap(each => each.flaw() ?? [])[0]),
     async close() {
       clearTimeout(timer);
-      await use([]);
+      await Promise.all([former, ...running].map(each => each.close()));
+      running = [];
+      releaseUnused();
     },
   };
 }
 
-function serveCluster(configuration: ClusterConfiguration, environment: ServiceEnvironment): Running {
+function serveCluster(
+  configuration: ClusterConfiguration,
+  subject: Pick<Subject, 'origin' | 'speaksFor'>,
+  environment: ServiceEnvironment & MessengerEnvironment,
+): Running {
   const {name} = configuration;
   const log = (line: string) => environment.log(`${name}: ${line}`);
-  const stateFile = join(environment.stateFolder, 'serve', `${encodeURIComponent(name)}.json`);
-  const messenger = openMessenger(configuration, stateFile, {...environment, log});
+  const stateFile = stateFileOf(environment.stateFolder, name);
+  const messenger = openMessenger({...configuration, ...subject}, stateFile, {...environment, log});
+  const alerting = (): Alerting => {
+    const failingReceivers = messenger.failingReceivers();
+    return hasNoReceiver(configuration) ? {hasNoReceiver: true} : failingReceivers.length > 0 ? {failingReceivers} : {};
+  };
   const folder = recordingFolder(environment.stateFolder, name);
   const recorder = openRecorder(folder, environment.now, process.pid);
   const lastReading = keepLastReading(folder);
   let present: Assessed | undefined;
   let seenAt = 0;
-  const watch = watchCluster(configuration, environment, assessed => {
+  const see = (assessed: Assessed) => {
     const {level, summary} = assessed.assessment.verdict;
     if (level !== present?.assessment.verdict.level) log(`${level}: ${summary}`);
     [present, seenAt] = [assessed, environment.elapsed()];
     messenger.see(assessed);
     recorder.see(assessed);
     lastReading.see(assessed.snapshot);
-  });
+  };
+  const watch = watchCluster(configuration, environment, see, alerting);
   const served: ServedCluster = {
     configuration,
     present: () => present,
@@ -140,6 +177,7 @@ function serveCluster(configuration: ClusterConfiguration, environment: ServiceE
     served,
     fingerprint: JSON.stringify(configuration),
     tick: watch.tick,
+    alerting,
     flaw() {
       if (present === undefined || environment.elapsed() - seenAt > staleMs) return `pgaf has no verdict on ${name}`;
       const isUnseen = stageOf(present) === 'unseen' && present.assessment.verdict.level === 'unknown';

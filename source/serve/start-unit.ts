@@ -1,10 +1,12 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {pastedCommand} from '../ssh/quote.ts';
 import {type UnitParts, unitName} from './systemd-unit.ts';
 
 /** Runs a program of this machine without a terminal, and never rejects. */
 export type RunProgram = (
   argv: readonly string[],
   variables?: Readonly<Record<string, string>>,
+  directory?: string,
 ) => Promise<{isOk: boolean; output: string}>;
 
 type Starting = {
@@ -30,7 +32,7 @@ export async function enableLingering(user: string, run: RunProgram): Promise<Ou
   await run(['loginctl', '--no-ask-password', 'enable-linger', user]);
   if (await lingers()) return good(undefined);
   return bad('command-failed', `systemd would stop the service when ${user} logs out, and would not start it at boot`, {
-    remedy: `type \`sudo loginctl enable-linger ${user}\`, and then this command again`,
+    remedy: `type \`${pastedCommand(['sudo', 'loginctl', 'enable-linger', user])}\`, and then this command again`,
   });
 }
 

@@ -64,7 +64,15 @@ export function parseVariables(text: string): Readonly<Record<string, string>> {
   );
 }
 
-/** `pgaf install-on` deletes the folder of an old version, so a unit names the link to the present one. */
+/** Whether a path can stand in a unit without quotes. A control character or a last backslash would change the lines of the unit. */
+export function fitsUnit(path: string): boolean {
+  return !/[\p{Cc}\u2028\u2029]|[\\\s]$/u.test(path);
+}
+
+/** `pgaf install-on`, snapd and Homebrew delete the folder of an old version, so a unit names their link to the present one. */
 export function lastingPath(path: string): string {
-  return path.replace(/\/lib\/pgaf\/[0-9a-f]{16}\//, '/lib/pgaf/current/');
+  return path
+    .replace(/\/lib\/pgaf\/[0-9a-f]{16}\//, '/lib/pgaf/current/')
+    .replace(/^((?:\/var\/lib\/snapd)?\/snap\/[^/]+)\/x?\d+\//, '$1/current/')
+    .replace(/\/Cellar\/([^/]+)\/[^/]+\//, '/opt/$1/');
 }

@@ -1,6 +1,6 @@
 import {type Assessed, assess} from '../cluster/assess.ts';
 import type {Outcome} from '../cluster/problem.ts';
-import type {Snapshot} from '../cluster/snapshot.ts';
+import type {Alerting, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {createThrottle} from '../scheduling/throttle.ts';
 import {snapshotOfMonitor} from '../watch/cluster-summary.ts';
@@ -11,7 +11,7 @@ import {stageOf} from './messages/conditions.ts';
 
 export type WatchEnvironment = Omit<
   CollectorEnvironment,
-  'readOnly' | 'once' | 'lastBackup' | 'wantsHolder' | 'round'
+  'readOnly' | 'once' | 'lastBackup' | 'wantsHolder' | 'round' | 'alerting'
 > & {
   /** Looks up the present names of containers that the configuration selects by a pattern. */
   withNames(cluster: ClusterConfiguration): Promise<Outcome<ClusterConfiguration>>;
@@ -36,6 +36,7 @@ export function watchCluster(
   cluster: ClusterConfiguration,
   environment: WatchEnvironment,
   see: (assessed: Assessed) => void,
+  alerting: () => Alerting = () => ({}),
 ): ClusterWatch {
   const {withNames, lastBackup, ...adapters} = environment;
   let collector: Collector | undefined;
@@ -49,8 +50,8 @@ export function watchCluster(
 
   const assessing = createThrottle(
     () => {
-      const [snapshot, now] = [snapshotOf?.(), environment.now()];
-      if (snapshot === undefined || closed) return;
+      if (snapshotOf === undefined || closed) return;
+      const [snapshot, now] = [{...snapshotOf(), ...alerting()}, environment.now()];
       const assessment = assess(snapshot, now);
       const assessed = {snapshot, assessment, now};
       isWell = stageOf(assessed) === 'well';
@@ -87,7 +88,7 @@ export function watchCluster(
     snapshotOf = collector.snapshot;
     collector.subscribe(urgent => {
       if (!urgent) return;
-      if (round === undefined) assessing.request();
+      if (round === undefined || collector?.snapshot().lockedBy !== undefined) assessing.request();
       wake();
     });
     assessing.request();

@@ -16,6 +16,7 @@ import {firstSnapshot, withoutMonitor} from './first-snapshot.ts';
 import {HeadStart} from './head-start.ts';
 import {monitorOptions} from './monitor-options.ts';
 import {isIdentified, isSettled, until} from './settled.ts';
+import {watchAlerting} from './watch-alerting.ts';
 import {watchArchive} from './watch-archive.ts';
 import {watchBackups} from './watch-backups.ts';
 import {watchHost} from './watch-host.ts';
@@ -85,20 +86,21 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
     options &&
     watchMonitor(
       {...options, schedule: pollScheduleOf(0, environment.round), wantsHolder: environment.wantsHolder},
-      ({reading, newEvents, newMessages: messages, isAnother, lockedBy}) => {
+      ({reading, newEvents, newMessages: messages, isAnother, lockedBy, lockedFor}) => {
         monitorFirst.monitorSpoke();
         refusals?.see(reading);
         const {events, monitorMessages} = isAnother ? {events: [], monitorMessages: []} : snapshot;
         if (namesOtherNodes(snapshot.monitor, reading)) for (const host of hosts) host.identifyAgain();
+        const isOtherLock = lockedBy !== snapshot.lockedBy || lockedFor !== snapshot.lockedFor;
         const urgent =
           newEvents.length > 0 ||
           messages.length > 0 ||
-          lockedBy !== snapshot.lockedBy ||
+          isOtherLock ||
           'error' in reading !== 'error' in (snapshot.monitor ?? reading);
         change(
           {
             monitor: reading,
-            ...(lockedBy === snapshot.lockedBy ? {} : {lockedBy}),
+            ...(isOtherLock ? {lockedBy, lockedFor} : {}),
             events: newEvents.length === 0 ? events : [...events, ...newEvents].slice(-maximumEvents),
             monitorMessages:
               messages.length === 0 ? monitorMessages : [...monitorMessages, ...messages].slice(-maximumMessages),
@@ -115,8 +117,13 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   }
 
   const {lastBackup} = environment;
-  // A missing receiver for alerts, like a missing backup, matters only to a program that keeps watching a real cluster.
-  if (lastBackup !== undefined && (cluster.notify ?? cluster.onChange) === undefined) change({hasNoReceiver: true});
+  const stopAlerting =
+    environment.alerting &&
+    watchAlerting(environment.alerting, ({hasNoReceiver, failingReceivers}) => {
+      const isSame =
+        hasNoReceiver === snapshot.hasNoReceiver && isDeepStrictEqual(failingReceivers, snapshot.failingReceivers);
+      if (!isSame) change({hasNoReceiver, failingReceivers});
+    });
   // Look for a backup early if the hosts are empty. Only a backup distinguishes hosts that have lost the cluster from new hosts.
   const isEmpty = Promise.withResolvers<void>();
   listeners.add(() => {
@@ -190,13 +197,14 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
         bad('configuration', `host ${name} is not in the configuration`),
     },
     setReadOnly: readOnly => change({cluster: {...snapshot.cluster, readOnly}}),
-    lock(operator, onTaken = () => undefined) {
+    lock(operator, work, onTaken = () => undefined) {
       if (options === undefined) return Promise.resolve({kind: 'unknown', release: () => undefined});
-      return keepLock(() => lockFormation(options, operator), nextReading, onTaken);
+      return keepLock(() => lockFormation(options, operator, work), nextReading, onTaken);
     },
     async close() {
       over.resolve();
       monitorFirst.close();
+      stopAlerting?.();
       stopBackups?.();
       archive?.close();
       stopLogins?.();

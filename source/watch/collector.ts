@@ -1,7 +1,7 @@
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
 import type {Outcome} from '../cluster/problem.ts';
 import type {LocalBackups} from '../cluster/readings/backup-readings.ts';
-import type {Snapshot} from '../cluster/snapshot.ts';
+import type {Alerting, Snapshot} from '../cluster/snapshot.ts';
 import type {KeptLock} from '../monitor/kept-lock.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {PollRound} from '../scheduling/poll-schedule.ts';
@@ -43,9 +43,9 @@ export type Collector = {
   setReadOnly(readOnly: boolean): void;
   /**
    * Keeps other consoles from acting on this formation until the lock is released or this program ends. Those consoles see the operator's name.
-   * `onTaken` is called if somebody else has taken the lock while the monitor was unreachable.
+   * `pgaf serve` names `work` in its message. `onTaken` is called if somebody else has taken the lock while the monitor was unreachable.
    */
-  lock(operator: string, onTaken?: (by: string) => void): Promise<KeptLock>;
+  lock(operator: string, work?: string, onTaken?: (by: string) => void): Promise<KeptLock>;
   /** Only in a replayed recording: an overview of the whole recording. */
   timeline?(): Timeline;
   close(): Promise<void>;
@@ -58,6 +58,8 @@ export type CollectorEnvironment = AdapterClock & {
   time?: () => ClusterTime | undefined;
   /** The newest backup that this machine has of the cluster. */
   lastBackup?(): Promise<{at: number; local?: LocalBackups} | undefined>;
+  /** Who gets the messages about the cluster now. It matters only to a program that keeps watching a real cluster. */
+  alerting?: () => Promise<Alerting>;
   /** The slots that limit concurrent SSH handshakes, shared with the other clusters that are being connected. */
   turns?: Slots;
   /** If this function is given, the snapshot has `lockedBy`. It returns whether the lock's holder is likely to change now, even without an event. */

@@ -1,5 +1,6 @@
 import type {LoginAttempt} from '../cluster/application/attempts.ts';
 import type {Sample} from '../cluster/sample.ts';
+import {shownVariable} from '../cluster/secrets/pasted-key.ts';
 
 const idleMs = 10_000;
 const soonMs = 3000;
@@ -16,7 +17,7 @@ export function watchLogin(
   let timer: NodeJS.Timeout | undefined;
   const attempt = async (): Promise<LoginAttempt> => {
     const url = process.env[variable] ?? '';
-    if (url === '') return {result: 'untried', text: `the environment variable ${variable} is not set`};
+    if (url === '') return {result: 'untried', text: `the environment variable ${shownVariable(variable)} is not set`};
     const {tryLogin} = await import('../postgres/clients/application-login.ts');
     return tryLogin(url, abort.signal);
   };
@@ -25,7 +26,7 @@ export function watchLogin(
     const value = await attempt();
     if (abort.signal.aborted) return;
     if (!once) timer = setTimeout(() => void poll(), restMs(value));
-    listener({value, at: now(), source: variable, tookMs: now() - began});
+    listener({value, at: now(), source: shownVariable(variable), tookMs: now() - began});
   };
   void poll();
   return () => {

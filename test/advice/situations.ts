@@ -136,6 +136,10 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
     steps: [],
     seen: snapshot => ({...snapshot, cluster: {...snapshot.cluster, environment: 'production'}, hasNoReceiver: true}),
   },
+  'receiver-fails': {
+    steps: [],
+    seen: snapshot => ({...snapshot, failingReceivers: [{name: 'slack', why: 'slack answered with status 404'}]}),
+  },
   'no-backup': {steps: [], seen: snapshot => ({...snapshot, newestBackup: null})},
   'no-base-backup': {
     steps: [],

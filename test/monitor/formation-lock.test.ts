@@ -1,5 +1,6 @@
 import {expect, test} from 'vitest';
-import {lockFormation} from '../../source/monitor/formation-lock.ts';
+import {connectMonitor} from '../../source/monitor/connection/connect.ts';
+import {holderOf, lockFormation} from '../../source/monitor/formation-lock.ts';
 import {monitorOptions} from '../simulator/monitor-server/monitor-place.ts';
 import {settledWorld} from '../simulator/settled-world.ts';
 import {until} from '../ssh/until.ts';
@@ -37,4 +38,16 @@ test('a monitor that does not answer holds nobody up', async () => {
   world.docker.stop(world.monitor.host, world.monitor.container);
   world.advance(2000);
   expect(await lockFormation(monitorOptions(world), 'ann@bastion')).toEqual({kind: 'unknown'});
+});
+
+test('the lock names its work within the 63 bytes that PostgreSQL keeps, also beside a long name', async () => {
+  const options = monitorOptions(settledWorld(7));
+  const operator = 'jürgen (root)@ip-10-20-30-40.eu-central-1.compute.internal';
+  const lock = await lockFormation(options, operator, 'Teardown of orders');
+  const reader = await connectMonitor(options, {readOnly: true, statementTimeoutMs: 60_000});
+  if (lock.kind !== 'held' || !reader.ok) throw new Error('the monitor answers');
+  const holder = await holderOf(reader.value, options.formation);
+  lock.release();
+  await reader.value.close();
+  expect(holder).toMatchObject({name: 'j?rgen (root)@ip-10-20-30-40.eu-centra', work: 'Teardown of orders'});
 });

@@ -1,5 +1,8 @@
 import {expect, test} from 'vitest';
+import {coldStart} from '../../source/actions/procedures/cold-start.ts';
+import {coldStop} from '../../source/actions/procedures/cold-stop.ts';
 import {type Assessed, assess} from '../../source/cluster/assess.ts';
+import {effectOf, restoreWork} from '../../source/cluster/planned-work.ts';
 import {failed} from '../../source/cluster/sample.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {decide, decideAlarm} from '../../source/serve/messages/decide.ts';
@@ -261,4 +264,64 @@ test('a failed backup is told once a night, and so is its end', () => {
     return decision.drafts.map(({kind}) => `${hour} ${kind}`);
   });
   expect(sent).toEqual(['1 warning', '25 warning', '49 cleared']);
+});
+
+const working =
+  (...spans: readonly (readonly [from: number, to: number, work: string])[]): NonNullable<Options['seen']> =>
+  (snapshot, second) => {
+    const span = spans.find(([from, to]) => second >= from && second < to);
+    return span === undefined ? snapshot : {...snapshot, lockedBy: 'ada@laptop', lockedFor: span[2]};
+  };
+const containers = ['pg_monitor', 'pg_node1', 'pg_node2', 'pg_node3'];
+const stopAll = containers.map((name, index) => `${10 + 4 * index} stop ${name}`);
+const startAll = (second: number) => containers.map(name => `${second} start ${name}`);
+
+test('the message about planned work names it, also if one piece follows another', () => {
+  expect(messagesIn(switchover, {seen: working([5, 9, 'Switchover'], [10, 12, 'Reload of pg_node1'])})).toMatchObject([
+    {title: 'planned action by ada@laptop: Switchover, then Reload of pg_node1'},
+  ]);
+});
+
+test('the titles of the cold stop and the cold start are known as work on the whole cluster', () => {
+  expect([coldStop, coldStart].map(kind => effectOf(kind.of({}).title))).toEqual(['stops', 'starts']);
+});
+
+test('a cold stop and a cold start are one quiet message each, without advice', () => {
+  const seconds = play([...stopAll, ...startAll(400)], 520, overSsh);
+  const sent = messagesIn(seconds, {seen: working([9, 10, 'Cold stop'], [404, 430, 'Cold start']), away: [100, 110]});
+  expect(sent).toMatchObject([
+    {kind: 'planned', urgency: 'quiet', title: 'planned action by ada@laptop: Cold stop'},
+    {kind: 'planned', urgency: 'quiet', title: 'planned action by ada@laptop: Cold start'},
+  ]);
+  expect(sent.map(({text}) => text).join()).not.toMatch(/What to do|docker/);
+  const down = seconds.filter(({writesPossible}) => !writesPossible).length;
+  expect(Math.abs((sent[1]?.secondsWithoutWrites ?? 0) - down)).toBeLessThanOrEqual(10);
+});
+
+test('a restore is quiet, and counts the time without writes until its end', () => {
+  // The restored node accepts writes long before the application gets its password.
+  const seconds = play([...stopAll, ...startAll(70)], 200, overSsh);
+  const sent = messagesIn(seconds, {seen: working([9, 10, 'Teardown of orders'], [74, 155, restoreWork])});
+  expect(sent.map(({urgency, title}) => `${urgency} ${title}`)).toEqual([
+    'quiet planned action by ada@laptop: Teardown of orders',
+    'quiet planned action by ada@laptop: Restore of a backup',
+  ]);
+  const began = seconds.find(({writesPossible}) => !writesPossible)?.second ?? 0;
+  expect(Math.abs((sent[1]?.secondsWithoutWrites ?? 0) - (155 - began))).toBeLessThanOrEqual(5);
+});
+
+test('a cold stop ends the incident that was open', () => {
+  const seconds = play(['1 kill pg_node3', '60 stop pg_monitor', '62 stop pg_node1', '64 stop pg_node2'], 100, overSsh);
+  const sent = messagesIn(seconds, {seen: working([59, 60, 'Cold stop'])});
+  expect(kinds(sent)).toEqual(['begin', 'planned', 'end']);
+  expect(sent[2]?.thread).toBe(sent[0]?.thread);
+});
+
+test('a cold stop that ends halfway, a start that brings no writes, and a stop without pgaf are alarms', () => {
+  const seen = working([9, 10, 'Cold stop']);
+  const halfway = messagesIn(heldUntil(400, play(stopAll.slice(0, 2), 80, overSsh)), {seen});
+  expect(halfway[0]).toMatchObject({kind: 'begin', urgency: 'urgent', text: expect.stringContaining('Cold stop')});
+  const started = messagesIn(heldUntil(450, play([...stopAll, '50 start pg_node2'], 100, overSsh)), {seen});
+  expect(started.slice(0, 2)).toMatchObject([{kind: 'planned'}, {kind: 'begin', urgency: 'urgent'}]);
+  expect(messagesIn(play(stopAll, 60, overSsh)).map(({urgency}) => urgency)).toContain('urgent');
 });

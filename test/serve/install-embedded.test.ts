@@ -1,6 +1,6 @@
 import {execFileSync, spawnSync} from 'node:child_process';
 import {appendFileSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync} from 'node:fs';
-import {dirname, join} from 'node:path';
+import {dirname, join, relative} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {flagsOf, readCommandLine} from '../../source/commands/command-line/arguments.ts';
 import {commands} from '../../source/commands/command-line/command-list.ts';
@@ -11,18 +11,23 @@ import {lastingPath, parseVariables, variablesText} from '../../source/serve/sys
 import {askNobody} from '../../source/ssh/ask.ts';
 import {consoleProgram, temporaryFolder, unreachableConfiguration} from '../robot/driver/console-program.ts';
 import {manyClusters} from '../simulator/many-clusters.ts';
+import {openPrivateReceiver, openProxy} from './private-network.ts';
 
 const hasAnalyze = spawnSync('systemd-analyze', ['--version']).status === 0;
 const secret = 'http://127.0.0.1:1/S3cret?a=$b"c';
 
-/** A machine in a temporary folder, with fake systemctl and loginctl. The check of the connections passes, unless `check` runs it. */
-function machineWith(more: Partial<ServiceMachine> & {check?: RunProgram; mayLinger?: boolean; starts?: boolean} = {}) {
+/** A machine in a temporary folder, with fake systemctl and loginctl. The checks of the connections and the receivers pass, unless `check` or `send` runs them. */
+function machineWith(
+  more: Partial<ServiceMachine> & {check?: RunProgram; send?: RunProgram; mayLinger?: boolean; starts?: boolean} = {},
+) {
   const home = temporaryFolder();
-  const {check = async () => ({isOk: true, output: ''}), mayLinger = true, starts = true} = more;
+  const passes: RunProgram = async () => ({isOk: true, output: ''});
+  const {check = passes, send = passes, mayLinger = true, starts = true} = more;
   const ran: string[] = [];
   let lingers = false;
-  const run: RunProgram = async (argv, variables) => {
-    if (argv.includes('check')) return check(argv, variables);
+  const run: RunProgram = async (argv, variables, directory) => {
+    if (argv.includes('check')) return check(argv, variables, directory);
+    if (argv.includes('--test')) return send(argv, variables, directory);
     ran.push(argv.join(' '));
     lingers ||= mayLinger && argv.includes('enable-linger');
     if (starts && argv.includes('restart')) {
@@ -150,4 +155,55 @@ test('a unit survives the update of a pgaf that install-on has copied', () => {
   expect(lastingPath('/usr/local/lib/pgaf/0123456789abcdef/dist/cli.js')).toBe(
     '/usr/local/lib/pgaf/current/dist/cli.js',
   );
+});
+
+test.each([
+  ['/snap/node/10653/bin/node', '/snap/node/current/bin/node'],
+  ['/var/lib/snapd/snap/node/x1/bin/node', '/var/lib/snapd/snap/node/current/bin/node'],
+  ['/home/linuxbrew/.linuxbrew/Cellar/node/24.1.0/bin/node', '/home/linuxbrew/.linuxbrew/opt/node/bin/node'],
+  ['/home/ada/snap/node/12/pgaf/cli.js', '/home/ada/snap/node/12/pgaf/cli.js'],
+])('a unit names %s by a path that lasts', (path, lasting) => {
+  expect(lastingPath(path)).toBe(lasting);
+});
+
+test('the service gets the proxy and the private CA, and a receiver that it cannot reach stops the installation', async () => {
+  const [receiver, proxy] = await Promise.all([openPrivateReceiver(), openProxy()]);
+  const given = {SLACK: receiver.url, HTTPS_PROXY: proxy.url};
+  const without = machineWith({send: runProgram});
+  Object.assign(without.variables, given);
+  const refused = await without.install();
+  expect(refused).toMatchObject({status: 4, output: expect.stringContaining('set NODE_EXTRA_CA_CERTS')});
+  expect(existsSync(without.unit)).toBe(false);
+
+  const {install, variables, home} = machineWith({send: runProgram});
+  Object.assign(variables, given, {NODE_EXTRA_CA_CERTS: relative(process.cwd(), receiver.authority)});
+  const {status, output} = await install();
+  expect(status, output).toBe(0);
+  expect(receiver.got).toEqual([expect.stringContaining('this is a test of pgaf')]);
+  expect(proxy.asked).toHaveLength(2);
+  expect(parseVariables(readFileSync(join(home, '.config/pgaf/serve.env'), 'utf8'))).toMatchObject({
+    HTTPS_PROXY: proxy.url,
+    NODE_EXTRA_CA_CERTS: receiver.authority,
+  });
+});
+
+test('a wrong address stops the installation, and is not printed', async () => {
+  const {install, variables} = machineWith();
+  variables.SLACK = `"${secret}"`;
+  const {status, output} = await install();
+  expect({status, output}).toMatchObject({status: 4, output: expect.stringContaining('SLACK has quotes')});
+  expect(output).not.toContain('S3cret');
+});
+
+test.each(['a\nExecStartPre=touch x', 'a\r', 'a\\'])('the folder %j becomes no line of a unit', async name => {
+  const {install, unit, home, ran} = machineWith();
+  mkdirSync(join(home, name));
+  const {status, output} = await install(unreachableConfiguration(join(home, name)), '--force');
+  expect(output).toMatch(/^pgaf: systemd cannot use the path ".*", so nothing was installed\n/);
+  expect({status, ran, isWritten: existsSync(unit)}).toEqual({status: 4, ran: [], isWritten: false});
+});
+
+test('the name of a user is quoted in the command to copy', async () => {
+  const {output} = await machineWith({mayLinger: false, user: 'ada $(touch x)'}).install();
+  expect(output).toContain("`sudo loginctl enable-linger 'ada $(touch x)'`");
 });

@@ -1,50 +1,12 @@
 import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {expect, onTestFinished, test, vi} from 'vitest';
+import {expect, test, vi} from 'vitest';
 import type {Receiver} from '../../source/config/receivers.ts';
 import {messageOf} from '../../source/serve/messages/message.ts';
-import {openMessenger} from '../../source/serve/messages/messenger.ts';
 import {send} from '../../source/serve/messages/send.ts';
-import {play} from '../cluster/play.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
 import {openAlerts, openNtfy, openPagerDuty, openSlack, openWebhook, routingKey} from './receivers.ts';
-
-/** The first message is due before second 12, the one about writes before second 80, and the last before second 190. */
-const seconds = play(['5 poweroff vm1', '100 poweron vm1'], 190);
-const patience = {timeout: 60_000, interval: 5};
-
-/** A messenger whose clocks are those of the simulated cluster. `skew` sets the clock of its machine. */
-function start(notify: readonly Receiver[], variables = {}, file = join(temporaryFolder(), 'orders.json'), from = 0) {
-  const log: string[] = [];
-  let [second, skewMs] = [from, 0];
-  const messenger = openMessenger({name: 'orders', notify}, file, {
-    now: () => (seconds[0]?.now ?? 0) + second * 1000 + skewMs,
-    elapsed: () => (second - from) * 1000,
-    ...{variables, typed: text => text, log: line => log.push(line)},
-  });
-  onTestFinished(messenger.close);
-  return {
-    ...{log, file, messenger},
-    skew(milliseconds: number) {
-      skewMs = milliseconds;
-    },
-    until(end: number) {
-      for (const {snapshot, now, ...assessment} of seconds.slice(second, end)) {
-        second += 1;
-        messenger.see({snapshot, assessment, now});
-      }
-    },
-    logs: (words: string) => vi.waitFor(() => expect(log.join('\n')).toContain(words), patience),
-    /** Waits until the stored state knows of every delivery. */
-    stores: (count: number) =>
-      vi.waitFor(
-        () => expect(JSON.parse(readFileSync(file, 'utf8')).outbox[0].deliveredTo).toHaveLength(count),
-        patience,
-      ),
-  };
-}
-
-const webhookAt = (address: string): Receiver => ({kind: 'webhook', address});
+import {patience, start, webhookAt} from './run-messenger.ts';
 
 test('each receiver gets an incident in its own format, and PagerDuty has no alert left at the end', async () => {
   const [slack, ntfy, pagerduty, webhook] = await Promise.all([
@@ -88,24 +50,17 @@ test('a receiver that hangs delays no other, and one that was down gets only the
   const [hanging, down, well] = await Promise.all([openWebhook(), openWebhook(), openWebhook()]);
   hanging.behave('hanging');
   down.behave('down');
-  const {until, logs, log, messenger} = start([hanging, down, well].map(({url}) => webhookAt(url)));
+  const {until, ticks, logs, log, messenger} = start([hanging, down, well].map(({url}) => webhookAt(url)));
   until(12);
   await Promise.all([well.has(1), logs('cannot be reached: ECONNRESET; pgaf tries again')]);
   until(80);
-  await well.has(2);
+  const better = () => well.got.find(({kind}) => kind === 'better');
+  await vi.waitFor(() => expect(better()).toBeDefined(), patience);
   expect(messenger.undeliveredSeconds()).toBe(0);
-  await vi.waitFor(() => expect(down.requests).toHaveLength(2), patience);
   down.behave('up');
-  let second = 90;
-  await vi.waitFor(() => {
-    second = Math.min(second + 1, 99);
-    until(second);
-    expect(down.got).toHaveLength(1);
-  }, patience);
-  expect(down.got[0]).toMatchObject({kind: 'better', id: well.got[1]?.id});
+  await ticks(() => expect(down.got).toMatchObject([{kind: 'better', id: better()?.id}]));
   expect(log.filter(line => line.includes('tries again'))).toHaveLength(1);
-  expect(hanging.requests).toHaveLength(1);
-  hanging.requests[0]?.socket.destroy();
+  expect(hanging.got).toEqual([]);
 });
 
 test('after a crash, only the receiver that lacks a message gets it, with the state of now', async () => {
@@ -158,7 +113,7 @@ test('messages continue if the state cannot be written or is damaged, and the lo
   const damaged = start([webhookAt(webhook.url)], {}, file);
   damaged.until(12);
   await webhook.has(3);
-  expect(damaged.log[0]).toContain('it is damaged');
+  expect(damaged.log[0]).toMatch(/an alert may stay open: it is damaged/);
 });
 
 test('while no receiver takes a message, the time is counted, and the log has no secret', async () => {

@@ -36,7 +36,15 @@ export async function liveThroughNight({config, power}: Cluster): Promise<{toldA
   writeFileSync(config, `${text}\nnotify: ${JSON.stringify(notify)}\nheartbeat: ${heartbeat.url}\n`);
   onTestFinished(() => writeFileSync(config, text));
   const pgaf = (...argv: string[]) => ended(startPgafAt(home, ...argv, '--config', config));
-  const all = (count: number) => Promise.all([slack, ntfy, webhook].map(each => each.has(count, 400_000)));
+  const kinds = () => webhook.got.filter(({thread}) => !thread.includes('/receiver-')).map(({kind}) => kind);
+  const all = (count: number) =>
+    vi.waitFor(
+      () => {
+        expect(kinds().length).toBeGreaterThanOrEqual(count);
+        expect([slack.got.length, ntfy.got.length]).toEqual([webhook.got.length, webhook.got.length]);
+      },
+      {timeout: 400_000, interval: 10},
+    );
 
   const first = startServe(home, config);
   await first.says(': healthy: ');
@@ -61,6 +69,7 @@ export async function liveThroughNight({config, power}: Cluster): Promise<{toldA
   await second.says(/: (changing|down): /);
 
   await all(3);
+  await second.says('message (warning): messages do not reach webhook');
   await delay(Math.max(0, cutAt + downMs - Date.now()));
   late.behave('up');
   await late.has(2);
@@ -71,14 +80,14 @@ export async function liveThroughNight({config, power}: Cluster): Promise<{toldA
 
   const log = `${first.output()}${second.output()}`;
   console.log(`${log}\n${slack.got.map(each => each.text).join('\n\n')}\n\n${late.got[1]?.text}`);
-  expect(webhook.got.map(({kind}) => kind)).toEqual(['planned', 'begin', 'better', 'end']);
+  expect(kinds()).toEqual(['planned', 'begin', 'better', 'end']);
   expect(webhook.got[1]).toMatchObject({urgency: 'urgent', text: expect.stringMatching(/Cause: .*\nWhat to do: /)});
   expect(ntfy.got.map(({title}) => title)).toEqual(webhook.got.map(({title}) => title));
-  expect(slack.got).toHaveLength(4);
+  expect(slack.got).toHaveLength(6);
   expect(late.got.map(({kind}) => kind)).toEqual(['planned', 'better', 'end']);
   expect(late.got[1]?.text).toMatch(/^This message is .* late\. The cluster is now DEGRADED: /);
   const report = (await pgaf('report')).stdout;
   expect(report).toMatch(/could not write for [\d.]+ s/);
   expect(log + report).not.toContain('S3cret');
-  return {toldAfter, withoutWrites: webhook.got[3]?.secondsWithoutWrites ?? Number.NaN};
+  return {toldAfter, withoutWrites: webhook.got.find(({kind}) => kind === 'end')?.secondsWithoutWrites ?? Number.NaN};
 }

@@ -105,7 +105,10 @@ test('a redirect is not followed', async () => {
 
 test('an address that does not answer is given up after its time', async () => {
   const {origin} = await receive(() => undefined);
-  expect(await call({url: new URL(origin), body: '{}'}, 50)).toEqual({why: 'did not answer within 0.05 s'});
+  expect(await call({url: new URL(origin), body: '{}', variables: {}}, 50)).toEqual({
+    why: 'did not answer within 0.05 s',
+    kind: 'unanswered',
+  });
 });
 
 test('the address can come from a variable, so that it need not stand in the file', async () => {

@@ -1,5 +1,5 @@
 import {once} from 'node:events';
-import {createServer, type IncomingMessage} from 'node:http';
+import {createServer, type IncomingMessage, type ServerResponse} from 'node:http';
 import {text} from 'node:stream/consumers';
 import {expect, onTestFinished, vi} from 'vitest';
 import * as z from 'zod';
@@ -10,7 +10,8 @@ const slack = z.strictObject({
   text: z
     .string()
     .min(1)
-    .max(40_000)
+    // Discord accepts no more.
+    .max(2000)
     .refine(value => !/[<>]|&(?!amp;|lt;|gt;)/.test(value)),
   mrkdwn: z.literal(false),
   parse: z.enum(['none', 'full']),
@@ -54,8 +55,9 @@ const webhook = z.strictObject({
 
 export const routingKey = 'S3cret'.padEnd(32, 'k');
 
-/** `down` closes each connection without an answer, and `hanging` leaves it open. A number is the status of the answer. */
-type Behaviour = 'up' | 'down' | 'hanging' | number;
+/** `down` closes each connection without an answer, and `hanging` leaves it open. A number is the status of the answer. A function chooses by the body. */
+type Answer = 'up' | 'down' | 'hanging' | number;
+type Behaviour = Answer | ((body: string, response: ServerResponse) => Answer);
 
 async function openReceiver<Body>(format: z.ZodType<Body>, path: string, status: number) {
   const got: Body[] = [];
@@ -67,9 +69,10 @@ async function openReceiver<Body>(format: z.ZodType<Body>, path: string, status:
     const body = await text(request).catch(() => undefined);
     if (body === undefined) return;
     requests.push(request);
-    if (behaviour === 'down') response.destroy();
-    if (typeof behaviour === 'number') response.writeHead(behaviour).end();
-    if (behaviour !== 'up') return;
+    const answer = typeof behaviour === 'function' ? behaviour(body, response) : behaviour;
+    if (answer === 'down') response.destroy();
+    if (typeof answer === 'number') response.writeHead(answer).end();
+    if (answer !== 'up') return;
     const isJson = request.method === 'POST' && request.headers['content-type'] === 'application/json';
     const parsed = format.safeParse(isJson ? JSON.parse(body) : request.method);
     const isRight = parsed.success && request.url === path;

@@ -15,6 +15,7 @@ export function startServe(home: string, config: string, ...argv: string[]) {
     ended: end,
     output: () => output,
     says: (pattern: RegExp | string) => vi.waitFor(() => expect(output).toMatch(pattern), {timeout: 120_000}),
+    closeOutput: () => void child.stdout?.destroy(),
     hangUp: () => void child.kill('SIGHUP'),
     stop(signal: NodeJS.Signals = 'SIGTERM') {
       child.kill(signal);

@@ -74,6 +74,7 @@ export const findingCodes = [
   'monitor-unseen',
   'next-failover-blocks',
   'no-alerts',
+  'receiver-fails',
   'no-backup',
   'no-base-backup',
   'backup-failed-trial',

@@ -131,6 +131,17 @@ export const settingCodes: readonly ExplainedCode[] = [
     ],
   },
   {
+    code: 'receiver-fails',
+    name: 'messages do not reach a receiver',
+    meaning:
+      '`pgaf serve` on this machine cannot use a receiver under `notify`. Its address, key or program is wrong, it has failed for a minute, or it has refused an urgent message or two messages in a row.',
+    effect: 'The cluster is not affected. Whoever reads only this receiver does not hear of an incident.',
+    whatToDo: [
+      'Correct the receiver, and try it where the watch runs: `pgaf serve --test`',
+      'Then start the watch again: `pgaf serve --install`',
+    ],
+  },
+  {
     code: 'wait',
     name: 'nothing needs you yet',
     meaning: 'A change is under way and runs as usual, or pgaf still waits for answers.',

@@ -1,9 +1,31 @@
+import {fewNames} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 import {isProduction} from '../environment.ts';
 
-/** Reports a production cluster for which no receiver of alerts is configured. */
-export function alertFindings({snapshot, nodes}: Evidence): readonly Found[] {
+export const receiverRemedy =
+  'Correct the receiver, and try it where the watch runs: `pgaf serve --test`. Then start the watch again: `pgaf serve --install`';
+
+/** Reports what keeps the messages about a cluster from their readers. The cluster itself is not affected, so the verdict stays as it is. */
+export function alertFindings(evidence: Evidence): readonly Found[] {
+  return [...failingReceivers(evidence), ...missingReceiver(evidence)];
+}
+
+function failingReceivers({snapshot: {failingReceivers: failing = []}}: Evidence): readonly Found[] {
+  if (failing.length === 0) return [];
+  return [
+    {
+      code: 'receiver-fails',
+      severity: 'info',
+      node: null,
+      title: `messages do not reach ${fewNames(failing.map(({name}) => name))}`,
+      evidence: failing.map(({why}) => why),
+      remedy: receiverRemedy,
+    },
+  ];
+}
+
+function missingReceiver({snapshot, nodes}: Evidence): readonly Found[] {
   const isSilent = snapshot.hasNoReceiver === true && isProduction(snapshot.cluster.environment);
   if (!isSilent || nodes.every(({row}) => row === undefined)) return [];
   return [

@@ -60,7 +60,7 @@ export async function followAction(
       identity,
       {
         execute: (step, onLine, proof) => executeAction(collector, step, onLine, proof),
-        lock: () => collector.lock(operatorName(operator), by => say([alsoActs(by)])),
+        lock: () => collector.lock(operatorName(operator), opened.action.title, by => say([alsoActs(by)])),
         record,
         situation,
         readSetup: async () => collector.readSetup?.(),

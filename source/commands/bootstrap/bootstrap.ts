@@ -27,6 +27,7 @@ import {
 } from '../../bootstrap/plan/plan-text.ts';
 import {withoutSecrets} from '../../bootstrap/plan/step.ts';
 import {notServing} from '../../bootstrap/survey/membership.ts';
+import {restoreWork} from '../../cluster/planned-work.ts';
 import {good} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
@@ -189,7 +190,7 @@ export async function bootstrap(
     // A read-only bootstrap only waits for the nodes, so it needs no lock.
     const lock = readOnly
       ? undefined
-      : await collector.lock(operatorName(record.operator), by => io.stderr(`${alsoActs(by)}\n`));
+      : await collector.lock(operatorName(record.operator), workName(options), by => io.stderr(`${alsoActs(by)}\n`));
     const refuseLocked = (reason: string) => {
       const message = `${reason}; nothing was changed`;
       const remedy = 'wait until it has finished, or use --force';
@@ -242,6 +243,11 @@ async function make(
   status = await apply(work, first.length === 0 ? found : await inspectHosts(work), options, agrees, io);
   const others = asked.filter(change => !first.includes(change));
   return status === done ? await makeChanges(work, others, io) : status;
+}
+
+/** The name of a bootstrap in the messages of `pgaf serve`. */
+function workName(options: BootstrapOptions): string {
+  return options.restore === undefined ? ['Bootstrap', ...givenOptions(options)].join(' --') : restoreWork;
 }
 
 /** Turns locking off for the actions of a bootstrap, because the bootstrap already holds the lock. */

@@ -115,7 +115,7 @@ export const exitMeanings = {
     unreachable,
     interrupted,
   ],
-  configCheck: [[0, 'every connection works'], [1, 'a connection or container fails'], ...commonExits],
+  configCheck: [[0, 'every connection works'], [1, 'a connection, container or receiver fails'], ...commonExits],
   installOn: [
     [0, 'installed'],
     [1, 'failed'],

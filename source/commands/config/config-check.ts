@@ -2,6 +2,7 @@ import {environmentKind} from '../../cluster/environment.ts';
 import {good, type Problem} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, Configuration} from '../../config/configuration.ts';
 import {type LoadOptions, loadConfiguration} from '../../config/load-configuration.ts';
+import {receiverFaults} from '../../config/receiver-checks.ts';
 import {type Selection, selectCluster} from '../../config/select-cluster.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {configurationStatus, unreachableStatus} from '../command-line/exit-status.ts';
@@ -32,13 +33,24 @@ export async function configCheck(
     if (!kinds.ok) return complain(kinds.problem, io);
   }
   io.stdout(`${configuration.value.file} is valid\n`);
+  const faults = await receiverFaults({...configuration.value, clusters: clusters.value}, options.load.environment);
+  for (const {problem, isAbsent} of faults)
+    io.stdout(
+      line(
+        isAbsent
+          ? `  note: ${problem.message}; it is needed only where pgaf sends messages`
+          : `  FAILED  ${problem.message}`,
+      ),
+    );
   const trials: ConnectionTrial[] = [];
   for (const cluster of clusters.value) {
     const present = hasChangingNames(cluster) ? await withPresentNames(cluster, adapters.open) : good(cluster);
     if (!present.ok) return complain(present.problem, io);
     trials.push(...(await checkCluster(present.value, io, adapters)));
   }
-  return checkStatus(trials);
+  if (faults.every(({isAbsent}) => isAbsent)) return checkStatus(trials);
+  io.stdout('\nA receiver of messages cannot work: see FAILED at the top.\n');
+  return checkStatus(trials) || 1;
 }
 
 /** Tests the connections of one cluster, and prints a line for each test, in the order of the configuration file. */

@@ -45,6 +45,7 @@ export type ConsoleOptions = {
   recordBootstrap(record: BootstrapRecord): Outcome<void>;
   /** Reloads the cluster from its configuration file; absent when there is no file. */
   readAgain?: () => Promise<Outcome<ClusterConfiguration>>;
+  alerting?: ConsoleEnvironment['alerting'];
   /** Reads the audit log from a given time, by this machine's clock. */
   audit?: ReadAudit;
   /** Key handlers in addition to the console's own. */
@@ -115,6 +116,7 @@ export async function openConsole(
     ...(options.time === undefined
       ? {lastBackup: async () => (await import('../backup/newest-backup.ts')).newestKnown(cluster)}
       : {time: options.time}),
+    ...(options.alerting === undefined ? {} : {alerting: options.alerting}),
     ...(options.savedLogs === undefined ? {} : {savedLogs: options.savedLogs}),
     ...(options.clusters === undefined ? {} : {clusters: options.clusters}),
     operator: options.operator,

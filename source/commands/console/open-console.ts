@@ -13,6 +13,7 @@ import {configPromptCommand} from '../config/config-command.ts';
 import {withNamesOfNow} from '../target/load-cluster.ts';
 import {kindsWithKeys} from './cluster-kinds.ts';
 import {type ConsoleOptions, consoleCommand} from './console.ts';
+import {presentAlerting} from './present-alerting.ts';
 
 /**
  * `pgaf` without a command: opens the console of the selected cluster, or the list of clusters if the file has several and none is named. A returned
@@ -68,6 +69,7 @@ function optionsOf(
   return good({
     recordings: recordingFolder(stateFolder(process.env), cluster.name),
     commands: [configPromptCommand(cluster, config)],
+    alerting: presentAlerting(cluster, ownPlaces(config)),
     readAgain: () => loadConfiguredCluster({config, formation, cluster: cluster.name}),
     ...{readOnly, color, logFile, settings: {...settings, keys}, kinds},
     ...auditWriter(cluster, process.env),

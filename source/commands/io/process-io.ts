@@ -2,15 +2,24 @@ import {setTimeout as delay} from 'node:timers/promises';
 import {askOnTerminal} from './ask-on-terminal.ts';
 import type {CommandIo} from './command-io.ts';
 
-/** This process's own streams and signals, for a command. A reader that went away (`| head`) ends the command quietly. So does SIGHUP, unless `hangUp` handles it. */
-export function processIo(hangUp?: () => void): CommandIo {
+/**
+ * This process's own streams and signals, for a command. A reader that went away (`| head`) ends the command quietly. So does SIGHUP. A `service` handles
+ * SIGHUP itself, and outlives its output.
+ */
+export function processIo(service?: {hangUp(): void}): CommandIo {
   const ending = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => ending.abort());
   // A closing terminal may send SIGHUP twice. The second signal must not kill pgaf before it has written the audit log.
-  process.on('SIGHUP', hangUp ?? (() => ending.abort()));
-  onOutputClosed(() => ending.abort());
+  process.on('SIGHUP', service?.hangUp ?? (() => ending.abort()));
+  if (service === undefined) onOutputClosed(() => ending.abort());
+  else {
+    process.stdout.once('error', ({message}) =>
+      process.stderr.write(`pgaf: the log cannot be written, and the watch continues: ${message}\n`),
+    );
+    process.stdout.on('error', () => undefined);
+  }
   // Writing to a closed terminal fails, but the command must still shut down in order.
-  process.stderr.on('error', () => ending.abort());
+  process.stderr.on('error', () => (service === undefined ? ending.abort() : undefined));
   return {
     stdout: text => void process.stdout.write(text),
     stderr: text => void process.stderr.write(text),

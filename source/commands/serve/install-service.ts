@@ -1,16 +1,26 @@
 import {spawn} from 'node:child_process';
 import {existsSync, readFileSync} from 'node:fs';
 import {homedir, userInfo} from 'node:os';
-import {dirname, join} from 'node:path';
+import {delimiter, dirname, join, resolve} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {bad, type Outcome} from '../../cluster/problem.ts';
+import {isVariableName} from '../../cluster/secrets/pasted-key.ts';
 import type {Configuration} from '../../config/configuration.ts';
 import {personalConfiguration} from '../../config/find-configuration.ts';
 import {replaceFile, stateFolder} from '../../config/own-files.ts';
 import type {Variables} from '../../config/receivers.ts';
 import {claimant} from '../../serve/claim.ts';
+import {networkVariables} from '../../serve/messages/proxy.ts';
 import {enableLingering, type RunProgram, scopeOptions, startUnit} from '../../serve/start-unit.ts';
-import {lastingPath, ownMark, parseVariables, unitName, unitText, variablesText} from '../../serve/systemd-unit.ts';
+import {
+  fitsUnit,
+  lastingPath,
+  ownMark,
+  parseVariables,
+  unitName,
+  unitText,
+  variablesText,
+} from '../../serve/systemd-unit.ts';
 import {pastedCommand} from '../../ssh/quote.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {fewNames} from '../../text/words.ts';
@@ -18,7 +28,7 @@ import type {CommandLine, Flags} from '../command-line/arguments.ts';
 import {configurationStatus, refusedStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {complain} from '../io/endings.ts';
-import {loadServed, receiverProblems, variablesNamed} from './served-clusters.ts';
+import {loadServed, messageProblems, variablesNamed} from './served-clusters.ts';
 
 /** The machine on which the service is installed. */
 export type ServiceMachine = {
@@ -66,7 +76,11 @@ export async function installService(
     .flatMap(({typed, value}) => (typeof value === 'boolean' ? [typed] : [typed, String(value)]));
   const argv = [...machine.program, 'serve', '--config', file, ...options];
   if (!machine.hasSystemd) {
-    const names = variablesNamed(loaded.value);
+    const isSet = (name: string) => machine.variables[name] !== undefined;
+    const names = [
+      ...variablesNamed(loaded.value).filter(name => isSet(name) || isVariableName(name)),
+      ...networkVariables.filter(isSet),
+    ];
     say(
       'This machine does not run systemd, so nothing was installed. Let its service manager keep this command running:',
       `  ${pastedCommand(argv)}`,
@@ -80,17 +94,23 @@ export async function installService(
   const scope = machine.systemUnits === undefined ? 'user' : 'system';
   const unitFile = join(machine.systemUnits ?? join(dirname(folder), 'systemd/user'), unitName);
   const variablesFile = join(folder, 'serve.env');
+  const unfit = [dirname(file), variablesFile].find(path => !fitsUnit(path));
+  if (unfit !== undefined) {
+    const message = `systemd cannot use the path ${JSON.stringify(unfit)}, so nothing was installed`;
+    const remedy = 'use a folder whose name has no control character, and no blank or backslash at its end';
+    return complain(bad('configuration', message, {remedy}).problem, refusedStatus, io);
+  }
   const before = textOf(unitFile);
   if (before !== '' && !before.startsWith(ownMark)) {
     const foreign = bad('configuration', `${unitFile} was not written by pgaf`, {remedy: 'delete or rename it'});
     return complain(foreign.problem, refusedStatus, io);
   }
-  const named = [...usualVariables, ...variablesNamed(loaded.value)].flatMap(name => {
+  const named = [...usualVariables, ...networkVariables, ...variablesNamed(loaded.value)].flatMap(name => {
     const value = machine.variables[name];
-    return value === undefined ? [] : [[name, value] as const];
+    return value === undefined ? [] : [[name, lastingValue(name, value)] as const];
   });
   const variables = {...parseVariables(textOf(variablesFile)), HOME: machine.home, ...Object.fromEntries(named)};
-  const canWork = await checkAsService(loaded.value, flags, variables, machine, io);
+  const canWork = await checkAsService(loaded.value, flags, {variables, variablesFile}, machine, io);
   if (!canWork && !flags.force) {
     const remedy = 'correct this and type the command again, or add --force to install it as it is';
     return complain(bad('configuration', 'nothing was installed', {remedy}).problem, refusedStatus, io);
@@ -119,24 +139,36 @@ export async function installService(
   return 0;
 }
 
-/** Tries every connection as the service will: with its variables, without an ssh-agent, and without anybody to answer a question. */
+/** The value of a variable for a service that runs in another folder, and after updates. */
+function lastingValue(name: string, value: string): string {
+  if (name === 'PATH') return value.split(delimiter).map(lastingPath).join(delimiter);
+  return ['NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE'].includes(name) && value !== '' ? resolve(value) : value;
+}
+
+/** Tries every connection and every receiver as the service will: with its variables, without an ssh-agent, and without anybody to answer a question. */
 async function checkAsService(
   configuration: Configuration,
   {cluster}: Flags,
-  variables: Readonly<Record<string, string>>,
+  {variables, variablesFile}: {variables: Readonly<Record<string, string>>; variablesFile: string},
   {program, run}: ServiceMachine,
   io: CommandIo,
 ): Promise<boolean> {
-  const problems = await receiverProblems(configuration, variables);
+  const {file, clusters} = configuration;
+  const problems = await messageProblems(configuration, variables);
   for (const problem of problems) complain(problem, 0, io);
+  const passes = async (words: readonly string[], advice: string) => {
+    const only = cluster === undefined ? [] : ['--cluster', cluster];
+    const {isOk, output} = await run([...program, ...words, '--config', file, ...only], variables, dirname(file));
+    if (!isOk) io.stderr(`${[...output.trimEnd().split('\n'), advice].map(safeLine).join('\n').trimEnd()}\n`);
+    return isOk;
+  };
   io.stdout('trying every connection as the service will: without a terminal and without your ssh-agent\n');
-  const only = cluster === undefined ? [] : ['--cluster', cluster];
-  const {isOk, output} = await run([...program, 'config', 'check', '--config', configuration.file, ...only], variables);
-  if (!isOk) {
-    io.stderr(`${output.trimEnd().split('\n').map(safeLine).join('\n')}\n`);
-    io.stderr('A service needs an SSH key without a passphrase (`identityFile`), and each host in known_hosts.\n');
-  }
-  return isOk && problems.length === 0;
+  const keyAdvice = 'A service needs an SSH key without a passphrase (`identityFile`), and each host in known_hosts.';
+  if (!(await passes(['config', 'check'], problems.length > 0 ? '' : keyAdvice)) || problems.length > 0) return false;
+  if (clusters.every(({notify = []}) => notify.length === 0)) return true;
+  io.stdout('sending a test message to each receiver, with the variables of the service\n');
+  const variablesAdvice = `Of this shell, the service gets the variables for proxies and certificates, and those that the configuration names. It also gets those in ${variablesFile}.`;
+  return passes(['serve', '--test'], variablesAdvice);
 }
 
 function textOf(file: string): string {
@@ -158,9 +190,16 @@ const programMs = 600_000;
 export function runProgram(
   [program = '', ...words]: readonly string[],
   variables?: Readonly<Record<string, string>>,
+  directory?: string,
 ): ReturnType<RunProgram> {
   // Start the program in its own session (`detached`), so that it has no terminal on which it could prompt.
-  const child = spawn(program, words, {env: variables, detached: true, stdio: 'pipe', timeout: programMs});
+  const child = spawn(program, words, {
+    env: variables,
+    cwd: directory,
+    detached: true,
+    stdio: 'pipe',
+    timeout: programMs,
+  });
   child.stdin.destroy();
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {

@@ -18,7 +18,7 @@ import {complain} from '../io/endings.ts';
 import {processIo} from '../io/process-io.ts';
 import {asTypedInShell} from '../io/shell-words.ts';
 import {withNamesOfNow} from '../target/load-cluster.ts';
-import {loadServed, receiverProblems} from './served-clusters.ts';
+import {loadServed, messageProblems} from './served-clusters.ts';
 
 /** The background tasks that `pgaf serve` runs for each cluster while it watches that cluster. */
 const companions: readonly Companion[] = [scheduleBackups];
@@ -27,8 +27,10 @@ const companions: readonly Companion[] = [scheduleBackups];
 export async function serve(flags: Flags<'serve'>): Promise<number> {
   let work: Promise<unknown> = Promise.resolve();
   let stopHeartbeat: (() => void) | undefined;
-  const io = processIo(() => {
-    work = work.then(reload);
+  const io = processIo({
+    hangUp() {
+      work = work.then(reload);
+    },
   });
   const log = (line: string) => io.stdout(`${new Date().toISOString()}  ${safeLine(maskPasswords(line))}\n`);
   const service = startService({
@@ -42,11 +44,11 @@ export async function serve(flags: Flags<'serve'>): Promise<number> {
 
   async function use(configuration: Configuration): Promise<Outcome<void>> {
     const {file, clusters, heartbeat} = configuration;
-    const used = await service.use(clusters);
+    const used = await service.use(clusters, JSON.stringify([file, flags.cluster]));
     if (!used.ok) return used;
     log(`watching ${fewNames(clusters.map(({name}) => name))}, as configured in ${file}`);
     // A broken message receiver does not stop the service, because the other receivers may work.
-    for (const problem of await receiverProblems(configuration, process.env)) log(problemLine(problem));
+    for (const problem of await messageProblems(configuration, process.env)) log(problemLine(problem));
     listener.use(parseListen(flags.listen ?? configuration.listen ?? defaultListen) ?? 'off');
     stopHeartbeat?.();
     stopHeartbeat =

@@ -1,7 +1,8 @@
 import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
-import type {Configuration} from '../../config/configuration.ts';
+import {type Configuration, hasNoReceiver} from '../../config/configuration.ts';
 import {loadConfiguration, ownPlaces} from '../../config/load-configuration.ts';
-import {readSecret, type Secret, secretsOf, type Variables} from '../../config/receivers.ts';
+import {receiverFaults} from '../../config/receiver-checks.ts';
+import {type Secret, secretsOf, type Variables} from '../../config/receivers.ts';
 import {withSelection} from '../../config/select-cluster.ts';
 import {fewNames} from '../../text/words.ts';
 import type {Flags} from '../command-line/arguments.ts';
@@ -24,17 +25,14 @@ export function messageSecrets({clusters, heartbeat}: Configuration): readonly S
   return [...new Map(all.map(secret => [JSON.stringify(secret), secret])).values()];
 }
 
-/** The problems that would keep messages from reaching their receivers, as far as pgaf can detect them without sending one. */
-export async function receiverProblems(
-  configuration: Configuration,
-  variables: Variables,
-): Promise<readonly Problem[]> {
-  const read = await Promise.all(messageSecrets(configuration).map(secret => readSecret(secret, variables)));
-  const silent = configuration.clusters.filter(({notify, onChange}) => (notify ?? onChange) === undefined);
+/** The problems that would keep the messages from arriving, as far as pgaf can detect them without sending one. */
+export async function messageProblems(configuration: Configuration, variables: Variables): Promise<readonly Problem[]> {
+  const silent = configuration.clusters.filter(hasNoReceiver);
   const nobody = bad('configuration', `nobody gets messages about ${fewNames(silent.map(({name}) => name))}`, {
     remedy: 'add `notify` to the configuration, or `notify: []` if something else raises the alarm',
   });
-  return [...read, ...(silent.length > 0 ? [nobody] : [])].flatMap(each => (each.ok ? [] : [each.problem]));
+  const wrong = await receiverFaults(configuration, variables);
+  return [...wrong.map(({problem}) => problem), ...(silent.length > 0 ? [nobody.problem] : [])];
 }
 
 /** The names of all variables that the service reads because the configuration names them. */

@@ -1,10 +1,10 @@
 import {hostname} from 'node:os';
 import {bad} from '../../cluster/problem.ts';
-import type {Address} from '../../config/receivers.ts';
+import {type Address, receiverName} from '../../config/receivers.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import {callHeartbeat} from '../../serve/heartbeat.ts';
 import {type Draft, messageOf} from '../../serve/messages/message.ts';
-import {receiverName, send} from '../../serve/messages/send.ts';
+import {send} from '../../serve/messages/send.ts';
 import type {DeliveryFailure} from '../../serve/messages/transport.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {fewNames} from '../../text/words.ts';
@@ -15,7 +15,7 @@ import {complain} from '../io/endings.ts';
 import {loadServed} from './served-clusters.ts';
 
 /** The deadline for all test messages. Each attempt has a shorter one, and this timer keeps the process alive until the attempts end. */
-const longestMs = 60_000;
+const longestMs = 90_000;
 
 /** `pgaf serve --test`: sends one message to each receiver, and calls the heartbeat. It connects to no cluster. */
 export async function testMessages(flags: Flags, io: CommandIo): Promise<number> {

@@ -90,7 +90,7 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
     leave = new AbortController();
     const adapters: ActionAdapters = {
       execute: (step, onLine, proof) => executeAction(collector, step, onLine, proof),
-      lock: () => collector.lock(operatorName(environment.operator)),
+      lock: () => collector.lock(operatorName(environment.operator), run.action.title),
       record: recorded => environment.record(recorded),
       situation,
       ...(collector.readSetup && {readSetup}),

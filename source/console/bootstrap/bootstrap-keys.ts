@@ -45,7 +45,7 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
   const adapters: BootstrapSurroundings = {
     ...collector,
     now,
-    lock: onTaken => collector.lock(operatorName(environment.operator), onTaken),
+    lock: onTaken => collector.lock(operatorName(environment.operator), 'Bootstrap', onTaken),
   };
   const stop = new AbortController();
   let stopInspection = new AbortController();

@@ -1,5 +1,6 @@
 import {execFile} from 'node:child_process';
 import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
+import {shownVariable} from '../../cluster/secrets/pasted-key.ts';
 import {decodeText} from '../../text/decode-text.ts';
 
 const deadlineMs = 30_000;
@@ -17,7 +18,7 @@ export function monitorPassword(
       // A password that was read from a Windows text file ends with a carriage return.
       const value = process.env[environment]?.replace(/[\r\n]+$/, '');
       if (value !== undefined && value !== '') return good(value);
-      return bad('configuration', `the environment variable ${environment} is not set`, {
+      return bad('configuration', `the environment variable ${shownVariable(environment)} is not set`, {
         remedy: 'set it to the password of the monitor',
       });
     };

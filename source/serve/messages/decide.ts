@@ -5,20 +5,20 @@ import {conditionsOf, primariesOf, stageOf} from './conditions.ts';
 import {incidentRule} from './incident-rule.ts';
 import type {Memory} from './memory.ts';
 import type {Draft} from './message.ts';
-import type {Moment, Rule, RuleResult} from './moment.ts';
+import type {Decision, Moment, Rule, RuleResult} from './moment.ts';
 import {followPlanned, isExcused, plannedRule} from './planned-rule.ts';
+import {decideWhileDown, isDownOnPurpose, isRestoring} from './stop-rule.ts';
 import {asReported, followTroubles, troublesIn, unreported} from './troubles.ts';
 import {causeLines, primaryLines, verdictLine} from './wording.ts';
 import {followGap, lastOutageOf} from './write-gap.ts';
-
-export type Decision = {memory: Memory; drafts: readonly Draft[]};
 
 const rules: readonly Rule[] = [primaryRule, incidentRule, plannedRule, warningRule, forgetShortGap];
 
 /** Decides which messages to send for an assessment. The function is pure. `at` is a time of a monotonic clock, in milliseconds. */
 export function decide(before: Memory, assessed: Assessed, at: number): Decision {
   // Hosts that wait for their bootstrap have no incident.
-  if (assessed.assessment.verdict.isCreated === false && before.primary === null) return {memory: before, drafts: []};
+  if (assessed.assessment.verdict.isCreated === false && before.primary === null)
+    return {memory: hasIncident(before) ? before : {...before, stopped: {}}, drafts: []};
   const stage = stageOf(assessed);
   const isStarting = stage !== 'well' && (Object.keys(before.since).length === 0 || 'starting' in before.since);
   const conditions = [...conditionsOf(assessed, stage), ...(isStarting ? ['starting'] : [])];
@@ -27,14 +27,21 @@ export function decide(before: Memory, assessed: Assessed, at: number): Decision
     ...{assessed, at, stage},
     lasted: (condition, seconds) => at - (since[condition] ?? Number.POSITIVE_INFINITY) >= seconds * 1000,
   };
+  const followed = {...before, planned: followPlanned(before, assessed, at)};
+  // While the cluster is down on purpose, only a proof of writes ends the time without them.
+  const isDown =
+    isRestoring(followed) || (isDownOnPurpose(followed, assessed, at) && assessed.assessment.verdict.writable !== true);
   let memory: Memory = {
-    ...before,
+    ...followed,
     since,
-    gap: followGap(before.gap, assessed, stage, at),
+    gap: isDown
+      ? {...before.gap, since: before.gap.since ?? at, isUnseen: false}
+      : followGap(before.gap, assessed, stage, at),
     // Keep the known findings while pgaf cannot see the cluster, because they may still be true.
     troubles: stage === 'unseen' ? before.troubles : followTroubles(before.troubles, assessed.assessment, at),
-    planned: followPlanned(before, assessed, at),
   };
+  const whileDown = decideWhileDown(memory, moment);
+  if (whileDown !== undefined) return whileDown;
   const drafts: Draft[] = [];
   for (const rule of rules) {
     const step = rule(memory, moment);

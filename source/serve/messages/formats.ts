@@ -3,6 +3,9 @@ import type {Message} from './message.ts';
 /** A zero-width space. It breaks a mention or a link, and nobody sees it. */
 const invisible = '\u200b';
 
+/** Discord accepts Slack's format, but refuses a longer text. */
+const longestChatText = 2000;
+
 /**
  * The body for an incoming webhook of Slack. Slack reads `&`, `<` and `>` as markup, so they are escaped. Chats that only imitate its format also find
  * mentions and links in plain text, so those are broken.
@@ -15,7 +18,10 @@ export function slackBody({title, text}: Message): object {
     .replaceAll('>', '&gt;')
     // The `@` in `db@vm2` stays, because it may be part of a command that somebody copies.
     .replaceAll(/(?<![\p{L}\p{N}])@|@(?=everyone|here|channel|all)|:(?=\/\/)|\](?=\()|www(?=\.)/giu, `$&${invisible}`);
-  return {text: plain, mrkdwn: false, parse: 'none', unfurl_links: false, unfurl_media: false};
+  // Only whole lines are left out, because half a command may do something else.
+  const lines = plain.split('\n');
+  while (lines.join('\n').length > longestChatText) lines.pop();
+  return {text: lines.join('\n'), mrkdwn: false, parse: 'none', unfurl_links: false, unfurl_media: false};
 }
 
 const ntfyPriorities = {urgent: 5, normal: 3, quiet: 2};

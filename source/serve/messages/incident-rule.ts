@@ -4,7 +4,7 @@ import type {Stage} from './conditions.ts';
 import {type Incident, type Memory, noGap} from './memory.ts';
 import type {Draft} from './message.ts';
 import {type Moment, newIncident, type RuleResult} from './moment.ts';
-import {isExcused} from './planned-rule.ts';
+import {isExcused, workWords} from './planned-rule.ts';
 import {asReported, troublesIn, unreported, withoutGone} from './troubles.ts';
 import {causeLines, gapWords, primaryLines, verdictLine} from './wording.ts';
 import {secondsOf} from './write-gap.ts';
@@ -122,7 +122,7 @@ function troubleDraft(
     unseen: `pgaf ${still}cannot see whether writes work`,
     degraded: findings[0]?.title ?? assessed.assessment.verdict.summary,
   };
-  const action = planned?.by === null ? 'a switchover or a maintenance' : `an action of ${planned?.by}`;
+  const action = planned?.by ? `an action of ${planned.by}${workWords(planned)}` : 'a switchover or a maintenance';
   return {
     ...{thread, kind, isOpen: true, urgency: stage === 'degraded' ? 'normal' : 'urgent'},
     title: titles[stage === 'over' ? 'degraded' : stage],

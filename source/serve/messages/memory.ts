@@ -25,6 +25,8 @@ const incident = z.object({
 const planned = z.object({
   /** The holder of the lock on the monitor. null: a switchover or maintenance that did not come through pgaf. */
   by: z.string().nullable(),
+  /** The names of the work, such as `Cold stop`. One piece of work may follow another at once. The present one is last. */
+  works: z.array(z.string()).optional(),
   beganAt: z.number(),
   endedAt: z.number().optional(),
   primary: z.string().nullable(),
@@ -68,10 +70,14 @@ export const memorySchema = z.object({
   /** The present incident, or the last one. */
   incident: incident.optional(),
   planned: planned.optional(),
+  /** The cluster was stopped or deleted on purpose, or is not created yet. `startedAt`: since when a container of it runs again. */
+  stopped: z.object({startedAt: z.number().optional()}).optional(),
   /** Whether pgaf has sent a message about warnings, and has not reported their end yet. */
   hasWarned: z.boolean(),
   /** The open problems outside the verdict, by topic. */
   alarms: z.record(z.string(), z.object({text: z.string(), toldAt: z.number()})),
+  /** The names of the receivers whose failure the others have been told, by their key. */
+  failingReceivers: z.record(z.string(), z.string()).optional(),
 });
 
 export type Memory = z.infer<typeof memorySchema>;

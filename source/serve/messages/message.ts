@@ -35,8 +35,13 @@ const longestLine = 700;
 const mostTextBytes = 2800;
 
 /** Completes a draft. Its text quotes names and errors from the cluster, so it is cleaned, masked and cut. */
-export function messageOf({lines, secondsWithoutWrites, ...draft}: Draft, cluster: string, now: number): Message {
-  const [thread, at] = [`${safeLine(cluster)}/${draft.thread}`, new Date(now).toISOString()];
+export function messageOf(
+  {lines, secondsWithoutWrites, ...draft}: Draft,
+  cluster: string,
+  now: number,
+  nameInThread = safeLine(cluster),
+): Message {
+  const [thread, at] = [`${nameInThread}/${draft.thread}`, new Date(now).toISOString()];
   const kept = lines.map(line => plainLine(line));
   while (Buffer.byteLength(kept.join('\n')) > mostTextBytes) kept.pop();
   return {

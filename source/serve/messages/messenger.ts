@@ -1,23 +1,31 @@
 import {createHash} from 'node:crypto';
 import type {Assessed} from '../../cluster/assess.ts';
 import type {Problem} from '../../cluster/problem.ts';
+import type {FailingReceiver} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
-import type {Receiver, Variables} from '../../config/receivers.ts';
+import {type Receiver, receiverName} from '../../config/receivers.ts';
 import {withinMs} from '../../scheduling/timer.ts';
-import {type Decision, decide, decideAlarm} from './decide.ts';
-import {afterPause} from './memory.ts';
+import {decide, decideAlarm} from './decide.ts';
+import {type LaneEnvironment, openLane} from './lane.ts';
+import {afterPause, emptyMemory} from './memory.ts';
 import {messageOf} from './message.ts';
+import type {Decision} from './moment.ts';
 import {changeHook} from './on-change.ts';
-import {asOfNow, type Letter, nextFor, withDelivery, withMessage, withoutFinished} from './outbox.ts';
-import {receiverName, send} from './send.ts';
-import {type MessageClocks, openStateFile} from './stored-state.ts';
-import {retryMs} from './transport.ts';
+import {asOfNow, nameInThread, waitingFor, withDelivery, withMessage, withoutFinished} from './outbox.ts';
+import {decideOnReceiver, formerReceivers} from './receiver-rule.ts';
+import {type MessageState, openStateFile, type StateEnvironment} from './stored-state.ts';
 
-export type MessengerEnvironment = MessageClocks & {
-  variables: Variables;
-  /** Rewrites the commands in a remedy as they are typed in a shell. */
-  typed(text: string): string;
-  log(line: string): void;
+export type MessengerEnvironment = StateEnvironment &
+  Pick<LaneEnvironment, 'variables' | 'log' | 'answerMs'> & {
+    /** Rewrites the commands in a remedy as they are typed in a shell. */
+    typed(text: string): string;
+  };
+
+/** The cluster of a messenger. */
+export type Subject = Pick<ClusterConfiguration, 'name' | 'notify' | 'onChange'> & {
+  origin?: Omit<NonNullable<MessageState['origin']>, 'name' | 'receivers'>;
+  /** Whether the messages of this cluster report a mistake in a receiver's configuration. Many clusters may share it, and one report is enough. */
+  speaksFor?(receiver: Receiver): boolean;
 };
 
 /** Decides on the messages about one cluster, and delivers them. */
@@ -25,46 +33,48 @@ export type Messenger = {
   /** Takes every assessment, and sends what is due. */
   see(assessed: Assessed): void;
   alarm(topic: string, problem: Problem | undefined): void;
-  /** For how many seconds no receiver has accepted the message that waits for it. */
+  /** Ends every open thread, because the cluster is no longer watched. Call it until it returns true: all messages are delivered then. */
+  takeLeave(): boolean;
+  failingReceivers(): readonly FailingReceiver[];
+  /** For how many seconds no receiver has accepted the messages that wait for it. */
   undeliveredSeconds(): number;
   /** Waits briefly for deliveries that are under way, so that the next start does not repeat them. */
   close(): Promise<void>;
-};
-
-/** The state of the deliveries to one receiver. Each receiver has its own, so that a hung receiver delays no other. */
-type Lane = {
-  receiver: Receiver;
-  /** Stands for the receiver in the stored state. */
-  key: string;
-  attempt?: Promise<void> | undefined;
-  failing?: {since: number; at: number; times: number; why: string} | undefined;
 };
 
 const closingMs = 3000;
 /** After this long without an assessment, as on a machine that was frozen, pgaf does not know what has happened in between. */
 const pauseMs = 15_000;
 
-export function openMessenger(
-  {name, notify = [], onChange}: Pick<ClusterConfiguration, 'name' | 'notify' | 'onChange'>,
-  file: string,
-  environment: MessengerEnvironment,
-): Messenger {
-  const {log, variables} = environment;
+export function openMessenger(subject: Subject, file: string, environment: MessengerEnvironment): Messenger {
+  const {name, notify = [], onChange, speaksFor = () => true} = subject;
+  const {log, variables, answerMs} = environment;
   const {initial, steady, save} = openStateFile(file, environment, log);
-  const lanes = [...new Map(notify.map(receiver => [keyOf(receiver), receiver]))].map(
-    ([key, receiver]): Lane => ({key, receiver}),
-  );
-  const keys = lanes.map(({key}) => key);
-  let state = initial;
+  const receivers = new Map(notify.map(receiver => [receiverKey(receiver), receiver]));
+  const keys = [...receivers.keys()];
+  const alerting = keys.filter(key => receivers.get(key)?.kind === 'pagerduty');
+  let state = subject.origin === undefined ? initial : {...initial, origin: {...subject.origin, name, receivers: keys}};
   let present: Assessed | undefined;
   let seenAt = steady();
-  let phase: 'open' | 'closing' | 'closed' = 'open';
+  let phase: 'starting' | 'open' | 'closing' | 'closed' = 'starting';
 
-  const update = (more: Partial<typeof state>) => {
+  const update = (more: Partial<MessageState>) => {
     if (phase === 'closed') return;
-    state = {...state, ...more, outbox: withoutFinished(more.outbox ?? state.outbox, keys, steady())};
+    state = {...state, ...more, outbox: withoutFinished(more.outbox ?? state.outbox, keys, alerting, steady())};
     save(state);
   };
+  const lanes = [...receivers].map(([key, receiver]) => {
+    const lane = openLane(receiver, {
+      waiting: () => (phase === 'open' ? waitingFor(state.outbox, key) : []),
+      asSent: letter => asOfNow(letter, present, steady()),
+      finish: ({message}) => update({outbox: withDelivery(state.outbox, message, key)}),
+      steady,
+      variables,
+      log,
+      answerMs,
+    });
+    return {key, receiver, lane};
+  });
   const hook =
     onChange === undefined
       ? undefined
@@ -74,43 +84,32 @@ export function openMessenger(
         });
 
   /** Stores a decision before anything is sent, so that a crash loses no message. */
-  function apply({memory, drafts}: Decision): void {
+  function store({memory, drafts}: Decision, skipped: readonly string[] = []): void {
     let {outbox} = state;
     for (const draft of drafts) {
-      const message = messageOf({...draft, lines: draft.lines.map(environment.typed)}, name, environment.now());
+      const typed = {...draft, lines: draft.lines.map(environment.typed)};
+      const message = messageOf(typed, name, environment.now(), nameInThread(outbox, draft));
       log(`message (${draft.kind}): ${draft.title}`);
-      outbox = withMessage(outbox, message, steady());
+      outbox = withMessage(outbox, message, steady(), skipped);
     }
     update({memory, outbox});
-    for (const lane of lanes) advance(lane, drafts.length > 0);
   }
 
-  function advance(lane: Lane, isNews: boolean): void {
-    const {receiver, key, failing} = lane;
-    if (lane.attempt !== undefined || present === undefined || phase !== 'open') return;
-    const letter = nextFor(state.outbox, key);
-    if (letter === undefined) lane.failing = undefined;
-    const rests = failing !== undefined && steady() - failing.at < retryMs(failing.times, receiver.kind === 'command');
-    if (letter === undefined || (rests && !isNews)) return;
-    lane.attempt = deliver(lane, letter, present).then(() => {
-      lane.attempt = undefined;
-      advance(lane, false);
-    });
+  /** Nothing is sent before the first assessment, because a late message says how the cluster is now. */
+  function advance(): void {
+    if (phase === 'starting') phase = 'open';
+    for (const {lane} of lanes) lane.advance();
   }
 
-  async function deliver(lane: Lane, letter: Letter, assessed: Assessed): Promise<void> {
-    const {receiver, key, failing} = lane;
-    const failure = await send(receiver, asOfNow(letter, assessed, steady()), variables);
-    if (failure === undefined || failure.isFinal === true) {
-      if (failure !== undefined) log(`${failure.why}; it does not get this message`);
-      else if (failing !== undefined) log(`${receiverName(receiver)} works again`);
-      lane.failing = undefined;
-      update({outbox: withDelivery(state.outbox, letter.message, key)});
-      return;
+  function reportReceivers(): void {
+    const former = formerReceivers(state.memory, keys);
+    if (former.drafts.length > 0) store(former);
+    for (const {key, receiver, lane} of lanes) {
+      const found = lane.state();
+      if (found.kind === 'unfit' && !speaksFor(receiver)) continue;
+      const decision = decideOnReceiver(state.memory, {key, name: receiverName(receiver)}, found);
+      if (decision.drafts.length > 0) store(decision, [key]);
     }
-    if (failure.why !== failing?.why) log(`${failure.why}; pgaf tries again`);
-    const at = steady();
-    lane.failing = {since: failing?.since ?? at, at, times: (failing?.times ?? 0) + 1, why: failure.why};
   }
 
   return {
@@ -119,21 +118,48 @@ export function openMessenger(
       const memory = at - seenAt > pauseMs ? afterPause(state.memory) : state.memory;
       [present, seenAt] = [assessed, at];
       hook?.(assessed);
-      apply(decide(memory, assessed, at));
+      store(decide(memory, assessed, at));
+      if (phase === 'open') reportReceivers();
+      advance();
     },
-    alarm: (topic, problem) => apply(decideAlarm(state.memory, topic, problem, steady())),
-    undeliveredSeconds() {
-      const at = steady();
-      return lanes.length === 0 ? 0 : (at - Math.max(...lanes.map(({failing}) => failing?.since ?? at))) / 1000;
+    alarm(topic, problem) {
+      store(decideAlarm(state.memory, topic, problem, steady()));
+      if (phase === 'open') advance();
     },
+    takeLeave() {
+      const open = state.outbox.filter(({message}) => message.isOpen);
+      const drafts = open.map(({message: {thread, title}}) => {
+        const own = thread.slice(thread.lastIndexOf('/') + 1);
+        const lines = ['It is no longer in the configuration.', `The last message was: ${title}`];
+        const kind = own.startsWith('incident-') ? 'end' : 'cleared';
+        return {
+          thread: own,
+          kind,
+          urgency: 'quiet',
+          isOpen: false,
+          title: 'pgaf no longer watches this cluster',
+          lines,
+        } as const;
+      });
+      store({memory: emptyMemory, drafts});
+      advance();
+      return state.outbox.length === 0;
+    },
+    failingReceivers: () =>
+      lanes.flatMap(({receiver, lane}) => {
+        const found = lane.state();
+        return 'why' in found ? [{name: receiverName(receiver), why: found.why}] : [];
+      }),
+    undeliveredSeconds: () => (lanes.length === 0 ? 0 : Math.min(...lanes.map(({lane}) => lane.failingSeconds()))),
     async close() {
       phase = 'closing';
-      await withinMs(Promise.all(lanes.map(({attempt}) => attempt)), closingMs);
+      await withinMs(Promise.all(lanes.map(({lane}) => lane.settled())), closingMs);
       phase = 'closed';
     },
   };
 }
 
-function keyOf(receiver: Receiver): string {
+/** Stands for a receiver in the stored state. */
+export function receiverKey(receiver: Receiver): string {
   return createHash('sha256').update(JSON.stringify(receiver)).digest('hex').slice(0, 16);
 }

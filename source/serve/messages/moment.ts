@@ -16,6 +16,8 @@ export type Moment = {
 /** The memory after a rule has applied, and the message of that rule. */
 export type RuleResult = {memory: Memory; draft?: Draft};
 
+export type Decision = {memory: Memory; drafts: readonly Draft[]};
+
 export type Rule = (memory: Memory, moment: Moment) => RuleResult | undefined;
 
 /** Creates an incident that begins now. */

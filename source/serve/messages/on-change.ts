@@ -3,7 +3,8 @@ import {bad, type Problem} from '../../cluster/problem.ts';
 import {statusDocument} from '../../cluster/status-document.ts';
 import type {ChangeReceiver} from '../../config/configuration.ts';
 import {placeName, readAddress, type Variables} from '../../config/receivers.ts';
-import {call, type DeliveryFailure, retryMs, runWith} from './transport.ts';
+import {type Retry, retryAfter} from './retry.ts';
+import {call, type DeliveryFailure, runWith} from './transport.ts';
 
 /** The verdict that the receiver last got, kept across a restart. */
 export type LastChange = {verdict: string | undefined; keep(verdict: string): void};
@@ -29,8 +30,8 @@ export function changeHook(
   let before = last?.verdict;
   let newest: Assessed | undefined;
   let seenAt = 0;
-  /** How often the delivery of the newest change has failed. The time of the last failure is kept until the retry begins. */
-  let failures = 0;
+  /** The failed deliveries of the newest change. The time of the last failure is kept until the retry begins. */
+  let retry: Retry | undefined;
   let failedAt: number | undefined;
   let running = 0;
   let lastReported: string | undefined;
@@ -47,8 +48,8 @@ export function changeHook(
       onFailure(bad('command-failed', `onChange: ${failure.why}`).problem);
     lastReported = failure?.why;
     if (assessed === newest && failure === undefined) last?.keep(verdictOf(assessed));
-    if (assessed === newest && failure !== undefined && failure.isFinal !== true) {
-      failures += 1;
+    if (assessed === newest && failure !== undefined) {
+      retry = retryAfter(failure, isCommand ? 'command' : 'webhook', retry);
       failedAt = seenAt;
     }
     void next();
@@ -68,11 +69,11 @@ export function changeHook(
       before = verdict;
       last?.keep(verdict);
     } else if (before !== verdict) {
-      [before, newest, failures] = [verdict, assessed, 0];
+      [before, newest, retry] = [verdict, assessed, undefined];
       send(assessed);
-    } else if (newest !== undefined && failedAt !== undefined) {
+    } else if (newest !== undefined && failedAt !== undefined && retry !== undefined) {
       // The clock may have been set back.
-      if (Math.abs(seenAt - failedAt) >= retryMs(failures, isCommand)) send(newest);
+      if (Math.abs(seenAt - failedAt) >= retry.pauseMs) send(newest);
     }
   };
 }
@@ -89,13 +90,13 @@ async function deliver(
   const document = statusDocument(assessed.snapshot, assessed.assessment, assessed.now);
   if (typeof receiver !== 'string' && !('environment' in receiver)) {
     const failure = await runWith(receiver, `${JSON.stringify(document)}\n`);
-    return failure && {why: `${receiver[0]} ${failure.why}`};
+    return failure && {...failure, why: `${receiver[0]} ${failure.why}`};
   }
   const url = await readAddress(receiver, variables);
   if (!url.ok) return {why: url.problem.message};
   // Chat programs display the field `text`.
   const text = `${document.cluster}: ${document.verdict.level.toUpperCase()}. ${document.verdict.summary}`;
-  const failure = await call({url: url.value, body: JSON.stringify({text, ...document})});
+  const failure = await call({url: url.value, body: JSON.stringify({text, ...document}), variables});
   const name = typeof receiver === 'string' ? placeName(receiver) : `the address in ${placeName(receiver)}`;
   return failure && {...failure, why: `${name} ${failure.why}`};
 }

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type {Assessed} from '../../cluster/assess.ts';
 import {duration} from '../../text/duration.ts';
-import {type Message, messageSchema, plainLine} from './message.ts';
+import {type Draft, type Message, messageSchema, plainLine} from './message.ts';
 import {verdictLine} from './wording.ts';
 
 /** The messages that some receiver still lacks, oldest first. Messages about ongoing problems stay too, for receivers that are added later. */
@@ -15,34 +15,51 @@ export type Letter = Outbox[number];
 /** An undelivered message about a problem that is over is dropped after this time, or when too many such messages wait. */
 const outdatedMs = 24 * 3_600_000;
 const mostClosed = 20;
+const mostEnds = 100;
 /** A message that is delivered later than this also says how the cluster is now. */
 const lateMs = 10_000;
 
-/** Adds a message. It replaces the earlier one of its thread, so each message has to make sense alone. */
-export function withMessage(outbox: Outbox, message: Message, at: number): Outbox {
-  return [...outbox.filter(each => each.message.thread !== message.thread), {message, decidedAt: at, deliveredTo: []}];
+/** Adds a message for all receivers except `skipped`. It replaces the earlier one of its thread, so each message has to make sense alone. */
+export function withMessage(outbox: Outbox, message: Message, at: number, skipped: readonly string[] = []): Outbox {
+  const others = outbox.filter(each => each.message.thread !== message.thread);
+  return [...others, {message, decidedAt: at, deliveredTo: [...skipped]}];
+}
+
+/** The name of the cluster in the thread of a draft. A thread keeps the name with which it began, also after a rename. */
+export function nameInThread(outbox: Outbox, {thread}: Draft): string | undefined {
+  const known = outbox.find(({message}) => message.thread.endsWith(`/${thread}`));
+  return known?.message.thread.slice(0, -thread.length - 1);
 }
 
 export function withDelivery(outbox: Outbox, {id}: Message, receiver: string): Outbox {
   return outbox.map(each => (each.message.id === id ? {...each, deliveredTo: [...each.deliveredTo, receiver]} : each));
 }
 
-export function withoutFinished(outbox: Outbox, receivers: readonly string[], at: number): Outbox {
-  const waiting = outbox
-    .filter(({message, decidedAt}) => !message.isOpen && at - decidedAt < outdatedMs)
-    .filter(({deliveredTo}) => receivers.some(receiver => !deliveredTo.includes(receiver)))
-    .slice(-mostClosed);
+/** Drops the messages that nobody needs any more. The receivers in `alerting` keep an alert open until they get its end, however late. */
+export function withoutFinished(
+  outbox: Outbox,
+  receivers: readonly string[],
+  alerting: readonly string[],
+  at: number,
+): Outbox {
+  const lackedBy = (keys: readonly string[]) =>
+    outbox.filter(({message, deliveredTo}) => !message.isOpen && keys.some(key => !deliveredTo.includes(key)));
+  const recent = lackedBy(receivers).filter(({decidedAt}) => at - decidedAt < outdatedMs);
+  const ends = lackedBy(alerting).filter(({message: {kind}}) => kind === 'end' || kind === 'cleared');
+  const waiting = [...recent.slice(-mostClosed), ...ends.slice(-mostEnds)];
   return outbox.filter(each => each.message.isOpen || waiting.includes(each));
 }
 
-/** The oldest message that has not been delivered to a receiver yet. */
-export function nextFor(outbox: Outbox, receiver: string): Letter | undefined {
-  return outbox.find(({deliveredTo}) => !deliveredTo.includes(receiver));
+/** The messages that a receiver lacks: the most urgent first, and among equals the oldest. */
+export function waitingFor(outbox: Outbox, receiver: string): readonly Letter[] {
+  const rank = ({message}: Letter) => messageSchema.shape.urgency.options.indexOf(message.urgency);
+  return outbox.filter(({deliveredTo}) => !deliveredTo.includes(receiver)).sort((a, b) => rank(a) - rank(b));
 }
 
 /** The message as it is sent at the time `at`. */
-export function asOfNow({message, decidedAt}: Letter, present: Assessed, at: number): Message {
+export function asOfNow({message, decidedAt}: Letter, present: Assessed | undefined, at: number): Message {
   if (at - decidedAt < lateMs) return message;
-  const late = `This message is ${duration((at - decidedAt) / 1000)} late. The cluster is now ${verdictLine(present)}`;
+  const now = present === undefined ? '' : ` The cluster is now ${verdictLine(present)}`;
+  const late = `This message is ${duration((at - decidedAt) / 1000)} late.${now}`;
   return {...message, text: `${plainLine(late, 300)}\n${message.text}`.trimEnd()};
 }

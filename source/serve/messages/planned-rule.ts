@@ -1,4 +1,5 @@
 import type {Assessed} from '../../cluster/assess.ts';
+import {effectOf} from '../../cluster/planned-work.ts';
 import {current} from '../../cluster/sample.ts';
 import {isReducedOnPurpose, isSteered} from './conditions.ts';
 import type {Memory, Planned} from './memory.ts';
@@ -14,14 +15,47 @@ const settleMs = 20_000;
 /** How long to wait after a planned action while the monitor is silent. Restarting the monitor releases the lock, although the action continues. */
 const withoutMonitorMs = 60_000;
 const wellSeconds = 3;
+const mostWorks = 4;
 
 /** Records when a planned action begins and ends. The lock on the monitor names the operator, whichever machine runs the action. */
 export function followPlanned({planned, primary, gap}: Memory, assessed: Assessed, at: number): Planned | undefined {
   const by = assessed.snapshot.lockedBy ?? null;
   if (by === null && !isSteered(assessed.assessment.verdict))
     return planned && {...planned, endedAt: planned.endedAt ?? at};
-  if (planned !== undefined) return {...planned, by: by ?? planned.by, endedAt: undefined};
-  return {by, beganAt: at, primary, secondsBefore: gap.seconds, hasFailed: false};
+  const {lockedFor: work} = assessed.snapshot;
+  const isNew = work !== undefined && work !== planned?.works?.at(-1);
+  // Work on the whole cluster starts afresh, because the cluster may be down for it whatever happened before.
+  if (planned === undefined || (isNew && effectOf(work) !== undefined))
+    return {
+      by,
+      works: work === undefined ? [] : [work],
+      beganAt: at,
+      primary,
+      secondsBefore: gap.seconds,
+      hasFailed: false,
+    };
+  const works = isNew ? [...(planned.works ?? []), work].slice(-mostWorks) : planned.works;
+  return {...planned, by: by ?? planned.by, works, endedAt: undefined};
+}
+
+/** The quiet message about planned work. */
+export function plannedDraft(planned: Planned | undefined, {assessed}: Moment, lines: readonly string[]): Draft {
+  const title = planned?.by
+    ? `planned action by ${planned.by}${workWords(planned)}`
+    : 'a switchover or a maintenance was done without pgaf';
+  return {
+    thread: `planned-${new Date(assessed.now).toISOString()}`,
+    kind: 'planned',
+    urgency: 'quiet',
+    isOpen: false,
+    title,
+    lines,
+  };
+}
+
+/** The names of the work, to follow the name of its operator. */
+export function workWords({works = []}: Planned): string {
+  return works.length === 0 ? '' : `: ${works.join(', then ')}`;
 }
 
 /** Whether a planned action explains that the cluster is not well now. */
@@ -48,18 +82,13 @@ export function plannedRule(memory: Memory, moment: Moment): RuleResult | undefi
     return {memory: {...memory, planned: {...planned, hasFailed: true, endedAt: at}}};
 
   const seconds = Math.max(0, gap.seconds - planned.secondsBefore);
-  const draft: Draft = {
-    ...{thread: `planned-${new Date(assessed.now).toISOString()}`, kind: 'planned', urgency: 'quiet', isOpen: false},
-    title:
-      planned.by === null ? 'a switchover or a maintenance was done without pgaf' : `planned action by ${planned.by}`,
-    lines: [
-      verdictLine(assessed),
-      ...primaryLines(planned.primary, assessed),
-      ...(seconds > 0 ? [asLine(gapWords(gap, seconds))] : []),
-      ...causeLines(troublesIn(assessed.assessment), 'Note'),
-    ],
-    secondsWithoutWrites: seconds,
-  };
+  const lines = [
+    verdictLine(assessed),
+    ...primaryLines(planned.primary, assessed),
+    ...(seconds > 0 ? [asLine(gapWords(gap, seconds))] : []),
+    ...causeLines(troublesIn(assessed.assessment), 'Note'),
+  ];
+  const draft = {...plannedDraft(planned, moment, lines), secondsWithoutWrites: seconds};
   if (!isIntended) return {memory: after, draft};
   const troubles = asReported(withoutGone(memory.troubles), 'incident');
   if (open?.isPlanned === false) return {memory: {...after, troubles}, draft};

@@ -1,15 +1,26 @@
-import {readFileSync} from 'node:fs';
+import {readFileSync, renameSync, rmSync, statSync, writeFileSync} from 'node:fs';
 import * as z from 'zod';
 import {errorText, isMissing} from '../../cluster/problem.ts';
 import {replaceFile} from '../../config/own-files.ts';
 import {afterPause, emptyMemory, memorySchema} from './memory.ts';
 import {outboxSchema} from './outbox.ts';
 
+/** What the state belongs to. With it, pgaf finds the state again after the cluster was renamed or removed. */
+const originSchema = z.object({
+  name: z.string(),
+  /** The place of the monitor, and the formation. */
+  identity: z.string().optional(),
+  /** Stands for the configuration file and the selection of the `pgaf serve` that watches the cluster. */
+  owner: z.string(),
+  receivers: z.array(z.string()),
+});
+
 const stateSchema = z.object({
   memory: memorySchema,
   outbox: outboxSchema,
   /** The verdict that was last delivered to the `onChange` receiver. */
   lastChange: z.string().optional(),
+  origin: originSchema.optional(),
 });
 
 const fileSchema = stateSchema.extend({
@@ -19,9 +30,16 @@ const fileSchema = stateSchema.extend({
 });
 
 export type MessageState = z.infer<typeof stateSchema>;
+type StoredState = z.infer<typeof fileSchema>;
 
-/** `now` is the machine's clock. `elapsed` is monotonic: it never jumps, but its starting point is arbitrary. */
-export type MessageClocks = {now(): number; elapsed(): number};
+export type StateEnvironment = {
+  /** The machine's clock. */
+  now(): number;
+  /** A monotonic clock: it never jumps, but its starting point is arbitrary. */
+  elapsed(): number;
+  /** The newest state of each file that this process has used, whether the disk took it or not. null: the file was moved or removed. */
+  kept: Map<string, StoredState | null>;
+};
 
 type StateFile = {
   /** The state from before the restart. */
@@ -32,13 +50,21 @@ type StateFile = {
   save(state: MessageState): void;
 };
 
-/** Keeps the state of the messages of one cluster. If the file cannot be written, the messages continue from memory. */
-export function openStateFile(file: string, {now, elapsed}: MessageClocks, log: (line: string) => void): StateFile {
-  const stored = readState(file, log);
+/** The spare copy has at least this size, so that a larger state still fits when the disk is full. */
+const spareBytes = 65_536;
+
+/** Keeps the state of the messages of one cluster: in a file, in a spare copy of it, and in memory. */
+export function openStateFile(
+  file: string,
+  {now, elapsed, kept}: StateEnvironment,
+  log: (line: string) => void,
+): StateFile {
+  const stored = readState(file, kept, log);
   const start = stored === undefined ? now() : stored.savedAt.steady + Math.max(0, now() - stored.savedAt.machine);
   const offset = start - elapsed();
   const steady = () => Math.round(offset + elapsed());
   let saved: string | undefined;
+  let spared: string | undefined;
   let failed = false;
   /** The difference between the machine's clock and the steady clock, as last saved in the file. */
   let savedSkew = 0;
@@ -47,27 +73,84 @@ export function openStateFile(file: string, {now, elapsed}: MessageClocks, log: 
       memory: afterPause(stored?.memory ?? emptyMemory),
       outbox: stored?.outbox ?? [],
       lastChange: stored?.lastChange,
+      origin: stored?.origin,
     },
     steady,
     save(state) {
       const [text, savedAt] = [JSON.stringify(state), {steady: steady(), machine: now()}];
       const skew = savedAt.machine - savedAt.steady;
       if (text === saved && Math.abs(skew - savedSkew) < 5000) return;
-      const why = replaceFile(file, `${JSON.stringify({format: 1, savedAt, ...state})}\n`);
+      const whole: StoredState = {format: 1, savedAt, ...state};
+      kept.set(file, whole);
+      const why = replaceFile(file, `${JSON.stringify(whole)}\n`);
+      if (text !== spared && writeSpare(spareOf(file), JSON.stringify(whole))) spared = text;
       if (why === undefined) [saved, savedSkew] = [text, skew];
-      if (why !== undefined && !failed)
-        log(`${file} cannot be written, so a restart may repeat or lose a message: ${why}`);
+      if (why !== undefined && !failed) log(`${file} cannot be written, and the messages continue: ${why}`);
       failed = why !== undefined;
     },
   };
 }
 
-function readState(file: string, log: (line: string) => void): z.infer<typeof fileSchema> | undefined {
+/** The newest state that can be read of a file. */
+export function readState(
+  file: string,
+  kept: StateEnvironment['kept'],
+  log: (line: string) => void = () => undefined,
+): StoredState | undefined {
+  const remembered = kept.get(file);
+  if (remembered === null) return undefined;
+  const [main, spare] = [parseState(file), parseState(spareOf(file))];
+  const whole = [remembered, spare, main].filter(each => typeof each === 'object');
+  // The sort is stable, so among equals the state in memory comes first.
+  const [newest] = whole.sort((a, b) => b.savedAt.steady - a.savedAt.steady);
+  if (typeof main === 'string') {
+    const effect =
+      newest === undefined ? 'so a message may be repeated, and an alert may stay open' : 'so pgaf uses its copy';
+    log(`${file} cannot be read, ${effect}: ${main}`);
+  }
+  return newest;
+}
+
+/** Gives a state another file, or removes it. */
+export function moveState(from: string, to: string | undefined, kept: StateEnvironment['kept']): void {
+  if (to !== undefined) kept.set(to, readState(from, kept) ?? null);
+  kept.set(from, null);
+  for (const [old, next] of [
+    [from, to],
+    [spareOf(from), to && spareOf(to)],
+  ] as const) {
+    try {
+      if (next === undefined) rmSync(old);
+      else renameSync(old, next);
+    } catch {
+      // The state in memory stands in for a file that is missing or cannot be moved.
+    }
+  }
+}
+
+function spareOf(file: string): string {
+  return `${file}.spare`;
+}
+
+/** Overwrites the spare copy in place, which needs no free space on most file systems. Returns whether that has worked. */
+function writeSpare(file: string, text: string): boolean {
+  try {
+    const size = statSync(file, {throwIfNoEntry: false})?.size;
+    const padded = Buffer.alloc(Math.max(spareBytes, size ?? 0, Buffer.byteLength(text)), ' ');
+    padded.write(text);
+    writeFileSync(file, padded, {mode: 0o600, flag: size === undefined ? 'wx' : 'r+'});
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Returns the state in a file, or the reason why it cannot be read. Undefined if the file does not exist. */
+function parseState(file: string): StoredState | string | undefined {
   try {
     return fileSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
   } catch (error) {
-    const why = error instanceof z.ZodError || error instanceof SyntaxError ? 'it is damaged' : errorText(error);
-    if (!isMissing(error)) log(`${file} cannot be read, so a message may be repeated: ${why}`);
-    return undefined;
+    if (isMissing(error)) return undefined;
+    return error instanceof z.ZodError || error instanceof SyntaxError ? 'it is damaged' : errorText(error);
   }
 }

@@ -1,59 +1,112 @@
 import {spawn} from 'node:child_process';
-import type {ClientRequest, RequestOptions} from 'node:http';
+import type {ClientRequest, IncomingMessage} from 'node:http';
+import type {RequestOptions} from 'node:https';
+import type {Variables} from '../../config/receivers.ts';
+import {hostOf, type NamedProxy, proxyFor} from './proxy.ts';
 
-/** The reason why a delivery failed. `isFinal` means that the receiver rejects this content, so a retry is useless. */
-export type DeliveryFailure = {why: string; isFinal?: boolean};
+export type DeliveryFailure = {
+  why: string;
+  /** `refused`: the receiver rejects this content, so a retry is useless. `unanswered`: it has got the message, and may have passed it on. */
+  kind?: 'refused' | 'unanswered';
+  /** The receiver has asked for a pause of this length. */
+  retryAfterMs?: number;
+};
 
-/** A request with a JSON body, or a GET without one. */
-export type Call = {url: URL; body?: string; token?: string | undefined};
+/** A request with a JSON body, or a GET without one. `variables` may name a proxy. */
+export type Call = {url: URL; body?: string; token?: string | undefined; variables: Variables};
 
-const commandMs = 30_000;
-const callMs = 10_000;
+const connectMs = 10_000;
+/** How long a receiver may take once it has the message. */
+const usualAnswerMs = 30_000;
+const longestRetryAfterMs = 3_600_000;
 
-/** Runs a command that reads a document from its standard input. */
+/** Runs a command that reads a document from its standard input. At the deadline it is killed with all of its children. */
 export function runWith(
   [program = '', ...words]: readonly string[],
   document: string,
   variables: Readonly<Record<string, string>> = {},
+  answerMs = usualAnswerMs,
 ): Promise<DeliveryFailure | undefined> {
   const {promise, resolve} = Promise.withResolvers<DeliveryFailure | undefined>();
-  const child = spawn(program, words, {
-    stdio: ['pipe', 'ignore', 'ignore'],
-    env: {...process.env, ...variables},
-    ...{timeout: commandMs, killSignal: 'SIGKILL'},
-  });
-  child.on('error', error => resolve({why: `cannot be run: ${error.message}`}));
-  child.on('close', code => {
-    if (code === 0) resolve(undefined);
-    else resolve({why: code === null ? 'was ended' : `ended with exit status ${code}`});
-  });
-  // Ignore write errors: the command does not have to read its standard input.
-  child.stdin.on('error', () => undefined);
-  child.stdin.end(document);
-  return promise;
+  try {
+    // With `detached`, the command and its children are a process group of their own.
+    const child = spawn(program, words, {
+      stdio: ['pipe', 'ignore', 'ignore'],
+      env: {...process.env, ...variables},
+      detached: true,
+    });
+    const deadline = setTimeout(() => {
+      resolve({why: `did not end within ${answerMs / 1000} s`, kind: 'unanswered'});
+      if (child.pid !== undefined) killGroup(child.pid);
+    }, answerMs);
+    child.on('error', error => resolve({why: `cannot be run: ${error.message}`}));
+    child.on('close', code => {
+      if (code === 0) resolve(undefined);
+      else resolve({why: code === null ? 'was ended' : `ended with exit status ${code}`});
+    });
+    // Ignore write errors: the command does not have to read its standard input. It has none if pgaf is out of file descriptors.
+    child.stdin?.on('error', () => undefined).end(document);
+    return promise.finally(() => clearTimeout(deadline));
+  } catch (error) {
+    // Node throws some errors of a start instead of emitting them, such as ENOTDIR.
+    return Promise.resolve({why: `cannot be run: ${codeOf(error) ?? 'a word of it is not valid'}`});
+  }
+}
+
+function killGroup(leader: number): void {
+  try {
+    process.kill(-leader, 'SIGKILL');
+  } catch {
+    // The group has just ended, or it belongs to another user, as after sudo.
+  }
 }
 
 /** Calls an http or https address. A failure contains no part of the address. Redirects are not followed, because the body is meant only for this address. */
-export async function call({url, body, token}: Call, deadlineMs = callMs): Promise<DeliveryFailure | undefined> {
+export async function call(
+  {url, body, token, variables}: Call,
+  answerMs = usualAnswerMs,
+): Promise<DeliveryFailure | undefined> {
+  const proxy = proxyFor(url, variables);
+  if (!proxy.ok) return {why: `cannot be reached: ${proxy.problem.message}`};
+  const unreached = `cannot be reached${proxy.value === undefined ? '' : ` through the proxy of ${proxy.value.variable}`}`;
   const open: (to: URL, options: RequestOptions) => ClientRequest =
     url.protocol === 'https:' ? (await import('node:https')).request : (await import('node:http')).request;
   const {promise, resolve} = Promise.withResolvers<DeliveryFailure | undefined>();
-  const signal = AbortSignal.timeout(deadlineMs);
+  const ending = new AbortController();
+  // Until the request has its socket, only the signal can end a connection to a proxy.
+  let end = () => ending.abort();
+  const failAfter = (ms: number, failure: DeliveryFailure) => setTimeout(() => resolve(failure), ms).unref();
+  let deadline = failAfter(connectMs, {why: `${unreached} within ${connectMs / 1000} s`});
   const headers = {
+    'user-agent': 'pgaf',
     ...(body === undefined ? {} : {'content-type': 'application/json', 'content-length': Buffer.byteLength(body)}),
     ...(token === undefined ? {} : {authorization: `Bearer ${token}`}),
   };
   const fail = (error: unknown) => {
     // The message of an error may name the host, which can be a secret too.
-    const code = error instanceof Error && 'code' in error ? String(error.code) : 'the address is not valid';
-    resolve({why: signal.aborted ? `did not answer within ${deadlineMs / 1000} s` : `cannot be reached: ${code}`});
+    const code = codeOf(error) ?? 'the address or the answer is not valid';
+    const advice = /SELF_SIGNED|UNABLE_TO_(VERIFY_LEAF|GET_ISSUER)/.test(code)
+      ? '. For a private CA, set NODE_EXTRA_CA_CERTS to the file with its certificate'
+      : '';
+    resolve({why: `${unreached}: ${code}${advice}`});
   };
   try {
-    const request = open(url, {method: body === undefined ? 'GET' : 'POST', headers, agent: false, signal});
-    // A server that does not answer must not keep pgaf from exiting.
-    request.on('socket', socket => socket.unref());
+    const route = proxy.value === undefined ? {agent: false} : await routeThrough(proxy.value, url, ending.signal);
+    const request = open(url, {method: body === undefined ? 'GET' : 'POST', headers, signal: ending.signal, ...route});
+    request.on('socket', socket => {
+      // A server that does not answer must not keep pgaf from exiting.
+      socket.unref();
+      end = () => void request.destroy();
+    });
+    request.on('proxyConnect', ({statusCode}: {statusCode: number}) => {
+      if (statusCode !== 200) resolve({why: `${unreached}: the proxy answered with status ${statusCode}`});
+    });
+    request.on('finish', () => {
+      clearTimeout(deadline);
+      deadline = failAfter(answerMs, {why: `did not answer within ${answerMs / 1000} s`, kind: 'unanswered'});
+    });
     request.on('response', response => {
-      resolve(failureOf(response.statusCode ?? 0));
+      resolve(failureOf(response));
       response.on('error', () => undefined);
       response.destroy();
     });
@@ -62,19 +115,36 @@ export async function call({url, body, token}: Call, deadlineMs = callMs): Promi
   } catch (error) {
     fail(error);
   }
-  return promise;
+  return promise.finally(() => {
+    clearTimeout(deadline);
+    end();
+  });
 }
 
-function failureOf(status: number): DeliveryFailure | undefined {
+async function routeThrough({url: proxy}: NamedProxy, url: URL, signal: AbortSignal): Promise<RequestOptions> {
+  if (url.protocol === 'http:') return {agent: new (await import('http-proxy-agent')).HttpProxyAgent(proxy, {signal})};
+  const {checkServerIdentity} = await import('node:tls');
+  return {
+    agent: new (await import('https-proxy-agent')).HttpsProxyAgent(proxy, {signal}),
+    // The agent does not tell TLS the host if that is an IP address. The certificate would then be compared with the name of the proxy.
+    checkServerIdentity: (_, certificate) => checkServerIdentity(hostOf(url), certificate),
+  };
+}
+
+function codeOf(error: unknown): string | undefined {
+  return error instanceof Error && 'code' in error ? String(error.code) : undefined;
+}
+
+function failureOf({statusCode: status = 0, headers}: IncomingMessage): DeliveryFailure | undefined {
   if (status >= 200 && status < 300) return undefined;
   if (status >= 300 && status < 400)
     return {
       why: `answered with a redirect (${status}), which pgaf does not follow: configure the address that it leads to`,
     };
-  return {why: `answered with status ${status}`, isFinal: status === 413 || status === 422};
-}
-
-/** The pause after this many failures in a row. A command waits longer, because each attempt may have done half of its work. */
-export function retryMs(failures: number, isCommand: boolean): number {
-  return Math.min(isCommand ? 300_000 : 15_000, 1000 * 2 ** (failures - 1));
+  const why = `answered with status ${status}`;
+  if ([400, 413, 422].includes(status)) return {why, kind: 'refused'};
+  // Retry-After is a number of seconds or a date (RFC 9110, 10.2.3). A date is by the clock of the receiver.
+  const {'retry-after': after = '', date} = headers;
+  const ms = /^[\d.]+$/.test(after) ? Number(after) * 1000 : Date.parse(after) - (Date.parse(date ?? '') || Date.now());
+  return ms > 0 ? {why, retryAfterMs: Math.min(ms, longestRetryAfterMs)} : {why};
 }

@@ -30,6 +30,7 @@ export function replaceableWorld(first: World): ReplaceableWorld {
         cachedListeners = undefined;
       };
     },
+    announceLock: () => current.announceLock(),
     hosts: () => current.hosts(),
     files: host => current.files(host),
     host: name => current.host(name),

@@ -34,5 +34,8 @@ type HostEvent = {
 /** The monitor's PostgreSQL has crashed and ends all its sessions. Its container keeps running. */
 type MonitorCrash = {kind: 'monitor-crash'; at: number};
 
+/** A pgaf has sent its NOTIFY after it took the lock of a formation. */
+type LockAnnounced = {kind: 'lock-announced'; at: number};
+
 /** An event in the simulated cluster. `at` is the simulated time, in milliseconds since 1970. */
-export type Happening = Notification | ContainerLine | DockerEvent | HostEvent | MonitorCrash;
+export type Happening = Notification | ContainerLine | DockerEvent | HostEvent | MonitorCrash | LockAnnounced;

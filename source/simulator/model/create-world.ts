@@ -59,6 +59,7 @@ export function createWorld(options: WorldOptions): World {
       };
     },
     listen: engine.listen,
+    announceLock: () => engine.emit({kind: 'lock-announced', at: engine.now()}),
     hosts: () => [...simulation.hosts.values()].map(host => hostView(simulation, host)),
     files: name => hostNamed(simulation, name).files,
     host(name) {

@@ -40,6 +40,8 @@ export type World = {
   schedule(milliseconds: number, run: () => void): () => void;
   /** Calls the listener for every event from now on, in order. Returns a function that unsubscribes. */
   listen(listener: (happening: Happening) => void): () => void;
+  /** Tells the sessions of the monitor that a pgaf has taken the lock. */
+  announceLock(): void;
   hosts(): readonly HostView[];
   /** The filesystem of a host, without the files inside its containers. */
   files(host: string): Files;

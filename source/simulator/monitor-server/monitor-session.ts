@@ -1,5 +1,5 @@
 import {readingQuery} from '../../monitor/reading-query.ts';
-import {lockHolderQuery} from '../../monitor/statements.ts';
+import {announceLockStatement, lockHolderQuery} from '../../monitor/statements.ts';
 import type {World} from '../model/world.ts';
 import type {MonitorCall, ServerNotice} from '../monitor-functions/answer.ts';
 import {AdvisoryLocks, type LockOwner} from '../sql/advisory-locks.ts';
@@ -54,6 +54,10 @@ export function openMonitorSession(world: World, options: SessionOptions): Monit
     if (word === 'rollback' || word === 'abort') return rollBack();
     if (state === 'E') {
       return failure('25P02', 'current transaction is aborted, commands ignored until end of transaction block');
+    }
+    if (text === announceLockStatement) {
+      world.announceLock();
+      return done('NOTIFY');
     }
     switch (word) {
       case 'begin':

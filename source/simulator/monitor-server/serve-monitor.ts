@@ -132,6 +132,10 @@ export function serveMonitor(world: World, stream: Duplex): void {
         protocol?.notify(happening.channel, happening.payload);
       return;
     }
+    if (happening.kind === 'lock-announced') {
+      if (!silent && session?.channels.has('pgaf') === true) protocol?.notify('pgaf', '');
+      return;
+    }
     if (happening.kind === 'monitor-crash') {
       // The crashed backend sends nothing. The other sessions get PostgreSQL's warning about the crash.
       if (!working) write(noticeMessage(crashOfAnother));

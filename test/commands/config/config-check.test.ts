@@ -276,3 +276,37 @@ test('config schema prints the JSON Schema, and nothing else', async () => {
   expect(status).toBe(0);
   expect(JSON.parse(stdout)).toMatchObject({title: 'pgaf configuration', required: ['clusters']});
 });
+
+describe('the receivers of messages', () => {
+  const key = 'R0S3cret1b2c3d4e5f6a7b8c9d0e1f2a';
+  const withReceiver = (entry: string) => check(healthy, `notify: [${entry}]\nclusters:${orders}`);
+
+  test.each([
+    ['{ntfy: {file: value}}', 'S3cret-topic', 'has no http or https address in it'],
+    ['{ntfy: {file: value}}', 'https://S3cret.example/', 'has an address without a topic'],
+    ['{slack: {file: value}}', '"https://hooks.example/S3cret"', 'has quotes or brackets around its value'],
+    ['{slack: {file: value}}', 'https://discord.com/api/webhooks/1/S3cret', 'add /slack to its end'],
+    ['{pagerduty: {file: value}}', 'S3cret', 'has no integration key in it'],
+    [`{pagerduty: {environment: ${key}}}`, '', 'Its name looks like the secret itself'],
+    [`{pagerduty: {file: ${key}}}`, '', 'Its name looks like the secret itself'],
+    ['{slack: {file: "https://hooks.example/S3cret"}}', '', 'Its name looks like the secret itself'],
+    ['{command: [no-such-program]}', '', 'there is no program no-such-program in PATH'],
+    ['{command: [~/tell]}', '', '/tell does not exist'],
+    ['{command: [./value]}', '', '/value is not executable'],
+    ['{command: ["curl https://hooks.example/S3cret"]}', '', 'write a list'],
+  ])('%s with %j fails, and no secret is printed', async (entry, value, words) => {
+    writeFileSync(path.join(directory, 'value'), value);
+    const {status, stdout, stderr} = await withReceiver(entry);
+    expect({status, stdout}).toMatchObject({status: 1, stdout: expect.stringContaining(words)});
+    expect(stdout + stderr).not.toContain('S3cret');
+  });
+
+  test('a secret that only the service has is a note, and an unusual name of a variable is not printed', async () => {
+    const {status, stdout} = await withReceiver('{slack: {environment: PGAF_SLACK}}, {ntfy: {environment: S3cret}}');
+    expect({status, stdout}).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining('note: slack: the variable PGAF_SLACK'),
+    });
+    expect(stdout).not.toContain('S3cret');
+  });
+});

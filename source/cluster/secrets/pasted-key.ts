@@ -1,0 +1,14 @@
+/** Whether a name may be a key that somebody has pasted in its place. A key is a long run of letters and digits, and a name has short words. */
+export function isLikeKey(name: string): boolean {
+  return name.split(/[^A-Za-z0-9]/).some(word => word.length >= (/\d/.test(word) ? 20 : 28));
+}
+
+/** Whether a word under `environment` may be printed. Any other word than a usual name in capitals may be a key, a topic or a password. */
+export function isVariableName(name: string): boolean {
+  return !/[a-z]/.test(name) && !isLikeKey(name);
+}
+
+/** The words that follow "the variable" in a message. */
+export function shownVariable(name: string): string {
+  return isVariableName(name) ? name : 'that `environment` names';
+}

@@ -1,0 +1,140 @@
+import {receiverProblem} from '../../config/receiver-checks.ts';
+import {type Receiver, receiverName, type Variables} from '../../config/receivers.ts';
+import type {Message} from './message.ts';
+import type {Letter} from './outbox.ts';
+import {type Retry, retryAfter} from './retry.ts';
+import {send} from './send.ts';
+import type {DeliveryFailure} from './transport.ts';
+
+export type LaneEnvironment = {
+  /** The messages that this receiver lacks, in the order in which it should get them. */
+  waiting(): readonly Letter[];
+  /** The message as it is sent now. */
+  asSent(letter: Letter): Message;
+  /** Notes that this receiver has accepted a message, or will never get it. */
+  finish(letter: Letter): void;
+  steady(): number;
+  variables: Variables;
+  log(line: string): void;
+  /** How long a receiver may take to answer. The default is 30 s. */
+  answerMs?: number | undefined;
+};
+
+/**
+ * What pgaf knows about a receiver. `unfit`: its configuration cannot work. `busy`: a message or a check is not finished yet. `idle`: nothing speaks against
+ * it, but it has not accepted a message since it last failed, or since the start.
+ */
+export type LaneState = {kind: 'works' | 'idle' | 'busy'} | {kind: 'fails' | 'unfit'; why: string};
+
+/** The deliveries to one receiver. Each receiver has its own, so that a hung receiver delays no other. */
+export type Lane = {
+  /** Starts the attempts that are due. */
+  advance(): void;
+  state(): LaneState;
+  /** For how many seconds the receiver has accepted nothing of what it is offered. Infinite if waiting cannot help. */
+  failingSeconds(): number;
+  /** Resolves when the attempts that are under way have ended. */
+  settled(): Promise<unknown>;
+};
+
+type Failed = Retry & {since: number; at: number; why: string};
+
+/** An attempt that is under way keeps the next message waiting for at most this long. An urgent message does not wait. */
+const patienceMs = 2000;
+/** A receiver counts as failing after this time. */
+const failingMs = 60_000;
+const checkEveryMs = 60_000;
+
+export function openLane(receiver: Receiver, environment: LaneEnvironment): Lane {
+  const {steady, log, variables} = environment;
+  /** Both maps have the ID of a message as their key. */
+  const failed = new Map<string, Failed>();
+  const underWay = new Map<string, {thread: string; since: number; attempt: Promise<void>}>();
+  /** The failures since the receiver last accepted a message: of the messages that wait, and of the last two that it will never get. */
+  let failing: {since: number; why: string} | undefined;
+  let lost: readonly {why: string; isUrgent: boolean}[] = [];
+  let hasAccepted = false;
+  let pausedUntil = Number.NEGATIVE_INFINITY;
+  /** The last check of the receiver's configuration. It sends nothing. */
+  let check: {at: number; isDone: boolean; why: string | undefined} | undefined;
+
+  /** One lost message says little about the receiver, unless it was urgent. */
+  const refusal = () => (lost.length > 1 || lost[0]?.isUrgent === true ? lost.at(-1) : undefined);
+
+  function advance(): void {
+    const [at, waiting] = [steady(), environment.waiting()];
+    if (check === undefined || at - check.at >= checkEveryMs) void checkAgain(at);
+    for (const id of failed.keys()) if (!waiting.some(({message}) => message.id === id)) failed.delete(id);
+    if (waiting.length === 0) failing = undefined;
+    if (at < pausedUntil) return;
+    const letter = waiting.find(({message}) => isDue(message, at) && mayStart(message, at));
+    if (letter === undefined) return;
+    const {id, thread} = letter.message;
+    const attempt = deliver(letter).then(() => {
+      underWay.delete(id);
+      advance();
+    });
+    underWay.set(id, {thread, since: at, attempt});
+  }
+
+  async function checkAgain(at: number): Promise<void> {
+    check = {isDone: false, why: undefined, ...check, at};
+    check = {at, isDone: true, why: (await receiverProblem(receiver, variables))?.message};
+  }
+
+  /** When any retry is due, the messages before it in the order are offered first. So a receiver that is back gets the urgent message first. */
+  function isDue({id}: Message, at: number): boolean {
+    const own = failed.get(id);
+    if (own === undefined || at >= own.at + own.pauseMs) return true;
+    const dueTimes = [...failed].flatMap(([other, each]) => (underWay.has(other) ? [] : each.at + each.pauseMs));
+    return own.unanswered === 0 && dueTimes.some(due => own.at < due && due <= at);
+  }
+
+  function mayStart({id, thread, urgency}: Message, at: number): boolean {
+    if (underWay.has(id)) return false;
+    const others = [...underWay.values()];
+    const overtakes = others.some(other => other.thread === thread);
+    // At PagerDuty, the older message of a thread could resolve the alert of the newer one.
+    if (urgency === 'urgent') return !overtakes || receiver.kind !== 'pagerduty';
+    return !overtakes && others.every(({since}) => at - since >= patienceMs);
+  }
+
+  async function deliver(letter: Letter): Promise<void> {
+    const failure = await send(receiver, environment.asSent(letter), variables, environment.answerMs);
+    if (failure !== undefined) return noteFailure(letter, failure);
+    if (failing !== undefined) log(`${receiverName(receiver)} works again`);
+    [failing, lost, hasAccepted] = [undefined, [], true];
+    check = check && {...check, why: undefined};
+    environment.finish(letter);
+  }
+
+  function noteFailure(letter: Letter, failure: DeliveryFailure): void {
+    const {id, urgency, title} = letter.message;
+    const [at, before, {why}] = [steady(), failed.get(id), failure];
+    const retry = retryAfter(failure, receiver.kind, before);
+    if (retry === undefined) log(`${why}; pgaf does not offer it this message again: ${title}`);
+    else if (why !== failing?.why) log(`${why}; pgaf tries again`);
+    [failing, hasAccepted] = [{since: failing?.since ?? at, why}, false];
+    pausedUntil = Math.max(pausedUntil, at + (failure.retryAfterMs ?? 0));
+    if (retry !== undefined) return void failed.set(id, {...retry, since: before?.since ?? at, at, why});
+    lost = [...lost.slice(-1), {why, isUrgent: urgency === 'urgent'}];
+    environment.finish(letter);
+  }
+
+  return {
+    advance,
+    state() {
+      if (check?.why !== undefined) return {kind: 'unfit', why: check.why};
+      const long = [failing, ...failed.values()].find(each => each !== undefined && steady() - each.since >= failingMs);
+      const cause = long ?? refusal();
+      if (cause !== undefined) return {kind: 'fails', why: cause.why};
+      if (check?.isDone !== true || environment.waiting().length > 0) return {kind: 'busy'};
+      return {kind: hasAccepted ? 'works' : 'idle'};
+    },
+    failingSeconds() {
+      if (check?.why !== undefined || refusal() !== undefined) return Number.POSITIVE_INFINITY;
+      return failing === undefined ? 0 : (steady() - failing.since) / 1000;
+    },
+    settled: () => Promise.all([...underWay.values()].map(({attempt}) => attempt)),
+  };
+}

@@ -1,0 +1,78 @@
+import {readFileSync} from 'node:fs';
+import {join} from 'node:path';
+import {expect, onTestFinished, vi} from 'vitest';
+import type {Receiver} from '../../source/config/receivers.ts';
+import {type MessengerEnvironment, openMessenger, type Subject} from '../../source/serve/messages/messenger.ts';
+import {play} from '../cluster/play.ts';
+import {temporaryFolder} from '../robot/driver/console-program.ts';
+
+/** The first message is due before second 12, the one about writes before second 80, and the last before second 190. */
+const seconds = play(['5 poweroff vm1', '100 poweron vm1'], 190);
+export const patience = {timeout: 60_000, interval: 5};
+
+export const webhookAt = (address: string): Receiver => ({kind: 'webhook', address});
+
+/** A messenger whose clocks are those of the simulated cluster. `skew` sets the clock of its machine. */
+export function start(
+  notify: readonly Receiver[],
+  variables = {},
+  file = join(temporaryFolder(), 'orders.json'),
+  from = 0,
+  more: Partial<Subject & Pick<MessengerEnvironment, 'kept' | 'answerMs'>> = {},
+) {
+  const log: string[] = [];
+  /** `held`: the seconds in which the cluster has stood still while the clocks went on. */
+  let [second, held, skewMs] = [from, 0, 0];
+  const environment: MessengerEnvironment = {
+    now: () => (seconds[0]?.now ?? 0) + (second + held) * 1000 + skewMs,
+    elapsed: () => (second + held - from) * 1000,
+    variables: {PATH: process.env.PATH, ...variables},
+    typed: text => text,
+    log: line => log.push(line),
+    kept: more.kept ?? new Map(),
+    answerMs: more.answerMs,
+  };
+  const messenger = openMessenger({name: 'orders', notify, ...more}, file, environment);
+  onTestFinished(messenger.close);
+  const see = () => {
+    const each = seconds[second - 1];
+    if (each === undefined) throw new Error('the cluster has no such second');
+    const {snapshot, now, ...assessment} = each;
+    messenger.see({snapshot, assessment, now});
+  };
+  const hold = (count: number) => {
+    for (let each = 0; each < count; each += 1) {
+      held += 1;
+      see();
+    }
+  };
+  return {
+    log,
+    file,
+    messenger,
+    environment,
+    hold,
+    skew(milliseconds: number) {
+      skewMs = milliseconds;
+    },
+    until(end: number) {
+      while (second < end) {
+        second += 1;
+        see();
+      }
+    },
+    /** Lets seconds pass, in which the cluster stays as it is, until the expectation holds. */
+    ticks: (expectation: () => void) =>
+      vi.waitFor(() => {
+        hold(1);
+        expectation();
+      }, patience),
+    logs: (words: string) => vi.waitFor(() => expect(log.join('\n')).toContain(words), patience),
+    /** Waits until the stored state knows of every delivery. */
+    stores: (count: number) =>
+      vi.waitFor(
+        () => expect(JSON.parse(readFileSync(file, 'utf8')).outbox[0].deliveredTo).toHaveLength(count),
+        patience,
+      ),
+  };
+}
