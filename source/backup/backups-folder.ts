@@ -25,3 +25,6 @@ export type Writer = {machine: string; process: number};
 export function thisWriter(): Writer {
   return {machine: hostname(), process: process.pid};
 }
+
+/** The name of a file that keeps a backup from being deleted while a process tries or restores it. */
+export const inUsePattern = /^in-use-[0-9a-f]+\.json$/;

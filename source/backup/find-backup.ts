@@ -1,18 +1,35 @@
 import {join, resolve} from 'node:path';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
-import {listBackups, newestBackup} from './list-backups.ts';
+import {doubtsAbout, listBackups, newestBackup} from './list-backups.ts';
 import {readBackup, type StoredBackup} from './stored-backup.ts';
+
+/** The present time, and the receiver of a warning for each folder that `latest` leaves out although it may be newer. */
+type Finder = {now: number; warn(line: string): void};
 
 /**
  * Finds the backup that the user has named by its folder, by its name in the default folder, or as `latest`. `latest` skips backups that have failed
- * their trial.
+ * their trial, or have a date in the future.
  */
-export async function findBackup(word: string, defaultFolder: string, cluster: string): Promise<Outcome<StoredBackup>> {
-  const backups = word === 'latest' ? (await listBackups(defaultFolder)).backups : [];
+export async function findBackup(
+  word: string,
+  defaultFolder: string,
+  cluster: string,
+  {now, warn}: Finder,
+): Promise<Outcome<StoredBackup>> {
+  const {backups: all, unread} = word === 'latest' ? await listBackups(defaultFolder) : {backups: [], unread: []};
   // If this cluster has no backup, the backups of other clusters count, because somebody has copied them here to restore them.
-  const hasOwn = backups.some(({description}) => description.cluster === cluster);
-  const latest = hasOwn ? newestBackup(backups, cluster) : backups.find(({trial}) => trial?.result !== 'failed');
-  if (latest !== undefined) return good(latest);
+  const own = all.filter(({description}) => description.cluster === cluster);
+  const backups = own.length > 0 ? own : all;
+  const latest = newestBackup(backups, now);
+  const doubts = doubtsAbout(backups, unread, now);
+  if (latest !== undefined) {
+    for (const doubt of doubts) warn(`warning: ${doubt}. \`latest\` means ${latest.name}`);
+    return good(latest);
+  }
+  if (doubts.length > 0)
+    return bad('configuration', `pgaf cannot tell which backup is the latest: ${doubts[0]}`, {
+      remedy: 'repair that, or give the name of one that `pgaf backup list` shows',
+    });
   if (backups.length > 0)
     return bad('configuration', `every backup in ${defaultFolder} has failed its trial`, {
       remedy: 'take another one, or give the name of one that `pgaf backup list` shows',

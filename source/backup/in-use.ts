@@ -5,9 +5,6 @@ import {errorText} from '../cluster/problem.ts';
 import type {Writer} from './backups-folder.ts';
 import {writerIn} from './partial-backup.ts';
 
-/** The name of a file that keeps a backup from being deleted while a process tries or restores it. */
-export const inUsePattern = /^in-use-[0-9a-f]+\.json$/;
-
 /** An older in-use mark counts as abandoned. It comes from another machine, or from a process whose pid has been reused. */
 const longestUseMs = 7 * 86_400_000;
 

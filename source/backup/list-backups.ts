@@ -31,14 +31,33 @@ function newestFirst(backups: readonly StoredBackup[]): readonly StoredBackup[] 
   return backups.toSorted((one, other) => other.description.startedAt.localeCompare(one.description.startedAt));
 }
 
-/** The newest backup of a cluster that has not failed its trial; undefined if there is none. */
-export function newestBackup(backups: readonly StoredBackup[], cluster: string): StoredBackup | undefined {
-  return newestFirst(backups).find(
-    ({description, trial}) => description.cluster === cluster && trial?.result !== 'failed',
-  );
+/** Whether a backup has a date in the future. A clock was wrong then, or is wrong now, so the age of its data is not known. */
+export function isInFuture({description}: StoredBackup, now: number): boolean {
+  const {startedAt, endedAt, verifiedAt} = description;
+  return [startedAt, endedAt, verifiedAt].some(time => time !== null && Date.parse(time) > now);
+}
+
+/** The newest of these backups that has neither failed its trial nor a date in the future; undefined if there is none. */
+export function newestBackup(backups: readonly StoredBackup[], now: number): StoredBackup | undefined {
+  return newestFirst(backups).find(backup => backup.trial?.result !== 'failed' && !isInFuture(backup, now));
+}
+
+/** One sentence for each folder that may hold the newest backup, although pgaf cannot choose it. */
+export function doubtsAbout(
+  backups: readonly StoredBackup[],
+  unread: readonly string[],
+  now: number,
+): readonly string[] {
+  return [
+    ...unread.map(line => `pgaf cannot read ${line}`),
+    ...backups
+      .filter(backup => isInFuture(backup, now))
+      .map(({name}) => `the backup ${name} has a date in the future: the clock was wrong then, or is wrong now`),
+  ];
 }
 
 /** Whether a backup counts as good: it has passed its last trial, or pg_verifybackup if it was never tried. */
-export function isChecked({description, trial}: StoredBackup): boolean {
+export function isChecked({description, trial, unreadTrial}: StoredBackup): boolean {
+  if (unreadTrial !== undefined) return false;
   return trial === undefined ? description.verifiedAt !== null : trial.result === 'passed';
 }

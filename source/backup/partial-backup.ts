@@ -5,6 +5,7 @@ import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
 import {size} from '../text/size.ts';
 import {partialSuffix, type Writer, writerFile} from './backups-folder.ts';
 import {type BackupDescription, descriptionFile, descriptionText} from './description.ts';
+import {removeFolder, whyForeign} from './remove-folder.ts';
 
 /** A backup in progress. Its folder gets the final name when the backup is complete. */
 export type PartialBackup = {
@@ -26,7 +27,8 @@ export async function beginPartial(parent: string, name: string, writer: Writer)
       remedy: 'give a folder that you may write to: pgaf backup DIR',
     });
   }
-  const discard = () => rm(folder, {recursive: true, force: true});
+  // A finished backup no longer has this folder. A folder that cannot be removed is reported by the next backup.
+  const discard = () => removeFolder(folder).catch(() => undefined);
   return good({
     folder,
     discard,
@@ -56,8 +58,8 @@ async function syncFolder(folder: string): Promise<void> {
 const writerSchema = z.object({machine: z.string(), process: z.number().int().positive()});
 
 /**
- * Removes the folders that interrupted backups have left. Keeps a folder that another machine or a running process writes, or that does not name its
- * writer. Resolves with one message for each folder.
+ * Removes the folders that interrupted backups have left. Keeps a folder that another machine or a running process writes, that does not name its
+ * writer, or that has a file of somebody else. Resolves with one message for each folder.
  */
 export async function removeLeftovers(
   parent: string,
@@ -73,11 +75,20 @@ export async function removeLeftovers(
     else if (writer.machine !== machine) lines.push(`${folder} stays: it was written on ${writer.machine}`);
     else if (runs(writer.process)) lines.push(`${folder} stays: process ${writer.process} may still write it`);
     else {
-      await rm(folder, {recursive: true, force: true});
-      lines.push(`${folder}, left by an interrupted backup, was removed`);
+      const reason = await removeLeftover(folder).catch(errorText);
+      lines.push(
+        reason === undefined ? `${folder}, left by an interrupted backup, was removed` : `${folder} stays: ${reason}`,
+      );
     }
   }
   return lines;
+}
+
+/** Removes a folder, or returns the reason why it has to stay. */
+async function removeLeftover(folder: string): Promise<string | undefined> {
+  const reason = await whyForeign(folder);
+  if (reason === undefined) await removeFolder(folder);
+  return reason;
 }
 
 /** Reads which process writes or uses a backup from a file. Returns undefined if the file cannot be read or parsed. */

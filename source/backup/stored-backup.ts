@@ -4,7 +4,14 @@ import {bad, errorText, good, isMissing, type Outcome} from '../cluster/problem.
 import {type BackupDescription, descriptionFile, parseDescription} from './description.ts';
 import {readTrial, type Trial} from './trial.ts';
 
-export type StoredBackup = {name: string; folder: string; description: BackupDescription; trial?: Trial};
+export type StoredBackup = {
+  name: string;
+  folder: string;
+  description: BackupDescription;
+  trial?: Trial;
+  /** Why the record of its trial cannot be read. The backup may then have passed or failed. */
+  unreadTrial?: string;
+};
 
 /** Reads the backup in a folder. Returns undefined if the folder does not exist or has no `backup.json`. */
 export async function readBackup(folder: string): Promise<Outcome<StoredBackup> | undefined> {
@@ -18,8 +25,8 @@ export async function readBackup(folder: string): Promise<Outcome<StoredBackup> 
   }
   const description = parseDescription(text);
   const trial = await readTrial(folder);
-  if (description.ok)
-    return good({name: basename(folder), folder, description: description.value, ...(trial && {trial})});
+  const tried = trial.ok ? trial.value && {trial: trial.value} : {unreadTrial: trial.problem.message};
+  if (description.ok) return good({name: basename(folder), folder, description: description.value, ...tried});
   return bad('configuration', description.problem.message, {
     remedy: 'use the version of pgaf that took the backup, or a newer one',
   });

@@ -1,6 +1,8 @@
 import {readFile} from 'node:fs/promises';
 import {join} from 'node:path';
 import {z} from 'zod';
+import {bad, errorText, good, isMissing, type Outcome} from '../cluster/problem.ts';
+import {parseJson} from '../text/json.ts';
 
 /** The file in a backup's folder with the result of its last trial. It is a separate file, because `backup.json` never changes. */
 export const trialFile = 'trial.json';
@@ -20,11 +22,12 @@ const schema = z.discriminatedUnion('result', [
 
 export type Trial = z.infer<typeof schema>;
 
-/** The last trial of the backup in a folder; undefined if none is recorded. */
-export async function readTrial(folder: string): Promise<Trial | undefined> {
+/** The last trial of the backup in a folder. The value is undefined only if the folder has no record of a trial. */
+export async function readTrial(folder: string): Promise<Outcome<Trial | undefined>> {
   try {
-    return schema.parse(JSON.parse(await readFile(join(folder, trialFile), 'utf8')));
-  } catch {
-    return undefined;
+    const parsed = schema.safeParse(parseJson(await readFile(join(folder, trialFile), 'utf8')));
+    return parsed.success ? good(parsed.data) : bad('configuration', 'it is damaged, or a newer pgaf has written it');
+  } catch (error) {
+    return isMissing(error) ? good(undefined) : bad('configuration', errorText(error));
   }
 }

@@ -26,6 +26,8 @@ export type Snapshot = {
   newestBackup?: number | null;
   /** Details of the backups on this machine. Present only if there is a backup. */
   localBackups?: LocalBackups | undefined;
+  /** One sentence for each backup on this machine that cannot be read, or has a date in the future. */
+  backupDoubts?: readonly string[];
   /** The backups in the WAL archive. Read only while the primary archives its WAL, and only if pgaf also checks for local backups. */
   archiveBackups?: Sample<ArchiveBackups> | undefined;
   /** The configuration has no receiver for messages about incidents. */

@@ -70,7 +70,7 @@ export type ConsoleEnvironment = AdapterClock & {
   /** Plans and runs a bootstrap. The code is loaded on first use. */
   bootstrap?: OpenBootstrap;
   /** Returns the cluster's newest backup on this machine. */
-  lastBackup?(): Promise<KnownBackup | undefined>;
+  lastBackup?(doubt?: (sentence: string) => void): Promise<KnownBackup | undefined>;
   /** Finds out who gets the messages about the cluster. */
   alerting?: () => Promise<Alerting>;
   /** Reads the audit log of the cluster on this machine. */

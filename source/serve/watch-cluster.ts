@@ -15,7 +15,7 @@ export type WatchEnvironment = Omit<
 > & {
   /** Looks up the present names of containers that the configuration selects by a pattern. */
   withNames(cluster: ClusterConfiguration): Promise<Outcome<ClusterConfiguration>>;
-  lastBackup?(cluster: ClusterConfiguration): Promise<{at: number} | undefined>;
+  lastBackup?(cluster: ClusterConfiguration, doubt: (sentence: string) => void): Promise<{at: number} | undefined>;
 };
 
 export type ClusterWatch = {
@@ -82,7 +82,7 @@ export function watchCluster(
       readOnly: cluster.readOnly,
       wantsHolder: () => !isWell,
       round: () => round,
-      ...(lastBackup && {lastBackup: () => lastBackup(cluster)}),
+      ...(lastBackup && {lastBackup: doubt => lastBackup(cluster, doubt)}),
     });
     await collector.settled(answerMs);
     snapshotOf = collector.snapshot;

@@ -132,11 +132,14 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   const stopBackups =
     lastBackup &&
     watchBackups(
-      lastBackup,
-      newest => {
-        const found = {newestBackup: newest?.at ?? null, localBackups: newest?.local};
-        const {newestBackup, localBackups} = snapshot;
-        if (!isDeepStrictEqual(found, {newestBackup, localBackups})) change(found, true);
+      async () => {
+        const backupDoubts: string[] = [];
+        const newest = await lastBackup(sentence => backupDoubts.push(sentence));
+        return {newestBackup: newest?.at ?? null, localBackups: newest?.local, backupDoubts};
+      },
+      found => {
+        const {newestBackup, localBackups, backupDoubts} = snapshot;
+        if (!isDeepStrictEqual(found, {newestBackup, localBackups, backupDoubts})) change(found, true);
       },
       isEmpty.promise,
     );

@@ -4,8 +4,8 @@ const everyMs = 60_000;
 
 /** Regularly reports the newest local backup, and at once when `isNeeded` resolves. Returns a function that stops it. */
 export function watchBackups<Backup>(
-  newest: () => Promise<Backup | undefined>,
-  listener: (newest: Backup | undefined) => void,
+  newest: () => Promise<Backup>,
+  listener: (newest: Backup) => void,
   isNeeded?: Promise<void>,
 ): () => void {
   let timer: NodeJS.Timeout;

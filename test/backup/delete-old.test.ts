@@ -22,6 +22,7 @@ import type {Trial} from '../../source/backup/trial.ts';
 import {description, failedTrial, passedTrial} from './description.ts';
 
 const writer = {machine: 'here', process: 4711};
+const finder = {now: Date.parse('2026-02-01T00:00Z'), warn: () => undefined};
 let parent = '';
 beforeEach(() => {
   parent = mkdtempSync(join(tmpdir(), 'pgaf-backups-'));
@@ -158,10 +159,24 @@ test('whatever is stored, as many good backups stay as are wanted, and the one t
 
 test('`latest` skips a backup that has failed its trial, which can still be named', async () => {
   store(2, {}, failedTrial);
-  expect(await findBackup('latest', parent, 'orders')).toMatchObject({
+  expect(await findBackup('latest', parent, 'orders', finder)).toMatchObject({
     problem: {message: expect.stringMatching(/failed its trial/)},
   });
   store(1);
-  expect(await findBackup('latest', parent, 'orders')).toMatchObject({value: {name: '1'}});
-  expect(await findBackup('2', parent, 'orders')).toMatchObject({value: {trial: failedTrial}});
+  expect(await findBackup('latest', parent, 'orders', finder)).toMatchObject({value: {name: '1'}});
+  expect(await findBackup('2', parent, 'orders', finder)).toMatchObject({value: {trial: failedTrial}});
+});
+
+test.each<[string, (file: string) => void]>([
+  ['is cut off', file => writeFileSync(file, '{"result": "pas')],
+  ['is empty', file => writeFileSync(file, '')],
+  ['is of a newer pgaf', file => writeFileSync(file, '{"result": "passed with remarks"}')],
+  ['cannot be opened', file => symlinkSync(file, file)],
+])('a backup whose trial.json %s stays, and does not count', async (_what, damage) => {
+  damage(join(store(1), 'trial.json'));
+  store(2);
+  damage(join(store(3), 'trial.json'));
+  store(4);
+  expect(await leftAfter(4, 2)).toBe('1 2 3 4');
+  expect(await leftAfter(4, 1)).toBe('1 3 4');
 });

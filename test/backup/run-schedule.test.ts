@@ -143,6 +143,26 @@ test('a backup that could not be checked is tried until that works, and is not t
   ]);
 });
 
+test('nothing is deleted while a trial is due and cannot run', async () => {
+  let hasRoom = false;
+  const {done} = start([lastNight()], usual => ({
+    nextTrial: cronTimes('0 4 * * sat', 'UTC'),
+    tryOut: async backup => (hasRoom ? usual.tryOut(backup) : bad('command-failed', 'no host has room')),
+  }));
+  await vi.advanceTimersByTimeAsync(48 * hour);
+  expect(done).toEqual(['16T02:30 take', '17T02:30 take']);
+  hasRoom = true;
+  await vi.advanceTimersByTimeAsync(7 * hour);
+  expect(done.slice(2)).toEqual([expect.stringMatching(/ try$/), 'delete']);
+});
+
+test('a trial from the future does not put off the next one', async () => {
+  const tried = {...lastNight(), trial: {...passedTrial, triedAt: '2027-01-01T00:00:00.000Z'}};
+  const {done} = start([tried], () => ({nextTrial: cronTimes('0 4 * * sat', 'UTC')}));
+  await vi.advanceTimersByTimeAsync(hour);
+  expect(done).toEqual(['15T12:00 try', 'delete']);
+});
+
 test('a backup that hangs until after the next one is due is told', async () => {
   const {told} = start([lastNight()], () => ({take: () => new Promise(() => undefined)}));
   await vi.advanceTimersByTimeAsync(48 * hour);

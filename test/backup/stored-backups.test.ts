@@ -1,15 +1,33 @@
-import {existsSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync} from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {beforeEach, describe, expect, onTestFinished, test} from 'vitest';
+import {beforeEach, describe, expect, onTestFinished, test, vi} from 'vitest';
 import {backupName, backupsFolder} from '../../source/backup/backups-folder.ts';
 import {findBackup} from '../../source/backup/find-backup.ts';
 import {listBackups, newestBackup} from '../../source/backup/list-backups.ts';
 import {beginPartial, removeLeftovers, roomFor} from '../../source/backup/partial-backup.ts';
+import {assess} from '../../source/cluster/assess.ts';
+import {listCommand} from '../../source/commands/backup/backup.ts';
+import {newestKnown} from '../../source/commands/backup/newest-backup.ts';
+import type {ClusterConfiguration} from '../../source/config/configuration.ts';
 import {parseRate} from '../../source/config/rate.ts';
+import {recordedConfiguration} from '../../source/console/replay/replay-collector.ts';
+import {askNobody} from '../../source/ssh/ask.ts';
+import {at, snapshot} from '../snapshots/snapshot.ts';
 import {description} from './description.ts';
 
 const writer = {machine: 'here', process: 4711};
+const finder = {now: Date.parse('2026-02-01T00:00Z'), warn: () => undefined};
 let folder = '';
 beforeEach(() => {
   folder = join(mkdtempSync(join(tmpdir(), 'pgaf-backups-')), 'backups');
@@ -38,22 +56,25 @@ describe('a backup', () => {
     await store('other', '2026-01-04T00:00:00.000Z', 'stock');
     const {backups} = await listBackups(folder);
     expect(backups.map(({name}) => name)).toEqual(['other', 'new', 'old']);
-    expect(newestBackup(backups, 'orders')?.name).toBe('new');
-    expect(newestBackup([], 'orders')).toBeUndefined();
+    expect(await findBackup('latest', folder, 'orders', finder)).toMatchObject({value: {name: 'new'}});
+    expect(newestBackup([], finder.now)).toBeUndefined();
   });
 
   test('of a newer format is named and left alone', async () => {
     mkdirSync(join(folder, 'later'), {recursive: true});
     writeFileSync(join(folder, 'later/backup.json'), JSON.stringify({...description, format: 2}));
     expect(await listBackups(folder)).toMatchObject({backups: [], unread: [expect.stringMatching(/later: format: /)]});
-    expect(await findBackup('later', folder, 'orders')).toMatchObject({ok: false, problem: {kind: 'configuration'}});
+    expect(await findBackup('later', folder, 'orders', finder)).toMatchObject({
+      ok: false,
+      problem: {kind: 'configuration'},
+    });
   });
 
   test('that cannot be read is reported with the reason, and not as missing', async () => {
     // root can read every file, so a folder takes the place of the unreadable file.
     mkdirSync(join(folder, 'closed/backup.json'), {recursive: true});
     expect(await listBackups(folder)).toMatchObject({backups: [], unread: [expect.stringMatching(/closed: EISDIR/)]});
-    expect(await findBackup('closed', folder, 'orders')).toMatchObject({
+    expect(await findBackup('closed', folder, 'orders', finder)).toMatchObject({
       ok: false,
       problem: {message: expect.stringContaining('cannot be read: EISDIR')},
     });
@@ -61,13 +82,110 @@ describe('a backup', () => {
 
   test('is found by its name or by its folder', async () => {
     await store('one', description.startedAt);
-    expect(await findBackup('one', folder, 'orders')).toMatchObject({ok: true, value: {name: 'one'}});
-    expect(await findBackup(join(folder, 'one'), '/nowhere', 'orders')).toMatchObject({ok: true, value: {name: 'one'}});
-    expect(await findBackup('two', folder, 'orders')).toMatchObject({ok: false});
+    expect(await findBackup('one', folder, 'orders', finder)).toMatchObject({ok: true, value: {name: 'one'}});
+    expect(await findBackup(join(folder, 'one'), '/nowhere', 'orders', finder)).toMatchObject({
+      ok: true,
+      value: {name: 'one'},
+    });
+    expect(await findBackup('two', folder, 'orders', finder)).toMatchObject({ok: false});
+  });
+});
+
+describe('a backup that pgaf cannot judge', () => {
+  const cluster = (): ClusterConfiguration => ({
+    ...recordedConfiguration(snapshot()),
+    name: 'orders',
+    backup: {folder},
+  });
+
+  async function list(json = false): Promise<string> {
+    let text = '';
+    const print = (part: string) => {
+      text += part;
+    };
+    const io = {
+      stdout: print,
+      stderr: print,
+      ask: askNobody,
+      signal: new AbortController().signal,
+      sleep: async () => undefined,
+    };
+    await listCommand(cluster(), {directory: undefined, json}, io);
+    return text;
+  }
+
+  async function finding() {
+    const backupDoubts: string[] = [];
+    const newest = await newestKnown(cluster(), sentence => backupDoubts.push(sentence));
+    const seen = {...snapshot(), newestBackup: newest?.at ?? null, backupDoubts};
+    return assess(seen, at).findings.find(({code}) => code === 'no-backup');
+  }
+
+  test('with a date in the future is never `latest`, and the list says so', async () => {
+    await store('ahead', '2999-01-01T00:00:00.000Z');
+    expect(await findBackup('latest', folder, 'orders', finder)).toMatchObject({
+      problem: {message: expect.stringContaining('the backup ahead has a date in the future')},
+    });
+    expect((await finding())?.evidence).toEqual([expect.stringContaining('ahead has a date in the future')]);
+    await store('true', '2026-01-15T00:00:00.000Z');
+    const warn = vi.fn();
+    expect(await findBackup('latest', folder, 'orders', {...finder, warn})).toMatchObject({value: {name: 'true'}});
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(/ahead has a date in the future.* means true$/)]]);
+    expect(await findBackup('ahead', folder, 'orders', finder)).toMatchObject({value: {name: 'ahead'}});
+    const takenAt = Date.parse('2026-01-15T00:00Z');
+    expect(await newestKnown(cluster())).toMatchObject({at: takenAt, local: {checkedAt: takenAt}});
+    expect(await list()).toMatch(/does not count as `latest`\n.*\nahead +IN THE FUTURE .*\ntrue +\d+ d /);
+    expect(await list(true)).toMatch(/"isInFuture": true[^]*"isInFuture": false/);
+  });
+
+  test('because its folder cannot be read is not called missing', async () => {
+    mkdirSync(join(folder, 'closed/backup.json'), {recursive: true});
+    expect(await findBackup('latest', folder, 'orders', finder)).toMatchObject({
+      problem: {message: expect.stringMatching(/^pgaf cannot tell which .* cannot read .*closed: EISDIR/)},
+    });
+    expect(await list()).toMatch(/^warning: pgaf cannot read .*closed: EISDIR.*\n$/);
+    expect(await finding()).toMatchObject({
+      title: 'pgaf cannot tell whether this machine has a recent backup',
+      evidence: [expect.stringContaining('EISDIR')],
+    });
+  });
+
+  test('because the record of its trial cannot be read is not called untried', async () => {
+    await store('one', '2026-01-15T00:00:00.000Z');
+    writeFileSync(join(folder, 'one/trial.json'), '{"resu');
+    expect(await list()).toMatch(/ trial\.json cannot be read\n$/);
   });
 });
 
 describe('what an interrupted backup has left', () => {
+  test.each<[string, (partial: string) => void, string]>([
+    ['a file', partial => writeFileSync(join(partial, 'notes.txt'), 'mine'), 'pgaf did not write notes.txt'],
+    ['a folder', partial => mkdirSync(join(partial, 'pg_wal.tar')), 'pgaf did not write pg_wal.tar'],
+    [
+      'a link',
+      partial => {
+        renameSync(partial, join(folder, 'saved'));
+        symlinkSync('saved', partial);
+      },
+      'it is a link',
+    ],
+  ])('stays whole if somebody has added %s', async (_what, add, reason) => {
+    const partial = join(folder, 'dead.partial');
+    await beginPartial(folder, 'dead', writer);
+    writeFileSync(join(partial, 'base.tar'), 'data');
+    add(partial);
+    const before = readdirSync(partial);
+    expect(await removeLeftovers(folder, writer, () => false)).toEqual([`${partial} stays: ${reason}`]);
+    expect(readdirSync(partial)).toEqual(before);
+  });
+
+  test('keeps the file of somebody else when the backup itself gives up', async () => {
+    const begun = await beginPartial(folder, 'one', writer);
+    for (const name of ['base.tar', 'notes.txt']) writeFileSync(join(folder, 'one.partial', name), 'data');
+    if (begun.ok) await begun.value.discard();
+    expect(readdirSync(join(folder, 'one.partial'))).toEqual(['notes.txt']);
+  });
+
   test('is removed when its process is gone, and stays when somebody else may still write it', async () => {
     await beginPartial(folder, 'dead', {machine: 'here', process: 1000});
     await beginPartial(folder, 'alive', {machine: 'here', process: 2000});

@@ -1,10 +1,10 @@
-import {lstat, readdir, rename, rm, writeFile} from 'node:fs/promises';
+import {lstat, readdir, rename, writeFile} from 'node:fs/promises';
 import {join} from 'node:path';
 import {errorText} from '../../cluster/problem.ts';
-import {partialSuffix, type Writer, writerFile} from '../backups-folder.ts';
-import {dataFile, descriptionFile, walFile} from '../description.ts';
-import {inUsePattern, isStillUsed} from '../in-use.ts';
+import {inUsePattern, partialSuffix, type Writer, writerFile} from '../backups-folder.ts';
+import {isStillUsed} from '../in-use.ts';
 import {isChecked, listBackups} from '../list-backups.ts';
+import {removeFolder, whyForeign} from '../remove-folder.ts';
 import type {StoredBackup} from '../stored-backup.ts';
 import {trialFile} from '../trial.ts';
 
@@ -43,8 +43,12 @@ export async function deleteOld(parent: string, taken: string, keep: number, mac
   for (const backup of (await listBackups(parent)).backups) if (await isWhole(backup)) whole.push(backup);
   const newest = whole.find(({name}) => name === taken);
   const lines: string[] = [];
-  for (const {folder} of newest === undefined ? [] : outdatedBackups(whole, newest, keep)) {
-    const reason = await deleteBackup(folder, machine).catch(errorText);
+  for (const {folder, unreadTrial} of newest === undefined ? [] : outdatedBackups(whole, newest, keep)) {
+    // An unreadable record may be that of the only backup that has passed a trial.
+    const reason =
+      unreadTrial === undefined
+        ? await deleteBackup(folder, machine).catch(errorText)
+        : `its ${trialFile} cannot be read: ${unreadTrial}`;
     lines.push(reason === undefined ? `${folder} was deleted` : `${folder} is outdated, but stays: ${reason}`);
   }
   return lines;
@@ -76,19 +80,12 @@ async function deleteBackup(folder: string, machine: Machine): Promise<string | 
     return lateReason;
   }
   await writeFile(join(renamed, writerFile), `${JSON.stringify(machine.writer)}\n`, {mode: 0o600});
-  // Delete the large files first, while the folder still has the file that names the deleting process.
-  for (const name of [dataFile, walFile]) await rm(join(renamed, name));
-  await rm(renamed, {recursive: true});
+  await removeFolder(renamed);
   return undefined;
 }
 
-const ownFiles: readonly string[] = [dataFile, walFile, descriptionFile, trialFile];
-
 async function reasonToStay(folder: string, {writer, runs, now}: Machine): Promise<string | undefined> {
-  for (const name of await readdir(folder)) {
-    if (ownFiles.includes(name)) continue;
-    if (!inUsePattern.test(name)) return `pgaf did not write ${name}`;
+  for (const name of (await readdir(folder)).filter(each => inUsePattern.test(each)))
     if (await isStillUsed(join(folder, name), writer, runs, now())) return 'it is being tried or restored';
-  }
-  return undefined;
+  return whyForeign(folder);
 }

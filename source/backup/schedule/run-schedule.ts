@@ -1,6 +1,6 @@
 import type {Problem} from '../../cluster/problem.ts';
 import {duration} from '../../text/duration.ts';
-import {isChecked} from '../list-backups.ts';
+import {isChecked, isInFuture} from '../list-backups.ts';
 import type {StoredBackup} from '../stored-backup.ts';
 
 type Topic = 'backup' | 'trial';
@@ -78,10 +78,10 @@ export async function runSchedule(work: ScheduleWork): Promise<void> {
     const stored = await work.list();
     const now = work.now();
     // A backup with a future date was taken while a clock was wrong. It must not delay the next backup.
-    const backups = stored.filter(({description}) => Date.parse(description.startedAt) <= now);
+    const backups = stored.filter(backup => !isInFuture(backup, now));
     const [newest] = backups;
     const backupDue = backupDueAt(newest, work.nextBackup);
-    const trialDue = trialDueAt(backups, work.nextTrial);
+    const trialDue = trialDueAt(backups, work.nextTrial, now);
     if (backupDue > now) settle('backup');
     if (trialDue > now) settle('trial', failedTrial(backups));
     const backupAt = Math.max(backupDue, pauses.backup.until);
@@ -97,7 +97,8 @@ export async function runSchedule(work: ScheduleWork): Promise<void> {
     } else if (trialAt <= now && newest !== undefined) {
       if ((await attempt('trial', () => work.tryOut(newest))).ok) fresh = newest.name;
     } else if (fresh !== undefined) {
-      if (newest?.name === fresh) await work.deleteOld(newest);
+      if (trialDue <= now) work.log('no backup is deleted until the newest one has been tried');
+      else if (newest?.name === fresh) await work.deleteOld(newest);
       fresh = undefined;
     } else {
       // Sleep for a minute at most: the backup folder and the clock can change, and timers stop while the machine is suspended.
@@ -116,13 +117,14 @@ function backupDueAt(newest: StoredBackup | undefined, nextBackup: NextTime | un
  * The time at which the newest backup should be tried. A trial is due at once if the backup could not be checked, if the last trial has failed, or if
  * the schedule has never tried a backup. A backup that has failed is not tried again.
  */
-function trialDueAt(backups: readonly StoredBackup[], nextTrial: NextTime | undefined): number {
+function trialDueAt(backups: readonly StoredBackup[], nextTrial: NextTime | undefined, now: number): number {
   const [newest] = backups;
   if (newest === undefined || newest.trial?.result === 'failed') return never;
   const last = backups.find(({trial}) => trial !== undefined)?.trial;
   if (!isChecked(newest) || last?.result === 'failed') return 0;
   if (nextTrial === undefined) return never;
-  return last === undefined ? 0 : nextTrial(Date.parse(last.triedAt));
+  // A trial with a date in the future must not delay the next one.
+  return last === undefined || Date.parse(last.triedAt) > now ? 0 : nextTrial(Date.parse(last.triedAt));
 }
 
 function failedTrial([newest]: readonly StoredBackup[]): Problem | undefined {

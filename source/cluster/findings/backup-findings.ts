@@ -31,7 +31,7 @@ function failedTrial({snapshot}: Evidence): readonly Found[] {
 }
 
 function missingBackup({snapshot, now}: Evidence): readonly Found[] {
-  const {newestBackup, archiveBackups} = snapshot;
+  const {newestBackup, archiveBackups, backupDoubts = []} = snapshot;
   const primary = archivingPrimary(snapshot);
   if (primary !== undefined && archiveBackups === undefined) return [];
   const archive = latest(archiveBackups)?.value;
@@ -60,6 +60,16 @@ function missingBackup({snapshot, now}: Evidence): readonly Found[] {
   }
   if (hasLocal) return [];
   const unknown = problemOf(archiveBackups)?.message ?? (archive && 'archive_command does not call pgBackRest');
+  if (backupDoubts.length > 0) {
+    const title = 'pgaf cannot tell whether this machine has a recent backup';
+    return [
+      noBackup(
+        title,
+        backupDoubts.slice(0, 3),
+        'See which backups count: `pgaf backup list`. Or take one: `pgaf backup`',
+      ),
+    ];
+  }
   return [
     noBackup(
       age === undefined

@@ -1,7 +1,8 @@
 import type {Verification} from '../../backup/check/verify-backup.ts';
 import {type BackupDescription, bytesOf} from '../../backup/description.ts';
+import {isInFuture} from '../../backup/list-backups.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
-import type {Trial} from '../../backup/trial.ts';
+import {type Trial, trialFile} from '../../backup/trial.ts';
 import {duration, exactDuration} from '../../text/duration.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {size} from '../../text/size.ts';
@@ -29,18 +30,26 @@ export function trialLine(trial: Trial): string {
 }
 
 export function backupLines(backups: readonly StoredBackup[], now: number): readonly string[] {
-  const age = (time: string) => duration((now - Date.parse(time)) / 1000);
-  const rows = backups.map(({name, description, trial}) => [
-    name,
-    age(description.startedAt),
-    size(bytesOf(description)),
-    description.verifiedAt === null && trial?.result !== 'passed' ? 'not checked' : 'checked',
-    `${description.cluster}, PostgreSQL ${description.version}, from ${description.takenFrom.node}`,
-    trial === undefined
-      ? 'not tried'
-      : trial.result === 'passed'
-        ? `passed ${age(trial.triedAt)} ago, in ${exactDuration(trial.seconds)}`
-        : `FAILED ${age(trial.triedAt)} ago`,
-  ]);
+  const rows = backups.map(backup => {
+    const {name, description, trial} = backup;
+    return [
+      name,
+      isInFuture(backup, now) ? 'IN THE FUTURE' : ageOf(description.startedAt, now),
+      size(bytesOf(description)),
+      description.verifiedAt === null && trial?.result !== 'passed' ? 'not checked' : 'checked',
+      `${description.cluster}, PostgreSQL ${description.version}, from ${description.takenFrom.node}`,
+      trialCell(backup, now),
+    ];
+  });
   return aligned([['name', 'age', 'size', 'pg_verifybackup', 'of', 'trial'], ...rows]).map(safeLine);
+}
+
+function trialCell({trial, unreadTrial}: StoredBackup, now: number): string {
+  if (trial === undefined) return unreadTrial === undefined ? 'not tried' : `${trialFile} cannot be read`;
+  const when = Date.parse(trial.triedAt) > now ? 'at a date in the future' : `${ageOf(trial.triedAt, now)} ago`;
+  return trial.result === 'passed' ? `passed ${when}, in ${exactDuration(trial.seconds)}` : `FAILED ${when}`;
+}
+
+function ageOf(time: string, now: number): string {
+  return duration((now - Date.parse(time)) / 1000);
 }

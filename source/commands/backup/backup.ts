@@ -1,6 +1,6 @@
 import {bytesOf} from '../../backup/description.ts';
 import {findBackup} from '../../backup/find-backup.ts';
-import {listBackups} from '../../backup/list-backups.ts';
+import {doubtsAbout, isInFuture, listBackups} from '../../backup/list-backups.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
 import type {Outcome} from '../../cluster/problem.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
@@ -49,7 +49,10 @@ export async function tryCommand(
   options: {word: string | undefined; rate: string | undefined; json: boolean},
   io: CommandIo,
 ): Promise<number> {
-  const found = await findBackup(options.word ?? 'latest', folderOf(cluster), cluster.name);
+  const found = await findBackup(options.word ?? 'latest', folderOf(cluster), cluster.name, {
+    now: Date.now(),
+    warn: line => say(line, io),
+  });
   if (!found.ok) return complain(found.problem, usageStatus, io);
   return onHosts(cluster, options.rate, notChecked, io, async work => {
     const tried = await runTrial(work, found.value);
@@ -93,8 +96,8 @@ export async function listCommand(
 ): Promise<number> {
   const folder = folderOf(cluster, options.directory);
   const {backups, unread} = await listBackups(folder);
-  for (const line of unread) say(`pgaf: cannot read ${line}`, io);
   const now = Date.now();
+  for (const doubt of doubtsAbout(backups, unread, now)) say(`warning: ${doubt}. It does not count as \`latest\``, io);
   if (options.json) {
     io.stdout(
       `${JSON.stringify(
@@ -105,14 +108,24 @@ export async function listCommand(
     );
     return done;
   }
-  if (backups.length === 0) say(`There are no backups in ${folder}. Take one: pgaf backup`, io);
-  else io.stdout(`${backupLines(backups, now).join('\n')}\n`);
+  if (backups.length > 0) io.stdout(`${backupLines(backups, now).join('\n')}\n`);
+  else if (unread.length === 0) say(`There are no backups in ${folder}. Take one: pgaf backup`, io);
   return done;
 }
 
-function backupDocument({name, folder, description, trial}: StoredBackup, now: number): object {
+function backupDocument(backup: StoredBackup, now: number): object {
+  const {name, folder, description, trial, unreadTrial} = backup;
   const ageSeconds = Math.round((now - Date.parse(description.startedAt)) / 1000);
-  return {name, folder, ageSeconds, bytes: bytesOf(description), ...description, trial: trial ?? null};
+  return {
+    name,
+    folder,
+    ageSeconds,
+    isInFuture: isInFuture(backup, now),
+    bytes: bytesOf(description),
+    ...description,
+    trial: trial ?? null,
+    ...(trial === undefined && {unreadTrial}),
+  };
 }
 
 function say(line: string, io: CommandIo): void {

@@ -1,7 +1,7 @@
 import {resolve} from 'node:path';
 import type {KnownBackup} from '../../application/last-backup.ts';
 import {backupsFolder} from '../../backup/backups-folder.ts';
-import {isChecked, listBackups, newestBackup} from '../../backup/list-backups.ts';
+import {doubtsAbout, isChecked, isInFuture, listBackups, newestBackup} from '../../backup/list-backups.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
 import type {LocalBackups} from '../../cluster/readings/backup-readings.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
@@ -13,14 +13,21 @@ export function folderOf(cluster: ClusterConfiguration, directory = cluster.back
   return directory === undefined ? backupsFolder(cluster.name, process.env) : resolve(directory);
 }
 
-/** The newest backup in the cluster's folder that has not failed its trial, and what is known about all backups there. */
+/**
+ * The newest usable backup in the cluster's folder, and what is known about all backups there. `doubt` hears of each folder that cannot be read or has
+ * a date in the future.
+ */
 export async function newestKnown(
   cluster: ClusterConfiguration,
+  doubt?: (sentence: string) => void,
 ): Promise<(KnownBackup & {local: LocalBackups}) | undefined> {
-  const {backups} = await listBackups(folderOf(cluster));
-  const newest = newestBackup(backups, cluster.name);
+  const {backups, unread} = await listBackups(folderOf(cluster));
+  const now = Date.now();
   const own = backups.filter(({description}) => description.cluster === cluster.name);
-  return newest && {at: takenAt(newest), place: newest.folder, local: localBackups(own)};
+  for (const sentence of doubtsAbout(own, unread, now)) doubt?.(sentence);
+  const newest = newestBackup(own, now);
+  const local = localBackups(own.filter(backup => !isInFuture(backup, now)));
+  return newest && {at: takenAt(newest), place: newest.folder, local};
 }
 
 /** Summarizes the backups on this machine. `backups` must be sorted with the newest first. */

@@ -47,7 +47,7 @@ export async function restoring(
   {atEnd, warn}: {atEnd(release: () => Promise<void>): void; warn(line: string): void},
 ): Promise<Outcome<Inspection>> {
   const {cluster} = found;
-  const backup = await findBackup(word, folderOf(configuration), cluster.name);
+  const backup = await findBackup(word, folderOf(configuration), cluster.name, {now: Date.now(), warn});
   if (!backup.ok) return backup;
   atEnd(await markInUse(backup.value.folder, thisWriter(), warn));
   const docker = dockerByHost(configuration);
