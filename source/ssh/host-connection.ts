@@ -4,6 +4,7 @@ import type {Sample} from '../cluster/sample.ts';
 import type {HostLink} from '../cluster/snapshot.ts';
 import type {Slots} from '../scheduling/slots.ts';
 import type {Ask} from './ask.ts';
+import type {LoginTurns} from './transport/login-turns.ts';
 
 /**
  * One host over SSH. It connects immediately, and reconnects with back-off until it is closed.
@@ -102,6 +103,8 @@ export type HostEnvironment = {
   begin?: Promise<void>;
   /** Limits how many hosts connect at once. Every attempt to connect waits for a free slot. */
   turns?: Slots;
+  /** Paces the logins at each sshd. Default: the turns that the whole process shares. */
+  logins?: LoginTurns;
   /** Called when the host, or a jump host on the way, accepts a connection. */
   reached?: () => void;
 };

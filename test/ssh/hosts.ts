@@ -5,6 +5,7 @@ import {type Ask, askNobody} from '../../source/ssh/ask.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
 import {openHost} from '../../source/ssh/keep-connected.ts';
+import {LoginTurns} from '../../source/ssh/transport/login-turns.ts';
 
 /** Closes the object after the test, whatever happens. Objects are closed in reverse order. */
 export function closeAfterTest<T extends {close(): Promise<unknown>}>(thing: T): T {
@@ -12,9 +13,9 @@ export function closeAfterTest<T extends {close(): Promise<unknown>}>(thing: T):
   return thing;
 }
 
-/** Opens a host as the console does, and closes it after the test. Questions that `ask` does not cover stay unanswered. */
-export function open(settings: HostSettings, ask: Partial<Ask> = {}): HostConnection {
-  return closeAfterTest(openHost(settings, {ask: {...askNobody, ...ask}, now: Date.now, random: () => 0.5}));
+/** Opens a host as the console does, and closes it after the test. Questions that `ask` does not cover stay unanswered. No test waits for the penalties of another. */
+export function open(settings: HostSettings, ask: Partial<Ask> = {}, logins = new LoginTurns()): HostConnection {
+  return closeAfterTest(openHost(settings, {ask: {...askNobody, ...ask}, now: Date.now, random: () => 0.5, logins}));
 }
 
 /** Waits for the first result of connecting; the problem, or undefined when the host is connected. */

@@ -2,7 +2,9 @@ import type {Duplex} from 'node:stream';
 import type {Outcome, Problem} from '../../cluster/problem.ts';
 import {commandOf, type HostSettings} from '../host-settings.ts';
 import {unsupportedKeys} from '../login/unsupported-keys.ts';
+import type {ConnectStep} from './connect-problem.ts';
 import type {SshConnection} from './connection.ts';
+import type {PacedLogin} from './login-turns.ts';
 import {connectBySystem, type OpenWay} from './system-ssh.ts';
 
 /** One host on the route: a jump host or the destination. */
@@ -13,7 +15,8 @@ type Hop = {
   /** Whether the host is reached by a plain TCP connection, which the ssh program can open itself. */
   isPlain: boolean;
   /** Runs SSH over an open stream, with the SSH library. With `keysOnly`, the user is not asked for a password. */
-  start(socket: Duplex, keysOnly: boolean): Promise<Outcome<SshConnection>>;
+  start(socket: Duplex, keysOnly: boolean, onStep: (step: ConnectStep) => void): Promise<Outcome<SshConnection>>;
+  paced: PacedLogin;
 };
 
 /** The accounts that only the ssh program could log in to, with the reason. The next connection tries the ssh program first. */
@@ -23,14 +26,13 @@ const byPassword = new Set<string>();
 
 /** Connects with the SSH library, or with this machine's ssh program if the host needs a feature that the library lacks. */
 export async function connectByEitherTransport(hop: Hop, signal: AbortSignal): Promise<Outcome<SshConnection>> {
-  const {settings, open} = hop;
+  const {settings} = hop;
   const account = `${settings.user}@${settings.address}:${settings.port}`;
-  const way = hop.isPlain ? undefined : open;
   // Node cannot receive a socket from another program.
-  if (settings.proxyUseFdpass === true) return connectBySystem(settings, undefined, 'ProxyUseFdpass', signal);
+  if (settings.proxyUseFdpass === true) return connectByProgram({...hop, isPlain: true}, 'ProxyUseFdpass', signal);
   const before = bySystem.get(account);
   if (before !== undefined) {
-    const again = await connectBySystem(settings, way, before, signal);
+    const again = await connectByProgram(hop, before, signal);
     if (again.ok || signal.aborted) return again;
     bySystem.delete(account);
   }
@@ -39,7 +41,7 @@ export async function connectByEitherTransport(hop: Hop, signal: AbortSignal): P
   if (own.ok || signal.aborted) return own;
   const lacks = lackOf(own.problem, keys);
   if (lacks === undefined) return own;
-  const other = await connectBySystem(settings, way, lacks, signal);
+  const other = await connectByProgram(hop, lacks, signal);
   if (other.ok) {
     bySystem.set(account, lacks);
     return other;
@@ -51,9 +53,24 @@ export async function connectByEitherTransport(hop: Hop, signal: AbortSignal): P
   return last.ok ? last : {ok: false, problem: withBoth(last.problem, lacks, other.problem, settings)};
 }
 
-async function connectByLibrary({open, start}: Hop, keysOnly: boolean): Promise<Outcome<SshConnection>> {
-  const socket = await open();
-  return socket.ok ? start(socket.value, keysOnly) : socket;
+function connectByLibrary({open, start, paced}: Hop, keysOnly: boolean): Promise<Outcome<SshConnection>> {
+  return paced(async reached => {
+    const socket = await open();
+    return socket.ok ? start(socket.value, keysOnly, reached) : socket;
+  });
+}
+
+function connectByProgram(
+  {settings, open, isPlain, paced}: Hop,
+  lacks: string,
+  signal: AbortSignal,
+): Promise<Outcome<SshConnection>> {
+  return paced(async reached => {
+    const connection = await connectBySystem(settings, isPlain ? undefined : open, lacks, signal);
+    // The ssh program does not report its steps, so its last words have to tell how far it came.
+    reached(!connection.ok && /denied|authentication/i.test(connection.problem.message) ? 'authenticate' : 'handshake');
+    return connection;
+  });
 }
 
 /** The feature that the ssh program has and the library lacks, if that may be why the library failed. */

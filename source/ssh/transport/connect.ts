@@ -20,6 +20,7 @@ import {
 } from './connect-problem.ts';
 import type {SshConnection} from './connection.ts';
 import {watchLife} from './keepalive.ts';
+import type {LoginTurns} from './login-turns.ts';
 import {openSocket} from './open-socket.ts';
 import {openProxy, proxyDeadlineMs} from './proxy-command.ts';
 import {StepDeadline} from './step-deadline.ts';
@@ -38,7 +39,7 @@ export async function connect(
   settings: HostSettings,
   questions: SshQuestions,
   signal: AbortSignal,
-  reached: () => void = () => undefined,
+  {reached, turns}: {reached(): void; turns: LoginTurns},
 ): Promise<Outcome<SshConnection>> {
   const hops: SshConnection[] = [];
   const closeHops = async () => {
@@ -51,12 +52,14 @@ export async function connect(
       jump === undefined
         ? openDirectly(next, timing.connectMs, signal)
         : throughJump(jump, next, timing.connectMs, signal);
-    const start = (socket: Duplex, keysOnly: boolean) => {
+    const start = (socket: Duplex, keysOnly: boolean, onStep: (step: ConnectStep) => void) => {
       reached();
-      return startSession(next, socket, timing, questions, signal, keysOnly);
+      return startSession(next, socket, timing, questions, signal, {keysOnly, onStep});
     };
     const isPlain = jump === undefined && next.proxyCommand === undefined;
-    const connection = await connectByEitherTransport({settings: next, open, isPlain, start}, signal);
+    const connection = await turns.take(next, jump?.settings, signal, paced =>
+      connectByEitherTransport({settings: next, open, isPlain, start, paced}, signal),
+    );
     if (!connection.ok) {
       await closeHops();
       return next === settings ? connection : behind(next, connection.problem);
@@ -125,12 +128,13 @@ function startSession(
   timing: ConnectionTiming,
   questions: SshQuestions,
   signal: AbortSignal,
-  keysOnly: boolean,
+  {keysOnly, onStep}: {keysOnly: boolean; onStep(step: ConnectStep): void},
 ): Promise<Outcome<SshConnection>> {
   return new Promise(resolve => {
     const client = new ssh2.Client();
     const closed = Promise.withResolvers<Problem>();
     let step: ConnectStep = 'handshake';
+    onStep(step);
     let reason: Problem | undefined;
     let acceptedKey: Buffer | undefined;
     let firstWords = '';
@@ -194,6 +198,7 @@ function startSession(
     client.on('handshake', () => {
       if (step !== 'handshake') return;
       step = 'authenticate';
+      onStep(step);
       deadline.cancel();
       deadline = newDeadline(timing.authenticateMs);
     });

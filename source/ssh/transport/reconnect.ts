@@ -7,6 +7,7 @@ import type {HostEnvironment} from '../host-connection.ts';
 import {type HostSettings, hostLabel} from '../host-settings.ts';
 import {SshQuestions} from '../login/questions.ts';
 import type {SshConnection} from './connection.ts';
+import {sharedLoginTurns} from './login-turns.ts';
 
 /** A connection that is up, with its sessions. */
 type Up = {connection: SshConnection; sessions: SessionPool};
@@ -122,9 +123,12 @@ export class Reconnecting {
     const turn = await this.#environment.turns?.take(this.#over.signal);
     try {
       const {connect} = await import('./connect.ts');
-      return await connect(this.#settings, this.#questions, this.#over.signal, () => {
-        turn?.last(handshakeMs);
-        this.#environment.reached?.();
+      return await connect(this.#settings, this.#questions, this.#over.signal, {
+        turns: this.#environment.logins ?? sharedLoginTurns,
+        reached: () => {
+          turn?.last(handshakeMs);
+          this.#environment.reached?.();
+        },
       });
     } catch (error) {
       return bad('internal', `connecting to ${this.#settings.name} failed: ${errorText(error)}`);

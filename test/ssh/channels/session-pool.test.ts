@@ -1,3 +1,4 @@
+import {LoginTurns} from '../../../source/ssh/transport/login-turns.ts';
 import {Duplex, PassThrough} from 'node:stream';
 import {setImmediate} from 'node:timers/promises';
 import {setFlagsFromString} from 'node:v8';
@@ -31,7 +32,7 @@ test('a server that refused sessions for a while is asked for more again', async
     ),
   );
   const signal = AbortSignal.timeout(120_000);
-  const connection = await connect(server.settings, new SshQuestions(askNobody), signal);
+  const connection = await connect(server.settings, new SshQuestions(askNobody), signal, {reached: () => undefined, turns: new LoginTurns()});
   if (!connection.ok) throw new Error(connection.problem.message);
   closeAfterTest(connection.value);
   const pool = closeAfterTest(
