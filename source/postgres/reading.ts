@@ -1,5 +1,6 @@
 import {parseLsn} from '../cluster/lsn.ts';
 import type {ServerActivity} from '../cluster/readings/server-readings.ts';
+import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
 import type {PostgresReading, ReplicationRow, ReplicationSlot} from '../cluster/snapshot.ts';
 import {type JsonObject, number, parseJsonObject, record, text} from '../text/json.ts';
 import {answerMark} from './reading-query.ts';
@@ -62,7 +63,7 @@ function parseActivity(row: JsonObject): ServerActivity {
 }
 
 function parseStandby(row: JsonObject): ReplicationRow {
-  const applicationName = text(row.application_name) ?? '';
+  const applicationName = maskPasswords(text(row.application_name) ?? '');
   return {
     applicationName,
     clientAddress: text(row.client_address),

@@ -12,6 +12,17 @@ const named = new RegExp(`pass|pw|secret|token|(?:${keyKinds})[-_]?key`, 'i');
 /** Names that mean a secret in a setting or an environment variable, but something harmless in ordinary sentences. */
 const settingName = `[\\w.-]{0,64}?(?:(?:${keyKinds})[-_]?keys?|\\w[-_](?:pass|pwd|key|auth)|credentials?|secrets|passwords|tokens|jwt)`;
 
+const anyNamed = /pass|pw|secret|token|key|auth|credential|jwt/i;
+/** The name of a parameter of PostgreSQL whose value is a secret. Each of its parts may be in quotes, as in `"app"."jwt_secret"`. */
+const parameterName = `(?:"?\\w{1,64}"?\\.)?"?(?:${secretName}|${settingName})"?`;
+
+/** Names that end with `key` and describe the layout of data. */
+const layoutKey =
+  '[\\w.-]{0,64}?(?:partition|primary|foreign|unique|sort|shard|sharding|dist|distribution|lock)[-_]key\\b';
+/** A column that a statement compares with a short number or another column, as in `where order_key = 7`. */
+const comparedKey =
+  '(?<=\\b(?:where|and|or|on|not|when|having|set)[\\s(]{1,20})[\\w.]{1,64}_key\\s*=\\s*(?:\\d{1,10}\\b|\\w{1,64}\\.\\w{1,64}_(?:key|id)\\b)';
+
 /** The word PASSWORD, including its usual misspellings. */
 const mistyped = '\\b(?:pa*s+w*o*r*w*o*d\\w*|pass\\w*|pwd)\\b';
 const ofRole = /role|user|group/i;
@@ -23,6 +34,9 @@ const literal = "(?=(?:e|u&)?'|\\$\\w*\\$)";
 
 /** A value on the same line, with or without quotes. */
 const value = matching(/"[^"\n]*"|'[^'\n]*'|[^\s"',;&]+/y);
+const isLiteral = matching(/(?:e|u&)?'|\$\w*\$/iy);
+/** A value of SET that is not a literal. It is no function call, because the UPDATE of a column looks the same. */
+const parameterValue = matching(/"(?:[^"]|"")*"?|[^\s;,'"()]+(?![^\s;,'")])/y);
 const restOfHeader = matching(/[^\n"']+/y);
 
 /** The parts of one log entry are at most this many characters apart. */
@@ -65,6 +79,13 @@ const shapes: readonly SecretRule[] = [
 
 /** Rules for the messages in which PostgreSQL quotes a part of a statement that contains a secret. */
 const repetitions: readonly SecretRule[] = [
+  // PostgreSQL does not escape the quotes within the value, so the value runs to the last quote of the line.
+  behind(
+    'value of a parameter',
+    anyNamed,
+    `\\bparameter ${parameterName}(?: changed to|:) (?=")`,
+    matching(/"[^\n]*"|[^\n]+/y),
+  ),
   behind('SQL', /or near/i, 'at or near "', (text, start) => {
     const isSecret = text[start] === "'" || secretWord.test(text.slice(start, start + near));
     return isSecret ? endingAt(/"(?: at character \d+)?$/gm)(text, start) : start;
@@ -77,6 +98,13 @@ const repetitions: readonly SecretRule[] = [
 ];
 
 const statements: readonly SecretRule[] = [
+  // SET, alone or as a part of ALTER DATABASE, ROLE, SYSTEM or FUNCTION.
+  behind(
+    'SQL',
+    anyNamed,
+    `\\bset\\s+(?:(?:local|session)\\s+)?(?!"?${layoutKey})(?!${comparedKey})${parameterName}${sqlBlank}(?:to\\b|=)${sqlBlank}(?![\\s-]|/\\*|default\\b|\\$\\d)`,
+    (text, start) => (isLiteral(text, start) > start ? literalEnd(text, start) : parameterValue(text, start)),
+  ),
   // A statement that is built from strings: format('… PASSWORD %L', …) and '… PASSWORD ' || ….
   behind(
     'SQL',
@@ -106,6 +134,8 @@ const statements: readonly SecretRule[] = [
 const addresses: readonly SecretRule[] = [
   // The password in postgresql://user:password@host. It runs to the last @, because people forget to encode an @ in a password.
   behind('URI', /:\/\//, '://[^:@/\\s]*:(?=\\S{0,2000}@)', endingAt(/@(?!\S{0,2000}@)/g)),
+  // A URI that was cut off before its @. PostgreSQL keeps only 63 bytes of an application_name.
+  behind('URI', /:\/\//, '\\bpostgres(?:ql)?://[^:@/\\s[]*:(?!\\d{1,5}\\b)', matching(/[^\s@/'"]+(?![^\s'"])/y)),
   behind(
     'parameter of a URI',
     /[?&]\S{0,80}=/,
@@ -136,14 +166,15 @@ const settings: readonly SecretRule[] = [
   behind('YAML', named, '(?:password|passwd|passphrase|secret|token)["\']?\\s*:\\s+(?!\\*\\*\\*)', value),
   behind(
     'key',
-    /pass|pw|secret|token|key|auth|credential|jwt/i,
-    `(?<![\\w.-])(?!-*(?:ssl|server)[-_.]key\\b)${settingName}["']?[ \\t]*[:=][ \\t]*(?![\\s=]|\\$\\d|\\*\\*\\*)`,
+    anyNamed,
+    `(?<![\\w.-])(?!-*(?:ssl|server)[-_.]key\\b|${layoutKey}|${comparedKey})${settingName}["']?[ \\t]*[:=][ \\t]*(?![\\s=]|\\$\\d|\\*\\*\\*)`,
     value,
   ),
   behind('passphrase of a key', named, 'passphrase_command["\']?\\s*=\\s*', value),
   behind('netrc', named, '\\blogin\\s+\\S+\\s+password\\s+', matching(/\S+/y)),
   // The value after an option such as --password, or after a setting as in `pg_autoctl config set replication.password`.
-  behind('option', named, `(?<=--|\\.)(?!no-)${secretName}\\s+(?=[^\\s'"-])`, endingAt(/\s/g)),
+  behind('option', named, `(?<=--|\\.)(?!no-)${secretName}\\s+(?=[^\\s'"=-])(?!to\\s|from current|/\\*)`, endingAt(/\s/g)),
+  behind('option', named, `(?<=--|\\.)(?!no-)${secretName}[ \\t]+(?=\\\\?['"])`, assignedEnd),
   behind('option', /curl/i, '\\bcurl\\b[^\\n]{0,300}?\\s(?:-u|--user)[ =]?["\']?[^\\s:"\']+:', matching(/[^\s"']+/y)),
   behind('option', named, '\\bsshpass\\s+-p\\s*', value),
   // The password in a line of ~/.pgpass. An IPv6 address looks similar, and must not match.

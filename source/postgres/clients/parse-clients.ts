@@ -8,6 +8,7 @@ import {
   messageKinds,
   type Party,
 } from '../../cluster/application/clients-reading.ts';
+import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {Crowd, Culprit} from '../../cluster/sessions/culprit.ts';
 import {kindOf} from '../../cluster/sessions/session.ts';
 import {type JsonObject, number, record, records, text, texts} from '../../text/json.ts';
@@ -86,7 +87,7 @@ function parseCrowd(row: JsonObject): Crowd | undefined {
 function parseClient(row: JsonObject): Pick<Crowd, 'role' | 'application' | 'address' | 'state'> {
   return {
     role: text(row.role) ?? '',
-    application: text(row.application) ?? '',
+    application: maskPasswords(text(row.application) ?? ''),
     address: text(row.address) ?? 'local',
     state: text(row.state) ?? 'active',
   };

@@ -50,8 +50,13 @@ export function parseSessions(
   const [now, maxConnections] = [number(server?.[0]), number(server?.[1])];
   if (server?.length !== 4 || now === undefined || maxConnections === undefined) return undefined;
   const ago = (time: unknown) => (typeof time === 'number' ? Math.max(0, now - time) : null);
-  // Mask each distinct statement only once, because hundreds of sessions may run the same one.
-  const masked = new Map<string, string>();
+  // Mask each distinct text only once, because hundreds of sessions may have the same one.
+  const known = new Map<unknown, string>();
+  const masked = (value: unknown) => {
+    const shown = known.get(value) ?? maskPasswords(text(value) ?? '');
+    known.set(value, shown);
+    return shown;
+  };
   const sessions = rows.map((row): ServerSession => {
     const [
       pid,
@@ -72,9 +77,8 @@ export function parseSessions(
       table,
       query,
     ] = row;
-    const [role, application, statement] = [text(user) ?? '', text(name) ?? '', text(query) ?? ''];
-    const origin = {role, application, address: text(client) ?? 'local'};
-    if (!masked.has(statement)) masked.set(statement, maskPasswords(statement));
+    const role = text(user) ?? '';
+    const origin = {role, application: masked(name), address: text(client) ?? 'local'};
     const where = text(database) ?? '';
     return {
       ...{pid: number(pid) ?? 0, began: microseconds(began) ?? 0, ...origin, database: where},
@@ -85,7 +89,7 @@ export function parseSessions(
       hasWritten: hasId === true,
       blocker: number(blocker) ?? null,
       lock: typeof mode === 'string' ? {mode, table: typeof table === 'number' ? tableName(where, table) : ''} : null,
-      query: masked.get(statement) ?? '',
+      query: masked(query),
     };
   });
   const once = [...new Map(sessions.map(session => [session.pid, session])).values()];

@@ -1,3 +1,4 @@
+import {mask} from '../../cluster/secrets/mask-passwords.ts';
 import {ownPatterns, type ServerSession} from '../../cluster/sessions/session.ts';
 import {literal} from '../../text/quoting.ts';
 
@@ -22,8 +23,13 @@ export function isStatement(session: ServerSession): string {
 }
 
 /** An SQL condition for the sessions with the same client and state as this one that were already connected at `readAt`. */
-export function isLike({role, application, address, state}: ServerSession, readAt: number): string {
-  const client = [role, application, address, state].map(literal).join(', ');
+export function isLike(session: ServerSession, readAt: number): string {
+  const {role, application, address, state} = session;
+  // pgaf does not keep a name that contains a secret, so the server looks it up.
+  const name = application.includes(mask)
+    ? `(select application_name from pg_stat_activity where ${isSession(session)})`
+    : literal(application);
+  const client = [literal(role), name, literal(address), literal(state)].join(', ');
   return `(usename, application_name, coalesce(host(client_addr), 'local'), state) = (${client}) and backend_type = 'client backend' and backend_start <= ${timestamp(readAt)}`;
 }
 

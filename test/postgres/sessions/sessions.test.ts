@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {parseProcesses} from '../../../source/postgres/sessions/process-list.ts';
 import {parseSessions} from '../../../source/postgres/sessions/sessions-query.ts';
+import {isLike} from '../../../source/postgres/sessions/signal-statements.ts';
 import {statementTimes} from '../../../source/postgres/sessions/statement-times.ts';
 
 const server = JSON.stringify([1000.5, 100, 'docker', 'public']);
@@ -115,4 +116,13 @@ test('statements get the time since an earlier reading, also after a reset, and 
   expect(await read('public')).toMatchObject({seconds: 4, statements: [{calls: 3, milliseconds: 30}]});
   expect(asked.filter(statement => statement.includes('(true)'))).toHaveLength(1);
   expect(await read(undefined)).toMatchObject({why: expect.stringContaining('create extension pg_stat_statements')});
+});
+
+test('a URI as the name of an application is shown without its password, also in the statement that ends its sessions', () => {
+  const line = row('select 1').replace('"api"', '"postgresql://shop:hunter2@db/shop"');
+  const [session] = parseSessions([server, line], () => '')?.reading.sessions ?? [];
+  expect(session?.application).toBe('postgresql://shop:***@db/shop');
+  expect(session && isLike(session, 0)).toMatch(
+    /= \('shop', \(select application_name from pg_stat_activity where pid = 7 and /,
+  );
 });
