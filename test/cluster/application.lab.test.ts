@@ -141,16 +141,20 @@ test.skipIf(shortLabs)('a primary tells how full its sequences are without a loc
   await shop.admin(
     'till',
     'create sequence down as int increment -1',
-    "select setval('till_id_seq', 2040000000), setval('down', -2000000000)",
+    'create sequence loose',
+    'create sequence wrapped',
+    "create table fed (id int default nextval('loose'), slot int default nextval('wrapped') % 10, twice int generated always as (id * 2) stored)",
+    "select setval('till_id_seq', 2040000000), setval('down', -2000000000), setval('loose', 1900000000), setval('wrapped', 1900000000)",
     'checkpoint',
     'create sequence unwritten as int start 2000000000',
   );
-  await (await shop.open()).query('begin; drop table till');
+  await (await shop.open()).query('begin; drop table till, fed');
   const script = 'printf "%s\\n" "$0" | PGOPTIONS="-c lock_timeout=1000" psql -XqAt -v ON_ERROR_STOP=1 -d till';
   const printed = await inContainer(lab, shop.primary, 'sh', '-c', script, sequencesStatement);
   expect(parseSequences(printed.replaceAll(/^sequence /gm, '').split('\n'))).toMatchObject([
     {name: 'till_id_seq', left: 2 ** 31 - 1 - 2_040_000_000},
     {name: 'down', left: 2 ** 31 - 2_000_000_000},
+    {name: 'loose', left: 2 ** 31 - 1 - 1_900_000_000, narrow: {table: 'fed', column: 'id'}},
   ]);
 });
 

@@ -3,14 +3,30 @@ import {latest, type Sample} from '../../cluster/sample.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import {number, parseJsonObject, text} from '../../text/json.ts';
 
-/** Selects the sequences that can run out, because of their own limit or the type of their column. */
+/**
+ * The columns that sequences fill: the column that owns one, and each column whose default is nothing but its next value. `pg_get_expr` gets no table,
+ * because it would lock it. So it must not get the expression of a generated column, which refers to other columns.
+ */
+const filled = `
+select objid, refobjid, refobjsubid from pg_depend where classid = 1259 and refclassid = 1259 and deptype in ('a', 'i')
+union all
+select d.refobjid, f.adrelid, f.adnum from pg_depend d join pg_attrdef f on d.classid = 2604 and f.oid = d.objid and d.refclassid = 1259
+ where d.deptype = 'n' and pg_get_expr(case when strpos(f.adbin, '{VAR ') = 0 then f.adbin end, 0) ~ $p$^[(]*nextval[(]'([^']|'')*'::regclass[)]([)]::[^()]*)*($)$p$`;
+
+/** For each sequence, the narrowest column of the type smallint or integer that it fills, or of a domain over one. A parent comes before its partitions. */
+const narrowest = `
+select distinct on (f.id) f.id, a.attrelid, a.attnum, t.most
+  from (${filled}) f(id, owner, place)
+  join pg_attribute a on a.attrelid = f.owner and a.attnum = f.place join pg_type y on y.oid = a.atttypid
+  join (values (21, 32767), (23, 2147483647)) t(type, most) on t.type = coalesce(nullif(y.typbasetype, 0), y.oid)::int
+ order by f.id, t.most, a.attinhcount, a.attrelid`;
+
+/** Selects the sequences that can run out, because of their own limit or the type of a column. */
 const narrow = `
-select s.seqrelid, s.seqstart, a.attrelid, a.attnum, row_number() over () / 25 as batch,
+select s.seqrelid, s.seqstart, t.attrelid, t.attnum, row_number() over () / 25 as batch,
        case when s.seqincrement > 0 then least(s.seqmax, t.most) else greatest(s.seqmin, -t.most - 1) end as last
   from pg_sequence s join pg_class c on c.oid = s.seqrelid and c.relpersistence = 'p'
-  left join pg_depend d on d.classid = 1259 and d.objid = s.seqrelid and d.refclassid = 1259 and d.deptype in ('a', 'i')
-  left join pg_attribute a on a.attrelid = d.refobjid and a.attnum = d.refobjsubid
-  left join (values (21, 32767), (23, 2147483647)) t(type, most) on t.type = a.atttypid::int
+  left join (${narrowest}) t on t.id = s.seqrelid
  where not s.seqcycle and least(s.seqmax::numeric - s.seqmin, t.most) < 1e15`;
 
 /**
@@ -25,7 +41,7 @@ select nullif(($$x$$ || string_agg(substr(bytes, at, 2), $$$$ order by at desc))
 const ofBatch = `
 select $$sequence $$ || jsonb_build_object($$database$$, current_database(), $$name$$, id::regclass, $$first$$, first, $$last$$, last,
     $$value$$, value, $$table$$, owner::regclass, $$column$$, (select quote_ident(attname) from pg_attribute
-      where attrelid = owner and attnum = place and atttypid in (21, 23)))::text
+      where attrelid = owner and attnum = place))::text
   from unnest(%L::oid[], %L::numeric[], %L::numeric[], %L::oid[], %L::int[]) s(id, first, last, owner, place),
        lateral (select case when pg_is_in_recovery() then pg_sequence_last_value(id) else (${inFile}) end offset 0) v(value)
  where abs(value - first) * 2 >= abs(last - first)`;
