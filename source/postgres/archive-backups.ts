@@ -5,6 +5,7 @@ import {dataScript} from '../docker/data-directory.ts';
 import {dockerExec} from '../docker/docker.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {type JsonObject, number, parseJson, record, records, text} from '../text/json.ts';
+import {counted} from '../text/words.ts';
 import {findServingServer} from './serving-server.ts';
 
 /** The exit status of the script if archive_command does not call pgBackRest. */
@@ -27,8 +28,9 @@ for word in $(printf %s "$command" | tr -d "\\"'"); do
   [ -z "$option" ] || word=$option=$word
   option=
   case $word in
-    --stanza | --config | --config-path | --config-include-path | --repo*-path) option=$word ;;
-    --stanza=* | --config=* | --config-path=* | --config-include-path=* | --repo*-path=* | --repo*-type=*) set -- "$@" "$word" ;;
+    --stanza=* | --config*=* | --cmd-ssh=* | --repo*=* | --no-config | --no-repo* | --reset-repo*) set -- "$@" "$word" ;;
+    --repo*-verify-tls | --repo*-requester-pays) set -- "$@" "$word" ;;
+    --stanza | --config* | --cmd-ssh | --repo*) option=$word ;;
   esac
 done
 exec timeout -s KILL 25 pgbackrest "$@" --log-level-file=off --output=json info`.trim();
@@ -41,6 +43,7 @@ export async function readArchiveBackups(
   docker: readonly string[],
   {container, port, pgdata}: {container: string; port: number; pgdata?: string | undefined},
   signal: AbortSignal,
+  now: () => number = Date.now,
 ): Promise<Outcome<ArchiveBackups>> {
   const owner = await containerOwner(host, docker, container, {deadlineMs, pgdata});
   if (!owner.ok) return owner;
@@ -53,7 +56,7 @@ export async function readArchiveBackups(
   if (!ran.ok) return ran;
   const {exitCode, stdout, stderr} = ran.value;
   if (exitCode === withoutStatus) return good({tool: 'other'});
-  if (exitCode === 0) return parseArchiveBackups(stdout);
+  if (exitCode === 0) return parseArchiveBackups(stdout, now());
   const [reason] = stderr.trim().split('\n');
   return bad('command-failed', `pgbackrest info failed in ${container}: ${reason || 'no answer'}`, {detail: stderr});
 }
@@ -61,8 +64,11 @@ export async function readArchiveBackups(
 /** The status code of a stanza that pgBackRest could not read. pgBackRest then exits with 0, and lists no backup. */
 const unreadStatus = 99;
 
-/** Parses the output of `archiveScript`. Only a backup of the database with this system identifier counts. */
-export function parseArchiveBackups(output: string): Outcome<ArchiveBackups> {
+/** The clock of the primary may be this far ahead of this machine's before the date of a backup is doubted. */
+const mostSkewMs = 3_600_000;
+
+/** Parses the output of `archiveScript`. A backup counts only if it is of this database, has no error, and has no date in the future. */
+export function parseArchiveBackups(output: string, now: number): Outcome<ArchiveBackups> {
   const [identifier = '', ...lines] = output.split('\n');
   // pgBackRest may print a warning first.
   const stanzas = records(parseJson(lines.find(line => line.startsWith('[')) ?? ''));
@@ -73,11 +79,15 @@ export function parseArchiveBackups(output: string): Outcome<ArchiveBackups> {
   if (stanza === undefined || name === undefined)
     return bad('command-failed', 'pgbackrest info did not describe the archive of this cluster', {detail: output});
   const databases = records(stanza.db).filter(isOurs);
-  const ends = records(stanza.backup).flatMap(({database, timestamp}) => {
+  const own = records(stanza.backup).filter(({database}) => {
     const {id, 'repo-key': repository} = record(database);
-    const counts = databases.some(each => each.id === id && each['repo-key'] === repository);
-    return counts ? (number(record(timestamp).stop) ?? []) : [];
+    return databases.some(each => each.id === id && each['repo-key'] === repository);
   });
+  // pgBackRest sets `error` if it has copied pages with a wrong checksum.
+  const ends = own
+    .flatMap(({error, timestamp}) => (error === true ? [] : (number(record(timestamp).stop) ?? [])))
+    .filter(stop => stop * 1000 <= now + mostSkewMs);
+  const flaw = own.some(({error}) => error === true) ? 'pages whose checksum is wrong' : 'a date in the future';
   const status = record(stanza.status);
   const unread = [...records(stanza.repo).map(each => record(each.status)), status].find(
     ({code}) => code === unreadStatus,
@@ -88,5 +98,8 @@ export function parseArchiveBackups(output: string): Outcome<ArchiveBackups> {
   return good({
     ...{tool: 'pgbackrest', stanza: name, newestAt: ends.length === 0 ? null : Math.max(...ends) * 1000},
     status: isForeign ? 'it holds the data of another cluster' : (text(status.message) ?? '?'),
+    ...(own.length > ends.length && {
+      leftOut: `pgaf does not count ${counted(own.length - ends.length, 'backup')} with ${flaw}`,
+    }),
   });
 }

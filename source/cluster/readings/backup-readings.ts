@@ -18,4 +18,6 @@ export type ArchiveBackups =
       newestAt: number | null;
       /** The status of the stanza, such as `no valid backups`. */
       status: string;
+      /** A sentence about the backups that do not count, if there are any. */
+      leftOut?: string;
     };
