@@ -1,15 +1,20 @@
 import {assess} from '../../cluster/assess.ts';
 import type {Level} from '../../cluster/assessment.ts';
-import {levelOfQuietLine, type Observation, ObservationReader, timeOfLine} from './recording.ts';
+import type {ClusterEvent, MonitorMessage} from '../../cluster/snapshot.ts';
+import {
+  keptEvents,
+  type Lines,
+  levelOfQuietLine,
+  type Observation,
+  ObservationReader,
+  timeOfLine,
+} from './recording.ts';
 
-/** An observation that is kept as its unparsed line to save memory, because one day has tens of thousands. */
-type Kept = {
-  at: number;
-  level: Level;
-  line: string;
-  events: Observation['snapshot']['events'];
-  messages: Observation['snapshot']['monitorMessages'];
-};
+/** An observation as the number of its line, and the numbers of events and messages up to it. One day has tens of thousands. */
+type Kept = {at: number; level: Level; line: number; events: number; messages: number};
+
+/** The lines of a recording, with all their events and messages. */
+type Source = {lines: Lines; events: ClusterEvent[]; messages: MonitorMessage[]};
 
 /** If two observations are more than this many milliseconds apart, no console was open between them. */
 const gapMs = 30_000;
@@ -27,12 +32,14 @@ export class Player {
   readonly #listeners = new Set<() => void>();
   readonly #stretches: readonly Stretch[];
   readonly #kept: readonly Kept[];
+  readonly #source: Source;
   #index = 0;
   #observation: Observation;
   /** The local time at which the current observation was due to be shown. */
   #shownAt: number;
 
-  private constructor(kept: readonly Kept[], first: Observation, now: number) {
+  private constructor(source: Source, kept: readonly Kept[], first: Observation, now: number) {
+    this.#source = source;
     this.#kept = kept;
     this.#stretches = stretchesOf(kept);
     this.#observation = first;
@@ -41,30 +48,34 @@ export class Player {
   }
 
   /** Creates a player from the lines of a recording. Returns undefined if they contain no observation. */
-  static of(lines: readonly string[], now: number): Player | undefined {
+  static of(lines: Lines, now: number): Player | undefined {
     const reader = new ObservationReader();
     let first: Observation | undefined;
     const kept: Kept[] = [];
-    for (const line of lines) {
-      const [last, at, quiet] = [kept.at(-1), timeOfLine(line), levelOfQuietLine(line)];
+    const source: Source = {lines, events: [], messages: []};
+    for (let line = 0; line < lines.length; line++) {
+      const text = lines.at(line) ?? '';
+      const [last, at, quiet] = [kept.at(-1), timeOfLine(text), levelOfQuietLine(text)];
       if (last !== undefined && at !== undefined && quiet !== undefined) {
         if (at > last.at) kept.push({...last, at, level: quiet, line});
         continue;
       }
-      const observation = reader.read(line);
+      const observation = reader.read(text);
       // Two consoles may have written at the same time.
       if (observation === undefined || observation.at <= (kept.at(-1)?.at ?? 0)) continue;
       first ??= observation;
       const {events, monitorMessages: messages} = observation.snapshot;
+      appendNew(source.events, events);
+      appendNew(source.messages, messages);
       kept.push({
         at: observation.at,
         level: assess(observation.snapshot, observation.at).verdict.level,
         line,
-        events,
-        messages,
+        events: source.events.length,
+        messages: source.messages.length,
       });
     }
-    return first === undefined ? undefined : new Player(kept, first, now);
+    return first === undefined ? undefined : new Player(source, kept, first, now);
   }
 
   get isPaused(): boolean {
@@ -150,13 +161,20 @@ export class Player {
 
   #show(index: number, now: number): void {
     const kept = this.#kept[index];
-    const read = kept === undefined ? undefined : new ObservationReader().read(kept.line);
+    const {lines, events, messages} = this.#source;
+    const read = kept === undefined ? undefined : new ObservationReader().read(lines.at(kept.line) ?? '');
     if (kept === undefined || read === undefined) return;
+    const [was, before] = [this.#kept[this.#index], this.#observation.snapshot];
     this.#index = index;
     this.#shownAt = now;
     this.#observation = {
       at: kept.at,
-      snapshot: {...read.snapshot, events: kept.events, monitorMessages: kept.messages},
+      // A list that has not changed stays the same object, so that the screens need not work through it again.
+      snapshot: {
+        ...read.snapshot,
+        events: kept.events === was?.events ? before.events : newestOf(events, kept.events),
+        monitorMessages: kept.messages === was?.messages ? before.monitorMessages : newestOf(messages, kept.messages),
+      },
     };
     this.#notify();
   }
@@ -164,6 +182,16 @@ export class Player {
   #notify(): void {
     for (const listener of this.#listeners) listener();
   }
+}
+
+/** Appends the entries of `newest` that follow the last entry of `all`. */
+function appendNew<T>(all: T[], newest: readonly T[]): void {
+  const last = all.at(-1);
+  all.push(...newest.slice(last === undefined ? 0 : newest.lastIndexOf(last) + 1));
+}
+
+function newestOf<T>(all: readonly T[], count: number): readonly T[] {
+  return all.slice(Math.max(0, count - keptEvents), count);
 }
 
 function stretchesOf(kept: readonly Kept[]): readonly Stretch[] {

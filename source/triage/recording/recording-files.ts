@@ -1,9 +1,10 @@
 import {appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync} from 'node:fs';
 import {join} from 'node:path';
 import {promisify} from 'node:util';
-import {constants, gunzipSync, gzip, gzipSync} from 'node:zlib';
+import {gzip, gzipSync} from 'node:zlib';
 import {bad, errorText, good, isMissing, type Outcome, type Problem} from '../../cluster/problem.ts';
-import {levelOfLine, timeOfLine} from './recording.ts';
+import type {Lines} from './recording.ts';
+import {lineReader, type StoredLine, storedLines} from './stored-lines.ts';
 
 /** The folder with the recordings of a cluster, below the state folder of pgaf. */
 export function recordingFolder(stateFolder: string, cluster: string): string {
@@ -11,7 +12,7 @@ export function recordingFolder(stateFolder: string, cluster: string): string {
 }
 
 const keptMs = 24 * 3_600_000;
-/** The size limit for all compressed recordings of a cluster. They are read into memory at once, and are forty times as large there. */
+/** The size limit for all compressed recordings of a cluster. */
 const mostBytes = 20 * 1024 * 1024;
 const ending = '.jsonl.gz';
 
@@ -46,11 +47,16 @@ export function pruneRecordings(folder: string, now: number): void {
 export type DamageListener = (path: string, problem: Problem) => void;
 
 /** Reads the lines of a file, or of all files in a folder, oldest first. Several consoles may have written them. Damaged parts are skipped. */
-export function readRecording(place: string, damaged: DamageListener): Outcome<readonly string[]> {
+export function readRecording(place: string, damaged: DamageListener): Outcome<Lines> {
   try {
     const paths = statSync(place).isDirectory() ? filesIn(place).map(({path}) => path) : [place];
-    const lines = paths.flatMap(path => linesOf(path, damaged));
-    return good(paths.length === 1 ? lines : inOrder(lines));
+    const all = paths.flatMap(path => linesOf(path, damaged));
+    const [lines, textOf] = [paths.length === 1 ? all : inOrder(all), lineReader()];
+    const at = (index: number) => {
+      const line = lines.at(index);
+      return line && textOf(line);
+    };
+    return good({length: lines.length, at});
   } catch (error) {
     return bad('configuration', `${place} cannot be read as a recording: ${errorText(error)}`);
   }
@@ -69,69 +75,35 @@ export function recordedSince(
   try {
     const files = filesIn(folder).filter(({changedAt}) => changedAt >= since);
     const all = files.flatMap(({path}) => linesOf(path, damaged));
-    const lines = inOrder(all.filter(line => (timeOfLine(line) ?? 0) >= since));
-    if (lines.length <= mostLines) return lines;
-    const isHealthy = (index: number) => levelOfLine(lines[index] ?? '') === 'healthy';
-    return lines.filter((_line, index) => ![index - 1, index, index + 1].every(isHealthy)).slice(-mostLines);
+    const lines = inOrder(all.filter(({at}) => at >= since));
+    if (lines.length <= mostLines) return lines.map(lineReader());
+    const isHealthy = (index: number) => lines[index]?.level === 'healthy';
+    return lines
+      .filter((_line, index) => ![index - 1, index, index + 1].every(isHealthy))
+      .slice(-mostLines)
+      .map(lineReader());
   } catch (error) {
     damaged(folder, bad('configuration', errorText(error)).problem);
     return [];
   }
 }
 
-function inOrder(lines: readonly string[]): readonly string[] {
-  const timed = lines.map(line => ({line, at: timeOfLine(line) ?? 0}));
-  return timed.sort((one, other) => one.at - other.at).map(({line}) => line);
+function inOrder(lines: readonly StoredLine[]): readonly StoredLine[] {
+  return lines.toSorted((one, other) => one.at - other.at);
 }
 
 /** Reads the recorded lines of a file, which may be an archive of `pgaf report --full`. Lines that belong to no recording are skipped. */
-function linesOf(path: string, damaged: DamageListener): readonly string[] {
+function linesOf(path: string, damaged: DamageListener): readonly StoredLine[] {
   const reportDamage = (message: string) => damaged(path, bad('configuration', message).problem);
   try {
-    const bytes = readFileSync(path);
-    const parts =
-      isCompressed(bytes) || bytes.includes(partMark)
-        ? partsOf(bytes).map(unpack)
-        : [{text: bytes.toString(), isWhole: true}];
-    const texts = parts.map(({text}) => (text.startsWith('ustar', 257) ? text.replaceAll(/\0+/g, '\n') : text));
-    const lines = texts
-      .flatMap(text => text.replace(/^\ufeff/, '').split(/[\r\n]+/))
-      .filter(line => line.includes('"format"'));
+    const {lines, isWhole} = storedLines(readFileSync(path));
     if (lines.length === 0) reportDamage('it is damaged, or not a recording');
-    else if (parts.some(({isWhole}) => !isWhole)) reportDamage('it is damaged: a part of it is missing');
+    else if (!isWhole) reportDamage('it is damaged: a part of it is missing');
     return lines;
   } catch (error) {
     // A missing file is not damage, because another console may just have deleted it.
     if (!isMissing(error)) reportDamage(errorText(error));
     return [];
-  }
-}
-
-function isCompressed([first, second]: Buffer): boolean {
-  return first === 0x1f && second === 0x8b;
-}
-
-/** The first bytes of every gzip member that `packLines` writes. */
-const partMark = Buffer.from('1f8b080000000000', 'hex');
-
-function partsOf(bytes: Buffer): readonly Buffer[] {
-  const parts: Buffer[] = [];
-  for (let from = 0; from < bytes.length; ) {
-    const next = bytes.indexOf(partMark, from + 1);
-    const end = next === -1 ? bytes.length : next;
-    parts.push(bytes.subarray(from, end));
-    from = end;
-  }
-  return parts;
-}
-
-/** Unpacks as much of a gzip member as possible. It checks the length itself, because zlib ignores the zero bytes that a power cut leaves. */
-function unpack(part: Buffer): {text: string; isWhole: boolean} {
-  try {
-    const plain = gunzipSync(part, {finishFlush: constants.Z_SYNC_FLUSH});
-    return {text: plain.toString(), isWhole: part.readUInt32LE(part.length - 4) === plain.length};
-  } catch {
-    return {text: '', isWhole: false};
   }
 }
 

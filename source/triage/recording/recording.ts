@@ -6,6 +6,9 @@ import type {ClusterEvent, MonitorMessage, Snapshot} from '../../cluster/snapsho
 /** The snapshot that a console had at a time of its local clock. `level` is the level of the verdict, if that was recorded. */
 export type Observation = {at: number; snapshot: Snapshot; level?: Level | undefined};
 
+/** The lines of a recording. They need not be in memory, because one day has hundreds of megabytes. */
+export type Lines = Pick<readonly string[], 'length' | 'at'>;
+
 /** The time and level of the newest recorded observation, and since when that level has lasted. Times are in milliseconds. */
 export type Recorded = {at: number; level: Level; since: number};
 
@@ -82,8 +85,8 @@ export class ObservationReader {
     const [lastEvent, lastMessage] = [this.#events.at(-1)?.id ?? -1, this.#messages.at(-1)?.at ?? 0];
     const freshEvents = events.filter(({id}) => id > lastEvent);
     const freshMessages = monitorMessages.filter(({at}) => at > lastMessage);
-    if (freshEvents.length > 0) this.#events = [...this.#events, ...freshEvents].slice(-kept);
-    if (freshMessages.length > 0) this.#messages = [...this.#messages, ...freshMessages].slice(-kept);
+    if (freshEvents.length > 0) this.#events = [...this.#events, ...freshEvents].slice(-keptEvents);
+    if (freshMessages.length > 0) this.#messages = [...this.#messages, ...freshMessages].slice(-keptEvents);
     return {
       at: observation.at,
       snapshot: {...observation.snapshot, events: this.#events, monitorMessages: this.#messages},
@@ -93,7 +96,7 @@ export class ObservationReader {
 }
 
 /** The number of events that a replay keeps, the same as in a live console. */
-const kept = 2000;
+export const keptEvents = 2000;
 
 function parseObservation(line: string): Observation | undefined {
   try {

@@ -1,3 +1,4 @@
+import {execFileSync} from 'node:child_process';
 import {
   mkdtempSync,
   readdirSync,
@@ -37,6 +38,12 @@ const observations: readonly Observation[] = play(['10 kill pg_node1'], 90).map(
   at: now,
 }));
 const lines = observations.map((observation, index) => encodeObservation(observation, observations[index - 1]));
+
+function linesIn(...wanted: Parameters<typeof readRecording>): readonly (string | undefined)[] {
+  const read = readRecording(...wanted);
+  if (!read.ok) throw new Error(read.problem.message);
+  return Array.from({length: read.value.length}, (_, index) => read.value.at(index));
+}
 
 test('what is read from a recording means the same as what was seen', () => {
   const reader = new ObservationReader();
@@ -156,7 +163,7 @@ test('what two consoles wrote at the same time is read in the order in which it 
   const now = Date.UTC(2026, 0, 15, 3);
   appendRecording(folder, packLines([lines[0] ?? '', lines[3] ?? '']), now, 9);
   appendRecording(folder, packLines([lines[1] ?? '', lines[2] ?? '']), now, 10);
-  expect(readRecording(folder, () => undefined)).toEqual({ok: true, value: lines.slice(0, 4)});
+  expect(linesIn(folder, () => undefined)).toEqual(lines.slice(0, 4));
 });
 
 test('nobody waits for the hours in which no console was open', () => {
@@ -176,18 +183,17 @@ test('files keep one day, only for their owner, and a file that was cut off is r
   appendRecording(folder, packLines(lines.slice(0, 2)), now, 7);
   appendRecording(folder, packLines(lines.slice(2, 4)), now, 7);
   appendRecording(folder, packLines(lines.slice(4, 5)), now + 3_600_000, 7);
-  expect(readRecording(folder, () => undefined)).toEqual({ok: true, value: lines.slice(0, 5)});
+  expect(linesIn(folder, () => undefined)).toEqual(lines.slice(0, 5));
   const [first = '', second = ''] = readdirSync(folder).map(name => join(folder, name));
   expect(statSync(first).mode & 0o777).toBe(0o600);
   truncateSync(first, statSync(first).size - 20);
-  const read = readRecording(first, () => undefined);
-  expect(read.ok && read.value.slice(0, 3)).toEqual(lines.slice(0, 3));
+  expect(linesIn(first, () => undefined).slice(0, 3)).toEqual(lines.slice(0, 3));
   utimesSync(first, 0, (now - 25 * 3_600_000) / 1000);
   utimesSync(second, 0, now / 1000);
   pruneRecordings(folder, now);
   expect(readdirSync(folder).map(name => join(folder, name))).toEqual([second]);
   writeFileSync(join(folder, 'plain.jsonl'), lines.slice(0, 2).join('\n'));
-  expect(readRecording(join(folder, 'plain.jsonl'), () => undefined)).toEqual({ok: true, value: lines.slice(0, 2)});
+  expect(linesIn(join(folder, 'plain.jsonl'), () => undefined)).toEqual(lines.slice(0, 2));
   expect(readRecording(join(folder, 'missing'), () => undefined)).toMatchObject({ok: false});
 });
 
@@ -210,7 +216,7 @@ test.each<[string, (bytes: Buffer, second: number) => Buffer, readonly number[]]
   writeFileSync(file, damage(readFileSync(file), packed[0]?.length ?? 0));
   const named: string[] = [];
   const expected = kept.map(index => lines[index]);
-  expect(readRecording(folder, path => named.push(path))).toEqual({ok: true, value: expected});
+  expect(linesIn(folder, path => named.push(path))).toEqual(expected);
   expect(recordedSince(folder, 0, path => named.push(path))).toEqual(expected);
   expect(named).toEqual([file, file]);
 });
@@ -223,4 +229,26 @@ test('an incident stays in what a story reads, however many healthy hours follow
   );
   appendRecording(folder, packLines(day), 0, 7);
   expect(recordedSince(folder, 0)).toEqual([0, 4, 5, 6, 7999].map(at => day[at]));
+});
+
+test('a recording that is larger than the heap can be replayed, and read for a story', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'pgaf-recording-'));
+  onTestFinished(() => rmSync(folder, {recursive: true}));
+  const [first] = observations;
+  if (first === undefined) throw new Error('there are observations');
+  const quiet = encodeObservation(first, first, 'healthy');
+  const count = Math.ceil(100e6 / quiet.length / 100);
+  for (let part = 0; part < count; part++) {
+    const batch = Array.from({length: 100}, (_, index) => quiet.replace(/"at":\d+/, `"at":${1 + part * 100 + index}`));
+    appendRecording(folder, packLines(batch), 0, 7);
+  }
+  const script = `
+    const {readRecording, recordedSince} = await import(process.argv[2] + 'recording-files.ts');
+    const {Player} = await import(process.argv[2] + 'player.ts');
+    const player = Player.of(readRecording(process.argv[1], () => {}).value, 0);
+    player.go(Infinity, 0);
+    console.log(player.observation.at + ' ' + recordedSince(process.argv[1], player.observation.at - 1).length);`;
+  const source = new URL('../../../source/triage/recording/', import.meta.url).href;
+  const argv = ['--max-old-space-size=64', '--input-type=module', '-e', script, folder, source];
+  expect(execFileSync(process.execPath, argv, {encoding: 'utf8'})).toBe(`${count * 100} 2\n`);
 });
