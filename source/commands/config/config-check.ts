@@ -1,6 +1,7 @@
 import {environmentKind} from '../../cluster/environment.ts';
 import {good, type Problem} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, Configuration} from '../../config/configuration.ts';
+import {likelyMilliseconds} from '../../config/likely-milliseconds.ts';
 import {type LoadOptions, loadConfiguration} from '../../config/load-configuration.ts';
 import {receiverFaults} from '../../config/receiver-checks.ts';
 import {type Selection, selectCluster} from '../../config/select-cluster.ts';
@@ -61,6 +62,8 @@ export async function checkCluster(
 ): Promise<ConnectionTrial[]> {
   io.stdout(`\n${safeLine(understood(cluster))}\n`);
   if (environmentKind(cluster.environment) === 'unknown') io.stdout(line(unknownEnvironment(cluster.environment)));
+  for (const {fault, remedy} of likelyMilliseconds(cluster.bootstrap.failover))
+    io.stdout(line(`  warning: ${fault}; ${remedy}`));
   const trials = await tryConnections(cluster, adapters);
   const hostWidth = Math.max(...trials.map(trial => trial.host.length));
   const whatWidth = Math.min(48, Math.max(...trials.map(trial => trial.what.length)));

@@ -5,7 +5,7 @@ import {duplicateMistakes} from './duplicate-mistakes.ts';
 import {mostMistakes} from './mistake.ts';
 import {withoutNeedlessQuotes} from './needless-quotes.ts';
 import {invalid, parseYaml} from './parse-yaml.ts';
-import {schemaMistakes} from './schema-mistakes.ts';
+import {innermostIssues, schemaMistakes} from './schema-mistakes.ts';
 
 /** A valid configuration file, and the position of each value, for errors that are found later. */
 export type ParsedConfiguration = {
@@ -34,9 +34,14 @@ export function parseConfiguration(text: string, file: string): Outcome<ParsedCo
   }
   const parsed = strict.success
     ? strict
-    : configurationSchema.safeParse(withoutNeedlessQuotes(value, strict.error.issues), {jitless: true});
+    : configurationSchema.safeParse(withoutNeedlessQuotes(value, innermostIssues(strict.error.issues)), {
+        jitless: true,
+      });
   if (!parsed.success) {
-    const found = schemaMistakes(parsed.error.issues.slice(0, mostMistakes), value).slice(0, mostMistakes);
+    const found = schemaMistakes(innermostIssues(parsed.error.issues.slice(0, mostMistakes)), value).slice(
+      0,
+      mostMistakes,
+    );
     return invalid(
       file,
       found.map(({path, key, sentence}) => ({...position(path, key), sentence})),

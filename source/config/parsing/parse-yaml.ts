@@ -1,6 +1,7 @@
 import {type Document, isScalar, LineCounter, type ParsedNode, parseDocument, visit} from 'yaml';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {counted} from '../../text/words.ts';
+import {missingQuotes} from './missing-quotes.ts';
 import {byPosition, type Mistake, mistakeLine, mostMistakes} from './mistake.ts';
 import {codeFence, pastedInValues, pastedNear} from './pasted-characters.ts';
 
@@ -25,6 +26,14 @@ export function parseYaml(text: string, file: string, {mistake: remedy, empty}: 
   };
   const fence = codeFence(text);
   if (fence !== undefined) return invalid(file, [{...at(fence.offset), sentence: fence.sentence}], remedy);
+  // A value without its quotes confuses the parser about the rest of the line, so only the cause is reported.
+  const unquoted = (offsets: readonly number[]) => {
+    const broken = new Set(offsets.map(offset => at(offset).line));
+    const found = broken.size === 0 ? [] : missingQuotes(text).map(({offset, sentence}) => ({...at(offset), sentence}));
+    return found.filter(({line}) => broken.has(line)).slice(0, mostMistakes);
+  };
+  const causes = unquoted([...document.errors.map(({pos: [offset]}) => offset), ...looseAliases(document)]);
+  if (causes.length > 0) return invalid(file, causes, remedy);
   // After one unexpected token, the parser complains about every token that follows.
   const lost = document.errors.findIndex(({code}) => code === 'UNEXPECTED_TOKEN');
   const mistakes = document.errors
@@ -62,6 +71,18 @@ export function invalid(file: string, found: readonly Mistake[], remedy: string)
   const more = others.length === 0 ? '' : ` (and ${counted(others.length, 'more mistake')})`;
   const detail = others.length === 0 ? {} : {detail: mistakes.join('\n')};
   return bad('configuration', `${first}${more}`, {remedy, ...detail});
+}
+
+/** The offsets of the aliases whose name no anchor has. */
+function looseAliases(document: Document): number[] {
+  const [anchors, offsets]: [Set<string | undefined>, number[]] = [new Set(), []];
+  visit(document, {
+    Value: (_, {anchor}) => void anchors.add(anchor),
+    Alias(_, {source, range}) {
+      if (!anchors.has(source)) offsets.push(range?.[0] ?? 0);
+    },
+  });
+  return offsets;
 }
 
 const sameKeyTwice = 'the same key is there twice; delete one';

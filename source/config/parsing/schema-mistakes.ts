@@ -1,4 +1,5 @@
 import type {z} from 'zod';
+import {number, record, records} from '../../text/json.ts';
 import {configurationJsonSchema} from '../schema/configuration-schema.ts';
 import {closestWord} from './closest-word.ts';
 import {mostMistakes, namesSecret, shownValue} from './mistake.ts';
@@ -10,6 +11,21 @@ type Issue = z.core.$ZodIssue;
 
 const secretSentence =
   'secrets do not belong in this file: write `password: {environment: VARIABLE}` or `password: {command: [pass, show, name]}` under `monitor`';
+
+/**
+ * Replaces the issue of a value that has several forms by the issues of the form that was meant: the only one whose issues lie within the value. So
+ * the message names the key.
+ */
+export function innermostIssues(issues: readonly Issue[]): readonly Issue[] {
+  return issues.flatMap(issue => {
+    if (issue.code !== 'invalid_union') return [issue];
+    const [meant, ...others] = issue.errors.filter(form =>
+      form.every(({path, code}) => path.length > 0 || code === 'unrecognized_keys'),
+    );
+    if (meant === undefined || others.length > 0) return [issue];
+    return innermostIssues(meant.map(inner => ({...inner, path: [...issue.path, ...inner.path]})));
+  });
+}
 
 /** Turns zod's issues for `value` into sentences that say what was found and what was expected. */
 export function schemaMistakes(issues: readonly Issue[], value: unknown): SchemaMistake[] {
@@ -74,6 +90,10 @@ function remark(issue: Issue, found: unknown): string {
   }
   if (issue.code === 'invalid_type' && typeof found === 'string' && /^\d+$/.test(found))
     return 'expected a number: leave the quotes out';
+  if (issue.code === 'invalid_type' && issue.path.at(-2) === 'failover' && typeof found === 'string') {
+    const seconds = secondsOf(found);
+    if (seconds !== undefined) return `expected seconds without a unit: write ${seconds}`;
+  }
   // A message that the schema defines itself is shown unchanged.
   if (issue.code === 'custom' || issue.message.startsWith('expected ')) return issue.message;
   return `expected ${expectation(issue)}`;
@@ -84,7 +104,9 @@ function expectation(issue: Issue): string {
   switch (issue.code) {
     case 'too_small':
     case 'too_big':
-      if (key === 'port') return 'a port between 1 and 65535';
+      if (issue.origin === 'number' || issue.origin === 'int') return numberAt(issue.path);
+      if (issue.code === 'too_big')
+        return `at most ${issue.maximum} ${issue.origin === 'array' ? 'entries' : 'characters'}`;
       return issue.origin === 'array' ? 'at least one entry' : 'some text';
     case 'invalid_value':
       return `one of ${issue.values.map(value => `\`${String(value)}\``).join(', ')}`;
@@ -92,11 +114,31 @@ function expectation(issue: Issue): string {
       return 'text, or a list of texts';
     case 'invalid_type':
       if (key === 'clusters' || key === 'hosts') return `a list of ${key}, each starting with \`- name:\``;
-      if (key === 'port') return 'a port between 1 and 65535';
+      if (key === 'port') return numberAt(issue.path);
       return kinds[issue.expected] ?? issue.expected;
     default:
       return issue.message;
   }
+}
+
+/** Describes the numbers that the schema allows at a path. */
+function numberAt(path: readonly PropertyKey[]): string {
+  const schema = schemaAt(path);
+  const [minimum, maximum] = ['minimum', 'maximum'].map(bound => number(partOf(schema, bound)));
+  const key = String(path.at(-1));
+  const isSeconds = String(partOf(schema, 'description')).startsWith('Seconds');
+  const what = /port$/i.test(key) ? 'a port' : isSeconds ? 'seconds, not milliseconds: a number' : 'a number';
+  if (minimum === undefined) return what;
+  return maximum === undefined || maximum === Number.MAX_SAFE_INTEGER
+    ? `${what} of at least ${minimum}`
+    : `${what} between ${minimum} and ${maximum}`;
+}
+
+/** The seconds of a time with a unit, such as `12s` or `500 ms`. */
+function secondsOf(text: string): number | undefined {
+  const [, amount, unit] = /^(\d+(?:\.\d+)?) ?(ms|s|min|m)(?:ec|econds?|utes?)?$/i.exec(text.trim()) ?? [];
+  if (unit === undefined) return undefined;
+  return /^ms$/i.test(unit) ? Number(amount) / 1000 : Number(amount) * (/^m/i.test(unit) ? 60 : 1);
 }
 
 const kinds: Record<string, string> = {
@@ -127,13 +169,23 @@ function placeName(path: readonly PropertyKey[]): string {
 
 /** The keys that the schema allows at a path in the file. */
 function keysAt(path: readonly PropertyKey[]): string[] {
-  let schema: unknown = configurationJsonSchema();
-  for (const part of path) {
-    schema =
-      typeof part === 'number' ? property(schema, 'items') : property(property(schema, 'properties'), String(part));
-  }
-  const properties = property(schema, 'properties');
-  return typeof properties === 'object' && properties !== null ? Object.keys(properties) : [];
+  return Object.keys(record(partOf(schemaAt(path), 'properties')));
+}
+
+/** The JSON Schema of the value at a path in the file. */
+function schemaAt(path: readonly PropertyKey[]): unknown {
+  return path.reduce<unknown>(
+    (schema, part) =>
+      typeof part === 'number' ? partOf(schema, 'items') : property(partOf(schema, 'properties'), String(part)),
+    configurationJsonSchema(),
+  );
+}
+
+/** A keyword of a JSON Schema, or of the first of its alternatives that has it. */
+function partOf(schema: unknown, keyword: string): unknown {
+  return [schema, ...records(property(schema, 'anyOf'))]
+    .map(each => property(each, keyword))
+    .find(part => part !== undefined);
 }
 
 function valueAt(value: unknown, path: readonly PropertyKey[]): unknown {

@@ -1,5 +1,7 @@
 import {readFileSync} from 'node:fs';
 import {describe, expect, test} from 'vitest';
+import {cronTimes} from '../../../source/config/cron.ts';
+import {likelyMilliseconds} from '../../../source/config/likely-milliseconds.ts';
 import {parseConfiguration} from '../../../source/config/parsing/parse-configuration.ts';
 import {configurationJsonSchema} from '../../../source/config/schema/configuration-schema.ts';
 
@@ -245,5 +247,59 @@ describe('who hears of a change of the verdict', () => {
     expect(complaints(withReceiver(receiver))).toContain(
       'expected a command such as [notify, --all], an http or https address, or {environment: VARIABLE}',
     );
+  });
+});
+
+describe('a value that is close to a right one', () => {
+  const withCluster = (...lines: string[]) => [withHost('user: a'), ...lines.map(line => `    ${line}`)].join('\n');
+  const failover = (values: string) => withCluster(`bootstrap: {failover: {${values}}}`);
+  const quotes = (place: string, sign: string) =>
+    `pgaf.yaml:${place}: this value begins with ${sign}, which has a meaning in YAML; put it in quotes: '${sign}…'`;
+
+  test.each([
+    [withCluster('backup: {keep: 0}'), '`backup.keep` is `0`; expected a number of at least 1'],
+    [withCluster('bootstrap: {router: {port: 80}}'), '`router.port` is `80`; expected a port between 1024 and 65535'],
+    [withCluster('bootstrap: {router: {readPort: 70000}}'), 'is `70000`; expected a port between 1024 and 65535'],
+    [
+      failover('primary_demote_timeout: 12s'),
+      '`failover.primary_demote_timeout` is `12s`; expected seconds without a unit: write 12',
+    ],
+    [failover('health_check_timeout: 1500 ms'), 'expected seconds without a unit: write 1.5'],
+    [
+      failover('primary_demote_timeout: 30000'),
+      'is `30000`; expected seconds, not milliseconds: a number between 1 and 3600',
+    ],
+    [failover('primary_demote_timout: 12'), 'did you mean `primary_demote_timeout`?'],
+    [failover('preset: quik'), '`failover.preset` is `quik`; did you mean `quick`?'],
+    [withCluster('backup:', '  schedule: */30 * * * *'), quotes('7:17', '*')],
+    [withCluster('backup:', '  schedule: * * * * *'), quotes('7:17', '*')],
+    [withCluster('backup: {keep: 7, schedule: */30 * * * *}'), quotes('6:33', '*')],
+    [withCluster('backup:', '  try: @daily'), quotes('7:12', '@')],
+    [`listen: [::]:9532\n${withCluster()}`, quotes('1:9', '[')],
+    [`listen: *:9532\n${withCluster()}`, quotes('1:9', '*')],
+  ])('gets one message with its key and the repair (%#)', (text, sentence) => {
+    expect(complaints(text).split('\n')).toEqual([expect.stringContaining(sentence)]);
+  });
+
+  test.each([
+    withCluster('backup: {schedule: "30\t2\t*  *\t*"}'),
+    withCluster("backup: {schedule: '30 2 * * * ', try: ' @daily '}"),
+    withCluster('backup:', '  schedule: 30\t2 * * *'),
+    failover('preset: quick, primary_demote_timeout: "12"'),
+    withCluster('environment: &same test', 'formation: *same'),
+  ])('is accepted if it has only one meaning (%#)', text => {
+    expect(parseConfiguration(text, 'pgaf.yaml')).toMatchObject({ok: true});
+  });
+
+  test('a line of cron means the same with any blanks', () => {
+    expect(cronTimes(' 30\t2  * * * ', 'UTC')(0)).toBe(Date.parse('1970-01-01T02:30Z'));
+  });
+
+  test('a timeout that looks like milliseconds is doubted, and a long one is not', () => {
+    const choice = {primary_demote_timeout: 3000, health_check_retry_delay: 500, wal_sender_timeout: 300};
+    expect(likelyMilliseconds(choice).map(({fault, remedy}) => `${fault}; ${remedy}`)).toEqual([
+      '`failover.primary_demote_timeout` is 3000 seconds, which is 50 min; the standard is 30; if you mean milliseconds, write 3',
+      expect.stringMatching(/retry_delay` is 500 seconds.* write 0\.5$/),
+    ]);
   });
 });
