@@ -102,3 +102,13 @@ export function dockerSilent(host: string, docker: readonly string[]): Problem {
     remedy: `on ${host}: systemctl status docker; the daemon may hang (${docker.join(' ')} ps)`,
   };
 }
+
+/**
+ * Whether Docker or podman has answered that a container, an image or a volume does not exist. Every other failure leaves that open: "no such file"
+ * is about the socket of a daemon that is down.
+ */
+export function saysMissing(stderr: string): boolean {
+  return /no such (?:container|object|image|volume)|no (?:container|volume) with name|image not known|failed to find image|invalid reference format/i.test(
+    stderr,
+  );
+}

@@ -4,7 +4,7 @@ import type {Container} from '../cluster/snapshot.ts';
 import {type AdapterClock, backOffMs} from '../scheduling/back-off.ts';
 import type {CommandResult, HostConnection} from '../ssh/host-connection.ts';
 import {byName, inspectionFormat, parseInspection} from './container-inspection.ts';
-import {dockerProblem, dockerSilent} from './docker-problem.ts';
+import {dockerProblem, dockerSilent, saysMissing} from './docker-problem.ts';
 import {keepRunning} from './keep-running.ts';
 import {searchReasons} from './restart-reason.ts';
 
@@ -71,7 +71,7 @@ async function inspectContainers(
   if (!inspection.ok) return inspection;
   const {exitCode, stderr, stdout} = inspection.value;
   // A container removed between the two commands is not a failure.
-  const onlyVanished = stderr.split('\n').every(line => line.trim() === '' || /no such/i.test(line));
+  const onlyVanished = stderr.trim().split(/\n+/).every(saysMissing);
   if (exitCode !== 0 && !onlyVanished)
     return {ok: false, problem: dockerProblem({exitCode, stderr, host: host.name, docker})};
   return good(parseInspection(stdout));

@@ -130,3 +130,12 @@ describe('the watch', () => {
     watch.close();
   });
 });
+
+test.each([
+  'failed to connect to the docker API at unix:///var/run/docker.sock: dial unix /var/run/docker.sock: connect: no such file or directory',
+  '\n',
+])('an inspection that fails after the listing is no empty list of containers (%#)', async words => {
+  fake.write('inspect', '');
+  fake.write('warning', words);
+  expect(await containers(host, fake.docker)).toMatchObject({ok: false});
+});

@@ -1,5 +1,5 @@
 import type {Availability, Request, Situation} from '../action.ts';
-import {isReachable, monitorHost, monitorOf, nodeNamed, placeOf} from './cluster-facts.ts';
+import {isReachable, monitorHost, monitorOf, nodeNamed, placeOf, whyNotInspected} from './cluster-facts.ts';
 
 export const available: Availability = {available: true};
 
@@ -33,6 +33,14 @@ export function containerIsReachable(situation: Situation, name: string | undefi
   const place = placeOf(situation, name);
   if (!reachable.available || place?.identified === true) return reachable;
   return unavailable(`pgaf cannot tell yet to which node ${place?.container} on ${place?.host.name} belongs`);
+}
+
+/** Available if the container is reachable, and Docker has just reported it. */
+export function containerIsInspected(situation: Situation, name: string | undefined): Availability {
+  const reachable = containerIsReachable(situation, name);
+  const place = placeOf(situation, name);
+  const isUnseen = reachable.available && place !== undefined && place.inspected === undefined;
+  return isUnseen ? unavailable(whyNotInspected(place)) : reachable;
 }
 
 /** Available if the configuration has a container for this name, and its host is connected. */

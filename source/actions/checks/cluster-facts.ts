@@ -1,6 +1,6 @@
 import {containerAt, findContainerAt} from '../../cluster/analysis/evidence.ts';
 import {clusterClock} from '../../cluster/cluster-clock.ts';
-import {current, latest} from '../../cluster/sample.ts';
+import {current, latest, problemOf} from '../../cluster/sample.ts';
 import type {Container, HostSnapshot, MonitorNode, MonitorReading, PostgresReading} from '../../cluster/snapshot.ts';
 import {defaultMonitorSettings, type MonitorSettings} from '../../cluster/snapshot.ts';
 import {portInside} from '../../docker/published-ports.ts';
@@ -87,6 +87,7 @@ export type Place = {
   container: string;
   /** The port of PostgreSQL inside the container. */
   port: number;
+  /** Undefined if the container is missing, and also if Docker has not answered. `whyNotInspected` tells which. */
   inspected: Container | undefined;
   /** pgaf has read from the container itself which node runs in it. */
   identified: boolean;
@@ -187,6 +188,15 @@ export function isHealthyStandby(situation: Situation, primary: MonitorNode | un
 /** Whether pgaf is connected to the host of a container now. */
 export function isReachable({host}: Place): boolean {
   return current(host.link) !== undefined;
+}
+
+/** Says why pgaf has no facts about a container. It calls the container missing only if Docker has listed its containers. */
+export function whyNotInspected(place: Place): string {
+  const {host, container} = place;
+  if (!isReachable(place)) return `${host.name}, the host of ${container}, is not reachable`;
+  if (current(host.containers) !== undefined) return `docker on ${host.name} has no container ${container}`;
+  const cause = problemOf(host.containers)?.message ?? `Docker on ${host.name} has not answered yet`;
+  return `pgaf cannot read the state of ${container}: ${cause}`;
 }
 
 /** Whether a finding reports that a container's host does not answer. After a power cut, the finding appears seconds before SSH fails. */

@@ -1,8 +1,17 @@
 import type {Container} from '../../cluster/snapshot.ts';
 import type {Action, ActionKind, Availability, Check, Plan, Progress, Request, Situation, Step} from '../action.ts';
-import {allOf, available, containerIsReachable, mayChange, unavailable} from '../checks/availability.ts';
+import {allOf, available, containerIsInspected, mayChange, unavailable} from '../checks/availability.ts';
 import {check, checkWithRemedy, worstChecksFirst} from '../checks/check.ts';
-import {isGone, isMonitor, monitorOf, type Place, placeOf, postgresOf, reportsNow} from '../checks/cluster-facts.ts';
+import {
+  isGone,
+  isMonitor,
+  monitorOf,
+  type Place,
+  placeOf,
+  postgresOf,
+  reportsNow,
+  whyNotInspected,
+} from '../checks/cluster-facts.ts';
 import {confirmedProof} from '../checks/container-proof.ts';
 import {nodeIdentity} from '../checks/identity.ts';
 import {withinGroupOfNode} from '../checks/one-group.ts';
@@ -50,11 +59,10 @@ function containerIs(
   name: string | undefined,
   states: readonly Container['state'][],
 ): Availability {
-  const reachable = allOf(mayChange(situation), containerIsReachable(situation, name));
+  const reachable = allOf(mayChange(situation), containerIsInspected(situation, name));
   const place = placeOf(situation, name);
-  if (!reachable.available || place === undefined) return reachable;
+  if (!reachable.available || place?.inspected === undefined) return reachable;
   const {inspected, container, host} = place;
-  if (inspected === undefined) return unavailable(`docker on ${host.name} has no container ${container}`);
   if (states.includes(inspected.state)) return available;
   // Until SSH fails, the last state that Docker reported still counts as current.
   return unavailable(isGone(situation, place) ? `${host.name} is not reachable` : `${container} is ${inspected.state}`);
@@ -75,7 +83,7 @@ export function containerStep(
 /** Checks that Docker still lists the container. */
 function containerExists(situation: Situation, name: string | undefined): Check {
   const place = placeOf(situation, name);
-  const fault = `docker on ${place?.host.name ?? 'its host'} has no container ${place?.container ?? name}`;
+  const fault = place === undefined ? `the configuration has no container of ${name}` : whyNotInspected(place);
   return check('container', place?.inspected !== undefined, 'docker shows its container', stateOf(place?.inspected), {
     fault,
   });

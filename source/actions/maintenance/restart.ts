@@ -3,7 +3,7 @@ import type {ActionKind, Check, Plan, Situation, Step} from '../action.ts';
 import {
   allOf,
   available,
-  containerIsReachable,
+  containerIsInspected,
   mayChange,
   monitorAnswers,
   nodeIsKnown,
@@ -52,7 +52,7 @@ export const restart: ActionKind = {
           mayChange(situation),
           monitorAnswers(situation),
           nodeIsKnown(situation, name),
-          containerIsReachable(situation, name),
+          containerIsInspected(situation, name),
         );
         const node = nodeNamed(situation, name);
         if (!known.available || node === undefined) return known;

@@ -1,7 +1,7 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {literal} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Progress, Situation, Step} from '../action.ts';
-import {allOf, containerIsReachable, mayChange, monitorAnswers, unavailable} from '../checks/availability.ts';
+import {allOf, containerIsInspected, mayChange, monitorAnswers} from '../checks/availability.ts';
 import {check, warning} from '../checks/check.ts';
 import {monitorOf, nodeIn, nodeNamed, type Place, placeOf} from '../checks/cluster-facts.ts';
 import {monitorIsFresh, nothingUnderWay, withMonitor} from '../checks/guards.ts';
@@ -30,13 +30,8 @@ export const reclone: ActionKind = {
     request: {...(name === undefined ? {} : {node: name}), options},
     title: `Re-clone ${name ?? 'a node'}`,
     tier: 'destructive',
-    available(situation) {
-      const known = allOf(mayChange(situation), monitorAnswers(situation), containerIsReachable(situation, name));
-      const place = placeOf(situation, name);
-      return known.available && place?.inspected === undefined
-        ? unavailable(`docker has no container ${place?.container ?? name}`)
-        : known;
-    },
+    available: situation =>
+      allOf(mayChange(situation), monitorAnswers(situation), containerIsInspected(situation, name)),
     preflight: situation =>
       withMonitor(situation, reading => {
         const place = placeOf(situation, name);

@@ -17,6 +17,7 @@ import {
   postgresOf,
   primaryOf,
   reportsNow,
+  whyNotInspected,
 } from '../checks/cluster-facts.ts';
 import {containersIdentity} from '../checks/identity.ts';
 import {aboutToBePrimary, becomesPrimary, statesIfKnown} from '../checks/node-states.ts';
@@ -69,7 +70,7 @@ function guards(situation: Situation): readonly Check[] {
         {
           fault:
             monitor !== undefined && isReachable(monitor)
-              ? `docker on ${monitor.host.name} has no container ${monitor.container}: no node starts without the monitor (R59)`
+              ? `${whyNotInspected(monitor)}: no node starts without the monitor (R59)`
               : `${monitor?.host.name ?? 'the host of the monitor'} is not reachable: no node starts without the monitor (R59)`,
         },
       ),

@@ -2,7 +2,7 @@ import {statesOf} from '../../cluster/replication-state.ts';
 import {current} from '../../cluster/sample.ts';
 import type {Action, Check, Progress, Situation, Step} from '../action.ts';
 import {check} from '../checks/check.ts';
-import {isReachable, monitorOf, type Place} from '../checks/cluster-facts.ts';
+import {isReachable, monitorOf, type Place, whyNotInspected} from '../checks/cluster-facts.ts';
 import {aboutToBePrimary, becomesPrimary, isGivenUp} from '../checks/node-states.ts';
 
 /**
@@ -33,11 +33,7 @@ export function both(first: Progress, second: () => Progress): Progress {
 /** Checks that Docker answers on every host and lists the expected container. */
 export function canReachAll(places: readonly Place[]): Check {
   const away = places.filter(place => !isReachable(place) || place.inspected === undefined);
-  const missing = away.map(place =>
-    isReachable(place)
-      ? `docker on ${place.host.name} has no container ${place.container}`
-      : `${place.host.name}, the host of ${place.container}, is not reachable`,
-  );
+  const missing = away.map(whyNotInspected);
   return check(
     'reachable',
     away.length === 0,

@@ -1,4 +1,5 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {likelyMilliseconds} from '../../config/likely-milliseconds.ts';
 import {duration} from '../../text/duration.ts';
 import {certificateMistakes} from '../files/certificates.ts';
 import {type BootstrapChoices, noChoices} from '../files/choices.ts';
@@ -46,7 +47,7 @@ export function hostChecks(
           ...filesOfAnother(cluster, survey),
           ...hiddenFiles(survey),
           ...chosenOnce(cluster, survey),
-          ...encryptionChecks(cluster, surveys, survey, choices),
+          ...(isRead(survey) ? encryptionChecks(cluster, surveys, survey, choices) : []),
           ...(lost ? [lostPasswords(cluster, survey)] : []),
           ...checkable(survey, cluster).flatMap(container =>
             containerChecks(cluster, surveys, survey, container, monitor),
@@ -54,12 +55,20 @@ export function hostChecks(
         ]
       : []),
   ]);
-  return [...nameCheck(cluster, surveys), ...ofHosts];
+  const units = likelyMilliseconds(cluster.settings.failover).map(({key, fault, remedy}) =>
+    warned(cluster.monitor.host, `unit-${key}`, `${key} is in seconds`, fault, remedy),
+  );
+  return [...nameCheck(cluster, surveys), ...units, ...ofHosts];
 }
 
 /** The containers of a host that can be checked. Empty if Docker on that host did not answer. */
-function checkable({host, docker}: HostSurvey, cluster: DesiredCluster): readonly DesiredContainer[] {
-  return docker !== undefined && 'version' in docker ? containersOf(cluster, host) : [];
+function checkable(survey: HostSurvey, cluster: DesiredCluster): readonly DesiredContainer[] {
+  return isRead(survey) ? containersOf(cluster, survey.host) : [];
+}
+
+/** Whether a survey is complete. Only then is a thing missing if the survey does not have it. */
+function isRead({docker}: HostSurvey): boolean {
+  return docker !== undefined && 'version' in docker;
 }
 
 /** The containers of a cluster that should run on a host. */
@@ -187,7 +196,9 @@ function passwordsAreLost(cluster: DesiredCluster, surveys: readonly HostSurvey[
       [...containers.values()].some(container => isOwn(cluster, container)) ||
       [...volumes.values()].some(volume => volume.hasPasswords),
   );
-  const mayBeThere = surveys.some(({secrets, hidden}) => secrets !== undefined || hidden.length > 0);
+  const mayBeThere = surveys.some(
+    survey => survey.secrets !== undefined || survey.hidden.length > 0 || !isRead(survey),
+  );
   return cluster.settings.authentication !== 'trust' && exists && !mayBeThere;
 }
 

@@ -1,4 +1,5 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {saysMissing} from '../../docker/docker-problem.ts';
 import {home, labelsOf} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {encryptionScript, parseEncryption} from './encryption.ts';
@@ -33,7 +34,7 @@ export async function containerOf(
   if (!answer.ok) return answer;
   const {exitCode, stderr} = answer.value;
   if (exitCode !== 0)
-    return /no such container/i.test(stderr)
+    return saysMissing(stderr)
       ? good(undefined)
       : bad('command-failed', `Docker could not inspect ${name}: ${stderr.trim()}`);
   // Some versions of Docker print `<no value>` for a missing label.

@@ -22,7 +22,7 @@ import {listenerOn} from './listener.ts';
 import {projectOn} from './project-on-host.ts';
 import {type HiddenFile, readHostFile} from './read-host-file.ts';
 import {surveyRouter} from './router.ts';
-import type {Run} from './run-on-host.ts';
+import {type Inquiry, openInquiry, type Run} from './run-on-host.ts';
 import {surveyStorage} from './storage.ts';
 
 /** The files that a bootstrap keeps in its folder on a host. */
@@ -36,7 +36,7 @@ const composeDeadlineMs = 60_000;
 export async function surveyHost(
   cluster: DesiredCluster,
   {name, docker}: Pick<HostConfiguration, 'name' | 'docker'>,
-  connection: HostConnection,
+  connection: Pick<HostConnection, 'run' | 'link'>,
   now: () => number,
 ): Promise<HostSurvey> {
   const run = (argv: readonly string[], milliseconds = deadlineMs) => connection.run(argv, {deadlineMs: milliseconds});
@@ -54,11 +54,12 @@ export async function surveyHost(
   const facts = await run(['sh', '-c', hostFactsScript, 'survey', ...folders]);
   if (!facts.ok) return unreachableHost(name, problemOf(connection.link()) ?? facts.problem);
   const answeredAt = now();
+  const inquiry = openInquiry(name, docker, run);
   const [version, files, image, compose] = await Promise.all([
     run([...docker, 'version', '--format', '{{.Server.Version}}']),
-    surveyFolder(cluster, docker, run).then(folder => filesOf(folder, run)),
-    imageOf(cluster.image, docker, run),
-    composeOf(docker, run),
+    surveyFolder(cluster, docker, inquiry.run).then(folder => filesOf(folder, inquiry.run)),
+    imageOf(cluster.image, docker, inquiry, run),
+    composeOf(docker, inquiry.run),
   ]);
   const known = {...unreachableHost(name, undefined), ...parseHostFacts(facts.value.stdout, askedAt, answeredAt)};
   const dockerVersion = versionOf(version, name, docker);
@@ -67,10 +68,8 @@ export async function surveyHost(
   const containers = new Map<string, ContainerSurvey>();
   const volumes = new Map<string, VolumeSurvey>();
   const servers = new Map<string, ServerSurvey>();
-  let silent: Problem | undefined;
   const inspect = async (container: string) => {
-    const found = await containerOf(cluster, container, docker, run);
-    if (!found.ok) silent = found.problem;
+    const found = await containerOf(cluster, container, docker, inquiry.runDocker);
     return found.ok ? found.value : undefined;
   };
   const surveyContainer = async (each: DesiredContainer) => {
@@ -102,13 +101,14 @@ export async function surveyHost(
   };
   const [certificates, strays, router] = await Promise.all([
     image === undefined ? undefined : surveyCertificates(cluster, name, docker, run),
-    straysOf(cluster, docker, run),
-    surveyRouter(cluster, files, docker, run),
+    straysOf(cluster, docker, inquiry, run),
+    surveyRouter(cluster, files, docker, inquiry),
     ...here.map(surveyContainer),
     ...(cluster.monitor.host === name ? [] : [findFormerMonitor()]),
   ]);
-  // If Docker did not answer about a container, that container may still be running.
-  if (silent !== undefined) return {...known, docker: {problem: silent}, ...files};
+  // What was not read may still exist: a container that runs, an image, or the file with the passwords. No plan may build on such a survey.
+  const unread = inquiry.unread();
+  if (unread !== undefined) return {...known, docker: {problem: unread}, ...files};
   const taken = here.filter(({container, port}) => !containers.has(container) && known.listeningPorts.includes(port));
   const listeners = new Map<number, string>();
   for (const {port} of taken) {
@@ -194,8 +194,20 @@ function readsFilesWithoutVersion(version: string): boolean {
   return major === undefined || Number(major) > 1 || Number(minor) >= 27;
 }
 
-async function imageOf(image: string, docker: readonly string[], run: Run): Promise<HostSurvey['image']> {
-  const answer = await run([...docker, 'image', 'inspect', '--format', '{{.ID}} {{.Architecture}}', image]);
+async function imageOf(
+  image: string,
+  docker: readonly string[],
+  inquiry: Inquiry,
+  run: Run,
+): Promise<HostSurvey['image']> {
+  const answer = await inquiry.runDocker([
+    ...docker,
+    'image',
+    'inspect',
+    '--format',
+    '{{.ID}} {{.Architecture}}',
+    image,
+  ]);
   if (!answer.ok || answer.value.exitCode !== 0) return undefined;
   const [id = '', architecture = ''] = answer.value.stdout.trim().split(' ');
   return {id, architecture, software: await surveySoftware(imageSurveyCommand(docker, image), run)};
@@ -212,9 +224,10 @@ async function systemIdentifierOf(container: string, docker: readonly string[], 
 async function straysOf(
   cluster: DesiredCluster,
   docker: readonly string[],
+  inquiry: Inquiry,
   run: Run,
 ): Promise<Pick<HostSurvey, 'strays' | 'strayVolumes'>> {
-  const {containers, volumes} = await projectOn(cluster, docker, run);
+  const {containers, volumes} = await projectOn(cluster, docker, inquiry.runDocker);
   const described = [cluster.monitor, ...cluster.nodes];
   // If somebody else's Compose project has the same name, its volumes cannot be distinguished from the cluster's.
   const isShared = containers.some(each => !each.isOwn);

@@ -4,7 +4,7 @@ import {routerLoginFile} from '../../files/router/router-service.ts';
 import {containerOf} from '../container.ts';
 import type {HostSurvey, RouterSurvey} from './facts.ts';
 import {readHostFile} from './read-host-file.ts';
-import type {Run} from './run-on-host.ts';
+import type {Inquiry} from './run-on-host.ts';
 
 /** Prints the things that a router needs and that an image lacks, one per line. */
 const lacksScript = [
@@ -18,15 +18,15 @@ export async function surveyRouter(
   cluster: DesiredCluster,
   {folder, files}: Pick<HostSurvey, 'folder' | 'files'>,
   docker: readonly string[],
-  run: Run,
+  {run, runDocker}: Inquiry,
 ): Promise<Pick<HostSurvey, 'router'>> {
   const {router} = cluster.settings;
   if (router === undefined && folder?.names.includes(routerLoginFile) !== true) return {};
   const image = router?.image ?? cluster.image;
   const [found, login, inspected] = await Promise.all([
-    containerOf(cluster, routerContainer(cluster), docker, run),
+    containerOf(cluster, routerContainer(cluster), docker, runDocker),
     readHostFile(`${folder?.path}/${routerLoginFile}`, run),
-    run([...docker, 'image', 'inspect', '--format', '{{.ID}}', image]),
+    runDocker([...docker, 'image', 'inspect', '--format', '{{.ID}}', image]),
   ]);
   const container = found.ok ? found.value : undefined;
   const imageId = inspected.ok && inspected.value.exitCode === 0 ? inspected.value.stdout.trim() : undefined;

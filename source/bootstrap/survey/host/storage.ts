@@ -1,4 +1,5 @@
 import type {Storage} from '../../../config/configuration.ts';
+import {saysMissing} from '../../../docker/docker-problem.ts';
 import {home} from '../../files/compose-file.ts';
 import {parseVolumeFacts, type VolumeSurvey, volumeFactsScript} from './facts.ts';
 import type {Run} from './run-on-host.ts';
@@ -21,7 +22,7 @@ export async function surveyStorage(
 ): Promise<VolumeSurvey> {
   // Only volumes are checked here. The SSH user may have no access to a folder, so only a container can tell whether that exists.
   const there = 'volume' in storage ? await run([...docker, 'volume', 'inspect', storage.volume]) : undefined;
-  if (there?.ok === true && there.value.exitCode !== 0) return nothing;
+  if (there?.ok === true && saysMissing(there.value.stderr)) return nothing;
   if (!hasImage) return unknown;
   const place = 'volume' in storage ? storage.volume : storage.path;
   const users = await run([...docker, 'ps', '--quiet', '--filter', `volume=${place}`]);
@@ -42,5 +43,6 @@ export function runWithVolume(storage: Storage, docker: readonly string[]): read
 
 /** Whether an error of Docker or podman says that a file or folder to mount does not exist. */
 export function isMissingSource(stderr: string): boolean {
-  return /bind source path does not exist|no such file/i.test(stderr);
+  // The socket of a daemon that is down does not exist either.
+  return /bind source path does not exist|no such file/i.test(stderr) && !/dial unix|\.sock\b/.test(stderr);
 }
